@@ -43,6 +43,12 @@ describe('strategic merge patch', () => {
     });
   });
 
+  test('a new list keeps all elements with the same key, in their order', () => {
+    const items = [{ name: 'dns', value: 'UDP' }, a, { name: 'dns', value: 'TCP' }];
+    expect(apply({}, { items })).toEqual({ items });
+    expect(apply({}, { items: [{ name: 'gone', $patch: 'delete' }, ...items] })).toEqual({ items });
+  });
+
   test('of several elements with the same key, the first one is changed', () => {
     const udp = { name: 'dns', value: 'UDP' };
     const tcp = { name: 'dns', value: 'TCP' };

@@ -128,8 +128,8 @@ function applyList(result: JsonMap, key: string, value: unknown[] | undefined, p
   const original: unknown[] = Array.isArray(existing) ? (existing as unknown[]) : [];
   const deletions = listDirective(patch, `${deletePrefix}${key}`);
   // Without the directive, the elements of the patch come first, in their order. So an added container comes before the
-  // existing ones.
-  const order = listDirective(patch, `${orderPrefix}${key}`) ?? value;
+  // existing ones. A new list has that order already.
+  const order = listDirective(patch, `${orderPrefix}${key}`) ?? (original.length > 0 ? value : undefined);
   const list = schema?.type === 'list' ? schema : undefined;
   if (!patchStrategies(list).includes('merge')) {
     if (value !== undefined) setOwn(result, key, withoutListDirectives(value, list));
@@ -174,8 +174,8 @@ function mergeElements(original: unknown[], patch: unknown[], list: ListSchema, 
     else if (directive === 'delete') merged = merged.filter((candidate) => !sameKey(candidate, item));
     else changes.push(item);
   }
-  // A replaced list may contain elements with the same merge key, such as two ports with different protocols.
-  if (replaced) return changes.map((item) => mergeMaps({}, item, list.items));
+  // A new or replaced list may contain elements with the same merge key, such as two ports with different protocols.
+  if (replaced || original.length === 0) return changes.map((item) => mergeMaps({}, item, list.items));
   merged = [...merged];
   const positions = positionsByKey(merged, keyOf);
   for (const item of changes) {

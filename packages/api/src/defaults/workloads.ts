@@ -1,3 +1,4 @@
+import { autoscalerFromV1 } from '../conversion.ts';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps.ts';
 import type {
   AutoscalingV1HorizontalPodAutoscaler,
@@ -125,14 +126,21 @@ export function defaultCronJob({ spec }: CronJob): void {
   defaultPodSpec(spec.jobTemplate.spec.template.spec);
 }
 
-export function defaultAutoscalerV1({ spec }: AutoscalingV1HorizontalPodAutoscaler): void {
+/** The CPU utilization in percent that an autoscaler without metrics aims for. */
+const defaultCpuUtilization = 80;
+
+export function defaultAutoscalerV1(autoscaler: AutoscalingV1HorizontalPodAutoscaler): void {
+  const { spec } = autoscaler;
   spec.minReplicas ??= 1;
+  // Metrics other than the CPU utilization are in an annotation, which the conversion reads.
+  if (autoscalerFromV1(autoscaler).spec.metrics === undefined)
+    spec.targetCPUUtilizationPercentage = defaultCpuUtilization;
 }
 
 export function defaultAutoscaler({ spec }: HorizontalPodAutoscaler): void {
   spec.minReplicas ??= 1;
   if ((spec.metrics ?? []).length === 0) {
-    const target = { type: 'Utilization', averageUtilization: 80 };
+    const target = { type: 'Utilization', averageUtilization: defaultCpuUtilization };
     spec.metrics = [{ type: 'Resource', resource: { name: 'cpu', target } }];
   }
   if (spec.behavior === undefined) return;

@@ -6,6 +6,7 @@ import {
   persistentVolumeClaims,
   persistentVolumes,
   podDisruptionBudgets,
+  statefulSets,
   type HorizontalPodAutoscaler,
   type Job,
 } from '@wherry/api';
@@ -125,6 +126,13 @@ describe('autoscalers of both versions are the same objects', () => {
     });
   });
 
+  test('without any metric, v1 has a CPU target of 80 %', async () => {
+    const made = await v1().create({ metadata: of('no-target'), spec: { maxReplicas: 3, scaleTargetRef } });
+    expect(made.spec.targetCPUUtilizationPercentage).toBe(80);
+    const { spec } = await v2().get('no-target', inDefault);
+    expect(spec.metrics).toMatchObject([{ resource: { name: 'cpu', target: { averageUtilization: 80 } } }]);
+  });
+
   test('a client of v1 that changes a label loses nothing of v2', async () => {
     const metrics: HorizontalPodAutoscaler['spec']['metrics'] = [{ type: 'Pods', pods: { metric, target } }];
     const behavior = { scaleUp: { stabilizationWindowSeconds: 30 } };
@@ -194,4 +202,11 @@ test('a disruption budget is not overwritten unseen', async () => {
   expect((await refusal(client.update({ ...made, metadata }))).message).toContain(
     'metadata.resourceVersion: Invalid value: 0: must be specified for an update',
   );
+});
+
+test('the serviceName of a StatefulSet can start with a digit', async () => {
+  const create = (serviceName: string) =>
+    cluster.client.resource(statefulSets).create({ metadata: of('named'), spec: { selector, template, serviceName } });
+  await expect(create('Web')).rejects.toThrow('spec.serviceName: Invalid value: "Web": a lowercase RFC 1123 label');
+  expect((await create('3scale')).spec.serviceName).toBe('3scale');
 });

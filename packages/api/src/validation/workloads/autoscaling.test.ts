@@ -88,7 +88,7 @@ describe('horizontal pod autoscalers', () => {
     expect(createErrors(horizontalPodAutoscalers, autoscaler(more))).toContain(message);
   });
 
-  test('of version v1 are validated like v2, and need no metrics', () => {
+  test('of version v1 are validated like v2, and have the same default metric', () => {
     const object = { metadata, spec: { maxReplicas: 0, scaleTargetRef, targetCPUUtilizationPercentage: 50 } };
     expect(createErrors(horizontalPodAutoscalersV1, object)).toContain(
       'spec.maxReplicas: Invalid value: 0: must be greater than 0',
@@ -97,7 +97,10 @@ describe('horizontal pod autoscalers', () => {
       metadata,
       spec: { maxReplicas: 2, scaleTargetRef },
     });
-    expect(autoscalerFromV1(withDefaults as AutoscalingV1HorizontalPodAutoscaler).spec).not.toHaveProperty('metrics');
+    expect(autoscalerFromV1(withDefaults as AutoscalingV1HorizontalPodAutoscaler).spec).toHaveProperty(
+      'metrics.0.resource.target.averageUtilization',
+      80,
+    );
   });
 
   test('keep the fields that v1 lacks in annotations', () => {

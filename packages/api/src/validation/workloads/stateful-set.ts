@@ -4,7 +4,7 @@ import {
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
-  isDns1035Label,
+  isDns1123Label,
   matchesLabelSelector,
 } from '@wherry/apimachinery';
 import type { ControllerRevision, StatefulSet, StatefulSetSpec } from '../../types/apps.ts';
@@ -26,7 +26,7 @@ import {
 export function* validateStatefulSet(set: StatefulSet): FieldErrors {
   yield* validateStatefulSetSpec(set.spec);
   if (set.spec.serviceName) {
-    yield* invalidWithMessages(isDns1035Label(set.spec.serviceName), set.spec.serviceName, 'spec.serviceName');
+    yield* invalidWithMessages(isDns1123Label(set.spec.serviceName), set.spec.serviceName, 'spec.serviceName');
   }
 }
 

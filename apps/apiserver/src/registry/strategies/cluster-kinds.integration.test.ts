@@ -1,6 +1,7 @@
 import {
   apiServices,
   certificateSigningRequests,
+  endpointSlices,
   ingresses,
   ipAddresses,
   priorityClasses,
@@ -189,4 +190,14 @@ test('who asks is written into the request for everyone', async () => {
   const spec = { request: '', signerName: 'example.com/signer', usages: ['client auth'] };
   const error = await refusal(client.resource(certificateSigningRequests).create({ metadata: { name: 'x' }, spec }));
   expect(error.message).toContain('PEM block type must be CERTIFICATE REQUEST');
+});
+
+test('the generation of an EndpointSlice counts changes of labels, but not of annotations', async () => {
+  const slices = cluster.client.resource(endpointSlices);
+  await slices.create({ metadata: { name: 'counted', namespace: 'default' }, addressType: 'IPv4', endpoints: [] });
+  const generationAfter = async (patch: object) =>
+    (await slices.patch('counted', patch, { type: 'merge', namespace: 'default' })).metadata.generation;
+  expect(await generationAfter({ metadata: { annotations: { a: '1' } } })).toBe(1);
+  expect(await generationAfter({ metadata: { labels: { a: '1' } } })).toBe(2);
+  expect(await generationAfter({ metadata: { labels: { a: '2' } }, ports: [{ port: 80 }] })).toBe(3);
 });

@@ -1,4 +1,5 @@
 import type { Namespace, Node, Service } from '@wherry/api';
+import { semanticEqual } from '@wherry/apimachinery';
 import { dropTypeDependentFields, keepAllocatedValues, normalizeClusterIps } from '../services/allocator.ts';
 import { withInitialStatus, type Allocator, type Strategy } from '../strategy.ts';
 import { clusterStrategies } from './cluster-kinds.ts';
@@ -95,6 +96,11 @@ export function createStrategies(allocators: { services: Allocator }): ReadonlyM
         allowsUnconditionalUpdate: true,
         countsGeneration: true,
         generationFields: ['endpoints', 'ports', 'addressType'],
+        // The labels count too, because they name the Service of the slice.
+        prepareForUpdate({ metadata }, old) {
+          if (!semanticEqual(metadata.labels, old.metadata.labels))
+            metadata.generation = (old.metadata.generation ?? 0) + 1;
+        },
       },
     ],
   ]);

@@ -306,3 +306,19 @@ test('pods can be created without controllers and scheduler, and stay Pending', 
   await podIs(cluster, 'bound', isPodReady);
   expect((await api.get('alone', { namespace })).status?.phase).toBe('Pending');
 });
+
+test('controllers copy integers beyond 2^53 from templates to pods', async () => {
+  await using cluster = await startCluster({ nodes: 1 });
+  const tolerations = [{ key: 'a', effect: 'NoExecute', tolerationSeconds: 2n ** 63n - 1n }];
+  const kinds = ['deployments', 'statefulsets', 'daemonsets'];
+  for (const kind of kinds) {
+    const { metadata, spec } = deployment(kind, 1);
+    const template = { ...spec.template, spec: { ...spec.template.spec, tolerations } };
+    const body = { metadata, spec: { selector: spec.selector, template } };
+    await cluster.client.request({ method: 'POST', path: `/apis/apps/v1/namespaces/default/${kind}`, body });
+  }
+  const readyPods = async () => (await cluster.client.resource(pods).list({ namespace })).items.filter(isPodReady);
+  await expect.poll(readyPods, { timeout: 20_000 }).toHaveLength(kinds.length);
+  const { body } = await cluster.client.raw({ method: 'GET', path: '/api/v1/namespaces/default/pods' });
+  expect(body.toString().match(/"tolerationSeconds":9223372036854775807/g)).toHaveLength(kinds.length);
+});

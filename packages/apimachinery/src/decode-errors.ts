@@ -60,6 +60,7 @@ function describeJsonType(schema: Schema, value: unknown): string {
     case 'boolean':
       return 'bool';
     case 'number':
+    case 'bigint':
       return schema.type === 'integer' || schema.type === 'int-or-string' ? `number ${value}` : 'number';
     default:
       return typeof value;

@@ -1,4 +1,5 @@
 import { type DecodeErrors, type FieldPath, reportError, reportTypeMismatch } from './decode-errors.ts';
+import { isNumeric } from './exact-json.ts';
 import { canonicalQuantity, tryParseQuantity } from './quantity.ts';
 import type { AnySchema, ListSchema, MapSchema, ObjectSchema, Schema } from './schema.ts';
 
@@ -17,11 +18,10 @@ export function decodeScalar(
       return schema.format === undefined ? value : decodeFormat(schema.format, value, findings);
     case 'integer':
       if (typeof value === 'number' && isInteger(value, schema.format)) return value;
-      // Only the parser for custom resources returns bigints. In their metadata, numbers are used as in built-in kinds.
-      if (typeof value === 'bigint' && isInteger(Number(value), schema.format)) return Number(value);
+      if (typeof value === 'bigint' && schema.format === 'int64') return value;
       break;
     case 'number':
-      if (typeof value === 'number') return value;
+      if (isNumeric(value)) return Number(value);
       break;
     case 'boolean':
       if (typeof value === 'boolean') return value;
@@ -41,7 +41,7 @@ function isInteger(value: number, format: 'int32' | 'int64'): boolean {
 }
 
 function decodeQuantity(value: unknown, findings: DecodeErrors): unknown {
-  const text = typeof value === 'number' ? String(value).replace('e+', 'e') : value;
+  const text = isNumeric(value) ? String(value).replace('e+', 'e') : value;
   const parsed = typeof text === 'string' ? tryParseQuantity(text.trim()) : tryParseQuantity('!');
   if (typeof parsed !== 'string') return canonicalQuantity((text as string).trim());
   reportError(findings, parsed);
@@ -56,7 +56,7 @@ function decodeFormat(format: 'byte' | 'date-time' | 'micro-time', value: string
   if (format === 'byte') {
     const text = value.replaceAll(/[\r\n]/g, '');
     if (base64Pattern.test(text)) return text;
-    reportError(findings, `illegal base64 data at input byte ${firstIllegalByte(text)}`);
+    reportError(findings, `illegal base64 data at input byte ${firstIllegalByte(value)}`);
     return undefined;
   }
   if (rfc3339Pattern.test(value) && !Number.isNaN(Date.parse(value))) return formatTime(value, format);
@@ -68,9 +68,14 @@ function decodeFormat(format: 'byte' | 'date-time' | 'micro-time', value: string
   return undefined;
 }
 
+/** Returns the position that Go reports for invalid base64. Line breaks are allowed, and count for the position. */
 function firstIllegalByte(text: string): number {
-  const element = text.search(/[^A-Za-z0-9+/]/);
-  return element < 0 ? text.length - (text.length % 4) : element;
+  const end = text.search(/[^A-Za-z0-9+/\r\n]|$/);
+  const inLastGroup = text.slice(0, end).replaceAll(/[\r\n]/g, '').length % 4;
+  if (end === text.length) return end - inLastGroup;
+  if (inLastGroup < 2) return end;
+  const padding = inLastGroup === 2 ? /^=[\r\n]*(?:=[\r\n]*|$)/ : /^=[\r\n]*/;
+  return end + (padding.exec(text.slice(end))?.[0].length ?? 0);
 }
 
 /** Formats a time in UTC, with whole seconds for metav1.Time and with microseconds for metav1.MicroTime. */

@@ -96,6 +96,13 @@ describe('decoding', () => {
     ['[]', 'json: cannot unmarshal array into Go value of type v1.Thing'],
     ['{"spec":{"resources":{"cpu":"1KK"}}}', "unable to parse quantity's suffix"],
     ['{"spec":{"data":{"a":"%%%"}}}', 'illegal base64 data at input byte 0'],
+    ['{"spec":{"data":{"a":"YQ== "}}}', 'illegal base64 data at input byte 4'],
+    ['{"spec":{"data":{"a":"YQ="}}}', 'illegal base64 data at input byte 3'],
+    ['{"spec":{"data":{"a":"YQ=a"}}}', 'illegal base64 data at input byte 2'],
+    ['{"spec":{"data":{"a":"YWJjY"}}}', 'illegal base64 data at input byte 4'],
+    ['{"spec":{"data":{"a":"YWJj\\n!"}}}', 'illegal base64 data at input byte 5'],
+    ['{"spec":{"data":{"a":"YQ\\n==\\nx"}}}', 'illegal base64 data at input byte 6'],
+    ['{"spec":{"data":{"a":"YWJj\\nYQ\\n"}}}', 'illegal base64 data at input byte 6'],
     [
       '{"spec":{"at":"yesterday"}}',
       'parsing time "yesterday" as "2006-01-02T15:04:05Z07:00": cannot parse "yesterday" as "2006"',

@@ -1,29 +1,93 @@
+/**
+ * JSON with integers of 64 bits. JavaScript's numbers are exact only up to 2^53, so there are two ways to read more:
+ *
+ * - parseExactJson() returns bigints. The apiserver and the command line use it, because they compare and print values.
+ * - parseRoundedJson() returns numbers and remembers the exact values. Clients use it, because controllers calculate
+ *   with these fields, and a calculation that mixes bigints and numbers throws.
+ */
+import { getOwn, setOwn } from './json.ts';
+
 /** JSON.rawJSON(), which TypeScript's types lack. It is needed to write numbers without quotes and without rounding. */
 interface WithRawJson {
   readonly rawJSON: (text: string) => unknown;
 }
 
 /** JSON.stringify() calls this method for bigint values, and would throw without it. */
-Object.defineProperty(BigInt.prototype, 'toJSON', {
-  configurable: true,
-  value(this: bigint) {
-    return (JSON as unknown as WithRawJson).rawJSON(this.toString());
-  },
-});
+Object.defineProperty(BigInt.prototype, 'toJSON', { configurable: true, value: toRawJson });
 
-/**
- * Parses JSON without rounding large integers. Integers beyond 2^53 become bigints, which JSON.stringify() writes in
- * full. As in Go, integers that do not fit 64 bits become floating-point numbers. This is used only for custom resources, because it takes an eighth longer than JSON.parse().
- */
-export function parseExactJson(text: string): unknown {
-  return /\d{16}/.test(text)
-    ? JSON.parse(text, exactNumber as (key: string, value: unknown) => unknown)
-    : JSON.parse(text);
+/** The key for the exact values of an object's rounded fields. A spread and clone() copy it, JSON omits it. */
+const exactFields = Symbol('exact fields');
+
+interface WithExactFields {
+  [exactFields]?: Record<string, bigint>;
 }
 
-function exactNumber(_key: string, value: unknown, { source }: { source?: string }): unknown {
-  if (typeof value !== 'number' || Number.isSafeInteger(value) || source === undefined) return value;
-  if (!/^-?\d+$/.test(source)) return value;
-  const integer = BigInt(source);
-  return integer === BigInt.asIntN(64, integer) ? integer : value;
+/** The number of digits of 2^53. */
+const LARGE_DIGITS = 16;
+
+/** Parses JSON without rounding. Integers beyond 2^53 become bigints, which JSON.stringify() writes in full. */
+export function parseExactJson(text: string): unknown {
+  return mayHaveLargeInteger(text) ? JSON.parse(text, reviveExact) : JSON.parse(text);
+}
+
+/** Parses JSON with rounded numbers. stringifyRoundedJson() restores the exact value of each unchanged number. */
+export function parseRoundedJson(text: string): unknown {
+  return mayHaveLargeInteger(text) ? JSON.parse(text, reviveRounded) : JSON.parse(text);
+}
+
+export function stringifyRoundedJson(value: unknown): string {
+  const text = JSON.stringify(value);
+  return mayHaveLargeInteger(text) ? JSON.stringify(value, restoreExact) : text;
+}
+
+/**
+ * Returns a number if that is exact, and otherwise the bigint. As in Go, integers that do not fit 64 bits become
+ * floating-point numbers.
+ */
+export function jsonInteger(integer: bigint): number | bigint {
+  const rounded = Number(integer);
+  return Number.isSafeInteger(rounded) || integer !== BigInt.asIntN(64, integer) ? rounded : integer;
+}
+
+export function isNumeric(value: unknown): value is number | bigint {
+  return typeof value === 'number' || typeof value === 'bigint';
+}
+
+/**
+ * Whether a JSON text has 16 digits in a place where a number can start. Looking at every 16th character is
+ * enough to find them.
+ */
+function mayHaveLargeInteger(text: string): boolean {
+  for (let end = LARGE_DIGITS - 1; end < text.length; end += LARGE_DIGITS) {
+    if (!isDigit(text.charCodeAt(end))) continue;
+    let start = end;
+    while (start > 0 && isDigit(text.charCodeAt(start - 1))) start--;
+    while (end < text.length && isDigit(text.charCodeAt(end))) end++;
+    if (end - start >= LARGE_DIGITS && (start === 0 || /[-:,[\s]/.test(text.charAt(start - 1)))) return true;
+  }
+  return false;
+}
+
+function isDigit(code: number): boolean {
+  return code >= 0x30 && code <= 0x39;
+}
+
+function reviveExact(_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
+  if (typeof value !== 'number' || Number.isSafeInteger(value) || !/^-?\d{1,19}$/.test(source)) return value;
+  return jsonInteger(BigInt(source));
+}
+
+function reviveRounded(this: WithExactFields, key: string, value: unknown, context?: { source?: string }): unknown {
+  const exact = reviveExact(key, value, context);
+  if (typeof exact === 'bigint') setOwn((this[exactFields] ??= {}), key, exact);
+  return value;
+}
+
+function restoreExact(this: WithExactFields, key: string, value: unknown): unknown {
+  const exact = getOwn(this[exactFields], key);
+  return exact !== undefined && Number(exact) === value ? toRawJson.call(exact) : value;
+}
+
+function toRawJson(this: bigint): unknown {
+  return (JSON as unknown as WithRawJson).rawJSON(this.toString());
 }

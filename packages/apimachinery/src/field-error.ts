@@ -93,7 +93,8 @@ function escapeLikeGo(json: string): string {
 function sortMap(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
   const entries = Object.entries(value);
-  if (!entries.every(([, inner]) => typeof inner === 'string')) return value;
+  // A bigint arrives here as an object with the single key rawJSON, and a copy would not be written as a number.
+  if (entries.length < 2 || !entries.every(([, inner]) => typeof inner === 'string')) return value;
   return Object.fromEntries(entries.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 

@@ -72,8 +72,7 @@ function cloneValue(value: unknown): unknown {
 /** Compares JSON data. A key with the value undefined equals an absent key, but an empty list or map does not. */
 export function deepEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
-  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null)
-    return Number.isNaN(a) && Number.isNaN(b);
+  if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return equalNumbers(a, b);
   if (Array.isArray(a)) {
     if (!Array.isArray(b) || a.length !== b.length) return false;
     for (let i = 0; i < a.length; i++) if (!deepEqual(a[i], b[i])) return false;
@@ -81,6 +80,12 @@ export function deepEqual(a: unknown, b: unknown): boolean {
   }
   if (Array.isArray(b)) return false;
   return equalMaps(a as Record<string, unknown>, b as Record<string, unknown>);
+}
+
+/** A large number such as 1e18 equals the bigint that parseExactJson() returns for its JSON. */
+function equalNumbers(a: unknown, b: unknown): boolean {
+  if (typeof a === 'bigint') return typeof b === 'number' && String(a) === String(b);
+  return typeof b === 'bigint' ? equalNumbers(b, a) : Number.isNaN(a) && Number.isNaN(b);
 }
 
 function equalMaps(a: Record<string, unknown>, b: Record<string, unknown>): boolean {

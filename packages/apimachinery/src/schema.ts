@@ -148,6 +148,7 @@ export const time: StringSchema & Typed<string> = { type: 'string', format: 'dat
 /** A metav1.MicroTime: RFC 3339 with microseconds. */
 export const microTime: StringSchema & Typed<string> = { type: 'string', format: 'micro-time' };
 export const int32: IntegerSchema & Typed<number> = { type: 'integer', format: 'int32' };
+/** In the apiserver and the command line, values beyond 2^53 are bigints. Call Number() before a calculation there. */
 export const int64: IntegerSchema & Typed<number> = { type: 'integer', format: 'int64' };
 /** A number whose published schema has the format `double`. */
 export const double: NumberSchema & Typed<number> = { type: 'number', format: 'double' };

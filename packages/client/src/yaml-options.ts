@@ -1,3 +1,4 @@
+import { jsonInteger } from '@wherry/apimachinery';
 import type { ParseOptions, ScalarTag, SchemaOptions, DocumentOptions } from 'yaml';
 
 type Tags = Extract<NonNullable<SchemaOptions['customTags']>, (...args: never) => unknown>;
@@ -23,4 +24,22 @@ export const yamlOptions: ParseOptions & DocumentOptions & SchemaOptions = {
   merge: true,
   schema: 'yaml-1.1',
   customTags: kubernetesTags,
+};
+
+/** Reads integers beyond 2^53 as bigints, like parseExactJson(). The option `intAsBigInt` would apply to all integers. */
+export const exactIntegerTags: Tags = (tags) =>
+  tags.map((tag) => {
+    if (typeof tag === 'string' || !tag.tag.endsWith(':int')) return tag;
+    const integerTag = tag as ScalarTag;
+    const resolve: ScalarTag['resolve'] = (text, onError, options) => {
+      const value = integerTag.resolve(text, onError, options);
+      if (Number.isSafeInteger(value) || !Number.isFinite(value)) return value;
+      return jsonInteger(integerTag.resolve(text, onError, { ...options, intAsBigInt: true }) as bigint);
+    };
+    return { ...integerTag, resolve };
+  });
+
+export const exactYamlOptions: typeof yamlOptions = {
+  ...yamlOptions,
+  customTags: (tags) => exactIntegerTags(kubernetesTags(tags)),
 };

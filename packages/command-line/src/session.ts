@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { parseExactJson } from '@wherry/apimachinery';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
 import { CliError, UnprefixedError } from './errors.ts';
 import { parseDuration } from './flags.ts';
@@ -83,7 +84,7 @@ export class Session implements AsyncDisposable {
     });
     for (const text of readWarnings(headers['warning'])) this.#io.stderr.write(`Warning: ${text}\n`);
     const text = body.toString('utf8');
-    return (headers['content-type']?.includes('json') ? JSON.parse(text) : text) as T;
+    return (headers['content-type']?.includes('json') ? parseExactJson(text) : text) as T;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -158,3 +158,16 @@ test('a node is cordoned once, and its pods are evicted if possible', async () =
   );
   expect(await out('uncordon n2')).toBe('node/n2 uncordoned\n');
 });
+
+test('apply, patch and get keep integers beyond 2^53', async () => {
+  const manifest = (revision: string) => ({
+    stdin: `apiVersion: apps/v1\nkind: ControllerRevision\nmetadata: {name: large}\ndata: {}\nrevision: ${revision}\n`,
+  });
+  await out('apply -f -', manifest('9223372036854775806'));
+  expect(await out('apply -f -', manifest('9223372036854775806'))).toContain('unchanged');
+  expect(await out('apply -f -', manifest('9223372036854775807'))).toContain('configured');
+  for (const format of ['wide', 'json', 'yaml', 'jsonpath={.revision}', 'go-template={{.revision}}'])
+    expect(await out(`get controllerrevision large -o ${format}`)).toMatch(/(^| )9223372036854775807/);
+  const patch = 'patch controllerrevision large -p {"revision":9007199254740993} -o jsonpath={.revision}';
+  expect(await out(patch)).toBe('9007199254740993');
+});

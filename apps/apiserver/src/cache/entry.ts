@@ -16,8 +16,6 @@ export interface StorageEncoding {
   readonly head: Buffer;
   readonly kind: string;
   readonly apiVersion: string;
-  /** True for custom resources. They can contain integers that a JavaScript number cannot represent exactly. */
-  readonly custom: boolean;
   /** Converts a stored value to the current schema. Only set for resources whose schema can change. */
   readonly renew?: ((value: Buffer) => ConvertedValue) | undefined;
 }
@@ -36,10 +34,10 @@ export function createStorageEncoding(
   storageName: string,
   kind: string,
   apiVersion: string,
-  { custom = false, renew }: { custom?: boolean; renew?: (value: Buffer) => ConvertedValue } = {},
+  { renew }: { renew?: (value: Buffer) => ConvertedValue } = {},
 ): StorageEncoding {
   const head = Buffer.from(`{"kind":${JSON.stringify(kind)},"apiVersion":${JSON.stringify(apiVersion)},"metadata":{`);
-  return { keyPrefix: `/registry/${storageName}/`, head, kind, apiVersion, custom, renew };
+  return { keyPrefix: `/registry/${storageName}/`, head, kind, apiVersion, renew };
 }
 
 /**
@@ -95,8 +93,7 @@ export class Entry implements ReleasableObject, CopyableBytes {
   get object(): KubeObject {
     this.used = true;
     if (this.#object === undefined) {
-      const text = this.#text(this.#bytes);
-      this.#object = (this.encoding.custom ? parseExactJson(text) : JSON.parse(text)) as KubeObject;
+      this.#object = parseExactJson(this.#text(this.#bytes)) as KubeObject;
       if (this.#kept) parsed.add(this);
     }
     return this.#object;

@@ -1,3 +1,4 @@
+import { isNumeric } from '@wherry/apimachinery';
 import { ProtobufWriter } from '../encoding/protobuf/protobuf-writer.ts';
 
 /**
@@ -156,7 +157,7 @@ function named(field: number, name: string, value: readonly Part[]): Part {
 
 interface Field {
   readonly number: number;
-  readonly value: string | number | Double | readonly Part[];
+  readonly value: string | number | bigint | Double | readonly Part[];
 }
 /** A field to encode. Undefined fields are omitted. */
 type Part = Field | undefined;
@@ -181,12 +182,12 @@ function flag(number: number, value: unknown): Part {
   return value === true ? { number, value: 1 } : undefined;
 }
 
-function integer(number: number, value: number): Part {
-  return { number, value: Math.max(0, value) };
+function integer(number: number, value: number | bigint): Part {
+  return { number, value: value < 0 ? 0 : value };
 }
 
-function double(number: number, value: number): Part {
-  return { number, value: new Double(value) };
+function double(number: number, value: number | bigint): Part {
+  return { number, value: new Double(Number(value)) };
 }
 
 const VARINT = 0;
@@ -213,7 +214,7 @@ function headOf(number: number, length: number): Buffer {
 function write(part: Part): void {
   if (part === undefined) return;
   const { number, value } = part;
-  if (typeof value === 'number') {
+  if (isNumeric(value)) {
     writer.varint(value);
     writer.varint(number * 8 + VARINT);
   } else if (value instanceof Double) {

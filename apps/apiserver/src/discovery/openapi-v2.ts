@@ -1,4 +1,5 @@
 import { apiVersionOf, type Resource } from '@wherry/api';
+import { parseExactJson } from '@wherry/apimachinery';
 import { nextTurn } from '../cache/turns.ts';
 import { compressText, type CompressedText } from './compressed-text.ts';
 import { createCompressedDocument, joinWithCommas, type CompressedOpenApiDocument } from './openapi-document.ts';
@@ -90,7 +91,7 @@ export class OpenApiV2Builder {
     const added = new Map<string, object>();
     const known = (id: string): object | undefined => {
       const text = builtIn.definitions.get(id);
-      if (text !== undefined) return JSON.parse(text) as object;
+      if (text !== undefined) return parseExactJson(text) as object;
       const resource = byId.get(id) ?? byId.get(id.replace(/List$/, ''));
       return resource ? createOpenApiPart('v2', '', '', [resource]).definitions[id] : added.get(id);
     };

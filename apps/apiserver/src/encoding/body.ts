@@ -47,13 +47,9 @@ async function parse(context: RequestContext, schema: ObjectSchema, findDuplicat
   const type = requestMediaType(context);
   const body = context.body;
   if (body === undefined || body.length === 0) return { value: undefined, duplicates: [] };
-  if (type === 'application/json')
-    return parseJsonBody(body, findDuplicates, {
-      kind: kindOf(schema),
-      exact: schema.id.startsWith('io.k8s.') === false,
-    });
+  if (type === 'application/json') return parseJsonBody(body, findDuplicates, kindOf(schema));
   if (yamlTypes.has(type)) {
-    const { value, duplicates } = await parseYamlBody(body, schema.id.startsWith('io.k8s.') === false);
+    const { value, duplicates } = await parseYamlBody(body);
     const findings = duplicates.length === 0 ? [] : [`yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`];
     return { value, duplicates: findings };
   }
@@ -80,19 +76,14 @@ async function parseProtobuf(body: Buffer, schema: ObjectSchema): Promise<unknow
 /**
  * Parses a JSON body.
  * @param findDuplicates reports duplicate keys
- * @param options.kind the expected kind, for error messages
- * @param options.exact keeps integers that a JavaScript number cannot represent exactly, for custom resources
+ * @param kind the expected kind, for error messages
  * @throws {StatusError} 400 for invalid JSON
  */
-export function parseJsonBody(
-  body: Buffer,
-  findDuplicates: boolean,
-  { kind = 'JSON', exact = false }: { kind?: string; exact?: boolean } = {},
-): ParsedBody {
+export function parseJsonBody(body: Buffer, findDuplicates: boolean, kind = 'JSON'): ParsedBody {
   const text = body.toString();
   let value: unknown;
   try {
-    value = exact ? parseExactJson(text) : JSON.parse(text);
+    value = parseExactJson(text);
   } catch {
     const why = `couldn't get version/kind; json parse error: ${jsonSyntaxError(text)}`;
     throw badRequest(`the object provided is unrecognized (must be of type ${kind}): ${why} (${summary(body)})`);
@@ -103,14 +94,13 @@ export function parseJsonBody(
 
 /**
  * Parses a YAML body, which can also contain JSON.
- * @param exact keeps integers that a JavaScript number cannot represent exactly, if the body is JSON
  * @throws {StatusError} 400 for invalid YAML
  */
-export async function parseYamlBody(body: Buffer, exact: boolean): Promise<ParsedBody> {
+export async function parseYamlBody(body: Buffer): Promise<ParsedBody> {
   // Clients often send JSON as YAML. The JSON parser is much faster.
   if (/^\s*[{[]/.test(body.subarray(0, 64).toString('latin1'))) {
     try {
-      const { value, duplicates } = parseJsonBody(body, true, { exact });
+      const { value, duplicates } = parseJsonBody(body, true);
       // In case of duplicate keys, the YAML parser must report their lines.
       if (duplicates.length === 0) return { value, duplicates };
     } catch (error) {

@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { parseExactJson } from '@wherry/apimachinery';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
 import type { Answer } from '../request/context.ts';
 import {
@@ -45,7 +46,7 @@ async function reencode(
   { mediaType }: NegotiatedFormat,
 ): Promise<EncodableAnswer> {
   if (!text.startsWith('{')) return answer;
-  const value = JSON.parse(text) as { kind?: unknown; apiVersion?: unknown };
+  const value = parseExactJson(text) as { kind?: unknown; apiVersion?: unknown };
   const { kind, apiVersion } = value;
   if (typeof kind !== 'string' || typeof apiVersion !== 'string') return answer;
   if (mediaType === yamlMediaType) {

@@ -1,5 +1,5 @@
 import { badRequest, checkDepth } from '@wherry/apimachinery';
-import { yamlOptions } from '@wherry/client/yaml-options';
+import { exactYamlOptions } from '@wherry/client/yaml-options';
 import type { CST, Document, Parser } from 'yaml';
 import { isTurnOver, nextTurn } from '../cache/turns.ts';
 
@@ -21,7 +21,7 @@ export async function readYaml(text: string): Promise<ParsedYaml> {
   const { Composer, Lexer, Parser } = await import('yaml');
   const tokens = await tokensOf(text, new Lexer(), new Parser());
   // The library needs quadratic time to find duplicate keys, so duplicateKeys() does it instead.
-  const composer = new Composer({ ...yamlOptions, uniqueKeys: false });
+  const composer = new Composer({ ...exactYamlOptions, uniqueKeys: false });
   const [document] = composer.compose(tokens, true, text.length);
   if (document === undefined) return { value: undefined, duplicates: [] };
   const problem = document.errors[0];

@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Service, WebhookClientConfig } from '@wherry/api';
-import type { JsonMap } from '@wherry/apimachinery';
+import { parseExactJson, type JsonMap } from '@wherry/apimachinery';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
 import { pickReadyEndpoint } from '../registry/services/endpoints.ts';
 
@@ -90,7 +90,7 @@ async function post(url: URL, connection: Connection, { body, signal }: Call, la
   const { statusCode = 0 } = answer;
   if (statusCode < 200 || statusCode > 206) throw new BadAnswer(describeStatus(statusCode, text));
   try {
-    return JSON.parse(text);
+    return parseExactJson(text);
   } catch (error) {
     throw new BadAnswer(`the response is not valid JSON: ${(error as Error).message}`, { cause: error });
   }

@@ -41,7 +41,7 @@ const ATTEMPTS = 3;
 /** Server-side apply (KEP-555): creates or changes the object. */
 export async function applyPatch(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = selectView(context, served);
-  const config = await readConfiguration(context, served);
+  const config = await readConfiguration(context);
   const { name, namespace, subresource } = context.info;
   const options = applyOptions(context);
   const produce = async (live: KubeObject | undefined): Promise<KubeObject> => {
@@ -132,9 +132,9 @@ function decodeApplied(context: RequestContext, served: Served, { object, manage
  * Reads the apply configuration from the body. It is YAML, which includes JSON.
  * @throws {StatusError} 400 if it is malformed
  */
-async function readConfiguration(context: RequestContext, served: Served): Promise<JsonMap> {
+async function readConfiguration(context: RequestContext): Promise<JsonMap> {
   const body = context.body ?? Buffer.alloc(0);
-  const { value, duplicates } = await parseYamlBody(body, served.resource.custom === true).catch((error: unknown) => {
+  const { value, duplicates } = await parseYamlBody(body).catch((error: unknown) => {
     throw error instanceof StatusError ? badRequest(`error decoding YAML: ${error.message}`) : error;
   });
   context.audit?.sent(value);
@@ -162,7 +162,7 @@ export async function applyScalePatch(
   path: readonly string[],
   shape: SubresourceShape,
 ): Promise<Entry> {
-  const scale = await readConfiguration(context, served);
+  const scale = await readConfiguration(context);
   const scaleVersion = 'autoscaling/v1';
   const [apiVersion, kind] = [scale['apiVersion'] ?? '', scale['kind'] ?? ''].map(String) as [string, string];
   if (apiVersion !== scaleVersion || kind !== 'Scale')

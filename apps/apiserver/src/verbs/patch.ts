@@ -107,9 +107,7 @@ export function readPatch(context: RequestContext, served: Served): Patch['apply
 function parsePatch(context: RequestContext, served: Served): Patch {
   const type = requestMediaType(context);
   const strict = fieldValidationOf(context) !== 'Ignore';
-  const { value, duplicates } = parseJsonBody(context.body ?? Buffer.alloc(0), strict, {
-    exact: served.resource.custom === true,
-  });
+  const { value, duplicates } = parseJsonBody(context.body ?? Buffer.alloc(0), strict);
   context.audit?.sent(value);
   if (type === JSON_PATCH) {
     const findings = strict ? [...duplicates, ...unknownInOperations(value)] : [];

@@ -3,6 +3,7 @@ import {
   badRequest,
   getOwn,
   isMap,
+  parseExactJson,
   setOwn,
   type JsonMap,
   type KubeObject,
@@ -140,7 +141,7 @@ function ownFromLastApplied(write: WriteContext, live: KubeObject): FieldSet | u
   if (text === undefined || text === '') return undefined;
   let last: unknown;
   try {
-    last = JSON.parse(text);
+    last = parseExactJson(text);
   } catch {
     // Anyone can write the annotation. An invalid one is ignored.
     return undefined;

@@ -129,7 +129,9 @@ function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (typeof value !== 'object' || value === null) return value;
   const entries = Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1));
-  return Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
+  const fields = Object.fromEntries(entries.map(([key, inner]) => [key, sorted(inner)]));
+  // The first spread sets the order. The second copies the exact values of large integers, whose key is a symbol.
+  return { ...fields, ...value, ...fields };
 }
 
 /**

@@ -10,7 +10,7 @@ export interface Column<T> {
   /** Columns with priority 0 are always shown, others only with `-o wide`. */
   priority: number;
   /** The value of the column; null if the object has none. */
-  cell(object: T, now: Date): string | number | boolean | null;
+  cell(object: T, now: Date): string | number | bigint | boolean | null;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { parseExactJson } from '../exact-json.ts';
 import { exceedsDepth, isMap, type JsonMap } from '../json.ts';
 import { leafNode, sortFieldSet, type FieldSet } from './field-set.ts';
 
@@ -46,7 +47,7 @@ function parseElement(element: string): string | undefined {
 
 function parseJson(text: string): unknown {
   try {
-    return JSON.parse(text) as unknown;
+    return parseExactJson(text);
   } catch {
     // The caller reports that the field set is invalid.
     return undefined;
@@ -70,7 +71,7 @@ export function formatElement(element: string): string {
     case 'f':
       return `.${text}`;
     case 'k': {
-      const keys = Object.entries(JSON.parse(text) as JsonMap);
+      const keys = Object.entries(parseExactJson(text) as JsonMap);
       return `[${keys.map(([name, value]) => `${name}=${JSON.stringify(value)}`).join(',')}]`;
     }
     case 'v':

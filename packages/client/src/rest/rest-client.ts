@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { KubeObject } from '@wherry/apimachinery';
+import { parseRoundedJson, stringifyRoundedJson, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import type { WebSocket } from 'ws';
 import { tlsIdentity, type ClientConfig, type TlsIdentity } from '../client-config.ts';
@@ -71,7 +71,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
     if (body.length === 0) return undefined as T;
     const text = body.toString('utf8');
     if (headers['content-type']?.includes('json') !== true) return text as T;
-    return JSON.parse(text) as T;
+    return parseRoundedJson(text) as T;
   }
 
   /** Sends a request and returns the response with its unparsed body. @throws {StatusError | ConnectionError} */
@@ -278,7 +278,7 @@ function pathOnServer(server: URL, path: string, query: Query | undefined): stri
 function encodeBody(body: unknown): Buffer | undefined {
   if (body === undefined) return undefined;
   if (Buffer.isBuffer(body)) return body;
-  return Buffer.from(typeof body === 'string' ? body : JSON.stringify(body));
+  return Buffer.from(typeof body === 'string' ? body : stringifyRoundedJson(body));
 }
 
 async function readBody(response: TransportResponse, signal: AbortSignal): Promise<Buffer> {

@@ -1,4 +1,4 @@
-import { StatusError, type Status, type WatchEvent } from '@wherry/apimachinery';
+import { parseRoundedJson, StatusError, type Status, type WatchEvent } from '@wherry/apimachinery';
 import { LineSplitter } from './line-splitter.ts';
 import type { StreamResponse } from './request.ts';
 import { incompleteResponse, toConnectionError } from '../transport/transport.ts';
@@ -18,7 +18,8 @@ export async function* watchBatches<T>(
   try {
     for await (const chunk of response.body) {
       const batch: WatchEvent<T>[] = [];
-      for (const line of lines.push(chunk as Buffer)) batch.push(JSON.parse(line.toString('utf8')) as WatchEvent<T>);
+      for (const line of lines.push(chunk as Buffer))
+        batch.push(parseRoundedJson(line.toString('utf8')) as WatchEvent<T>);
       const failed = batch.findIndex((event) => event.type === 'ERROR');
       if (failed === -1) {
         if (batch.length > 0) yield batch;

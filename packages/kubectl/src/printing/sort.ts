@@ -1,3 +1,4 @@
+import { isNumeric } from '@wherry/apimachinery';
 import { CliError } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
 import { parseRelaxedJsonPath } from '../templates/jsonpath-parser.ts';
@@ -13,7 +14,7 @@ export function sortByPath<T>(items: readonly T[], path: string, objectOf: (item
 function compareValues(a: unknown, b: unknown): number {
   if (a === undefined || a === null) return b === undefined || b === null ? 0 : -1;
   if (b === undefined || b === null) return 1;
-  if (typeof a === 'number' && typeof b === 'number') return a - b;
+  if (isNumeric(a) && isNumeric(b)) return a < b ? -1 : a > b ? 1 : 0;
   const [left, right] = [formatGoValue(a), formatGoValue(b)];
   const [x, y] = [quantity(left), quantity(right)];
   return x !== undefined && y !== undefined ? x - y : naturalOrder(left, right);

@@ -1,3 +1,4 @@
+import { parseExactJson } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
@@ -72,7 +73,7 @@ test('every value can be written and read again', () => {
     fc.property(
       fc.oneof(fc.jsonValue(), fc.dictionary(fc.constantFrom('<<', '=', 'y', '1'), fc.jsonValue())),
       (value) => {
-        const copy: unknown = JSON.parse(JSON.stringify(value));
+        const copy = parseExactJson(JSON.stringify(value));
         const manifest = { apiVersion: 'v1', kind: 'X', metadata: {}, value: copy };
         expect(parseManifests(toYaml(manifest), 'x')[0]?.object).toEqual(manifest);
       },

@@ -1,7 +1,8 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
+import { parseExactJson } from '@wherry/apimachinery';
 import { parseAllDocuments } from 'yaml';
-import { yamlOptions } from '@wherry/client/yaml-options';
+import { exactYamlOptions } from '@wherry/client/yaml-options';
 import { CliError, type Io, readAll } from '@wherry/command-line';
 import { fieldAt, isUnstructured, type Unstructured } from './unstructured.ts';
 
@@ -60,12 +61,12 @@ export function parseManifests(text: string, source: string): Manifest[] {
 function parseValues(text: string, source: string): unknown[] {
   if (/^\s*\{/.test(text)) {
     try {
-      return [JSON.parse(text)];
+      return [parseExactJson(text)];
     } catch {
       // YAML can start with a brace too. If the text is neither JSON nor YAML, the YAML parser reports the error.
     }
   }
-  const documents = parseAllDocuments(text, { ...yamlOptions, uniqueKeys: true });
+  const documents = parseAllDocuments(text, { ...exactYamlOptions, uniqueKeys: true });
   return (Array.isArray(documents) ? documents : []).flatMap((document) => {
     const [problem] = document.errors;
     if (problem) {

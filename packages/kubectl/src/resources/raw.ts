@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { parseExactJson } from '@wherry/apimachinery';
 import { CliError, type Invocation, readAll } from '@wherry/command-line';
 
 /** Sends a file unchanged for `create --raw` and `replace --raw`, and prints the response unchanged. */
@@ -23,7 +24,7 @@ export async function sendRaw(
     method,
     path,
     query: parameters,
-    body: JSON.parse(text) as unknown,
+    body: parseExactJson(text),
     signal: io.signal,
     timeoutMs: session.timeoutMs,
   });

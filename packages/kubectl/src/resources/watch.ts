@@ -1,3 +1,4 @@
+import { parseExactJson } from '@wherry/apimachinery';
 import type { Session } from '@wherry/command-line';
 import type { Unstructured } from './unstructured.ts';
 
@@ -21,7 +22,7 @@ export async function* watchEvents<T = Unstructured>(
   const answer = await client.stream({ ...request, timeoutMs: session.timeoutMs ?? Number.POSITIVE_INFINITY });
   try {
     for await (const line of readLines(answer.body)) {
-      const frame = JSON.parse(line) as { type: string; object: unknown };
+      const frame = parseExactJson(line) as { type: string; object: unknown };
       if (frame.type === 'BOOKMARK') continue;
       if (frame.type === 'ERROR') {
         const status = frame.object as { message?: string };

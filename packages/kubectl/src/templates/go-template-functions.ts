@@ -1,3 +1,4 @@
+import { isNumeric } from '@wherry/apimachinery';
 import { TemplateError } from './go-template-parser.ts';
 import { formatGoValue } from './go-text.ts';
 
@@ -69,11 +70,10 @@ function indexOf(value: unknown, key: unknown): unknown {
 }
 
 function order(a: unknown, b: unknown): number {
-  if (typeof a !== typeof b || (typeof a !== 'number' && typeof a !== 'string')) {
+  if (!(isNumeric(a) && isNumeric(b)) && !(typeof a === 'string' && typeof b === 'string')) {
     throw new TemplateError('incompatible types for comparison');
   }
-  const [x, y] = [a, b as typeof a];
-  return x < y ? -1 : x > y ? 1 : 0;
+  return a < b ? -1 : a > b ? 1 : 0;
 }
 
 function formatGo(format: string, args: readonly unknown[]): string {
@@ -95,7 +95,7 @@ function formatVerb(verb: string, value: unknown, precision: number | undefined)
     case 'f':
       return Number(value).toFixed(precision ?? 6);
     case 'x':
-      return typeof value === 'number' ? value.toString(16) : Buffer.from(formatGoValue(value)).toString('hex');
+      return isNumeric(value) ? value.toString(16) : Buffer.from(formatGoValue(value)).toString('hex');
     case 'T':
       return typeof value;
     default:

@@ -1,4 +1,4 @@
-import { setOwn, type JsonMap, type JsonPatchOperation } from '@wherry/apimachinery';
+import { jsonInteger, setOwn, type JsonMap, type JsonPatchOperation } from '@wherry/apimachinery';
 import type { Environment, StructDefinition } from '../../extensions/schemas/cel/language/environment.ts';
 import { dynType, stringType, structType } from '../../extensions/schemas/cel/language/types.ts';
 import {
@@ -117,11 +117,11 @@ function misplaced(value: unknown, expected: string): string[] {
 }
 
 function jsonOf(value: unknown): unknown {
-  if (typeof value === 'bigint') return Number(value);
+  if (typeof value === 'bigint') return jsonInteger(value);
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(jsonOf);
   if (value instanceof Date) return value.toISOString().replace('.000Z', 'Z');
-  if (value instanceof UnsignedInt) return Number(value.value);
+  if (value instanceof UnsignedInt) return jsonInteger(value.value);
   if (!isMapValue(value) && !(value instanceof ObjectValue))
     throw new Error('expression evaluated to a type that could not marshal to JSON');
   const result: JsonMap = {};

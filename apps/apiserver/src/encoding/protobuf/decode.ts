@@ -1,4 +1,4 @@
-import { setOwn, type JsonMap, type ObjectSchema, type Schema } from '@wherry/apimachinery';
+import { parseExactJson, setOwn, type JsonMap, type ObjectSchema, type Schema } from '@wherry/apimachinery';
 import { envelopeMagic } from './encode.ts';
 import { protobufMessageForSchema, type ProtobufMessage, type ProtobufField } from './messages.ts';
 import { ProtobufReader } from './protobuf-reader.ts';
@@ -130,8 +130,8 @@ function readTime(reader: ProtobufReader, micro: boolean): string | undefined {
   let seconds = 0;
   let nanos = 0;
   while (reader.next()) {
-    if (reader.number === 1) seconds = reader.value;
-    if (reader.number === 2) nanos = reader.value;
+    if (reader.number === 1) seconds = Number(reader.value);
+    if (reader.number === 2) nanos = Number(reader.value);
   }
   // Go encodes a missing time as the zero time.
   if ((seconds === 0 && nanos === 0) || seconds <= -62_135_596_800) return undefined;
@@ -147,7 +147,7 @@ function readIntOrString(reader: ProtobufReader): number | string {
   let text = '';
   while (reader.next()) {
     if (reader.number === 1) isString = reader.value === 1;
-    if (reader.number === 2) integer = reader.value;
+    if (reader.number === 2) integer = Number(reader.value);
     if (reader.number === 3) text = reader.text;
   }
   return isString ? text : integer;
@@ -161,7 +161,7 @@ function firstText(reader: ProtobufReader): string {
 /** Reads a RawExtension or FieldsV1, which contain JSON. */
 function readRaw(reader: ProtobufReader): unknown {
   const text = firstText(reader);
-  return text === '' ? undefined : (JSON.parse(text) as unknown);
+  return text === '' ? undefined : parseExactJson(text);
 }
 
 /**

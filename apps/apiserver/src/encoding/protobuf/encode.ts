@@ -98,11 +98,11 @@ function writeValue(number: number, schema: Schema, value: unknown): void {
       writer.varint((number << 3) | VARINT);
       return;
     case 'integer':
-      writer.varint(value as number);
+      writer.varint(value as number | bigint);
       writer.varint((number << 3) | VARINT);
       return;
     case 'number':
-      writer.double(value as number);
+      writer.double(Number(value));
       writer.varint((number << 3) | EIGHT_BYTES);
       return;
     default:

@@ -1,3 +1,5 @@
+import { jsonInteger } from '@wherry/apimachinery';
+
 const MAX_VARINT_BYTES = 10;
 
 /**
@@ -10,7 +12,7 @@ export class ProtobufReader {
   /** The wire type: 0 varint, 1 eight bytes, 2 length-delimited, 5 four bytes. */
   type = 0;
   /** The value of a varint field, as a signed number (int32 or int64). */
-  value = 0;
+  value: number | bigint = 0;
   #bytesFrom = 0;
   #bytesTo = 0;
   readonly #message: Buffer;
@@ -25,7 +27,7 @@ export class ProtobufReader {
 
   next(): boolean {
     if (this.#at >= this.#end) return false;
-    const tag = this.#varint();
+    const tag = Number(this.#varint());
     this.type = tag & 7;
     this.number = tag >>> 3;
     switch (this.type) {
@@ -36,7 +38,7 @@ export class ProtobufReader {
         this.#skip(8);
         return true;
       case 2:
-        this.#skip(this.#varint());
+        this.#skip(Number(this.#varint()));
         return true;
       case 5:
         this.#skip(4);
@@ -64,9 +66,9 @@ export class ProtobufReader {
   }
 
   /** The values of a packed repeated field. */
-  packed(): number[] {
+  packed(): (number | bigint)[] {
     const reader = this.inner;
-    const values: number[] = [];
+    const values: (number | bigint)[] = [];
     while (reader.#at < reader.#end) values.push(reader.#varint());
     return values;
   }
@@ -77,7 +79,7 @@ export class ProtobufReader {
     this.#bytesTo = this.#at += length;
   }
 
-  #varint(): number {
+  #varint(): number | bigint {
     let value = 0;
     let unit = 1;
     for (let i = 0; i < MAX_VARINT_BYTES; i++) {
@@ -91,13 +93,11 @@ export class ProtobufReader {
   }
 
   /** Reads a varint again that is negative or not a safe integer. */
-  #large(length: number): number {
+  #large(length: number): number | bigint {
     let value = 0n;
     for (let i = 0; i < length; i++) {
       value |= BigInt(this.#message[this.#at - length + i]! & 0x7f) << BigInt(7 * i);
     }
-    const signed = Number(BigInt.asIntN(64, value));
-    if (!Number.isSafeInteger(signed)) throw new Error('proto: integer out of range');
-    return signed;
+    return jsonInteger(BigInt.asIntN(64, value));
   }
 }

@@ -31,9 +31,9 @@ export class ProtobufWriter {
   }
 
   /** Writes an integer as a varint. As in Go, negative numbers need ten bytes. */
-  varint(value: number): void {
+  varint(value: number | bigint): void {
     this.#reserve(10);
-    if (value < 0 || value > Number.MAX_SAFE_INTEGER) {
+    if (typeof value === 'bigint' || value < 0 || value > Number.MAX_SAFE_INTEGER) {
       this.#bigVarint(BigInt.asUintN(64, BigInt(value)));
       return;
     }

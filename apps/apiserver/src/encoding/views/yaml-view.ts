@@ -1,4 +1,4 @@
-import type { ListMeta } from '@wherry/apimachinery';
+import { parseExactJson, type ListMeta } from '@wherry/apimachinery';
 import type { Entry } from '../../cache/entry.ts';
 import { joinBodyPieces, type BodyPiece } from '../../cache/body-piece.ts';
 import { toYaml, listToYaml } from '../yaml.ts';
@@ -31,5 +31,5 @@ function* listOf(form: JsonForm, entries: readonly Entry[], meta: ListMeta): Ite
 }
 
 function parsed(pieces: readonly BodyPiece[]): unknown {
-  return JSON.parse(joinBodyPieces(pieces).toString());
+  return parseExactJson(joinBodyPieces(pieces).toString());
 }

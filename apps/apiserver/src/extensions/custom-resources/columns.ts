@@ -1,6 +1,6 @@
 import type { CustomResourceColumnDefinition } from '@wherry/api';
 import { ageSince, type Column } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
+import { isNumeric, type KubeObject } from '@wherry/apimachinery';
 import { parseJsonPath } from '../schemas/json-path.ts';
 
 const name: Column<KubeObject> = {
@@ -47,13 +47,14 @@ function columnOf(definition: CustomResourceColumnDefinition): Column<KubeObject
   };
 }
 
-function cellOf(type: string, value: unknown, now: Date): string | number | boolean | null {
+function cellOf(type: string, value: unknown, now: Date): string | number | bigint | boolean | null {
   if (value === null || value === undefined) return null;
   switch (type) {
     case 'integer':
+      if (typeof value === 'bigint') return value;
       return typeof value === 'number' ? Math.trunc(value) : null;
     case 'number':
-      return typeof value === 'number' ? value : null;
+      return isNumeric(value) ? Number(value) : null;
     case 'boolean':
       return typeof value === 'boolean' ? value : null;
     case 'date':

@@ -73,13 +73,11 @@ function assemble(
   const storageName = `${storage.plural}.${storage.group}`;
   const encodings = new Map<string, StorageEncoding>();
   const encodingOf = (apiVersion: string): StorageEncoding => {
-    const known =
-      encodings.get(apiVersion) ?? createStorageEncoding(storageName, storage.kind, apiVersion, { custom: true });
+    const known = encodings.get(apiVersion) ?? createStorageEncoding(storageName, storage.kind, apiVersion);
     encodings.set(apiVersion, known);
     return known;
   };
   const encoding: StorageEncoding = createStorageEncoding(storageName, storage.kind, apiVersionOf(storage), {
-    custom: true,
     renew: (value) => renewed(value, resources, storage, encoding, convert && encodingOf),
   });
   const cache = new WatchCache(encoding);

@@ -189,7 +189,7 @@ function amount(props: JSONSchemaProps): ValueCheck | undefined {
       const detail = `Checked value must be of type ${type} with format ${format} in ${path}`;
       errors.push(fieldInvalid('<nil>', '', detail));
     }
-    if (multipleOf !== undefined && !isMultiple(Number(value), multipleOf))
+    if (multipleOf !== undefined && !isMultiple(Number(value), Number(multipleOf)))
       errors.push(bodyError(path, value, `should be a multiple of ${multipleOf}`));
     if (maximum !== undefined && (props.exclusiveMaximum ? value >= maximum : value > maximum))
       errors.push(bodyError(path, value, `should be ${below} ${maximum}`));

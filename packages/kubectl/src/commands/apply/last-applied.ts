@@ -1,3 +1,4 @@
+import { parseExactJson } from '@wherry/apimachinery';
 import { toCompactJson } from '../../printing/json.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 
@@ -8,7 +9,7 @@ export const serverSideApplyManager = 'kubectl';
 
 export function lastAppliedOf(object: Unstructured): Unstructured | undefined {
   const text = object.metadata.annotations?.[lastAppliedAnnotation];
-  return text === undefined ? undefined : (JSON.parse(text) as Unstructured);
+  return text === undefined ? undefined : (parseExactJson(text) as Unstructured);
 }
 
 /** Returns the object with a last-applied-configuration annotation, which contains the object itself. */

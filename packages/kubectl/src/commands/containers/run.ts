@@ -1,4 +1,4 @@
-import { mergePatch } from '@wherry/apimachinery';
+import { mergePatch, parseExactJson } from '@wherry/apimachinery';
 import { array, bool, CliError, defineCommand, duration, string } from '@wherry/command-line';
 import { builtInResource, createFromFlags, createFlags } from '../create/create-from-flags.ts';
 import { parseLabelPairs } from '../../resources/labels.ts';
@@ -78,7 +78,7 @@ function applyOverrides(pod: Record<string, unknown>, overrides: string): Record
   if (overrides === '') return pod;
   let patch: unknown;
   try {
-    patch = JSON.parse(overrides);
+    patch = parseExactJson(overrides);
   } catch (error) {
     throw new CliError(`invalid --overrides: ${(error as Error).message}`);
   }

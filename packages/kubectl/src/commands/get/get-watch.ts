@@ -1,3 +1,4 @@
+import { parseExactJson } from '@wherry/apimachinery';
 import { CliError, statusOf, throwCollected } from '@wherry/command-line';
 import { splitOutputFlag } from '../../printing/printer.ts';
 import { formatTable, type ServerTable, type TableColumn } from '../../printing/table.ts';
@@ -47,7 +48,7 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
   });
   try {
     for await (const line of readLines(answer.body)) {
-      const frame = JSON.parse(line) as WatchFrame;
+      const frame = parseExactJson(line) as WatchFrame;
       if (frame.type === 'BOOKMARK') continue;
       if (frame.type === 'ERROR') throw Object.assign(new Error('watch'), { status: frame.object });
       show.next(frame);

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { parse } from 'yaml';
+import { exactIntegerTags } from '@wherry/client/yaml-options';
 import { CliError, defineCommand, fileErrorReason, isStatusReason, string, throwCollected } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { apiVersionOf, resourcePath } from '../../resources/api-resource.ts';
@@ -46,7 +47,7 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     const text = flags.patch || (await readPatchFile(flags['patch-file'], io.cwd));
     let body: unknown;
     try {
-      body = parse(text, { maxAliasCount: 100 });
+      body = parse(text, { maxAliasCount: 100, customTags: exactIntegerTags });
     } catch (error) {
       throw new CliError(`unable to parse ${JSON.stringify(text)}: ${(error as Error).message.split('\n')[0]}`);
     }

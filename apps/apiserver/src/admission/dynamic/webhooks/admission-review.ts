@@ -1,4 +1,4 @@
-import { isMap, StatusError, type JsonMap, type StatusDetails } from '@wherry/apimachinery';
+import { isMap, parseExactJson, StatusError, type JsonMap, type StatusDetails } from '@wherry/apimachinery';
 import { checkReviewResponse } from '../../../extensions/webhook-client.ts';
 import type { VersionedAttributes } from '../versioned-attributes.ts';
 
@@ -68,7 +68,7 @@ export function parseAdmissionReview(
 }
 
 function readPatch(encoded: string): readonly unknown[] {
-  const patch: unknown = JSON.parse(Buffer.from(encoded, 'base64').toString());
+  const patch = parseExactJson(Buffer.from(encoded, 'base64').toString());
   if (patch === null) return [];
   if (!Array.isArray(patch)) throw new Error('response.patch is not a list of operations');
   return patch;

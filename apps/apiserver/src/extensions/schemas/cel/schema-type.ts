@@ -134,13 +134,13 @@ function textType(props: JSONSchemaProps): SchemaType {
 
 /** Returns the maximum size of a string in bytes. A character can have four. */
 function stringLimit({ maxLength, enum: values }: JSONSchemaProps): number {
-  if (maxLength !== undefined) return Math.max(0, maxLength) * 4;
+  if (maxLength !== undefined) return Math.max(0, Number(maxLength)) * 4;
   if (values === undefined || values.length === 0) return MAX_REQUEST_BYTES - 2;
   return Math.max(0, ...values.map((value) => (typeof value === 'string' ? Buffer.byteLength(value) : 0)));
 }
 
 function limited(limit: number | undefined): number | undefined {
-  return limit === undefined ? undefined : Math.max(0, limit);
+  return limit === undefined ? undefined : Math.max(0, Number(limit));
 }
 
 const reserved = new Set(

@@ -13,6 +13,7 @@ import { celIdentifiersOf, withObjectProperties } from './schema-type.ts';
 export function toCelValue(json: unknown, props: JSONSchemaProps, isRoot: boolean): unknown {
   if (Array.isArray(json)) return convertList(json, props);
   if (isMap(json)) return convertMap(json, props, isRoot);
+  if (typeof json === 'bigint' && props.type === 'number') return Number(json);
   if (typeof json === 'number') {
     const isWhole = props.type === 'integer' || props['x-kubernetes-int-or-string'] || props.type === undefined;
     return isWhole && Number.isInteger(json) ? BigInt(json) : json;

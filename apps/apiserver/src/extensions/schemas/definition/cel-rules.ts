@@ -50,7 +50,7 @@ function partsOf({ props, path, count, unmatched }: Place): Place[] {
     props: inner,
     path: `${path}.${name}`,
     isRoot: inner['x-kubernetes-embedded-resource'] === true,
-    count: count === undefined || limit === undefined ? undefined : count * Math.max(0, limit),
+    count: count === undefined || limit === undefined ? undefined : count * Math.max(0, Number(limit)),
     unmatched: isMatched ? unmatched : path,
   });
   return [

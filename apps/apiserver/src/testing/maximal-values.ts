@@ -95,7 +95,7 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   },
   'io.k8s.api.core.v1.NodeSelectorTerm': { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n1'] }] },
   'io.k8s.api.core.v1.NodeFeatures': { supplementalGroupsPolicy: true },
-  'io.k8s.api.core.v1.PersistentVolumeClaim': { kind: null, apiVersion: null },
+  'io.k8s.api.core.v1.PersistentVolumeClaim': { kind: null, apiVersion: null, metadata: { name: 'claim', labels } },
   'io.k8s.api.events.v1.Event': { type: 'Normal', regarding: { kind: 'Pod', name: 'p', namespace: 'default' } },
   // Volumes of type gitRepo are rejected, because hooks of the repository would run on the node.
   'io.k8s.api.core.v1.Volume': { gitRepo: null },

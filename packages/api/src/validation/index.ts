@@ -126,7 +126,7 @@ import {
 const validatorsByKind: Readonly<Record<string, Validator>> = {
   '/ConfigMap': { create: validateConfigMap, update: validateConfigMapUpdate },
   '/Endpoints': { create: validateEndpoints },
-  '/Event': { create: validateCoreEvent },
+  '/Event': { name: isPathSegmentName, create: validateCoreEvent },
   '/LimitRange': { create: validateLimitRange },
   '/Namespace': { name: isDns1123Label, create: validateNamespace, status: validateNamespaceStatus },
   '/Node': { create: validateNode, update: validateNodeUpdate, status: validateNodeStatus },
@@ -170,6 +170,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   'apps/Deployment': { create: validateDeployment, update: validateDeploymentUpdate, status: validateReplicaCounts },
   'apps/ReplicaSet': { create: validateReplicaSet, update: validateReplicaSetUpdate, status: validateReplicaCounts },
   'apps/StatefulSet': {
+    name: isDns1123Label,
     create: validateStatefulSet,
     update: validateStatefulSetUpdate,
     status: validateStatefulSetStatus,

@@ -60,3 +60,10 @@ describe('other core kinds', () => {
     expect(createErrors(serviceAccounts, { metadata })).toEqual([]);
   });
 });
+
+test('the name of an event can contain the name of any object', () => {
+  const involvedObject = { kind: 'ClusterRole', name: 'system:node' };
+  const named = (name: string) => ({ metadata: { ...metadata, name }, involvedObject });
+  expect(createErrors(events, named('system:node.17a8'))).toEqual([]);
+  expect(createErrors(events, named('a/b'))).toEqual([`metadata.name: Invalid value: "a/b": may not contain '/'`]);
+});

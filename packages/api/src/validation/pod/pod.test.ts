@@ -368,3 +368,14 @@ describe('pods', () => {
     ]);
   });
 });
+
+test('preferred node affinity and topology spread can name labels that no node can have', () => {
+  const term = { matchExpressions: [{ key: 'zone', operator: 'In', values: ['a b'] }] };
+  const errorsOf = (spec: object) => createErrors(pods, { metadata, spec: { containers: [container], ...spec } });
+  const preferred = { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: term }] };
+  const required = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } };
+  expect(errorsOf({ affinity: { nodeAffinity: preferred } })).toEqual([]);
+  expect(errorsOf({ affinity: { nodeAffinity: required } })).toEqual([expect.stringContaining('a valid label')]);
+  const constraint = { maxSkew: 1, topologyKey: 'a b', whenUnsatisfiable: 'ScheduleAnyway' };
+  expect(errorsOf({ topologySpreadConstraints: [constraint] })).toEqual([]);
+});

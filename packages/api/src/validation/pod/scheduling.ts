@@ -39,7 +39,7 @@ export function* validateAffinity(rules: Affinity | undefined, field: string): F
   for (const [index, term] of (node?.[preferredTermsField] ?? []).entries()) {
     const path = `${field}.nodeAffinity.${preferredTermsField}[${index}]`;
     yield* validateWeight(term.weight, path);
-    yield* validateNodeSelectorTerm(term.preference, `${path}.preference`);
+    yield* validateNodeSelectorTerm(term.preference, `${path}.preference`, 'preferred');
   }
   yield* validatePodAffinity(rules?.podAffinity, `${field}.podAffinity`);
   yield* validatePodAffinity(rules?.podAntiAffinity, `${field}.podAntiAffinity`);
@@ -53,12 +53,17 @@ export function* validateNodeSelector(selector: NodeSelector, field: string): Fi
   const terms = `${field}.nodeSelectorTerms`;
   if (selector.nodeSelectorTerms.length === 0) yield fieldRequired(terms, 'must have at least one node selector term');
   for (const [index, term] of selector.nodeSelectorTerms.entries())
-    yield* validateNodeSelectorTerm(term, `${terms}[${index}]`);
+    yield* validateNodeSelectorTerm(term, `${terms}[${index}]`, 'required');
 }
 
-function* validateNodeSelectorTerm(term: NodeSelectorTerm, field: string): FieldErrors {
+function* validateNodeSelectorTerm(term: NodeSelectorTerm, field: string, use: 'preferred' | 'required'): FieldErrors {
   for (const [index, requirement] of (term.matchExpressions ?? []).entries()) {
-    yield* validateNodeSelectorRequirement(requirement, `${field}.matchExpressions[${index}]`);
+    const path = `${field}.matchExpressions[${index}]`;
+    yield* validateNodeSelectorRequirement(requirement, path);
+    // A preference for an invalid value does not prevent scheduling, so upstream accepts it.
+    if (use === 'preferred') continue;
+    for (const [i, value] of (requirement.values ?? []).entries())
+      yield* invalidWithMessages(isLabelValue(value), value, `${path}.values[${i}]`);
   }
   for (const [index, requirement] of (term.matchFields ?? []).entries()) {
     yield* validateNodeFieldSelectorRequirement(requirement, `${field}.matchFields[${index}]`);
@@ -92,8 +97,6 @@ function* validateNodeSelectorRequirement(
       yield fieldInvalid(`${field}.operator`, operator, 'not a valid selector operator');
   }
   yield* validateQualifiedName(key, `${field}.key`);
-  for (const [i, value] of values.entries())
-    yield* invalidWithMessages(isLabelValue(value), value, `${field}.values[${i}]`);
 }
 
 function* validateNodeFieldSelectorRequirement(
@@ -183,7 +186,6 @@ export function* validateTopologySpreadConstraints(
     const { maxSkew, topologyKey, whenUnsatisfiable, minDomains } = constraint;
     if (maxSkew <= 0) yield fieldInvalid(`${path}.maxSkew`, maxSkew, 'must be greater than zero');
     if (topologyKey === '') yield fieldRequired(`${path}.topologyKey`, 'can not be empty');
-    else yield* validateQualifiedName(topologyKey, `${path}.topologyKey`);
     if (!['DoNotSchedule', 'ScheduleAnyway'].includes(whenUnsatisfiable)) {
       yield fieldNotSupported(`${path}.whenUnsatisfiable`, whenUnsatisfiable, ['DoNotSchedule', 'ScheduleAnyway']);
     }

@@ -28,6 +28,8 @@ export function* validateStatefulSet(set: StatefulSet): FieldErrors {
   if (set.spec.serviceName) {
     yield* invalidWithMessages(isDns1123Label(set.spec.serviceName), set.spec.serviceName, 'spec.serviceName');
   }
+  for (const [i, { metadata }] of (set.spec.volumeClaimTemplates ?? []).entries())
+    if (!metadata.name) yield fieldRequired(`spec.volumeClaimTemplates[${i}].metadata.name`);
 }
 
 function* validateStatefulSetSpec(spec: StatefulSetSpec): FieldErrors {
@@ -64,7 +66,7 @@ function* validateStatefulSetSpec(spec: StatefulSetSpec): FieldErrors {
 
 /** Returns the pod template with the volumes for the volumeClaimTemplates, which replace volumes with the same name. */
 function withClaims({ template, volumeClaimTemplates = [] }: StatefulSetSpec): PodTemplateSpec {
-  // Upstream accepts claims without a name.
+  // Stored StatefulSets can have claims without a name, and updates cannot correct them.
   const named = volumeClaimTemplates.filter(({ metadata }) => metadata.name);
   const claims = named.map(({ metadata: { name } }) => ({ name, persistentVolumeClaim: { claimName: name } }));
   const own = (template.spec.volumes ?? []).filter(({ name }) => !claims.some((claim) => claim.name === name));

@@ -77,6 +77,16 @@ describe('daemon sets', () => {
 });
 
 describe('stateful sets', () => {
+  test('are rejected if their pods would have an invalid hostname or volume', () => {
+    expect(createErrors(statefulSets, { ...withSpec({}), metadata: { name: 'a.b', namespace: 'default' } })).toEqual([
+      'metadata.name: Invalid value: "a.b": must not contain dots',
+    ]);
+    const claim = { spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } } };
+    const unnamed = withSpec({ volumeClaimTemplates: [claim] });
+    expect(createErrors(statefulSets, unnamed)).toEqual(['spec.volumeClaimTemplates[0].metadata.name: Required value']);
+    expect(updateErrors(statefulSets, unnamed, unnamed)).toEqual([]);
+  });
+
   test('pods may mount the claims of the stateful set, but no unknown volumes', () => {
     const mounts = [{ ...container, volumeMounts: [{ name: 'data', mountPath: '/data' }] }];
     const resources = { requests: { storage: '1Gi' } };

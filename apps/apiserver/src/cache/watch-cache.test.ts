@@ -1,5 +1,6 @@
 import type { ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { createStorageEncoding, encodeForStorage, entryFromStorage } from './entry.ts';
 import { indexBucket, namespaceBucket, WatchCache } from './watch-cache.ts';
@@ -173,4 +174,26 @@ test('while the newest state of an object cannot be read, all lists that may con
   cache.markUnreadable('a/x', 6, 'no key');
   cache.apply('a/x', 7, undefined);
   expect(cache.list('a').map(({ key }) => key)).toEqual(['a/y']);
+});
+
+test('lists are sorted and current after thousands of writes in any order', () => {
+  const cache = new WatchCache(createStorageEncoding('configmaps', 'ConfigMap', 'v1'));
+  const value = Buffer.from('{"kind":"ConfigMap","apiVersion":"v1","metadata":{"name":"a"}}');
+  const write = fc.tuple(
+    fc.constantFrom('a', 'a-b', 'a0', 'b'),
+    fc.nat(1_000),
+    fc.constantFrom(value, value, undefined),
+  );
+  const revisions = new Map<string, number>();
+  for (const [index, [namespace, name, written]] of fc.sample(write, { seed: 1, numRuns: 10_000 }).entries()) {
+    const key = `${namespace}/${name}`;
+    cache.apply(key, index + 1, written);
+    if (written) revisions.set(key, index + 1);
+    else revisions.delete(key);
+  }
+  const expected = [...revisions].toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const listed = (namespace?: string) => cache.list(namespace).map(({ key, revision }) => [key, revision]);
+  expect(listed()).toEqual(expected);
+  expect(listed('a')).toEqual(expected.filter(([key]) => key.startsWith('a/')));
+  expect(listed('missing')).toEqual([]);
 });

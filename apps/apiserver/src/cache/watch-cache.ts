@@ -1,4 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
+import { KeyIndex } from '@wherry/store/key-index';
 import {
   entryFromStorage,
   unreadableObjectError,
@@ -38,8 +39,7 @@ export interface CacheObserver {
 export class WatchCache {
   readonly encoding: StorageEncoding;
   readonly index: CacheIndex | undefined;
-  #entries = new Map<string, Entry>();
-  #sorted: Entry[] = [];
+  #entries = new KeyIndex<Entry>();
   /**
    * Objects whose newest value cannot be decrypted, with the reason. Reads must fail for them, because the
    * objects exist.
@@ -96,10 +96,7 @@ export class WatchCache {
   list(namespace?: string): Entry[] {
     if (this.#unreadable.size > 0)
       this.#throwIfUnreadable((lost) => namespace === undefined || lost.startsWith(`${namespace}/`));
-    if (namespace === undefined) return this.#sorted.slice();
-    const from = this.#position(`${namespace}/`);
-    // The character after '/' is '0', so this is the position after the last key of the namespace.
-    return this.#sorted.slice(from, this.#position(`${namespace}0`));
+    return this.#withPrefix(namespace === undefined ? '' : `${namespace}/`);
   }
 
   /** Returns the entries with this value of the indexed field, in the order of their keys. */
@@ -114,7 +111,7 @@ export class WatchCache {
    * no index for the label.
    */
   listByLabel(label: string, values: readonly string[]): Entry[] | undefined {
-    const found = this.#labels.find(label, values, () => this.#sorted.slice(), this.#sorted.length);
+    const found = this.#labels.find(label, values, () => this.#withPrefix(''), this.size);
     return found?.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
@@ -145,9 +142,8 @@ export class WatchCache {
     this.endWatchers();
     for (const observer of this.#observers) observer.reset();
     this.#labels.reset();
-    this.#entries.clear();
+    this.#entries = new KeyIndex();
     this.#unreadable.clear();
-    this.#sorted = [];
     this.#byIndex.clear();
     this.#ring = [];
     this.#ringBytes = 0;
@@ -155,12 +151,11 @@ export class WatchCache {
     this.#lastChange = revision;
   }
 
-  /** Adds an object while the cache is being filled. Objects must be added in the order of their keys. */
+  /** Adds an object while the cache is being filled. */
   load(entry: Entry): void {
     const { key } = entry;
     entry.keep();
-    this.#entries.set(key, entry);
-    this.#sorted.push(entry);
+    this.#entries.insert(entry);
     this.#reindex(key, undefined, entry);
     for (const observer of this.#observers) observer.changed(key, entry, undefined);
   }
@@ -180,10 +175,8 @@ export class WatchCache {
     const known = isRead ? objectOfPendingWrite(this.encoding.keyPrefix + key, value) : undefined;
     const entry = entryFromStorage(key, revision, value, this.encoding, known);
     entry.keep();
-    this.#entries.set(key, entry);
-    const at = this.#position(key);
-    if (previous === undefined) this.#sorted.splice(at, 0, entry);
-    else this.#sorted[at] = entry;
+    if (previous === undefined) this.#entries.insert(entry);
+    else this.#entries.replace(entry);
     this.#reindex(key, previous, entry);
     this.#labels.changed(key, entry, previous);
     for (const observer of this.#observers) observer.changed(key, entry, previous);
@@ -249,8 +242,7 @@ export class WatchCache {
   }
 
   #remove(key: string, previous: Entry): void {
-    this.#entries.delete(key);
-    this.#sorted.splice(this.#position(key), 1);
+    this.#entries.remove(key);
     this.#reindex(key, previous, undefined);
     this.#labels.changed(key, undefined, previous);
     for (const observer of this.#observers) observer.changed(key, undefined, previous);
@@ -313,18 +305,17 @@ export class WatchCache {
   }
 
   /**
-   * Returns the position of the first entry whose key is not less than `key`. Keys are compared by UTF-16 code unit.
-   * For ASCII keys, the store has the same order.
+   * Returns the entries whose keys start with a prefix. Keys are sorted by UTF-16 code unit. For ASCII keys, the store
+   * has the same order.
    */
-  #position(key: string): number {
-    let low = 0;
-    let high = this.#sorted.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.#sorted[middle]!.key < key) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+  #withPrefix(prefix: string): Entry[] {
+    const found: Entry[] = [];
+    this.#entries.scan(prefix, (entry) => {
+      const matches = prefix === '' || entry.key.startsWith(prefix);
+      if (matches) found.push(entry);
+      return matches;
+    });
+    return found;
   }
 }
 

@@ -1,35 +1,39 @@
 const maxKeysPerLeaf = 512;
 
+interface Keyed {
+  readonly key: string;
+}
+
 /**
- * An index of all keys of the store, with a hash map for lookups and a sorted list for ranges. The list is divided into
+ * An index of items by their keys, with a hash map for lookups and a sorted list for ranges. The list is divided into
  * leaves of limited size, so that an insert moves at most the pointers of one leaf. Keys are ordered by UTF-16 code
  * unit, which is byte order for byte strings.
  */
-export class KeyIndex {
-  readonly #byKey = new Map<string, KeyHistory>();
+export class KeyIndex<Item extends Keyed = KeyHistory> {
+  readonly #byKey = new Map<string, Item>();
   /** The keys in order, in leaves that are never empty. */
-  #leaves: KeyHistory[][] = [];
+  #leaves: Item[][] = [];
   #loading = false;
 
   get size(): number {
     return this.#byKey.size;
   }
 
-  get(key: string): KeyHistory | undefined {
+  get(key: string): Item | undefined {
     return this.#byKey.get(key);
   }
 
   /** Adds a key that does not exist yet. */
-  insert(history: KeyHistory): void {
-    this.#byKey.set(history.key, history);
+  insert(item: Item): void {
+    this.#byKey.set(item.key, item);
     if (this.#loading) return;
     if (this.#leaves.length === 0) {
-      this.#leaves.push([history]);
+      this.#leaves.push([item]);
       return;
     }
-    const at = this.#leafOf(history.key);
-    const leaf = this.#leaves[at] as KeyHistory[];
-    leaf.splice(positionInLeaf(leaf, history.key), 0, history);
+    const at = this.#leafOf(item.key);
+    const leaf = this.#leaves[at] as Item[];
+    leaf.splice(positionInLeaf(leaf, item.key), 0, item);
     if (leaf.length > maxKeysPerLeaf) {
       // Keys often arrive in ascending order. Then the left leaf gets no more keys and should be nearly full.
       const cut = at === this.#leaves.length - 1 ? maxKeysPerLeaf - 32 : maxKeysPerLeaf >> 1;
@@ -37,10 +41,17 @@ export class KeyIndex {
     }
   }
 
+  /** Replaces the item of a key that exists. Not allowed during a bulk load. */
+  replace(item: Item): void {
+    this.#byKey.set(item.key, item);
+    const leaf = this.#leaves[this.#leafOf(item.key)] as Item[];
+    leaf[positionInLeaf(leaf, item.key)] = item;
+  }
+
   remove(key: string): void {
     if (!this.#byKey.delete(key)) return;
     const at = this.#leafOf(key);
-    const leaf = this.#leaves[at] as KeyHistory[];
+    const leaf = this.#leaves[at] as Item[];
     leaf.splice(positionInLeaf(leaf, key), 1);
     if (leaf.length === 0) this.#leaves.splice(at, 1);
   }
@@ -60,21 +71,21 @@ export class KeyIndex {
     for (let i = 0; i < all.length; i += fill) this.#leaves.push(all.slice(i, i + fill));
   }
 
-  all(): Iterable<KeyHistory> {
+  all(): Iterable<Item> {
     return this.#byKey.values();
   }
 
   /**
    * Visits the keys from `start` (inclusive) in order, until `visit` returns false. `visit` must not change the index.
    */
-  scan(start: string, visit: (history: KeyHistory) => boolean): void {
+  scan(start: string, visit: (item: Item) => boolean): void {
     if (this.#leaves.length === 0) return;
     let at = this.#leafOf(start);
-    let place = positionInLeaf(this.#leaves[at] as KeyHistory[], start);
+    let place = positionInLeaf(this.#leaves[at] as Item[], start);
     for (; at < this.#leaves.length; at++, place = 0) {
-      const leaf = this.#leaves[at] as KeyHistory[];
+      const leaf = this.#leaves[at] as Item[];
       for (; place < leaf.length; place++) {
-        if (!visit(leaf[place] as KeyHistory)) return;
+        if (!visit(leaf[place] as Item)) return;
       }
     }
   }
@@ -85,7 +96,7 @@ export class KeyIndex {
     let high = this.#leaves.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if (((this.#leaves[middle] as KeyHistory[])[0] as KeyHistory).key <= key) low = middle;
+      if (((this.#leaves[middle] as Item[])[0] as Item).key <= key) low = middle;
       else high = middle;
     }
     return low;
@@ -93,12 +104,12 @@ export class KeyIndex {
 }
 
 /** Returns the position of the key in the leaf, or the position to insert it at. */
-function positionInLeaf(leaf: KeyHistory[], key: string): number {
+function positionInLeaf<Item extends Keyed>(leaf: Item[], key: string): number {
   let low = 0;
   let high = leaf.length;
   while (low < high) {
     const middle = (low + high) >> 1;
-    if ((leaf[middle] as KeyHistory).key < key) low = middle + 1;
+    if ((leaf[middle] as Item).key < key) low = middle + 1;
     else high = middle;
   }
   return low;

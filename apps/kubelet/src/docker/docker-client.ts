@@ -10,7 +10,11 @@ const newestTested = '1.51';
  */
 export function createDockerClient(endpoint: string, timeoutMs?: number): Docker {
   const Engine = loadDockerode();
-  return new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs });
+  // An engine that is shutting down still serves open connections. The kubelet would restart the stopped containers
+  // through them, and the next engine would have to stop these again. An Agent without keep-alive is no alternative:
+  // for each call, the library formats it with all its sockets for a debug message.
+  const headers = { Connection: 'close' };
+  return new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
 }
 
 /**

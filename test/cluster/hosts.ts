@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { readFileIfExists } from '../../apps/wherry/src/host/proc.ts';
 import { ok } from '../e2e/run.ts';
 import { Fabric } from './fabric.ts';
 import { Host } from './host.ts';
@@ -120,10 +121,8 @@ function pidNamespace(): string {
  * exist.
  */
 function startTimeOf(pid: number): string | undefined {
-  const path = `/proc/${pid}/stat`;
-  if (!existsSync(path)) return undefined;
-  const stat = readFileSync(path, 'utf8');
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
+  const stat = readFileIfExists(`/proc/${pid}/stat`);
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 }
 
 /** Removes everything of a run. It is found by name, because the process that created it may be dead. */

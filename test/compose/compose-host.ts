@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
+import { readFileIfExists } from '../../apps/wherry/src/host/proc.ts';
 import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from '../cluster/leftovers.ts';
 import { eventually, kubectl, ok, ROOT } from '../e2e/run.ts';
 
@@ -165,10 +166,8 @@ async function sweep(): Promise<void> {
 
 /** Returns the start time of a process in ticks since the boot, or undefined if it does not exist. */
 function beginOf(pid: number): string | undefined {
-  const path = `/proc/${pid}/stat`;
-  if (!existsSync(path)) return undefined;
-  const stat = readFileSync(path, 'utf8');
-  return stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
+  const stat = readFileIfExists(`/proc/${pid}/stat`);
+  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
 }
 
 async function take(name: string): Promise<void> {

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { readFileIfExists } from '../../apps/wherry/src/host/proc.ts';
 import { ok, run } from './run.ts';
 
 /**
@@ -57,10 +58,10 @@ function isolatedKubeconfigFile(name: string): string {
 }
 
 export function runningPid(file: string, name: string): number | undefined {
-  if (!existsSync(file)) return undefined;
-  const pid = Number(readFileSync(file, 'utf8'));
-  const command = `/proc/${pid}/cmdline`;
-  return existsSync(command) && readFileSync(command, 'utf8').includes(`/${name}/src/main.ts`) ? pid : undefined;
+  const text = readFileIfExists(file);
+  if (text === undefined) return undefined;
+  const pid = Number(text);
+  return readFileIfExists(`/proc/${pid}/cmdline`)?.includes(`/${name}/src/main.ts`) ? pid : undefined;
 }
 
 /**

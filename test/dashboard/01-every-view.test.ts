@@ -67,3 +67,13 @@ test.for([
   }
   expect(problems).toEqual({});
 });
+
+test('the live picture fits a narrow window from its first frame', async () => {
+  const { page } = await dashboard.open('/objects/core/v1/nodes', { viewport: { width: 400, height: 800 } });
+  await page.getByRole('button', { name: 'Views' }).click();
+  const excess = page.evaluate(`new Promise(function look(resolve) {
+    requestAnimationFrame(() => (document.querySelector('.picture-pill') ? resolve(${overflow}) : look(resolve)));
+  })`);
+  await page.getByRole('navigation', { name: 'Views' }).getByText('How a pod is born').click();
+  expect(await excess).toBe(0);
+});

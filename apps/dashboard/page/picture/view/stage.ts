@@ -1,6 +1,6 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { controllers, kubelet, proxy, scheduler } from '../model/component.ts';
 import { maxNodes, type PictureModel } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
@@ -72,7 +72,9 @@ function inhabitants({ apiservers, others, nodes }: PictureModel): Parameters<ty
 
 function useWidth(element: { readonly current: HTMLElement | null }): number {
   const [width, setWidth] = useState(960);
-  useEffect(() => {
+  useLayoutEffect(() => {
+    // The first report of the observer is too late for the first frame.
+    setWidth(element.current!.clientWidth);
     const observer = new ResizeObserver(([entry]) => setWidth(Math.floor(entry!.contentRect.width)));
     observer.observe(element.current!);
     return () => observer.disconnect();

@@ -17,6 +17,8 @@ const MAX_DISCARDED_BYTES = 4 * MAX_BODY_BYTES;
  * @throws {StatusError} 413 if the body is too large, and 400 if the client disconnects
  */
 export function readBody(request: IncomingMessage): Promise<Buffer | undefined> {
+  // The client can leave while the request waits. Its body is then gone, and no event would end the reading.
+  if (request.destroyed) return Promise.reject(disconnected());
   const announced = Number(request.headers['content-length'] ?? 0);
   if (announced > MAX_BODY_BYTES) return refuse(request, announced);
   if (request instanceof Http2Request && request.complete) return Promise.resolve(withinLimit(request.takeBody()));
@@ -36,7 +38,7 @@ export function readBody(request: IncomingMessage): Promise<Buffer | undefined> 
     request.on('error', (error) =>
       reject(statusError(400, 'BadRequest', `error reading the request body: ${error.message}`)),
     );
-    request.on('aborted', () => reject(statusError(400, 'BadRequest', 'the client closed the connection')));
+    request.on('aborted', () => reject(disconnected()));
   });
 }
 
@@ -52,6 +54,10 @@ async function refuse(request: IncomingMessage, announced: number): Promise<neve
     await finished(request, { writable: false }).catch(() => undefined);
   }
   throw tooLarge();
+}
+
+function disconnected() {
+  return statusError(400, 'BadRequest', 'the client closed the connection');
 }
 
 function tooLarge() {

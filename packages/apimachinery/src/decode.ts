@@ -10,7 +10,7 @@ import {
 import { decodeScalar } from './decode-scalar.ts';
 import { fieldInvalid, formatFieldError } from './field-error.ts';
 import { CopyOnWriteMap, exceedsDepth, getOwn, isMap, type JsonMap } from './json.ts';
-import type { ObjectSchema, Schema, Typed } from './schema.ts';
+import { any, type ObjectSchema, type Schema, type Typed } from './schema.ts';
 import { fillZeroValues, isOmitted, zeroValueOfItem } from './zero-values.ts';
 
 export interface Decoded<T> {
@@ -162,7 +162,9 @@ function pruneValue(schema: Schema, value: unknown, fieldPath: FieldPath | undef
       : pruneObject(noFields, value, fieldPath, findings);
   }
   if (!Array.isArray(value)) return value;
-  if (schema.type === 'object' && schema.unknown === 'keep') return value;
+  const keepsUnknown =
+    schema.type === 'object' ? schema.unknown === 'keep' : schema.type === 'map' && schema.keepsUnknown;
+  if (keepsUnknown) return pruneValue(any, value, fieldPath, findings);
   return pruneList(schema.type === 'list' ? schema.items : noFields, value as unknown[], fieldPath, findings);
 }
 
@@ -193,9 +195,15 @@ function pruneObject(
       copy.remove(key);
     }
   }
-  if (copy.result['metadata'] === null) copy.remove('metadata');
+  if (copy.result['metadata'] === null && hasObjectMeta(schema)) copy.remove('metadata');
   fillZeroValues(schema, copy);
   return copy.result;
+}
+
+/** Whether the field `metadata` is that of an API object. In other objects, it is a field like any other. */
+function hasObjectMeta(schema: ObjectSchema): boolean {
+  const metadata = getOwn(schema.fields, 'metadata')?.schema;
+  return metadata?.type === 'object' && metadata.unknown === undefined;
 }
 
 /**

@@ -56,6 +56,8 @@ export interface MapSchema {
   readonly type: 'map';
   readonly values: Schema;
   readonly mapType?: 'atomic' | 'granular';
+  /** Whether the map of a custom resource has x-kubernetes-preserve-unknown-fields. */
+  readonly keepsUnknown?: boolean;
 }
 export interface ObjectSchema {
   readonly type: 'object';

@@ -211,6 +211,38 @@ test('an embedded object whose kind or apiVersion is not a string is rejected be
   expect((await refusal(ask('POST', path('flows'), flow({ apiVersion: 'v1', kind: 'Pod' })))).code).toBe(422);
 });
 
+test('an object that preserves unknown fields must be an object, and keeps every value', async () => {
+  const preserving = { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } as const;
+  const properties: Record<string, JSONSchemaProps> = {
+    config: preserving,
+    parameters: { ...preserving, additionalProperties: { type: 'string' } },
+    template: { ...preserving, properties: { name: { type: 'string' } } },
+  };
+  const openAPIV3Schema: JSONSchemaProps = { type: 'object', properties: { spec: { type: 'object', properties } } };
+  await establish(
+    definition('topics', { versions: [{ ...version, schema: { openAPIV3Schema }, selectableFields: [] }] }),
+  );
+  const topic = (spec: object) => ({
+    apiVersion: 'stable.example.com/v1',
+    kind: 'Topic',
+    metadata: { name: 't' },
+    spec,
+  });
+  const apply = (spec: object) =>
+    ask('PATCH', path('topics', '/t?fieldManager=a'), JSON.stringify(topic(spec)), 'application/apply-patch+yaml');
+  expect(await refusal(apply({ config: 'x' }))).toMatchObject({
+    code: 400,
+    message: expect.stringContaining('.spec.config: expected map, got &{x}'),
+  });
+  const list = ask('POST', path('topics', '?fieldValidation=Strict'), topic({ parameters: [{ bulk: 'true' }] }));
+  expect(await refusal(list)).toMatchObject({
+    code: 422,
+    message: expect.stringContaining('spec.parameters in body must be of type object: "array"'),
+  });
+  const spec = { config: { metadata: null, list: [{ a: 1 }] }, template: { metadata: null } };
+  expect((await ask('POST', path('topics'), topic(spec))).spec).toEqual(spec);
+});
+
 test('the generation counts changes outside of status, and /status changes only the status', async () => {
   await establish(definition('states'));
   await ask('POST', path('states'), object('s', {}, { status: { replicas: 3 } }));

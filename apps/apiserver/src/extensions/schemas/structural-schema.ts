@@ -89,11 +89,11 @@ function itemSchema(props: JSONSchemaProps): JSONSchemaProps {
 function objectSchema(props: JSONSchemaProps): Schema {
   const atomic = props['x-kubernetes-map-type'] === 'atomic' ? ({ mapType: 'atomic' } as const) : {};
   const { additionalProperties: additional, properties } = props;
-  if (properties === undefined && additional !== undefined) {
-    return map(typeof additional === 'boolean' ? any : schemaOf(additional), atomic);
-  }
+  const mapOf = (values: Schema): Schema => ({ ...map(values, atomic), keepsUnknown: keepsUnknown(props) });
+  if (properties === undefined && additional !== undefined)
+    return mapOf(typeof additional === 'boolean' ? any : schemaOf(additional));
   const embedded = props['x-kubernetes-embedded-resource'] === true;
-  if (properties === undefined && keepsUnknown(props) && !embedded && !('mapType' in atomic)) return { ...any };
+  if (properties === undefined && keepsUnknown(props) && !embedded && !('mapType' in atomic)) return mapOf(any);
   const fields = fieldsOf(props);
   if (embedded) {
     fields['apiVersion'] = optional(string);

@@ -37,6 +37,22 @@ describe('strategic merge patch', () => {
     });
   });
 
+  test('null is a value in an element that is added to an existing list or replaces its elements', () => {
+    const limit = { min: { memory: null } };
+    expect(apply({ limits: [{}] }, { limits: [limit] })).toEqual({ limits: [limit] });
+    expect(apply({ items: [a] }, { items: [{ ...b, ...limit }] })).toEqual({ items: [{ ...b, ...limit }, a] });
+  });
+
+  test('null is dropped in a new list, and in an element with directives', () => {
+    const limit = { min: { memory: null } };
+    expect(apply({}, { limits: [limit], items: [{ ...b, ...limit }] })).toEqual({
+      limits: [{ min: {} }],
+      items: [{ ...b, min: {} }],
+    });
+    const volume = { name: 'v', secret: null, $retainKeys: ['name'] };
+    expect(apply({ volumes: [a] }, { volumes: [volume] })).toEqual({ volumes: [{ name: 'v' }, a] });
+  });
+
   test('lists are merged by their merge key, and new elements are appended', () => {
     expect(apply({ items: [a, b] }, { items: [{ name: 'b', value: '9' }, c] })).toEqual({
       items: [a, { name: 'b', value: '9' }, c],

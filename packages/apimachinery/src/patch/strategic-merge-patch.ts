@@ -132,7 +132,7 @@ function applyList(result: JsonMap, key: string, value: unknown[] | undefined, p
   const order = listDirective(patch, `${orderPrefix}${key}`) ?? (original.length > 0 ? value : undefined);
   const list = schema?.type === 'list' ? schema : undefined;
   if (!patchStrategies(list).includes('merge')) {
-    if (value !== undefined) setOwn(result, key, withoutListDirectives(value, list));
+    if (value !== undefined) setOwn(result, key, replacingElements(value, list, Array.isArray(existing)));
     return;
   }
   const keyOf = elementKey(list?.patchMergeKey);
@@ -183,12 +183,12 @@ function mergeElements(original: unknown[], patch: unknown[], list: ListSchema, 
     if (key === undefined)
       throw badRequest(`map: ${JSON.stringify(item)} does not contain declared merge key: ${mergeKey}`);
     const index = positions.get(key);
-    const existing = index === undefined ? undefined : merged[index];
-    const value = mergeMaps(isMap(existing) ? existing : {}, item, list.items);
-    if (index !== undefined) merged[index] = value;
-    else {
+    if (index === undefined) {
       positions.set(key, merged.length);
-      merged.push(value);
+      merged.push(addedElement(item, list));
+    } else {
+      const existing = merged[index];
+      merged[index] = mergeMaps(isMap(existing) ? existing : {}, item, list.items);
     }
   }
   return merged;
@@ -201,10 +201,25 @@ function mergeElements(original: unknown[], patch: unknown[], list: ListSchema, 
   }
 }
 
-function withoutListDirectives(value: unknown[], list: ListSchema | undefined): unknown[] {
+/** Returns the elements of a list that is not merged, without directives. */
+function replacingElements(value: unknown[], list: ListSchema | undefined, listExists: boolean): unknown[] {
+  const toElement = (item: JsonMap) => (listExists ? addedElement(item, list) : mergeMaps({}, item, list?.items));
   return value
     .filter((item) => !(isMap(item) && Object.hasOwn(item, '$patch') && Object.keys(item).length === 1))
-    .map((item) => (isMap(item) ? mergeMaps({}, item, list?.items) : item));
+    .map((item) => (isMap(item) ? toElement(item) : item));
+}
+
+/**
+ * Returns a new element for an existing list. As in upstream, it keeps its nulls. Decoding turns a null in a map into a
+ * zero value, as it does in a new object.
+ */
+function addedElement(item: JsonMap, list: ListSchema | undefined): JsonMap {
+  return hasDirectives(item) ? mergeMaps({}, item, list?.items) : clone(item);
+}
+
+function hasDirectives(value: unknown): boolean {
+  if (Array.isArray(value)) return value.some(hasDirectives);
+  return isMap(value) && Object.entries(value).some(([key, item]) => key.startsWith('$') || hasDirectives(item));
 }
 
 function withoutDirectives(patch: JsonMap): JsonMap {

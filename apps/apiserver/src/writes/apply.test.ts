@@ -148,3 +148,12 @@ test.each(
     fieldsV1: { 'f:metadata': { 'f:labels': { 'f:a': {} } } },
   });
 });
+
+test('the creator of a binding owns the list validationActions itself, as in upstream', () => {
+  const served = servedOf('ValidatingAdmissionPolicyBinding');
+  const binding = settle(served, { metadata: { name: 'b' }, spec: { policyName: 'p', validationActions: ['Deny'] } });
+  initManagedFields(registry, served, binding, options('helm'));
+  expect(binding.metadata.managedFields?.[0]?.fieldsV1).toEqual({
+    'f:spec': { 'f:policyName': {}, 'f:validationActions': { '.': {}, 'v:"Deny"': {} } },
+  });
+});

@@ -1,4 +1,4 @@
-import { apiVersionOf, splitApiVersion, type Resource } from '@wherry/api';
+import { apiVersionOf, splitApiVersion, ValidatingAdmissionPolicyBinding, type Resource } from '@wherry/api';
 import {
   decode,
   deepEqual,
@@ -181,6 +181,9 @@ export function emptyObject(schema: ObjectSchema): KubeObject {
   if (empty === undefined) {
     const object = decode(schema, {}).object as KubeObject;
     empty = { ...object, metadata: isMap(object.metadata) ? object.metadata : { name: '' } };
+    // Unlike other required lists, Go omits this one if it is empty. So a writer adds the list, not only its items.
+    if (schema === ValidatingAdmissionPolicyBinding)
+      delete (empty as { spec?: { validationActions?: unknown } }).spec?.validationActions;
     empties.set(schema, empty);
   }
   return empty;

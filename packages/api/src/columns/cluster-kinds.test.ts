@@ -181,3 +181,7 @@ test('admission, flow control and APIService kinds are printed like upstream', a
   ];
   await expect(text.join('')).toMatchFileSnapshot('testdata/admission.txt');
 });
+
+test('the attacher of a VolumeAttachment has the format of a name, as in upstream', () => {
+  expect(kinds.volumeAttachments.columns[1]).toMatchObject({ name: 'Attacher', format: 'name' });
+});

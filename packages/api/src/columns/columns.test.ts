@@ -263,6 +263,7 @@ describe("printer columns equal upstream's", () => {
       ]) +
       formatTable(endpointSlices, [
         { ...metadataFixture('empty'), addressType: 'IPv4' },
+        { ...metadataFixture('unnamed'), addressType: 'IPv4', ports: [{ name: '' }] },
         {
           ...metadataFixture('full'),
           addressType: 'IPv4',

@@ -91,7 +91,7 @@ function joinHostPort(host: string, port: number): string {
 }
 
 function formatSlicePorts(slice: EndpointSlice): string {
-  const texts = (slice.ports ?? []).map((port) => (port.port === undefined ? port.name || '*' : `${port.port}`));
+  const texts = (slice.ports ?? []).map((port) => (port.port === undefined ? (port.name ?? '*') : `${port.port}`));
   return joinWithRemainder(texts.slice(0, maxShownEndpoints), texts.length) || '<unset>';
 }
 

@@ -104,7 +104,12 @@ export const storageClassColumns: readonly Column<StorageClass>[] = [
 
 export const volumeAttachmentColumns: readonly Column<VolumeAttachment>[] = [
   nameColumn,
-  column('Attacher', 'CSI driver that attaches the volume.', ({ spec }) => spec.attacher),
+  {
+    ...nameColumn,
+    name: 'Attacher',
+    description: 'CSI driver that attaches the volume.',
+    cell: ({ spec }) => spec.attacher,
+  },
   column('PV', 'Name of the PersistentVolume.', ({ spec }) => spec.source.persistentVolumeName ?? ''),
   column('Node', 'Node that the volume is attached to.', ({ spec }) => spec.nodeName),
   column('Attached', 'Whether the volume is attached.', ({ status }) => status?.attached === true, 'boolean'),

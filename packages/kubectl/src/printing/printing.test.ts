@@ -55,6 +55,11 @@ describe('formatTable', () => {
         'ns          pod/b   1/1                  <none>\n',
     );
   });
+  test('only the first column with names gets the kind', () => {
+    const names = [columns[0]!, { ...columns[0]!, name: 'Attacher' }];
+    const options = { noHeaders: true, kindPrefix: 'kind/' };
+    expect(formatTable(names, [{ cells: ['a', 'csi'] }], options)).toBe('kind/a   csi\n');
+  });
   test('a cell ends at its first line break', () => {
     expect(formatTable(columns, [{ cells: ['a', 'x\ny'] }], { noHeaders: true })).toBe('a     x...\n');
   });

@@ -52,10 +52,11 @@ export function formatTableHeader(columns: readonly TableColumn[], options: Tabl
 
 export function formatTableRow(columns: readonly TableColumn[], row: WatchTableRow, options: TableOptions): string {
   const metadata = row.object?.metadata;
+  const nameIndex = columns.findIndex(({ format }) => format === 'name');
   const cells = columns.flatMap((column, i) => {
     if (!options.wide && column.priority !== 0) return [];
     const text = cellText(row.cells[i]);
-    return [column.format === 'name' && options.kindPrefix ? options.kindPrefix + text : text];
+    return [i === nameIndex && options.kindPrefix ? options.kindPrefix + text : text];
   });
   return [
     ...(row.event === undefined ? [] : [row.event]),

@@ -150,7 +150,7 @@ export function* validateIngressClass({ spec }: IngressClass): FieldErrors {
 }
 
 export function* validateIngressClassUpdate(object: IngressClass, old: IngressClass): FieldErrors {
-  yield* validateImmutable(object.spec?.controller, old.spec?.controller, 'spec.controller');
+  yield* validateImmutable(object.spec?.controller ?? '', old.spec?.controller ?? '', 'spec.controller');
   yield* validateIngressClass(object);
 }
 

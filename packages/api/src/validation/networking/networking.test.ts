@@ -106,6 +106,9 @@ describe('ingress classes', () => {
     expect(
       updateErrors(ingressClasses, classWithSpec({ controller }), classWithSpec({ controller: 'example.com/other' })),
     ).toEqual(['spec.controller: Invalid value: "example.com/other": field is immutable']);
+    expect(updateErrors(ingressClasses, classWithSpec({ controller }), classWithSpec({}))).toContain(
+      'spec.controller: Invalid value: "": field is immutable',
+    );
   });
 });
 

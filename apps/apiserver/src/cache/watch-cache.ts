@@ -94,9 +94,19 @@ export class WatchCache {
    * be decrypted.
    */
   list(namespace?: string): Entry[] {
-    if (this.#unreadable.size > 0)
-      this.#throwIfUnreadable((lost) => namespace === undefined || lost.startsWith(`${namespace}/`));
-    return this.#withPrefix(namespace === undefined ? '' : `${namespace}/`);
+    return this.page(namespace, '', Infinity).items;
+  }
+
+  /**
+   * Like list(), but returns at most `limit` entries, from `startKey` on. `count` includes the entries after them. Keys
+   * are sorted by UTF-16 code unit. For ASCII keys, the store has the same order.
+   */
+  page(namespace: string | undefined, startKey: string, limit: number): { items: Entry[]; count: number } {
+    const prefix = namespace === undefined ? '' : `${namespace}/`;
+    if (this.#unreadable.size > 0) this.#throwIfUnreadable((lost) => lost.startsWith(prefix));
+    // The character after `/` is `0`.
+    const end = namespace === undefined ? undefined : `${namespace}0`;
+    return this.#entries.range(startKey > prefix ? startKey : prefix, end, limit);
   }
 
   /** Returns the entries with this value of the indexed field, in the order of their keys. */
@@ -111,7 +121,7 @@ export class WatchCache {
    * no index for the label.
    */
   listByLabel(label: string, values: readonly string[]): Entry[] | undefined {
-    const found = this.#labels.find(label, values, () => this.#withPrefix(''), this.size);
+    const found = this.#labels.find(label, values, () => this.#entries.range('', undefined, Infinity).items, this.size);
     return found?.sort((a, b) => (a.key < b.key ? -1 : 1));
   }
 
@@ -302,20 +312,6 @@ export class WatchCache {
   /** Returns the value of the indexed field. It is stored in the entry, so that the object need not be parsed again. */
   #indexed(entry: Entry): string {
     return (entry.indexed ??= this.index?.of(entry.object) ?? '');
-  }
-
-  /**
-   * Returns the entries whose keys start with a prefix. Keys are sorted by UTF-16 code unit. For ASCII keys, the store
-   * has the same order.
-   */
-  #withPrefix(prefix: string): Entry[] {
-    const found: Entry[] = [];
-    this.#entries.scan(prefix, (entry) => {
-      const matches = prefix === '' || entry.key.startsWith(prefix);
-      if (matches) found.push(entry);
-      return matches;
-    });
-    return found;
   }
 }
 

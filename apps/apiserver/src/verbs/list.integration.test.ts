@@ -1,4 +1,4 @@
-import { configMaps, pods } from '@wherry/api';
+import { configMaps, namespaces, pods } from '@wherry/api';
 import { isExpired, type ListMeta } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
@@ -126,4 +126,21 @@ test('a long list arrives whole', async () => {
   const { items } = await client.list({ namespace: 'kube-public' });
   expect(items).toHaveLength(100);
   expect(items.every(({ data }) => data?.['big'] === big)).toBe(true);
+});
+
+test('pages of a namespace contain and count no objects of namespaces with similar names', async () => {
+  const client = cluster.client.resource(configMaps);
+  for (const namespace of ['team', 'team-a', 'team0']) {
+    await cluster.client.resource(namespaces).create({ metadata: { name: namespace }, spec: {} });
+    for (const name of ['a', 'b', 'c']) await client.create({ metadata: { name, namespace } });
+  }
+  const first = await client.list({ namespace: 'team', limit: 2 });
+  expect([names(first), first.metadata.remainingItemCount]).toEqual([['a', 'b'], 1]);
+  const { continue: token } = first.metadata;
+  const second = await client.list({ namespace: 'team', limit: 1, continue: token });
+  expect([names(second), second.metadata.continue]).toEqual([['c'], undefined]);
+  const namespacesOf = async (namespace: string) =>
+    (await client.list({ namespace, limit: 9, continue: token })).items.map(({ metadata }) => metadata.namespace);
+  expect(await namespacesOf('team0')).toEqual(['team0', 'team0', 'team0']);
+  expect(await namespacesOf('team-a')).toEqual([]);
 });

@@ -9,7 +9,7 @@ import type { Answer, RequestContext } from '../request/context.ts';
 import { integerParameter } from '../request/query-values.ts';
 import { checkListOptions } from './check-options.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
-import { selectEntries, parseSelection, type Selection } from './selection.ts';
+import { selectPage, parseSelection, type Selection } from './selection.ts';
 
 interface Page {
   entries: Entry[];
@@ -54,12 +54,12 @@ async function readPage(
   if (match === 'Exact') {
     await waitForRevision(hub, requested);
     // Nothing has changed since that revision, so the cache has the same objects.
-    if (served.cache.lastChange <= requested!) return cut(await selectEntries(served, selection), requested!, limit);
+    if (served.cache.lastChange <= requested!)
+      return fromCache(served, selection, limit, { revision: requested!, startKey: '' });
     return atRevision(registry, served, selection, limit, { revision: requested!, startKey: '' });
   }
   await waitForRevision(hub, requested);
-  const { revision } = hub;
-  return cut(await selectEntries(served, selection), revision, limit);
+  return fromCache(served, selection, limit, { revision: hub.revision, startKey: '' });
 }
 
 /**
@@ -81,23 +81,16 @@ async function continued(
   if (token.revision >= 0 && cache.lastChange > token.revision)
     return atRevision(registry, served, selection, limit, token);
   const revision = token.revision < 0 ? hub.revision : token.revision;
-  const entries = await selectEntries(served, selection);
-  return cut(
-    entries.filter((entry) => entry.key >= token.startKey),
-    revision,
-    limit,
-  );
+  return fromCache(served, selection, limit, { revision, startKey: token.startKey });
 }
 
-function cut(entries: Entry[], revision: number, limit: number): Page {
-  if (limit === 0 || entries.length <= limit) return { entries, revision };
-  const next = entries[limit]!;
-  return {
-    entries: entries.slice(0, limit),
-    revision,
-    next: encodeContinue({ revision, startKey: next.key }),
-    remaining: entries.length - limit,
-  };
+/** Reads a page from the cache, which must have the objects of the token's revision. */
+async function fromCache(served: Served, selection: Selection, limit: number, token: Continue): Promise<Page> {
+  const { revision, startKey } = token;
+  const { items, count } = await selectPage(served, selection, startKey, limit === 0 ? Infinity : limit + 1);
+  if (limit === 0 || count <= limit) return { entries: items, revision };
+  const next = encodeContinue({ revision, startKey: items.pop()!.key });
+  return { entries: items, revision, next, remaining: count - limit };
 }
 
 const STORE_PAGE = 500;

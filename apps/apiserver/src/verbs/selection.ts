@@ -82,6 +82,25 @@ export async function selectEntries(served: Served, selection: Selection): Promi
 }
 
 /**
+ * Like selectEntries, but returns at most `limit` entries, from `startKey` on. `count` includes the entries after them.
+ * Without selectors, the time depends only on the limit.
+ */
+export async function selectPage(
+  served: Served,
+  selection: Selection,
+  startKey: string,
+  limit: number,
+): Promise<{ items: Entry[]; count: number }> {
+  if (selection.matches) {
+    const selected = await selectEntries(served, selection);
+    const rest = startKey === '' ? selected : selected.filter(({ key }) => key >= startKey);
+    return { items: rest.slice(0, limit), count: rest.length };
+  }
+  const { items, count } = served.cache.page(selection.namespace, startKey, limit);
+  return { items: served.converter ? [...(await served.converter.convertEntries(items))] : items, count };
+}
+
+/**
  * Returns the entries that may match the selectors. Indexes exclude most of the others, so that fewer entries are
  * filtered.
  */

@@ -28,6 +28,11 @@ it('keeps all keys in order through any inserts and removals, also after a bulk 
         const start = String(from);
         expect(scan(index, start)).toEqual([...expected].filter((key) => key >= start).sort());
         expect(index.size).toBe(expected.size);
+        for (const end of [undefined, '', start, `${start}5`, '25', '9']) {
+          const keys = [...expected].filter((key) => key >= start && (end === undefined || key < end)).sort();
+          const { items, count } = index.range(start, end, from);
+          expect([items.map(({ key }) => key), count]).toEqual([keys.slice(0, from), keys.length]);
+        }
       },
     ),
     { numRuns: 30 },

@@ -90,6 +90,27 @@ export class KeyIndex<Item extends Keyed = KeyHistory> {
     }
   }
 
+  /**
+   * Returns the first `limit` items from `start` (inclusive) to `end` (exclusive), and the number of all items in that
+   * range. It compares keys only at both ends, so a small limit is fast in a large range.
+   * @param end undefined for a range without an end
+   */
+  range(start: string, end: string | undefined, limit: number): { items: Item[]; count: number } {
+    const items: Item[] = [];
+    let count = 0;
+    if (this.#leaves.length === 0 || (end !== undefined && end <= start)) return { items, count };
+    const first = this.#leafOf(start);
+    const last = end === undefined ? this.#leaves.length - 1 : this.#leafOf(end);
+    for (let at = first; at <= last; at++) {
+      const leaf = this.#leaves[at] as Item[];
+      const from = at === first ? positionInLeaf(leaf, start) : 0;
+      const to = at === last && end !== undefined ? positionInLeaf(leaf, end) : leaf.length;
+      count += to - from;
+      for (let place = from; place < to && items.length < limit; place++) items.push(leaf[place] as Item);
+    }
+    return { items, count };
+  }
+
   /** Returns the last leaf whose first key is at most `key`, or the first leaf. */
   #leafOf(key: string): number {
     let low = 0;

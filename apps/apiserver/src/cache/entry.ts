@@ -153,40 +153,42 @@ export class Entry implements ReleasableObject, CopyableBytes {
   }
 }
 
-/** Objects that this process has encoded, by their encoded bytes. */
-const written = new WeakMap<Uint8Array, KubeObject>();
-/**
- * The encoded bytes of the writes in progress, by key. The store passes only a copy of the bytes to the caches. With
- * this map, a cache finds the original bytes, which are the key of the object in `written`.
- */
-const pendingWrites = new Map<string, Uint8Array>();
+/** An object in the storage format, without a resourceVersion, and its bytes. */
+export interface EncodedObject {
+  readonly object: KubeObject;
+  readonly value: Uint8Array;
+}
 
-/**
- * Encodes an object in the storage format, without a resourceVersion. Callers must not change the object afterwards,
- * because a cache may keep it.
- */
+/** The writes in progress, by their key in the store. The store passes only a copy of the bytes to the caches. */
+const pendingWrites = new Map<string, EncodedObject>();
+
+/** Encodes an object in the storage format, without a resourceVersion. */
 export function encodeForStorage(encoding: StorageEncoding, object: KubeObject): Uint8Array {
+  return toStorageFormat(encoding, object).value;
+}
+
+/** Like encodeForStorage, but also returns the encoded object. It shares its parts with the argument. */
+export function toStorageFormat(encoding: StorageEncoding, object: KubeObject): EncodedObject {
   const { kind: _kind, apiVersion: _apiVersion, metadata, ...rest } = object;
   const { resourceVersion: _resourceVersion, ...meta } = metadata;
   const ordered = { kind: encoding.kind, apiVersion: encoding.apiVersion, metadata: meta, ...rest } as KubeObject;
-  const value = Buffer.from(JSON.stringify(ordered));
-  written.set(value, ordered);
-  return value;
+  return { object: ordered, value: Buffer.from(JSON.stringify(ordered)) };
 }
 
 /**
- * Registers the encoded bytes of a write in progress, for objectOfPendingWrite.
- * @param value undefined when the write has ended
+ * Registers a write in progress, for objectOfPendingWrite. Callers must not change the object afterwards, because a
+ * cache may keep it.
+ * @param write undefined when the write has ended
  */
-export function registerPendingWrite(fullKey: string, value: Uint8Array | undefined): void {
-  if (value === undefined) pendingWrites.delete(fullKey);
-  else pendingWrites.set(fullKey, value);
+export function registerPendingWrite(fullKey: string, write: EncodedObject | undefined): void {
+  if (write === undefined) pendingWrites.delete(fullKey);
+  else pendingWrites.set(fullKey, write);
 }
 
 /** Returns the object for these bytes if this process is writing them. The cache then need not parse them. */
 export function objectOfPendingWrite(fullKey: string, value: Uint8Array): KubeObject | undefined {
-  const announced = pendingWrites.get(fullKey);
-  return announced !== undefined && Buffer.compare(announced, value) === 0 ? written.get(announced) : undefined;
+  const write = pendingWrites.get(fullKey);
+  return write !== undefined && Buffer.compare(write.value, value) === 0 ? write.object : undefined;
 }
 
 /**

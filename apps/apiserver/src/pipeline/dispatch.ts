@@ -8,12 +8,13 @@ import { allow, identify, type IdentifiedRequest } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Auditor } from '../audit/auditor.ts';
 import type { RequestAudit } from '../audit/request-audit.ts';
-import { afterRequestBurst, isRequestTimeUsedUp } from '../cache/turns.ts';
+import { afterRequestBurst, isRequestTimeUsedUp, joinRequestGroup } from '../cache/turns.ts';
 import type { DeliveryObserver } from '../cache/watcher.ts';
 import type { Aggregator } from '../extensions/aggregation/aggregator.ts';
 import { findServed } from '../registry/registry.ts';
 import { abortResponse, isResponseClosed } from '../request/connection.ts';
 import type { Answer, AuditNotes, RequestContext, Response, TraceNotes, User } from '../request/context.ts';
+import { DisconnectSignals } from '../request/disconnect-signals.ts';
 import { errorAnswer, isUnexpectedError } from '../request/error-status.ts';
 import type { FaultInjector, FaultRequest } from '../request/faults.ts';
 import { isLongRunning, type RequestInfo } from '../request/request-info.ts';
@@ -45,6 +46,8 @@ export interface DispatchOptions {
   faults: FaultInjector | undefined;
 }
 
+/** Requests with larger bodies are processed one by one, because a group of them would block the event loop. */
+const SMALL_BODY_BYTES = 8 * 1024;
 /** Interval of the check for requests that have timed out. */
 const SWEEP_MS = 1_000;
 
@@ -53,6 +56,7 @@ const mutatingVerbs = new Set(['create', 'update', 'patch', 'delete', 'deletecol
 /** Processes every request, except upgrades: authentication, authorization, flow control, then the handler. */
 export class Dispatcher {
   readonly #options: DispatchOptions;
+  readonly #signals: DisconnectSignals;
   /** The time at which each request times out. Watches and streams have no entry. */
   readonly #due = new Map<Response, number>();
   #active = 0;
@@ -60,6 +64,7 @@ export class Dispatcher {
 
   constructor(options: DispatchOptions) {
     this.#options = options;
+    this.#signals = new DisconnectSignals(options.stopping);
     const timer = setInterval(() => this.#sweep(), SWEEP_MS);
     timer.unref();
     options.stopping.addEventListener('abort', () => clearInterval(timer), { once: true });
@@ -131,10 +136,10 @@ export class Dispatcher {
   }
 
   async #injectFault(seen: IdentifiedRequest, request: IncomingMessage, response: Response) {
-    const { faults, registry, stopping } = this.#options;
+    const { faults, registry } = this.#options;
     if (faults === undefined) return undefined;
     const user = allow(seen, registry);
-    return faults.beforeRequest(faultRequest(seen.info, user, request, registry), disconnectSignal(response, stopping));
+    return faults.beforeRequest(faultRequest(seen.info, user, request, registry), this.#signals.of(response));
   }
 
   async #answer(
@@ -147,7 +152,7 @@ export class Dispatcher {
     trace: TraceNotes | undefined,
   ): Promise<Answer> {
     const { info, query } = seen;
-    const { aggregator, inFlight, flowControl, registry, subresources, paths, stopping } = this.#options;
+    const { aggregator, inFlight, flowControl, registry, subresources, paths } = this.#options;
     const user = allow(seen, registry);
     const mutating = mutatingVerbs.has(info.verb);
     const limited = !isLongRunning(info);
@@ -158,7 +163,7 @@ export class Dispatcher {
     let seat: Seat | undefined;
     try {
       if (limited && flowControl !== undefined) {
-        const given = flowControl.acquire(user, info, () => disconnectSignal(response, stopping));
+        const given = flowControl.acquire(user, info, () => this.#signals.of(response));
         seat = given instanceof Promise ? await measureWait(info, given) : given;
         // Headers are not set with response.setHeader(), which makes Node process all headers in a slower way.
         Object.assign(headers, seat.headers);
@@ -166,7 +171,9 @@ export class Dispatcher {
       const method = request.method ?? 'GET';
       const remote = aggregator.find(info.path);
       const streamed = method === 'GET' || method === 'HEAD' || (info.subresource === 'proxy' && info.group === '');
-      const body = remote || streamed ? undefined : await readBody(request);
+      const readsBody = !remote && !streamed;
+      if (readsBody && hasSmallBody(request) && !isUrgent(request)) await joinRequestGroup();
+      const body = readsBody ? await readBody(request) : undefined;
       // If many large bodies arrive at once, they are decoded in several turns of the event loop, so that urgent
       // requests are answered in between.
       if (body !== undefined && isRequestTimeUsedUp()) await afterRequestBurst();
@@ -182,6 +189,7 @@ export class Dispatcher {
         audit,
         trace,
         this.#options,
+        this.#signals,
       );
       if (remote) {
         request.headers['audit-id'] = String(headers['audit-id']);
@@ -224,6 +232,11 @@ function isUrgent({ url = '' }: IncomingMessage): boolean {
   return /^\/(readyz|livez|healthz|apis\/coordination\.k8s\.io\/v1\/namespaces\/[^/?]+\/leases\/)/.test(url);
 }
 
+function hasSmallBody({ headers }: IncomingMessage): boolean {
+  const announced = headers['content-length'];
+  return announced !== undefined && Number(announced) <= SMALL_BODY_BYTES;
+}
+
 /** Returns the audit ID that the client has sent, or a new one. */
 export function auditIdOf(request: IncomingMessage): string {
   const sent = request.headers['audit-id'];
@@ -257,6 +270,7 @@ class Context implements RequestContext {
   readonly now: Date;
   readonly #response: Response;
   readonly #options: DispatchOptions;
+  readonly #signals: DisconnectSignals;
   #signal: AbortSignal | undefined;
   #deliveryObserver: DeliveryObserver | undefined;
 
@@ -272,6 +286,7 @@ class Context implements RequestContext {
     audit: AuditNotes | undefined,
     trace: TraceNotes | undefined,
     options: DispatchOptions,
+    signals: DisconnectSignals,
   ) {
     this.method = method;
     this.info = info;
@@ -287,6 +302,7 @@ class Context implements RequestContext {
     this.now = this.clock();
     this.#response = response;
     this.#options = options;
+    this.#signals = signals;
   }
 
   get faults(): RequestContext['faults'] {
@@ -303,7 +319,7 @@ class Context implements RequestContext {
    * do not need it.
    */
   get signal(): AbortSignal {
-    this.#signal ??= disconnectSignal(this.#response, this.#options.stopping);
+    this.#signal ??= this.#signals.of(this.#response);
     return this.#signal;
   }
 }
@@ -320,16 +336,3 @@ const resetConnection: Answer = {
     abortResponse(response);
   },
 };
-
-/** Returns a signal that is aborted when the client disconnects or the server stops. */
-function disconnectSignal(response: Response, stopping: AbortSignal): AbortSignal {
-  const controller = new AbortController();
-  const abort = () => controller.abort();
-  response.once('close', () => {
-    stopping.removeEventListener('abort', abort);
-    abort();
-  });
-  stopping.addEventListener('abort', abort, { once: true });
-  if (stopping.aborted) abort();
-  return controller.signal;
-}

@@ -1,6 +1,12 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Storage } from '@wherry/store';
-import { registerPendingWrite, encodeForStorage, entryFromStorage, type Entry } from '../cache/entry.ts';
+import {
+  registerPendingWrite,
+  encodeForStorage,
+  entryFromStorage,
+  toStorageFormat,
+  type Entry,
+} from '../cache/entry.ts';
 import { convertEntry, storageKey, type Served } from './served.ts';
 import type { SideEffects } from './strategy.ts';
 
@@ -20,12 +26,13 @@ export async function commitPut(
 ): Promise<Entry | undefined> {
   const { encoding } = served.cache;
   const { converter } = served;
-  const value = encodeForStorage(encoding, converter ? await converter.toStorage(object) : stored(served, object));
+  const write = toStorageFormat(encoding, converter ? await converter.toStorage(object) : stored(served, object));
+  const { value } = write;
   // Convert the response before the write, so that a failing webhook changes nothing.
   const converted = converter && (await convertEntry(converter, entryFromStorage(key, 0, value, encoding)));
   const effects = options.effects ?? none;
   const full = storageKey(served, key);
-  registerPendingWrite(full, value);
+  registerPendingWrite(full, write);
   try {
     const result = await storage.txn({
       compares: [unchanged(served, key, current), ...effects.compares],

@@ -15,9 +15,14 @@ const SUFFIX_LENGTH = 5;
 const RANDOM_POOL = 1_024;
 const MAX_NAME = 63;
 
+/** The last result of formatMetaTime. All writes of one second need the same text, and toISOString() is slow. */
+let formatted = { seconds: Number.NaN, text: '' };
+
 /** Formats a time as metav1.Time: RFC 3339 with whole seconds. */
 export function formatMetaTime(now: Date): string {
-  return `${now.toISOString().slice(0, 19)}Z`;
+  const seconds = Math.floor(now.getTime() / 1_000);
+  if (seconds !== formatted.seconds) formatted = { seconds, text: `${now.toISOString().slice(0, 19)}Z` };
+  return formatted.text;
 }
 
 export function groupResource(served: Served): GroupResource {

@@ -155,16 +155,18 @@ async function listTimes(client: BenchClient, headers: Record<string, string>): 
 
 async function watchTimes(client: BenchClient): Promise<number[]> {
   const path = '/api/v1/namespaces/lists/configmaps';
-  let arrived: () => void = () => undefined;
-  const close = await client.open(`${path}?watch=1&resourceVersion=0`, () => arrived());
+  const { metadata } = JSON.parse(await client.read(`${path}?limit=1`)) as { metadata: { resourceVersion: string } };
+  let arrived: (atMs: number) => void = () => undefined;
+  const watch = `${path}?watch=1&resourceVersion=${metadata.resourceVersion}`;
+  const close = await client.open(watch, () => arrived(performance.now()));
   const times: number[] = [];
   const body = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'watched-' } });
-  // The first event after the stored objects is awaited like the others, and not counted.
+  // The first write opens a connection, and is not counted.
   for (let i = 0; i <= WRITES; i++) {
-    const event = new Promise<void>((resolve) => (arrived = resolve));
-    const started = performance.now();
-    await Promise.all([client.ask('POST', path, { body }), event]);
-    if (i > 0) times.push(performance.now() - started);
+    const event = new Promise<number>((resolve) => (arrived = resolve));
+    const startedMs = performance.now();
+    const [arrivedMs] = await Promise.all([event, client.ask('POST', path, { body })]);
+    if (i > 0) times.push(arrivedMs - startedMs);
   }
   close();
   return times;

@@ -43,7 +43,7 @@ async function repeat(session: ClientHttp2Session): Promise<void> {
 
 /** Sends a write, a list or one of two reads, in turn. */
 function ask(session: ClientHttp2Session, n: number): Promise<{ status: number; retryAfter: string | undefined }> {
-  const body = n % 4 === 0 ? benchConfigMap(`overload-${n}`) : undefined;
+  const body = n % 4 === 0 ? benchConfigMap(`overload-${process.pid}-${n}`) : undefined;
   const stream = session.request({
     ':method': body === undefined ? 'GET' : 'POST',
     ':path': body !== undefined ? PATH : n % 4 === 1 ? `${PATH}?limit=500` : `${PATH}/map-${n % 500}`,

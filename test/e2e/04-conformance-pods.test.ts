@@ -327,9 +327,15 @@ describe('how a pod ends', () => {
     expect(pod.status.message).toContain('active on the node longer than the specified deadline');
   });
 
-  // The engine misses the kill if the container ends at the same moment, so the shell waits before it ends.
+  // The engine watches for such kills only after the start has completed, so the shell waits for the postStart hook.
+  // The engine also misses the kill if the container ends at the same moment, so the shell waits before it ends.
   const takesMemory = "node -e 'const a = []; for (;;) a.push(Buffer.alloc(1 << 24, 1))'; code=$?; sleep 2; exit $code";
-  scene.pod('oom', [sh('c', takesMemory, { resources: { limits: { memory: '64Mi' } } })]);
+  scene.pod('oom', [
+    sh('c', `until [ -e /dev/shm/started ]; do sleep 1; done; ${takesMemory}`, {
+      resources: { limits: { memory: '64Mi' } },
+      lifecycle: { postStart: { exec: { command: ['sh', '-c', ': > /dev/shm/started'] } } },
+    }),
+  ]);
   it('reports OOMKilled and exit code 137 for a container that exceeded its memory limit', async () => {
     // The engine may report the reason a moment after the end.
     await scene.until('oom', 'OOMKilled', (pod) => {

@@ -27,12 +27,12 @@ export function createStore<T>(initial: T): Store<T> {
 /** Returns the value of a store, and renders the view again when it changes. */
 export function useStore<T>(store: Store<T>): T {
   const [, render] = useState({});
+  const value = store.get();
   useEffect(() => {
-    const value = store.get();
     const unsubscribe = store.subscribe(() => render({}));
     // The value may have changed between the first render and this effect.
     if (!Object.is(value, store.get())) render({});
     return unsubscribe;
   }, [store]);
-  return store.get();
+  return value;
 }

@@ -85,8 +85,8 @@ let openGroup: { size: number; readonly start: Promise<void> } | undefined;
 
 /**
  * Waits until Node has read the sockets in this iteration of the event loop, and continues together with the other
- * requests that arrived. They then run each step between two `await`s one after the other, while its code is in the
- * CPU's caches. That takes a third less time than running each request alone.
+ * requests that arrived. All requests of a group run up to their next `await` before any of them goes further, so the
+ * code of each step stays in the CPU's caches. That takes a third less time than running each request alone.
  */
 export function joinRequestGroup(): Promise<void> {
   if (openGroup === undefined || openGroup.size === GROUP_REQUESTS) {

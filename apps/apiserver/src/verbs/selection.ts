@@ -83,7 +83,7 @@ export async function selectEntries(served: Served, selection: Selection): Promi
 
 /**
  * Like selectEntries, but returns at most `limit` entries, from `startKey` on. `count` includes the entries after them.
- * Without selectors, the time depends only on the limit.
+ * Without selectors, only the entries of the page are read.
  */
 export async function selectPage(
   served: Served,

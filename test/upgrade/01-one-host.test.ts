@@ -8,7 +8,7 @@ import { kubectl as program, ok, wherry } from '../e2e/run.ts';
 import { removeHostCluster } from './host-cluster.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { changes, type Kubectl, recordAll } from './recorded.ts';
-import { ReleasedVersion } from './released.ts';
+import { ReleasedVersion, startWithRetries } from './released.ts';
 import { startRestored } from './restored.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
@@ -22,7 +22,7 @@ beforeAll(async () => {
   await removeHostCluster();
   const { env, folder, root } = released;
   backup = join(folder, 'backup');
-  await ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: UP_TIMEOUT_MS });
+  await startWithRetries(() => ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: UP_TIMEOUT_MS }));
   const kubectl = kubectlWith('/etc/wherry/admin.kubeconfig');
   await loadPeerImage([{ engine: { docker: new Docker() } }]);
   await deploy(kubectl);

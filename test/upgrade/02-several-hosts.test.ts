@@ -6,7 +6,7 @@ import { type Hosts, startHosts } from '../cluster/hosts.ts';
 import { HttpLoad, WriteLoad } from '../cluster/load.ts';
 import { eventually } from '../e2e/run.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
-import { ReleasedVersion } from './released.ts';
+import { ReleasedVersion, startWithRetries } from './released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
 /** All hosts are control planes that run pods. During the upgrade, the store has members of both versions. */
@@ -20,9 +20,13 @@ let upgraded: Upgraded;
 let writes: WriteLoad;
 beforeAll(async () => {
   released = await ReleasedVersion.checkOut();
-  hosts = await startHosts(HOSTS);
-  for (const host of hosts.all) host.installation = released;
-  cluster = await makeCluster(hosts, HOSTS);
+  cluster = await startWithRetries(async () => {
+    // After a failed `init` or `join`, the next attempt needs new hosts.
+    await hosts?.[Symbol.asyncDispose]();
+    hosts = await startHosts(HOSTS);
+    for (const host of hosts.all) host.installation = released;
+    return makeCluster(hosts, HOSTS);
+  });
   const { first } = cluster;
   const kubectl: Upgraded['kubectl'] = (args, options) => first.kubectl(args, options);
   await kubectl(['taint', 'nodes', '--all', `${TAINT}-`]);

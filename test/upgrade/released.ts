@@ -68,6 +68,24 @@ export class ReleasedVersion implements Installation, Disposable {
   }
 }
 
+const MAX_STARTS = 3;
+const STOPPED_WITH_EMPTY_LOG = /^error: \S+ stopped; the end of .+:\n$/m;
+
+/**
+ * Starts a cluster of the released version, and tries again after a known bug of that version: on a busy disk, it
+ * reports a daemon as stopped while the kernel still loads its program. The log of that daemon is then empty.
+ */
+export async function startWithRetries<T>(start: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await start();
+    } catch (error) {
+      if (attempt === MAX_STARTS || !STOPPED_WITH_EMPTY_LOG.test(String(error))) throw error;
+      console.log(`starting the released version again after: ${String(error)}`);
+    }
+  }
+}
+
 /**
  * Files in which npm records the installed packages. They are copied, because npm would change linked files in this
  * checkout too.

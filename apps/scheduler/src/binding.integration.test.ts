@@ -1,5 +1,5 @@
 import { conflict, notFound } from '@wherry/apimachinery';
-import type { Pod } from '@wherry/api';
+import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { nodeFixture, podFixture } from './testing/pod-fixture.ts';
@@ -98,6 +98,17 @@ it('does not wait for a binding to decide on the next pod, which sees the first 
     'mark b Unschedulable',
     'unschedulable',
   ]);
+});
+
+it('keeps a pod that restarts all its containers waiting until a node declares that feature', async () => {
+  const pod = podFixture({ name: 'a' });
+  pod.spec.containers = [{ name: 'app', restartPolicyRules: [{ action: 'RestartAllContainers' }] }];
+  scheduler.setPod(undefined, pod);
+  await until(() => calls.length > 0);
+  expect(calls[0]).toBe('unschedulable');
+  const node = nodeFixture({ name: 'n', cpu: 1 });
+  scheduler.setNode(node, { ...node, status: { ...node.status, declaredFeatures: [...declaredNodeFeatures] } });
+  await until(() => calls.includes('bind a n'));
 });
 
 it('gives the room of a pod that is gone before it is bound to the next one', async () => {

@@ -57,6 +57,13 @@ export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type Cro
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
 export {
+  canRestartAllContainers,
+  declaredNodeFeatures,
+  featuresForResize,
+  featuresForScheduling,
+  missingNodeFeatures,
+} from './logic/node-features.ts';
+export {
   isPodBeingResized,
   podLimits,
   podQosClass,

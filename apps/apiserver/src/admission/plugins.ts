@@ -6,6 +6,7 @@ import { mutatingAdmissionWebhook, validatingAdmissionWebhook } from './dynamic/
 import { limitRanger } from './plugins/limit-ranger.ts';
 import { namespaceLifecycle } from './plugins/namespace-lifecycle.ts';
 import { defaultIngressClass, denyServiceExternalIps } from './plugins/networking.ts';
+import { nodeDeclaredFeatureValidator } from './plugins/node-declared-features.ts';
 import { nodeRestriction } from './plugins/node-restriction.ts';
 import type { AdmissionPlugin } from './plugin.ts';
 import { podSecurity } from './pod-security/pod-security.ts';
@@ -38,6 +39,7 @@ const admissionPlugins: readonly AdmissionPlugin[] = [
   certificateSubjectRestriction,
   defaultIngressClass,
   denyServiceExternalIps,
+  nodeDeclaredFeatureValidator,
   admissionExpressionValidation,
   // Policies and webhooks receive the object with the changes of the plugins above. The quota comes last, so that
   // rejected requests do not use it.

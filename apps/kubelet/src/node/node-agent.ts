@@ -188,7 +188,7 @@ function comparableStatus(status: NodeStatus, own: readonly string[]): unknown {
     const found = status.conditions?.find((condition) => condition.type === type);
     return { type, status: found?.status, reason: found?.reason, message: found?.message };
   });
-  const images = status.images ?? [];
-  const rest = { daemonEndpoints, nodeInfo, features, runtimeHandlers, images, conditions };
+  const { declaredFeatures, images = [] } = status;
+  const rest = { daemonEndpoints, nodeInfo, declaredFeatures, features, runtimeHandlers, images, conditions };
   return JSON.parse(JSON.stringify({ addresses, capacity, allocatable, ...rest }));
 }

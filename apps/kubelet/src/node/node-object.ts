@@ -1,4 +1,11 @@
-import type { ContainerImage, Node, NodeCondition, NodeStatus, Taint } from '@wherry/api';
+import {
+  declaredNodeFeatures,
+  type ContainerImage,
+  type Node,
+  type NodeCondition,
+  type NodeStatus,
+  type Taint,
+} from '@wherry/api';
 import type { EngineFeatures } from '../docker/engine-features.ts';
 import { wherryConditionReasons, type NetworkCondition } from '../network/between-nodes/network-condition.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
@@ -81,6 +88,7 @@ export function computeNodeStatus(input: NodeStatusInput, old: NodeStatus | unde
     },
     conditions: conditions(input, old, now),
     daemonEndpoints: { kubeletEndpoint: { Port: input.port } },
+    declaredFeatures: [...declaredNodeFeatures],
     features: { supplementalGroupsPolicy: true },
     runtimeHandlers: runtimeHandlers(input.engine),
     nodeInfo: host.info,

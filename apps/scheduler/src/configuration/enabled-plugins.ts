@@ -27,6 +27,7 @@ const defaultPlugins: readonly { readonly name: string; readonly weight?: number
   { name: 'NodeResourcesBalancedAllocation', weight: 1 },
   { name: 'ImageLocality', weight: 1 },
   { name: 'DefaultBinder' },
+  { name: 'NodeDeclaredFeatures' },
 ];
 
 /**

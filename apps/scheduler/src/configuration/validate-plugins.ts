@@ -9,7 +9,6 @@ export const unsupportedPlugins: ReadonlySet<string> = new Set([
   'NodeVolumeLimits',
   'VolumeZone',
   'DynamicResources',
-  'NodeDeclaredFeatures',
   'GangScheduling',
 ]);
 

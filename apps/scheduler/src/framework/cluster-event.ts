@@ -3,7 +3,7 @@ import type { Node, Pod } from '@wherry/api';
 import type { NodeInfo } from './node-info.ts';
 import type { PodInfo } from './pod-info.ts';
 
-export type NodeChange = 'allocatable' | 'labels' | 'taints' | 'unschedulable';
+export type NodeChange = 'allocatable' | 'features' | 'labels' | 'taints' | 'unschedulable';
 
 /** A change that may make an unschedulable pod schedulable. */
 export type ClusterEvent =
@@ -26,6 +26,7 @@ export type ClusterEvent =
 export function nodeChanges(old: Node, node: Node): Set<NodeChange> {
   const changes = new Set<NodeChange>();
   if (!deepEqual(old.status?.allocatable, node.status?.allocatable)) changes.add('allocatable');
+  if (!deepEqual(old.status?.declaredFeatures, node.status?.declaredFeatures)) changes.add('features');
   if (!deepEqual(old.metadata.labels, node.metadata.labels)) changes.add('labels');
   if (!deepEqual(old.spec.taints, node.spec.taints)) changes.add('taints');
   if (Boolean(old.spec.unschedulable) !== Boolean(node.spec.unschedulable)) changes.add('unschedulable');

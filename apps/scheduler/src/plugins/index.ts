@@ -4,6 +4,7 @@ import { defaultPreemption, type PreemptionOptions } from './default-preemption.
 import { imageLocality } from './image-locality.ts';
 import { interPodAffinity, type InterPodAffinityOptions } from './inter-pod-affinity.ts';
 import { nodeAffinity, type NodeAffinityOptions } from './node-affinity.ts';
+import { nodeDeclaredFeatures } from './node-declared-features.ts';
 import { nodeName } from './node-name.ts';
 import { nodePorts } from './node-ports.ts';
 import {
@@ -68,5 +69,6 @@ export function builtInPlugins({ bind, storage, assumedVolumes }: PluginHost, op
     nodeResourcesBalancedAllocation(options.NodeResourcesBalancedAllocation),
     imageLocality,
     defaultBinder(bind),
+    nodeDeclaredFeatures,
   ];
 }

@@ -1,4 +1,4 @@
-import type { Node, NodeCondition, Taint } from '@wherry/api';
+import { declaredNodeFeatures, type Node, type NodeCondition, type Taint } from '@wherry/api';
 import { versionInfo } from '@wherry/daemon';
 
 /** Fields of the Node objects of simulated nodes. */
@@ -64,6 +64,7 @@ export function newNodeObject(name: string, { ip, podCidr }: NodeAddresses, shap
       capacity,
       allocatable: capacity,
       conditions: readyConditions(now),
+      declaredFeatures: [...declaredNodeFeatures],
       nodeInfo: {
         architecture,
         operatingSystem,

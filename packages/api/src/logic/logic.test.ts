@@ -75,6 +75,17 @@ describe('pod requests', () => {
     expect(held('100m', [], 1)).toBe(500);
     expect(held('100m', [])).toBe(100);
   });
+
+  test('an init container holds its old resources until it has shrunk', () => {
+    const status = {
+      observedGeneration: 1,
+      initContainerStatuses: [{ name: 'i', resources: { requests: { cpu: '2' } }, allocatedResources: { cpu: '2' } }],
+    };
+    const spec = { initContainers: [container({ cpu: '1' }, { name: 'i' })], containers: [container({ cpu: '1m' })] };
+    const held = (generation: number) => withResourcesDuringResize(pod({ metadata: { generation }, spec, status }));
+    expect(podRequests(held(2)).cpuMilli).toBe(2000);
+    expect(podRequests(held(1)).cpuMilli).toBe(1000);
+  });
 });
 
 describe('pod conditions', () => {

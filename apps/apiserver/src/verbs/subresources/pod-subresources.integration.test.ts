@@ -1,4 +1,4 @@
-import { pods, replicationControllers, statefulSets, type Pod } from '@wherry/api';
+import { declaredNodeFeatures, nodes, pods, replicationControllers, statefulSets, type Pod } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
@@ -89,18 +89,38 @@ describe('pods/resize', () => {
     );
   });
 
-  test('changes sidecars, but no init containers that end', async () => {
-    const init = (restartPolicy?: string) => [
-      { name: 'init', image: 'i', restartPolicy, resources: { requests: { cpu: '1m' } } },
-    ];
-    const larger = { spec: { initContainers: [{ name: 'init', resources: { requests: { cpu: '2m' } } }] } };
-    await create('with-sidecar', { containers: sized('100m'), initContainers: init('Always') });
-    const { spec } = await patch('with-sidecar', 'resize', larger);
+  const init = (restartPolicy?: string) => [
+    { name: 'init', image: 'i', restartPolicy, resources: { requests: { cpu: '1m' } } },
+  ];
+  const initRequests = (requests: object) => ({
+    spec: { initContainers: [{ name: 'init', resources: { requests } }] },
+  });
+
+  test.each([
+    ['sidecar', 'Always'],
+    ['init-container', undefined],
+  ])('changes the cpu of a %s, but no other resources', async (name, restartPolicy) => {
+    await create(name, { containers: sized('100m'), initContainers: init(restartPolicy) });
+    const { spec } = await patch(name, 'resize', initRequests({ cpu: '2m' }));
     expect(spec.initContainers?.[0]?.resources).toMatchObject({ requests: { cpu: '2m' } });
-    await create('with-init', { containers: sized('100m'), initContainers: init() });
-    expect((await refusal(patch('with-init', 'resize', larger))).message).toContain(
-      'spec: Forbidden: resources for non-sidecar init containers are immutable',
+    expect((await refusal(patch(name, 'resize', initRequests({ 'ephemeral-storage': '1Gi' })))).message).toContain(
+      'spec.initContainers[0]: Forbidden: only cpu and memory resources for init or sidecar containers are mutable',
     );
+  });
+
+  test('changes an init container only on a node that declares the feature', async () => {
+    for (const [name, declaredFeatures] of [
+      ['older', undefined],
+      ['newer', [...declaredNodeFeatures]],
+    ] satisfies [string, string[] | undefined][]) {
+      await cluster.client.resource(nodes).create({ metadata: { name }, spec: {}, status: { declaredFeatures } });
+      await create(`on-${name}`, { containers: sized('100m'), initContainers: init(), nodeName: name });
+    }
+    expect((await patch('on-newer', 'resize', initRequests({ cpu: '2m' }))).metadata.generation).toBe(2);
+    expect((await refusal(patch('on-older', 'resize', initRequests({ cpu: '2m' })))).message).toContain(
+      'pod update requires features InPlacePodVerticalScalingInitContainers which are not available on node "older"',
+    );
+    expect((await patch('on-older', 'resize', { spec: { containers: sized('200m') } })).metadata.generation).toBe(2);
   });
 
   test('is refused on a node whose kubelet does not report resources', async () => {
@@ -113,6 +133,19 @@ describe('pods/resize', () => {
       'spec: Forbidden: Pod running on node without support for resize',
     );
   });
+});
+
+test('a container that never restarts can run again if another one restarts all containers', async () => {
+  const restartPolicyRules = [{ action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [42] } }];
+  const containers = [
+    { name: 'app', image: 'i' },
+    { name: 'watcher', image: 'i', restartPolicy: 'Never', restartPolicyRules },
+  ];
+  await create('restarts-all', { restartPolicy: 'Never', containers });
+  const report = (state: object) =>
+    patch('restarts-all', 'status', { status: { containerStatuses: [{ name: 'app', state }] } });
+  await report({ terminated: { exitCode: 0 } });
+  expect((await report({ running: {} })).status?.containerStatuses?.[0]?.state).toEqual({ running: {} });
 });
 
 test('bindings by the collection bind the pod that the body names', async () => {

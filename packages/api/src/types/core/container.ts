@@ -101,7 +101,7 @@ export const ContainerRestartRuleOnExitCodes = object('io.k8s.api.core.v1.Contai
 export type ContainerRestartRuleOnExitCodes = Static<typeof ContainerRestartRuleOnExitCodes>;
 
 export const ContainerRestartRule = object('io.k8s.api.core.v1.ContainerRestartRule', {
-  action: required(string, 'Action if the rule matches: Restart.'),
+  action: required(string, 'Action if the rule matches: Restart or RestartAllContainers.'),
   exitCodes: optional(ContainerRestartRuleOnExitCodes, 'Exit codes that the rule matches.'),
 });
 export type ContainerRestartRule = Static<typeof ContainerRestartRule>;

@@ -62,7 +62,7 @@ function* validateRestartPolicyRules(
   }
   for (const [index, { action, exitCodes }] of rules.entries()) {
     const rule = `${path}.restartPolicyRules[${index}]`;
-    yield* validateRequiredEnum(action, ['Restart'], `${rule}.action`);
+    yield* validateRequiredEnum(action, ['Restart', 'RestartAllContainers'], `${rule}.action`);
     if (exitCodes === undefined) {
       yield fieldRequired(`${rule}.exitCodes`, 'must be specified');
       continue;
@@ -89,6 +89,15 @@ function* validateInitContainers(spec: PodSpec, field: string): FieldErrors {
     yield* validateHostPortConflicts([container], field);
     if (container.restartPolicy === 'Always') yield* validateHooksAndProbes(container, spec, path);
     else yield* forbidHooksAndProbes(container, path);
+    if (container.restartPolicy !== 'Always') yield* forbidRestartForResize(container, path);
+  }
+}
+
+function* forbidRestartForResize({ resizePolicy = [] }: Container, path: string): FieldErrors {
+  for (const [index, { restartPolicy }] of resizePolicy.entries()) {
+    if (restartPolicy !== 'RestartContainer') continue;
+    const detail = "must not be set to 'RestartContainer' for non-sidecar initContainers";
+    yield fieldInvalid(`${path}.resizePolicy[${index}].restartPolicy`, restartPolicy, detail);
   }
 }
 

@@ -38,6 +38,26 @@ test('restart policy rules require a restart policy', () => {
   ).toEqual(['spec.containers[0].restartPolicyRules[0].exitCodes: Required value: must be specified']);
 });
 
+test('a restart rule restarts its container or all containers', () => {
+  const errors = (action: string): string[] => {
+    const restartPolicyRules = [{ action, exitCodes: { operator: 'In', values: [42] } }];
+    const sidecar = { ...container, name: 'sidecar', restartPolicy: 'Always', restartPolicyRules };
+    return createErrors(pods, podFixture({ initContainers: [sidecar] }));
+  };
+  expect(errors('RestartAllContainers')).toEqual([]);
+  expect(errors('Stop')).toEqual([
+    'spec.initContainers[0].restartPolicyRules[0].action: Unsupported value: "Stop": supported values: "Restart", "RestartAllContainers"',
+  ]);
+});
+
+test('only a sidecar among the init containers can be restarted for a resize', () => {
+  const init = { ...container, name: 'i', resizePolicy: [{ resourceName: 'cpu', restartPolicy: 'RestartContainer' }] };
+  expect(createErrors(pods, podFixture({ initContainers: [{ ...init, restartPolicy: 'Always' }] }))).toEqual([]);
+  expect(createErrors(pods, podFixture({ initContainers: [init] }))).toEqual([
+    `spec.initContainers[0].resizePolicy[0].restartPolicy: Invalid value: "RestartContainer": must not be set to 'RestartContainer' for non-sidecar initContainers`,
+  ]);
+});
+
 test('only huge pages and extended resources need a limit', () => {
   const errors = (name: string) =>
     createErrors(pods, podWithContainer({ resources: { requests: { cpu: '1', [name]: '1' } } }));

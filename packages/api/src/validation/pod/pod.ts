@@ -1,4 +1,5 @@
 import { clone, deepEqual, fieldForbidden, fieldInvalid, fieldRequired, semanticEqual } from '@wherry/apimachinery';
+import { canRestartAllContainers } from '../../logic/node-features.ts';
 import type { Container } from '../../types/core/container.ts';
 import type { ContainerStatus } from '../../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../../types/core/pod.ts';
@@ -175,7 +176,7 @@ function* validateContainerStateTransition(
   policy: string | undefined,
   spec: PodSpec,
 ): FieldErrors {
-  if (policy === 'Always') return;
+  if (policy === 'Always' || canRestartAllContainers(spec)) return;
   for (const [index, oldStatus] of (old ?? []).entries()) {
     const terminated = oldStatus.state?.terminated;
     if (terminated === undefined || (terminated.exitCode !== 0 && policy === 'OnFailure')) continue;

@@ -7,7 +7,7 @@ import {
   semanticEqual,
   type FieldError,
 } from '@wherry/apimachinery';
-import { podQosClass } from '../../logic/pod-requests.ts';
+import { isSidecar, podQosClass } from '../../logic/pod-requests.ts';
 import type { Container, ResourceRequirements } from '../../types/core/container.ts';
 import type { Binding, Pod, PodSpec } from '../../types/core/pod.ts';
 import type { FieldErrors } from '../rules.ts';
@@ -44,7 +44,7 @@ type ResourceList = Record<string, string>;
 
 /**
  * Validates an update through pods/resize, which may only change the cpu and memory of the pod, its containers and
- * sidecars.
+ * init containers.
  */
 export function validatePodResize(pod: Pod, old: Pod): FieldError[] {
   return [...podResizeErrors(pod, old)];
@@ -78,7 +78,7 @@ function* podResizeErrors(pod: Pod, old: Pod): FieldErrors {
     }
   }
   const newSpec = withOldCpuAndMemory(pod.spec, old.spec);
-  const initContainerErrors = [...validateSameInitContainers(newSpec, old.spec)];
+  const initContainerErrors = [...validateInitContainerResize(pod.spec, newSpec, old.spec)];
   yield* initContainerErrors;
   if (initContainerErrors.length > 0) return;
   if (!semanticEqual(newSpec, old.spec)) {
@@ -88,18 +88,22 @@ function* podResizeErrors(pod: Pod, old: Pod): FieldErrors {
 }
 
 /**
- * Validates that a resize does not change init containers.
- * @param spec the new pod spec with the old cpu and memory of sidecars
+ * Validates the changes of init containers in a resize.
+ * @param masked the new pod spec with the old cpu and memory
  */
-function* validateSameInitContainers(spec: PodSpec, old: PodSpec): FieldErrors {
+function* validateInitContainerResize(spec: PodSpec, masked: PodSpec, old: PodSpec): FieldErrors {
   for (const [index, container] of (spec.initContainers ?? []).entries()) {
     const before = old.initContainers?.[index];
+    const field = `spec.initContainers[${index}]`;
     if (semanticEqual(container, before)) continue;
-    const detail =
-      before?.restartPolicy === 'Always'
-        ? 'only cpu and memory resources for sidecar containers are mutable'
-        : 'resources for non-sidecar init containers are immutable';
-    yield fieldForbidden('spec', detail);
+    if (!semanticEqual(masked.initContainers?.[index], before)) {
+      yield fieldForbidden(field, 'only cpu and memory resources for init or sidecar containers are mutable');
+    }
+    const restarts = container.resizePolicy?.some(({ restartPolicy }) => restartPolicy === 'RestartContainer');
+    if (restarts === true && !isSidecar(container)) {
+      const detail = 'non-sidecar init containers with a resize policy of RestartContainer cannot be resized';
+      yield fieldForbidden(field, detail);
+    }
   }
 }
 
@@ -146,8 +150,7 @@ function* validateNoResourceRemoved(
 }
 
 /**
- * Returns the new pod spec with the old cpu and memory, so that a comparison finds all other changes. Init containers
- * cannot be resized, except sidecars.
+ * Returns the new pod spec with the old cpu and memory, so that a comparison finds all other changes.
  */
 function withOldCpuAndMemory(spec: PodSpec, old: PodSpec): PodSpec {
   const newSpec = clone(spec);
@@ -157,7 +160,6 @@ function withOldCpuAndMemory(spec: PodSpec, old: PodSpec): PodSpec {
   for (const list of ['containers', 'initContainers'] as const) {
     for (const [index, container] of (newSpec[list] ?? []).entries()) {
       const oldContainer = old[list]?.[index];
-      if (list === 'initContainers' && oldContainer?.restartPolicy !== 'Always') continue;
       for (const kind of ['requests', 'limits'] as const)
         restoreCpuAndMemory(container, kind, oldContainer?.resources?.[kind] ?? {});
     }

@@ -43,7 +43,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
 ];
 
 /**
- * These need root and change the host. They run only when they are named, so that `npx vitest run FILTER` never does.
+ * These need root and change the host, so they run only in scripts/sandbox.
  * `netns` has real rules and packets, in network namespaces of its own.
  * `wire` drives an apiserver and a controller-manager with other people's clients, which scripts/wire fetches.
  * `ha` kills, cuts off and pauses apiservers that are members of one store, each in a network namespace.
@@ -148,7 +148,12 @@ const onThisHost: TestProjectInlineConfiguration[] = [
     },
   },
 ];
-const isNamed = process.argv.some((word) => word.startsWith('--project'));
+const isInSandbox = process.env['WHERRY_SANDBOX'] !== undefined;
+const named = onThisHost
+  .map(({ test }) => test?.name as string)
+  .find((name) => process.argv.join('=').includes(`--project=${name}`));
+if (named !== undefined && !isInSandbox)
+  throw new Error(`these tests would change this host. Run them in a sandbox: scripts/suite ${named}`);
 
 export default defineConfig({
   test: {
@@ -159,6 +164,6 @@ export default defineConfig({
     sequence: { sequencer: ByName },
     // What fails first tells more than what fails because of it.
     bail: process.env['CI'] === undefined ? 0 : 1,
-    projects: isNamed ? [...everywhere, ...onThisHost] : everywhere,
+    projects: named !== undefined ? [...everywhere, ...onThisHost] : everywhere,
   },
 });

@@ -27,7 +27,7 @@ const RECORDED = ['npm', 'node', 'npx', 'vitest'];
 const CLIENTS = ['kubectl-1.20', 'kubectl-1.32', 'kubectl-1.36', 'etcd-3.4', 'etcdctl-3.4'];
 
 /** These scripts need no npm packages, or are sourced by others. */
-const WITHOUT_PACKAGES = ['clients', 'programs', 'node-path'];
+const WITHOUT_PACKAGES = ['clients', 'conda-programs', 'programs', 'node-path', 'sandbox'];
 const scripts = readdirSync(join(root, 'scripts')).filter((name) => !WITHOUT_PACKAGES.includes(name));
 const { scripts: npmScripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;

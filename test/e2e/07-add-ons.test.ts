@@ -1,6 +1,7 @@
 import https from 'node:https';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { hasCondaProgram } from './conda-program.ts';
 import { eventually, get, kubectl, ok, up, wherry } from './run.ts';
 import { Scene } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -45,7 +46,6 @@ scene.add(
 let ca: Awaited<ReturnType<typeof createCa>>;
 beforeAll(async () => {
   await suiteUp();
-  await loadTraefikImage();
   ca = await createCa('test');
   const { cert, key } = await issue(ca, { commonName: HOST, dnsNames: [HOST], usages: ['server'] });
   const stringData = { 'tls.crt': cert, 'tls.key': key };
@@ -80,7 +80,9 @@ it('the image of an add-on contains the licenses of its code', async () => {
   expect(files.trim().split('\n')).toEqual(['LICENSE', 'LICENSE.node', 'THIRD-PARTY-NOTICES']);
 });
 
-it('an Ingress gets an address, and serves hosts and paths with the certificate of its Secret', async () => {
+const withTraefik = it.runIf(hasCondaProgram('traefik'));
+withTraefik('an Ingress gets an address, and serves hosts and paths with the certificate of its Secret', async () => {
+  await loadTraefikImage();
   expect(await ok(wherry, ['addon', 'enable', 'ingress'])).toBe('add-on ingress enabled\n');
   await scene.open();
   interface WithAddress {

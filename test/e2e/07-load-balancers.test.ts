@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { condaProgram } from './conda-program.ts';
+import { condaProgram, hasCondaProgram } from './conda-program.ts';
 import { eventually, get, kubectl, ok } from './run.ts';
 import { Scene, sh } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -100,23 +100,26 @@ it('a Service with the port of the apiserver stays pending, and the apiserver ke
   expect(await addressOf('greedy')).toBeUndefined();
 });
 
-it('helm installs a chart with a Service of this type, waits until it is ready, and removes it', async () => {
-  const chart = mkdtempSync(join(tmpdir(), 'wherry-chart-'));
-  try {
-    mkdirSync(join(chart, 'templates'));
-    writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: hello\nversion: 1.0.0\n');
-    writeFileSync(join(chart, 'values.yaml'), 'port: 8889\n');
-    writeFileSync(join(chart, 'templates/all.yaml'), TEMPLATES);
-    const helm = await condaProgram('helm', 'kubernetes-helm=4');
-    const answer = await ok(helm, ['install', 'hello', chart, '-n', namespace, '--wait', '--timeout=2m']);
-    expect(answer).toContain('STATUS: deployed');
-    const address = await addressOf('hello');
-    expect(await eventually('it answers', () => ask(address!, 8889, true))).toBe('hello');
-    await ok(helm, ['uninstall', 'hello', '-n', namespace, '--wait', '--timeout=2m']);
-    expect(await ok(kubectl, ['-n', namespace, 'get', 'deployments,services', '-l', 'app=hello', '-o', 'name'])).toBe(
-      '',
-    );
-  } finally {
-    rmSync(chart, { recursive: true });
-  }
-});
+it.runIf(hasCondaProgram('helm'))(
+  'helm installs a chart with such a Service, waits for it, and removes it',
+  async () => {
+    const chart = mkdtempSync(join(tmpdir(), 'wherry-chart-'));
+    try {
+      mkdirSync(join(chart, 'templates'));
+      writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: hello\nversion: 1.0.0\n');
+      writeFileSync(join(chart, 'values.yaml'), 'port: 8889\n');
+      writeFileSync(join(chart, 'templates/all.yaml'), TEMPLATES);
+      const helm = condaProgram('helm');
+      const answer = await ok(helm, ['install', 'hello', chart, '-n', namespace, '--wait', '--timeout=2m']);
+      expect(answer).toContain('STATUS: deployed');
+      const address = await addressOf('hello');
+      expect(await eventually('it answers', () => ask(address!, 8889, true))).toBe('hello');
+      await ok(helm, ['uninstall', 'hello', '-n', namespace, '--wait', '--timeout=2m']);
+      expect(await ok(kubectl, ['-n', namespace, 'get', 'deployments,services', '-l', 'app=hello', '-o', 'name'])).toBe(
+        '',
+      );
+    } finally {
+      rmSync(chart, { recursive: true });
+    }
+  },
+);

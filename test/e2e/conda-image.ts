@@ -13,9 +13,9 @@ docker commit --change "ENTRYPOINT [\\"/usr/local/bin/$2\\"]" "$container" "$3"`
 
 /**
  * Gives the local Docker engine an image that the tests cannot pull, because they reach no container registry. It is
- * built from conda-forge's package of the program. Needs micromamba, and a cluster with the demo.
+ * built from conda-forge's package of the program. Needs a cluster with the demo.
  */
-export async function loadCondaImage(name: string, specification: string, image: string): Promise<void> {
-  const program = await condaProgram(name, specification);
+export async function loadCondaImage(name: string, image: string): Promise<void> {
+  const program = condaProgram(name);
   await ok('sh', ['-c', BUILD, 'sh', program, name, image], { timeoutMs: IMAGE_TIMEOUT_MS });
 }

@@ -7,5 +7,5 @@ const manifest = readFileSync(join(ROOT, 'deploy/addons/ingress.yaml'), 'utf8');
 
 /** Gives the local Docker engine the image of the add-on "ingress". */
 export async function loadTraefikImage(): Promise<void> {
-  await loadCondaImage('traefik', 'traefik=3', /image: (\S+)/.exec(manifest)?.[1] ?? '');
+  await loadCondaImage('traefik', /image: (\S+)/.exec(manifest)?.[1] ?? '');
 }

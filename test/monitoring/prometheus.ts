@@ -8,7 +8,7 @@ const FOLDER = `${ROOT}docs/monitoring`;
 /** Gives the local Docker engine the image of the documented Prometheus. */
 export async function loadPrometheusImage(): Promise<void> {
   const manifest = readFileSync(`${FOLDER}/prometheus.yaml`, 'utf8');
-  await loadCondaImage('prometheus', 'prometheus', /image: (\S+)/.exec(manifest)?.[1] ?? '');
+  await loadCondaImage('prometheus', /image: (\S+)/.exec(manifest)?.[1] ?? '');
 }
 
 /**

@@ -1,27 +1,26 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { loadPeerImage } from '../cluster/cluster.ts';
 import { HttpLoad } from '../cluster/load.ts';
 import { Agent } from '../cluster/peers.ts';
-import { kubectl as program, ok, wherry } from '../e2e/run.ts';
-import { removeHostCluster } from './host-cluster.ts';
+import { kubectl as program, ok, ROOT, wherry } from '../e2e/run.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { changes, type Kubectl, recordAll } from './recorded.ts';
-import { ReleasedVersion, startWithRetries } from './released.ts';
+import { releasedVersion, startWithRetries } from './released.ts';
 import { startRestored } from './restored.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
 const UP_TIMEOUT_MS = 280_000;
 
-let released: ReleasedVersion;
-let backup: string;
+const released = releasedVersion();
+const folder = mkdtempSync(join(tmpdir(), 'wherry-upgrade-'));
+const backup = join(folder, 'backup');
 let upgraded: Upgraded;
 beforeAll(async () => {
-  released = await ReleasedVersion.checkOut();
-  await removeHostCluster();
-  const { env, folder, root } = released;
-  backup = join(folder, 'backup');
+  const { env, root } = released;
   await startWithRetries(() => ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: UP_TIMEOUT_MS }));
   const kubectl = kubectlWith('/etc/wherry/admin.kubeconfig');
   await loadPeerImage([{ engine: { docker: new Docker() } }]);
@@ -34,27 +33,24 @@ beforeAll(async () => {
   await using agent = await Agent.on({ name: 'host', home: join(folder, 'agent'), enter: [] });
   await using client = new HttpLoad(agent, `http://${address}/`).start();
   // The command in docs/operations.md.
-  expect(await ok(wherry, ['upgrade'], { timeoutMs: UP_TIMEOUT_MS })).toMatch(/an unknown version -> \d/);
+  expect(await ok(wherry, ['upgrade'], { timeoutMs: UP_TIMEOUT_MS })).toMatch(
+    new RegExp(`${released.name.source} -> \\d`),
+  );
   await client.stop();
   console.log(`upgraded: the Service was at most ${client.longestGapMs.toFixed(0)} ms without an answer`);
   upgraded = { kubectl, before, after: await observeSettled(kubectl, before), clients: [client] };
 });
-afterAll(async () => {
-  // If the released version could not be installed, nothing was started. An existing cluster then belongs to another
-  // user.
-  if ((released as ReleasedVersion | undefined) === undefined) return;
-  await removeHostCluster().finally(() => released[Symbol.dispose]());
-});
+afterAll(() => ok(`${ROOT}scripts/down`, ['--delete-volumes']));
 
 function kubectlWith(kubeconfig: string): Kubectl {
-  const env = { KUBECONFIG: kubeconfig, HOME: released.folder };
+  const env = { KUBECONFIG: kubeconfig, HOME: folder };
   return (args, options) => ok(program, [...args], { ...options, env });
 }
 
 itKeepsThePromises(() => upgraded);
 
 it('a backup of the released version can be restored', async () => {
-  await using restored = await startRestored(backup, join(released.folder, 'restored'));
+  await using restored = await startRestored(backup, join(folder, 'restored'));
   const objects = await recordAll(kubectlWith(restored.kubeconfig));
   // The apiserver that serves the backup writes its own address and certificates into these objects.
   const own = ['kubernetes', 'extension-apiserver-authentication'];

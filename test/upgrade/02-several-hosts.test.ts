@@ -6,20 +6,19 @@ import { type Hosts, startHosts } from '../cluster/hosts.ts';
 import { HttpLoad, WriteLoad } from '../cluster/load.ts';
 import { eventually } from '../e2e/run.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
-import { ReleasedVersion, startWithRetries } from './released.ts';
+import { releasedVersion, startWithRetries } from './released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
 /** All hosts are control planes that run pods. During the upgrade, the store has members of both versions. */
 const HOSTS = 3;
 const TAINT = 'node-role.kubernetes.io/control-plane';
 
-let released: ReleasedVersion;
+const released = releasedVersion();
 let hosts: Hosts;
 let cluster: Cluster;
 let upgraded: Upgraded;
 let writes: WriteLoad;
 beforeAll(async () => {
-  released = await ReleasedVersion.checkOut();
   cluster = await startWithRetries(async () => {
     // After a failed `init` or `join`, the next attempt needs new hosts.
     await hosts?.[Symbol.asyncDispose]();
@@ -51,13 +50,9 @@ beforeAll(async () => {
   );
 });
 afterAll(async () => {
-  try {
-    await writes?.[Symbol.asyncDispose]();
-    await cluster?.[Symbol.asyncDispose]();
-    await hosts?.[Symbol.asyncDispose]();
-  } finally {
-    released?.[Symbol.dispose]();
-  }
+  await writes?.[Symbol.asyncDispose]();
+  await cluster?.[Symbol.asyncDispose]();
+  await hosts?.[Symbol.asyncDispose]();
 });
 
 /**
@@ -65,7 +60,7 @@ afterAll(async () => {
  */
 async function upgrade(host: Host): Promise<void> {
   host.installation = thisCheckout;
-  expect(await host.wherryOk(['upgrade'])).toContain(`${host.name}: an unknown version -> `);
+  expect(await host.wherryOk(['upgrade'])).toMatch(new RegExp(`${host.name}: ${released.name.source} -> `));
   await eventually(`all services on ${host.name} are healthy`, async () => (await host.wherry(['status'])).code === 0);
 }
 

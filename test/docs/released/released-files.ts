@@ -4,8 +4,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'vitest';
 import { ROOT } from '../../e2e/run.ts';
-import { RELEASED } from '../../upgrade/released.ts';
+import { releasedCommits } from '../../upgrade/released.ts';
 
+const RELEASED = releasedCommits[0]!;
 const MAX_ARCHIVE_BYTES = 1 << 28;
 const isInHistory = spawnSync('git', ['cat-file', '-e', `${RELEASED}^{commit}`], { cwd: ROOT }).status === 0;
 

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
+import { hasCondaProgram } from '../../e2e/conda-program.ts';
 import { ROOT, run } from '../../e2e/run.ts';
 import { loadTraefikImage } from '../../e2e/traefik.ts';
 import { loadPrometheusImage } from '../../monitoring/prometheus.ts';
@@ -40,7 +41,11 @@ afterAll(async () => {
   if (process.env['WHERRY_KEEP'] === undefined) await down();
 });
 
-test.each(pages)('the commands in %s have the documented results', async (page, includes) => {
+const condaPrograms: Record<string, string> = { 'docs/add-ons.md': 'traefik', 'docs/monitoring.md': 'prometheus' };
+
+test.for(pages)('the commands in %s have the documented results', async ([page, includes], { skip }) => {
+  const program = condaPrograms[page];
+  skip(program !== undefined && !hasCondaProgram(program), `${program} is not installed`);
   const started = performance.now();
   if (page === 'docs/add-ons.md') await loadTraefikImage();
   if (page === 'docs/monitoring.md') await loadPrometheusImage();

@@ -11,7 +11,6 @@ import { WriteTimes } from './cache/write-times/write-times.ts';
 import { CustomResourceController } from './extensions/custom-resources/controller.ts';
 import type { ApiserverOptions } from './options.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
-import { findServed } from './registry/registry.ts';
 import { parseIpRange } from './registry/services/ip-range.ts';
 import { createRequestHandlers, createRequestLimits, gaugeSources, listenForRequests } from './request-handlers.ts';
 import { retryWhileUnavailable, runPeriodically } from './storage/background-tasks.ts';
@@ -56,10 +55,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const shutdown = new AbortController();
   const stopping = shutdown.signal;
 
-  const metrics = new ApiserverMetrics(
-    options.metrics,
-    (info) => findServed(registry, info.group, info.version, info.resource)?.resource,
-  );
+  const metrics = new ApiserverMetrics(options.metrics, registry.served);
   const limits = createRequestLimits(options, registry);
   metrics.addGauges(gaugeSources(registry, limits));
   addApiServiceMetrics(options.metrics, registry);

@@ -72,6 +72,11 @@ export function allow(seen: IdentifiedRequest, { authorizer }: AccessControl): U
   return user;
 }
 
+/** Whether allow() has accepted a request. */
+export function isAllowed({ decision }: IdentifiedRequest): boolean {
+  return decision?.allowed === true;
+}
+
 function actsAsAnother(request: IncomingMessage): boolean {
   for (const name in request.headers) if (name.startsWith('impersonate-')) return true;
   return false;

@@ -1,5 +1,14 @@
-import { apiServices, configMaps, services, validatingWebhookConfigurations } from '@wherry/api';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { connect } from 'node:http2';
+import { once } from 'node:events';
+import {
+  apiServices,
+  configMaps,
+  customResourceDefinitions,
+  priorityLevelConfigurations,
+  services,
+  validatingWebhookConfigurations,
+} from '@wherry/api';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
@@ -20,8 +29,10 @@ afterAll(async () => {
   server.close();
 });
 
+const metrics = () => cluster.client.request<string>({ method: 'GET', path: '/metrics' });
+
 async function valueOf(series: string): Promise<number> {
-  const text = await cluster.client.request<string>({ method: 'GET', path: '/metrics' });
+  const text = await metrics();
   const line = text.split('\n').find((one) => one.startsWith(`${series} `) || one.startsWith(`${series}{`));
   return Number(line?.split(' ').at(-1));
 }
@@ -55,7 +66,7 @@ test('the time of webhooks is not the apiserver’s, and refused requests are te
   expect(await valueOf(refused)).toBe(1);
 });
 
-test('an API whose server is missing is reported as unavailable', async () => {
+test('an API whose server is missing is reported as unavailable, until it is deleted', async () => {
   const group = 'lost.example.com';
   const { client } = cluster;
   const spec = { type: 'ExternalName', externalName: '127.0.0.1' };
@@ -75,4 +86,69 @@ test('an API whose server is missing is reported as unavailable', async () => {
     .poll(() => valueOf(`aggregator_unavailable_apiservice{name="v1.${group}"}`), { timeout: 20_000 })
     .toBe(1);
   expect(await valueOf('aggregator_unavailable_apiservice{name="v1.apps"}')).toBe(0);
+  const path = `/apis/apiregistration.k8s.io/v1/apiservices/v1.${group}/status`;
+  for (const status of ['True', 'False']) {
+    const body = { status: { conditions: [{ type: 'Available', status, reason: 'MadeUp' }] } };
+    await client.request({ method: 'PATCH', path, body, contentType: 'application/merge-patch+json' });
+  }
+  await expect.poll(metrics).toContain(`aggregator_unavailable_apiservice_total{name="v1.${group}"`);
+  expect(await metrics()).not.toContain('MadeUp');
+  await client.resource(apiServices).delete(`v1.${group}`);
+  await expect.poll(metrics).not.toContain(group);
+});
+
+test('no text of a client becomes a label', async () => {
+  const paths = [
+    '/api/v1/namespaces/default/pods/x/made-up',
+    '/api/v1/namespaces/default/pods/x/status/made-up',
+    '/api/v1/namespaces/default/endpoints/x/made-up',
+    '/api/v1/made-up',
+    '/apis/made-up/v1/pods',
+    '/healthz/made-up',
+  ];
+  for (const path of paths) await raw.send('GET', path);
+  const session = connect(cluster.server.url, { ca: cluster.config.ca });
+  for (const method of ['made-up', 'constructor', '__proto__'])
+    for (const path of ['/version', '/api/v1/pods']) {
+      const [headers] = await once(session.request({ ':method': method, ':path': path }).end().resume(), 'response');
+      expect(headers[':status']).toBe(403);
+    }
+  session.close();
+  const text = await metrics();
+  expect(text).toContain('verb="other"');
+  expect(text).not.toMatch(/made-up|constructor|__proto__/i);
+});
+
+test('a client without rights adds no series for resources', async () => {
+  const anonymous = new RawClient({ servers: cluster.config.servers, ca: cluster.config.ca });
+  expect((await anonymous.send('GET', '/apis/batch/v1/cronjobs')).status).toBe(403);
+  anonymous.close();
+  const text = await metrics();
+  expect(text).toMatch(/^apiserver_request_total\{verb="LIST",.*resource="",.*code="403"\} 1$/m);
+  expect(text).not.toContain('resource="cronjobs"');
+});
+
+test('the series of a custom resource are removed with its definition', async () => {
+  const group = 'measured.example.com';
+  const definitions = cluster.client.resource(customResourceDefinitions);
+  const schema = { openAPIV3Schema: { type: 'object' } };
+  const versions = [{ name: 'v1', served: true, storage: true, deprecated: true, schema }];
+  const spec = { group, scope: 'Cluster', names: { kind: 'Boat', plural: 'boats' }, versions };
+  await definitions.create({ metadata: { name: `boats.${group}` }, spec });
+  await expect.poll(async () => (await raw.send('GET', `/apis/${group}/v1/boats`)).status).toBe(200);
+  expect(await metrics()).toContain(`apiserver_requested_deprecated_apis{group="${group}"`);
+  await definitions.delete(`boats.${group}`);
+  await expect.poll(metrics).not.toContain(group);
+});
+
+test('the series of a priority level are removed with it', async () => {
+  const fair = await startTestApiserver();
+  onTestFinished(() => fair.close());
+  const read = () => fair.client.request<string>({ method: 'GET', path: '/metrics' });
+  const levels = fair.client.resource(priorityLevelConfigurations);
+  const spec = { type: 'Limited', limited: { limitResponse: { type: 'Reject' } } };
+  await levels.create({ metadata: { name: 'short-lived' }, spec });
+  await expect.poll(read).toContain('short-lived');
+  await levels.delete('short-lived');
+  await expect.poll(read).not.toContain('short-lived');
 });

@@ -1,9 +1,9 @@
 import { Gauge, registerHistograms, type PlainHistogram, type Registry } from '@wherry/daemon/metrics';
 import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
 import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import type { ServedResources } from '../registry/served-resources.ts';
 import { formatLabels, metricHeader } from './metric-text.ts';
-import { RequestSeries, type MeasuredResource } from './request-series.ts';
-import type { RequestInfo } from '../request/request-info.ts';
+import { RequestSeries } from './request-series.ts';
 
 export interface GaugeSources {
   inFlight: InFlightLimiter;
@@ -23,10 +23,12 @@ export class ApiserverMetrics {
   readonly #registry: Registry;
   #sources: GaugeSources | undefined;
 
-  /** @param find returns the served resource of a request */
-  constructor(registry: Registry, find: (info: RequestInfo) => MeasuredResource | undefined) {
+  constructor(registry: Registry, served: ServedResources) {
     this.#registry = registry;
-    this.requests = new RequestSeries(find);
+    this.requests = new RequestSeries(
+      (group, version, plural) => served.get(`${group}/${version}/${plural}`)?.resource,
+    );
+    served.observe((groupVersion) => this.requests.removeUnserved(groupVersion));
   }
 
   addGauges(sources: GaugeSources): void {
@@ -49,6 +51,7 @@ export class ApiserverMetrics {
         labelNames: ['priority_level'],
         registers,
         collect() {
+          this.reset();
           for (const level of sources.levels()) this.set({ priority_level: level.name }, value(level));
         },
       });

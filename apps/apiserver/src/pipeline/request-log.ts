@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from '@wherry/daemon';
-import type { IdentifiedRequest } from '../access/identify.ts';
+import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
 import { waitingTimeMs } from '../request/waiting-time.ts';
 import type { ApiserverMetrics } from './metrics.ts';
 
@@ -26,7 +26,15 @@ export class RequestLog {
     const { info, query, user } = seen;
     const isApply = info.verb === 'patch' && request.headers['content-type']?.startsWith(APPLY) === true;
     const dryRun = query.size > 0 && writes.has(info.verb) ? dryRunOf(query) : '';
-    this.#metrics.requests.observe({ info, code, durationMs, waitedMs: waitingTimeMs(info), isApply, dryRun });
+    this.#metrics.requests.observe({
+      info,
+      code,
+      isAllowed: isAllowed(seen),
+      durationMs,
+      waitedMs: waitingTimeMs(info),
+      isApply,
+      dryRun,
+    });
     if (!this.#log.isLevelEnabled('debug')) return;
     const { verb, path } = info;
     this.#log.debug(
@@ -39,7 +47,15 @@ export class RequestLog {
   upgraded(seen: IdentifiedRequest | undefined, code: number, auditId: string): void {
     if (seen === undefined) return;
     const { info, user } = seen;
-    this.#metrics.requests.observe({ info, code, durationMs: undefined, waitedMs: 0, isApply: false, dryRun: '' });
+    this.#metrics.requests.observe({
+      info,
+      code,
+      isAllowed: isAllowed(seen),
+      durationMs: undefined,
+      waitedMs: 0,
+      isApply: false,
+      dryRun: '',
+    });
     this.#log.debug({ verb: info.verb, path: info.path, user: user?.name, code, auditId }, 'upgrade');
   }
 

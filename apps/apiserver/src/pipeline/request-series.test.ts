@@ -1,18 +1,27 @@
 import { expect, test } from 'vitest';
 import { parseRequestInfo } from '../request/request-info.ts';
-import { RequestSeries } from './request-series.ts';
+import { RequestSeries, type MeasuredResource } from './request-series.ts';
 
-const resources = new Map<string, { deprecation?: string }>([
-  ['pods', {}],
-  ['endpoints', { deprecation: 'v1 Endpoints is deprecated' }],
+const resources = new Map<string, MeasuredResource>([
+  ['pods', { subresources: [] }],
+  ['endpoints', { subresources: [], deprecation: 'v1 Endpoints is deprecated' }],
 ]);
 
 function series() {
-  const requests = new RequestSeries(({ resource }) => resources.get(resource));
+  const requests = new RequestSeries((_group, _version, plural) => resources.get(plural));
   const observe = (method: string, url: string, more: object = {}): void => {
     const [path = '', query] = url.split('?');
     const info = parseRequestInfo(method, path, new URLSearchParams(query))!;
-    requests.observe({ info, code: 200, durationMs: 1, waitedMs: 0, isApply: false, dryRun: '', ...more });
+    requests.observe({
+      info,
+      code: 200,
+      isAllowed: true,
+      durationMs: 1,
+      waitedMs: 0,
+      isApply: false,
+      dryRun: '',
+      ...more,
+    });
   };
   const lines = (name: string): string[] =>
     [...requests.lines()]

@@ -1,3 +1,4 @@
+import { apiVersionOf, type Resource } from '@wherry/api';
 import { PlainHistogram } from '@wherry/daemon/metrics';
 import type { RequestInfo } from '../request/request-info.ts';
 import { formatLabels, metricHeader, histogramLines, type MetricLabels } from './metric-text.ts';
@@ -6,13 +7,13 @@ import { formatLabels, metricHeader, histogramLines, type MetricLabels } from '.
 const durationBuckets = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
 /** Buckets of the service level indicator, which begin at 50 ms. */
 const sliBuckets = durationBuckets.slice(2);
-/** Maximum number of label sets. Above it, requests with new label sets are counted by status code only. */
-const MAX_SERIES = 20_000;
 
 /** A finished request. */
 export interface MeasuredRequest {
   readonly info: RequestInfo;
   readonly code: number;
+  /** Whether the request has passed authentication and authorization. */
+  readonly isAllowed: boolean;
   /** Undefined for upgrades, whose connections stay open. */
   readonly durationMs: number | undefined;
   /** The part of the duration for which the request waited for flow control or for webhooks. */
@@ -45,120 +46,137 @@ interface Sli {
 }
 
 /** The properties of a served resource that the metrics need. */
-export type MeasuredResource = { readonly deprecation?: string | undefined };
+export type MeasuredResource = Pick<Resource, 'subresources' | 'deprecation'>;
+
+type FindResource = (group: string, version: string, plural: string) => MeasuredResource | undefined;
 
 /**
  * Metrics of requests, with upstream's names, labels and buckets. Label values come from served resources, never from
- * client input. The text is created line by line, because there may be thousands of lines.
+ * client input, and the series of a resource are removed with it. The text is created line by line, because there may
+ * be thousands of lines.
  */
 export class RequestSeries {
-  /** All series by their labels. */
-  readonly #series = new Map<string, Series>();
-  /**
-   * Cache of series by the attributes of a request, so that labels are not formatted for each request. It only contains
-   * served resources and non-resource URLs.
-   */
-  readonly #known = new Map<string, Series>();
-  readonly #durations = new Map<string, Durations>();
-  readonly #slis = new Map<string, Sli>();
-  readonly #terminations = new Map<string, { readonly labels: string; count: number }>();
-  readonly #deprecated = new Set<string>();
-  readonly #find: (info: RequestInfo) => MeasuredResource | undefined;
+  /** The series of served resources, by group-version and plural. */
+  readonly #resources = new Map<string, Map<string, SeriesSet>>();
+  /** The series of non-resource URLs, of unknown resources and subresources, and of requests that were not allowed. */
+  readonly #others = new SeriesSet(undefined);
+  readonly #find: FindResource;
 
-  /** @param find returns the served resource of a request */
-  constructor(find: (info: RequestInfo) => MeasuredResource | undefined) {
+  /** @param find returns a served resource */
+  constructor(find: FindResource) {
     this.#find = find;
   }
 
   observe(request: MeasuredRequest): void {
     const { info, code, durationMs } = request;
-    const series = this.#seriesOf(request);
+    const set = request.isAllowed ? this.#setOf(info) : this.#others;
+    const series = set.seriesOf(request);
     series.requests++;
     if (durationMs !== undefined) {
       const { all, sli } = series.durations;
       all.observe(durationMs / 1_000);
       sli.histogram.observe((durationMs - request.waitedMs) / 1_000);
     }
-    if (code === 504) this.terminated(info, code);
+    if (code === 504) set.terminated(info, code);
   }
 
   /** Counts a request that the apiserver has rejected or aborted to protect itself. */
   terminated(info: RequestInfo, code: number): void {
-    const isServed = info.isResource && this.#find(info) !== undefined;
-    const labels = formatLabels({ ...labelsOf(info, verbOf(info, false), isServed), code: `${code}` });
-    const found = this.#terminations.get(labels);
-    if (found !== undefined) found.count++;
-    else if (this.#terminations.size < MAX_SERIES) this.#terminations.set(labels, { labels, count: 1 });
+    this.#setOf(info).terminated(info, code);
+  }
+
+  /** Removes the series of resources that a group-version does not serve any more. */
+  removeUnserved(groupVersion: string): void {
+    const sets = this.#resources.get(groupVersion);
+    if (sets === undefined) return;
+    for (const [plural, { owner }] of sets)
+      if (this.#find(owner!.group, owner!.version, plural) === undefined) sets.delete(plural);
+    if (sets.size === 0) this.#resources.delete(groupVersion);
   }
 
   *lines(): Iterable<string> {
+    const sets = [this.#others, ...this.#resources.values().flatMap((byPlural) => byPlural.values())];
     yield metricHeader('apiserver_request_total', REQUESTS, 'counter');
-    for (const { labels, requests } of this.#series.values()) yield `apiserver_request_total{${labels}} ${requests}\n`;
-    const durations = 'apiserver_request_duration_seconds';
-    yield metricHeader(durations, 'Response latency distribution in seconds.', 'histogram');
-    for (const { labels, all } of this.#durations.values()) yield histogramLines(durations, labels, all);
-    const slis = 'apiserver_request_sli_duration_seconds';
+    for (const { series } of sets)
+      for (const { labels, requests } of series.values()) yield `apiserver_request_total{${labels}} ${requests}\n`;
+    yield metricHeader(DURATIONS, 'Response latency distribution in seconds.', 'histogram');
+    for (const { durations } of sets)
+      for (const { labels, all } of durations.values()) yield histogramLines(DURATIONS, labels, all);
     yield metricHeader(
-      slis,
+      SLIS,
       'Response latency distribution in seconds, without waiting for webhooks and seats.',
       'histogram',
     );
-    for (const { labels, histogram } of this.#slis.values()) yield histogramLines(slis, labels, histogram);
+    for (const { slis } of sets)
+      for (const { labels, histogram } of slis.values()) yield histogramLines(SLIS, labels, histogram);
     yield metricHeader(TERMINATIONS, 'Number of requests which apiserver terminated in self-defense.', 'counter');
-    for (const { labels, count } of this.#terminations.values()) yield `${TERMINATIONS}{${labels}} ${count}\n`;
+    for (const { terminations } of sets)
+      for (const [labels, count] of terminations) yield `${TERMINATIONS}{${labels}} ${count}\n`;
     yield metricHeader(DEPRECATED, 'Gauge of deprecated APIs that have been requested.', 'gauge');
-    for (const labels of this.#deprecated) yield `${DEPRECATED}{${labels}} 1\n`;
+    for (const { deprecated } of sets) for (const labels of deprecated) yield `${DEPRECATED}{${labels}} 1\n`;
   }
 
-  #seriesOf(request: MeasuredRequest): Series {
-    const { info, code, isApply, dryRun } = request;
-    const { verb, group, version, resource, subresource } = info;
-    const place = info.isResource
-      ? `${resource} ${subresource} ${scopeOf(info)} ${group} ${version}${isApply ? '+' : ''}${dryRun}`
-      : probeOf(info);
-    const key = `${verb} ${code} ${place}`;
-    const known = this.#known.get(key);
-    if (known !== undefined) return known;
-    const served = info.isResource ? this.#find(info) : undefined;
-    if (served?.deprecation !== undefined)
-      this.#deprecated.add(formatLabels({ group, version, resource, subresource, removed_release: '' }));
-    const isFull = this.#series.size >= MAX_SERIES;
-    const where = isFull ? { verb: '', ...nowhere } : labelsOf(info, verbOf(info, isApply), served !== undefined);
-    const series = this.#seriesWith(where, isFull ? '' : dryRun, code);
-    // Clients choose the names of unknown resources, so these are not remembered.
-    if (!isFull && (served !== undefined || !info.isResource)) this.#known.set(key, series);
-    return series;
+  #setOf(info: RequestInfo): SeriesSet {
+    const { group, version, resource, subresource } = info;
+    const served = info.isResource ? this.#find(group, version, resource) : undefined;
+    if (served === undefined || (subresource !== '' && !served.subresources.includes(subresource))) return this.#others;
+    const sets = entryOf(this.#resources, apiVersionOf(info), () => new Map<string, SeriesSet>());
+    const set = entryOf(sets, resource, () => new SeriesSet({ group, version }));
+    if (served.deprecation !== undefined)
+      set.deprecated.add(formatLabels({ group, version, resource, subresource, removed_release: '' }));
+    return set;
+  }
+}
+
+/** The series of one served resource, or those without a resource. */
+class SeriesSet {
+  /** The group and version of the resource. */
+  readonly owner: Pick<Resource, 'group' | 'version'> | undefined;
+  /** The series by the attributes of a request, so that labels are not formatted for each request. */
+  readonly series = new Map<string, Series>();
+  readonly durations = new Map<string, Durations>();
+  readonly slis = new Map<string, Sli>();
+  readonly terminations = new Map<string, number>();
+  readonly deprecated = new Set<string>();
+
+  constructor(owner: SeriesSet['owner']) {
+    this.owner = owner;
   }
 
-  #seriesWith(where: MetricLabels, dryRun: string, code: number): Series {
-    const labels = formatLabels({ ...where, dry_run: dryRun, code: `${code}` });
-    let series = this.#series.get(labels);
-    if (series === undefined) {
-      series = { labels, requests: 0, durations: this.#durationsOf(where, dryRun) };
-      this.#series.set(labels, series);
-    }
-    return series;
+  seriesOf({ info, code, isApply, dryRun }: MeasuredRequest): Series {
+    const verb = verbOf(info, isApply);
+    const isServed = this.owner !== undefined;
+    const place = isServed ? `${info.subresource} ${scopeOf(info)}` : probeOf(info);
+    return entryOf(this.series, `${verb} ${code} ${place} ${dryRun}`, () => {
+      const where = labelsOf(info, verb, isServed);
+      const labels = formatLabels({ ...where, dry_run: dryRun, code: `${code}` });
+      return { labels, requests: 0, durations: this.#durationsOf(where, dryRun) };
+    });
+  }
+
+  terminated(info: RequestInfo, code: number): void {
+    const labels = formatLabels({ ...labelsOf(info, verbOf(info, false), this.owner !== undefined), code: `${code}` });
+    this.terminations.set(labels, (this.terminations.get(labels) ?? 0) + 1);
   }
 
   #durationsOf(where: MetricLabels, dryRun: string): Durations {
-    const labels = formatLabels({ ...where, dry_run: dryRun });
-    let durations = this.#durations.get(labels);
-    if (durations === undefined) {
-      const shared = formatLabels(where);
-      const sli = this.#slis.get(shared) ?? { labels: shared, histogram: new PlainHistogram(sliBuckets) };
-      this.#slis.set(shared, sli);
-      durations = { labels, all: new PlainHistogram(durationBuckets), sli };
-      this.#durations.set(labels, durations);
-    }
-    return durations;
+    const [labels, shared] = [formatLabels({ ...where, dry_run: dryRun }), formatLabels(where)];
+    const sli = entryOf(this.slis, shared, () => ({ labels: shared, histogram: new PlainHistogram(sliBuckets) }));
+    return entryOf(this.durations, labels, () => ({ labels, all: new PlainHistogram(durationBuckets), sli }));
   }
+}
+
+function entryOf<V>(map: Map<string, V>, key: string, create: () => V): V {
+  let value = map.get(key);
+  if (value === undefined) map.set(key, (value = create()));
+  return value;
 }
 
 const component = 'apiserver';
 const nowhere = { group: '', version: '', resource: '', subresource: '', scope: '', component };
 
 function labelsOf(info: RequestInfo, verb: string, isServed: boolean): MetricLabels {
-  if (!isServed) return { verb, ...nowhere, subresource: info.isResource ? '' : probeOf(info) };
+  if (!isServed) return { verb, ...nowhere, subresource: probeOf(info) };
   const { group, version, resource, subresource } = info;
   return { verb, group, version, resource, subresource, scope: scopeOf(info), component };
 }
@@ -172,17 +190,19 @@ function probeOf({ path }: RequestInfo): string {
 }
 
 const REQUESTS = 'Counter of apiserver requests by verb, resource, scope and code.';
+const DURATIONS = 'apiserver_request_duration_seconds';
+const SLIS = 'apiserver_request_sli_duration_seconds';
 const TERMINATIONS = 'apiserver_request_terminations_total';
 const DEPRECATED = 'apiserver_requested_deprecated_apis';
 
-const methods: Readonly<Record<string, string>> = { create: 'POST', update: 'PUT', deletecollection: 'DELETE' };
+const methods = new Map(Object.entries({ create: 'POST', update: 'PUT', deletecollection: 'DELETE' }));
 const otherVerbs = new Set(['get', 'list', 'watch', 'patch', 'delete', 'post', 'put', 'head']);
 
 /** Returns the verb for metrics, as in upstream: the HTTP method, except for lists, watches and server-side apply. */
 function verbOf({ verb }: RequestInfo, isApply: boolean): string {
   if (isApply) return 'APPLY';
   if (verb === 'head') return 'GET';
-  return methods[verb] ?? (otherVerbs.has(verb) ? verb.toUpperCase() : 'other');
+  return methods.get(verb) ?? (otherVerbs.has(verb) ? verb.toUpperCase() : 'other');
 }
 
 function scopeOf({ name, namespace, verb }: RequestInfo): string {

@@ -1,4 +1,4 @@
-import { parseFieldSelector, StatusError, type FieldRequirement } from '@wherry/apimachinery';
+import { getOwn, parseFieldSelector, StatusError, type FieldRequirement } from '@wherry/apimachinery';
 import { booleanParameter } from './query-values.ts';
 
 /** The properties of a request that follow from its method and URL, as in upstream's RequestInfo. */
@@ -67,7 +67,7 @@ export function parseRequestInfo(
   info.version = segments[at]!;
   at += 1;
   info.isResource = true;
-  info.verb = methodVerbs[method] ?? '';
+  info.verb = getOwn(methodVerbs, method) ?? '';
   if (segments[at] === 'watch' && segments.length > at + 1) {
     info.verb = 'watch';
     at += 1;

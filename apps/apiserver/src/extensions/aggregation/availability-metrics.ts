@@ -3,6 +3,15 @@ import { Counter, Gauge, type Registry as Metrics } from '@wherry/daemon/metrics
 import type { Entry } from '../../cache/entry.ts';
 import { findServed, type Registry } from '../../registry/registry.ts';
 
+/** The reasons that the apiserver reports itself. Clients can write any other text into the status. */
+const reasons = [
+  'ServiceNotFound',
+  'ServicePortError',
+  'EndpointsNotFound',
+  'MissingEndpoints',
+  'FailedDiscoveryCheck',
+];
+
 /** Registers upstream's metrics about the availability of API groups. Call it before the caches are filled. */
 export function addApiServiceMetrics(metrics: Metrics, registry: Registry): void {
   const { cache } = findServed(registry, apiServices.group, apiServices.version, apiServices.plural)!;
@@ -24,10 +33,14 @@ export function addApiServiceMetrics(metrics: Metrics, registry: Registry): void
     registers: [metrics],
   });
   cache.observe({
-    reset: () => undefined,
+    // Deletions are not reported while the cache is filled again.
+    reset: () => losses.reset(),
     changed(name, entry, previous) {
-      if (entry === undefined || isAvailable(entry) || !isAvailable(previous)) return;
-      losses.inc({ name, reason: availability(entry)?.reason ?? '' });
+      if (entry === undefined) {
+        for (const reason of [...reasons, '']) losses.remove({ name, reason });
+      } else if (!isAvailable(entry) && isAvailable(previous)) {
+        losses.inc({ name, reason: reasons.find((known) => known === availability(entry)?.reason) ?? '' });
+      }
     },
   });
 }

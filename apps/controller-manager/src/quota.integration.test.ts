@@ -99,6 +99,60 @@ test('scopes say which pods a quota is about', async () => {
   expect(await refused(cluster.client.resource(pods).create(pod('effort')))).toContain('exceeded quota: best-effort');
 });
 
+const merge = (path: string, body: object) =>
+  cluster.client.request({
+    method: 'PATCH',
+    path: `/api/v1/namespaces/${namespace}/${path}`,
+    body,
+    contentType: 'application/merge-patch+json',
+  });
+
+test('an update that moves a pod into the scope of a quota is charged with the whole pod', async () => {
+  await cluster.start([resourceQuotaController(2)]);
+  for (const name of ['one', 'two']) await cluster.client.resource(pods).create(pod(name));
+  await quota('ending', { hard: { pods: '1' }, scopes: ['Terminating'] });
+  await quota('lasting', { hard: { pods: '2', cpu: '1' }, scopes: ['NotTerminating'] });
+  await usedIs('ending', { pods: '0' });
+  await merge('pods/one', { spec: { activeDeadlineSeconds: 1_000 } });
+  expect(await refused(merge('pods/two', { spec: { activeDeadlineSeconds: 1_000 } }))).toBe(
+    'pods "two" is forbidden: exceeded quota: ending, requested: pods=1, used: pods=1, limited: pods=1',
+  );
+  // Pods that stay in their scope can be changed, although the quota is used up or demands requests.
+  await merge('pods/one', { spec: { activeDeadlineSeconds: 900 } });
+  await merge('pods/two', { metadata: { labels: { a: 'b' } } });
+  await usedIs('lasting', { pods: '1', cpu: '0' });
+});
+
+test('a resize is charged although the one before it was infeasible', async () => {
+  await cluster.start([resourceQuotaController(2)]);
+  const resources = { requests: { cpu: '1' } };
+  await cluster.client.resource(pods).create(pod('p', resources));
+  const containerStatuses = [{ name: 'c', image: 'i', imageID: '', ready: true, restartCount: 0, resources }];
+  const conditions = [{ type: 'PodResizePending', status: 'True', reason: 'Infeasible' }];
+  await merge('pods/p/status', { status: { observedGeneration: 1, containerStatuses, conditions } });
+  await quota('cpu', { hard: { cpu: '2' } });
+  await usedIs('cpu', { cpu: '1' });
+  const containers = [{ name: 'c', image: 'i', resources: { requests: { cpu: '3' } } }];
+  expect(await refused(merge('pods/p/resize', { spec: { containers } }))).toContain('requested: cpu=2, used: cpu=1');
+});
+
+test('a claim is charged when it changes its VolumeAttributesClass, and for the size that it has reached', async () => {
+  await cluster.start([resourceQuotaController(2)]);
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  for (const name of ['one', 'two']) {
+    await cluster.client.resource(persistentVolumeClaims).create({ metadata: { name, namespace }, spec });
+    await merge(`persistentvolumeclaims/${name}/status`, { status: { phase: 'Bound' } });
+  }
+  const matchExpressions = [{ scopeName: 'VolumeAttributesClass', operator: 'In', values: ['gold'] }];
+  await quota('gold', { hard: { 'requests.storage': '1Gi' }, scopeSelector: { matchExpressions } });
+  await usedIs('gold', { 'requests.storage': '0' });
+  const gold = { spec: { volumeAttributesClassName: 'gold' } };
+  await merge('persistentvolumeclaims/one', gold);
+  expect(await refused(merge('persistentvolumeclaims/two', gold))).toContain('exceeded quota: gold');
+  await merge('persistentvolumeclaims/one/status', { status: { allocatedResources: { storage: '2Gi' } } });
+  await usedIs('gold', { 'requests.storage': '2Gi' });
+});
+
 test('node ports and storage are counted, and an update is charged with what it adds', async () => {
   await cluster.start([resourceQuotaController(1)]);
   await quota('mixed', { hard: { 'services.nodeports': '1', 'requests.storage': '5Gi' } });

@@ -1,5 +1,15 @@
 import { deepEqual, type KubeObject } from '@wherry/apimachinery';
-import { isPodTerminal, pods, resourceQuotas, services, type Pod, type Resource, type Service } from '@wherry/api';
+import {
+  isPodTerminal,
+  persistentVolumeClaims,
+  pods,
+  resourceQuotas,
+  services,
+  type PersistentVolumeClaim,
+  type Pod,
+  type Resource,
+  type Service,
+} from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import type {
   Cache,
@@ -35,6 +45,9 @@ export function resourceQuotaController(workers: number): Controller<QuotaView> 
       ),
       changeInput(pods, (old, pod, cache) => (frees(old, pod, released) ? quotasBeside(old, cache) : [])),
       changeInput(services, (old, service, cache) => (frees(old, service, retyped) ? quotasBeside(old, cache) : [])),
+      changeInput(persistentVolumeClaims, (old, claim, cache) =>
+        frees(old, claim, modified) ? quotasBeside(old, cache) : [],
+      ),
     ],
     inputsOf: (discovered) => inputsOf(discovered, kinds),
     outputs: { resourcequotas: ['status'] },
@@ -48,7 +61,9 @@ function inputsOf({ resources }: DiscoveredResources, kinds: Map<string, Resourc
   const counted = resources.filter(isCounted).map(({ resource }) => resource);
   for (const resource of counted) kinds.set(countName(resource), resource);
   return counted
-    .filter((resource) => resource.group !== '' || (resource.plural !== 'pods' && resource.plural !== 'services'))
+    .filter(
+      (resource) => resource.group !== '' || !['pods', 'services', 'persistentvolumeclaims'].includes(resource.plural),
+    )
     .map((resource) => ({
       resource,
       wakes: (old, object, cache) => (object === undefined ? quotasBeside(old, cache) : []),
@@ -106,6 +121,11 @@ function released(old: Pod, pod: Pod): boolean {
 
 function retyped(old: Service, service: Service): boolean {
   return old.spec.type !== service.spec.type || !deepEqual(old.spec.ports, service.spec.ports);
+}
+
+/** Whether the size or the classes of a claim may have changed. */
+function modified(old: PersistentVolumeClaim, claim: PersistentVolumeClaim): boolean {
+  return !deepEqual(old.spec, claim.spec) || !deepEqual(old.status, claim.status);
 }
 
 function quotasBeside(object: KubeObject | undefined, cache: Cache): string[] {

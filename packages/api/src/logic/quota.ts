@@ -1,5 +1,6 @@
 import {
   addQuantities,
+  compareQuantities,
   parseQuantity,
   quantityFromMilliValue,
   quantityFromValue,
@@ -53,8 +54,8 @@ export function quotaUsage(resource: QuotaResource, object: KubeObject, now: num
 }
 
 /**
- * Whether an object is within the scopes of a quota. Scopes select pods, so a quota with scopes applies to no other
- * resource.
+ * Whether an object is within the scopes of a quota. Scopes select pods or claims, so a quota with scopes applies to
+ * no other resource.
  */
 export function quotaScopesMatch(spec: ResourceQuotaSpec, resource: QuotaResource, object: KubeObject): boolean {
   const requirements = [
@@ -62,8 +63,10 @@ export function quotaScopesMatch(spec: ResourceQuotaSpec, resource: QuotaResourc
     ...(spec.scopeSelector?.matchExpressions ?? []),
   ];
   if (requirements.length === 0) return true;
-  if (resource.group !== '' || resource.plural !== 'pods') return false;
-  return requirements.every((requirement) => matchesScope(object as Pod, requirement));
+  if (resource.group !== '') return false;
+  if (resource.plural === 'persistentvolumeclaims')
+    return requirements.every((requirement) => matchesClaimScope(object as PersistentVolumeClaim, requirement));
+  return resource.plural === 'pods' && requirements.every((requirement) => matchesScope(object as Pod, requirement));
 }
 
 /**
@@ -148,7 +151,12 @@ function serviceUsage({ spec }: Service): Record<string, Quantity> {
 
 function claimUsage(claim: PersistentVolumeClaim): Record<string, Quantity> {
   const usage: Record<string, Quantity> = {};
-  const storage = claim.spec.resources?.requests?.['storage'];
+  // A volume keeps the size that it has reached, also if the request is reduced afterwards.
+  const sizes = [claim.spec.resources?.requests?.['storage'], claim.status?.allocatedResources?.['storage']];
+  const storage = sizes
+    .filter((size) => size !== undefined)
+    .sort(compareQuantities)
+    .at(-1);
   if (storage !== undefined) usage['requests.storage'] = parseQuantity(storage);
   const storageClass = storageClassOf(claim);
   if (storageClass === '') return usage;
@@ -169,7 +177,7 @@ function matchesScope(pod: Pod, requirement: ScopedResourceSelectorRequirement):
     case 'NotBestEffort':
       return podQosClass(pod) !== 'BestEffort';
     case 'PriorityClass':
-      return matchesPriorityClass(spec.priorityClassName ?? '', requirement);
+      return matchesName(spec.priorityClassName ?? '', requirement);
     case 'CrossNamespacePodAffinity':
       return hasCrossNamespaceAffinity(pod);
     default:
@@ -177,7 +185,21 @@ function matchesScope(pod: Pod, requirement: ScopedResourceSelectorRequirement):
   }
 }
 
-function matchesPriorityClass(name: string, { operator, values }: ScopedResourceSelectorRequirement): boolean {
+/** A claim matches with any of its classes: the requested one, the current one, and the one that it is changing to. */
+function matchesClaimScope(
+  { spec, status }: PersistentVolumeClaim,
+  requirement: ScopedResourceSelectorRequirement,
+): boolean {
+  if (requirement.scopeName !== 'VolumeAttributesClass') return false;
+  const names = [
+    spec.volumeAttributesClassName ?? '',
+    status?.currentVolumeAttributesClassName ?? '',
+    status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? '',
+  ].filter((name) => name !== '');
+  return (names.length === 0 ? [''] : names).some((name) => matchesName(name, requirement));
+}
+
+function matchesName(name: string, { operator, values }: ScopedResourceSelectorRequirement): boolean {
   if (operator === 'Exists') return name !== '';
   if (operator === 'DoesNotExist') return name === '';
   const listed = values?.includes(name) === true;

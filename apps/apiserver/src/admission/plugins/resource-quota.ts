@@ -14,6 +14,7 @@ import {
   forbidden,
   formatQuantity,
   subtractQuantities,
+  type KubeObject,
   type Quantity,
 } from '@wherry/apimachinery';
 import { replacementSideEffects } from '../../registry/commit.ts';
@@ -30,17 +31,22 @@ import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
 export const resourceQuota: AdmissionPlugin = {
   name: 'ResourceQuota',
   validate(request, registry) {
-    const { namespace, effects } = request;
-    if (namespace === '' || !concernsQuota(request)) return;
+    const { namespace, effects, object, old } = request;
+    if (namespace === '' || object === undefined || !concernsQuota(request)) return;
     const served = findServed(registry, resourceQuotas.group, resourceQuotas.version, resourceQuotas.plural);
     const entries = served?.cache.list(namespace) ?? [];
     if (served === undefined || entries.length === 0) return;
     const { resource } = request.served;
-    const taken = increase(request);
+    const usage = usageAfter(request, object);
+    const increase = old && difference(usage, quotaUsage(resource, old, request.now.getTime()));
     for (const entry of entries) {
       const quota = entry.object as ResourceQuota;
-      if (request.object === undefined || !quotaScopesMatch(quota.spec, resource, request.object)) continue;
-      const next = charge(request, quota, taken);
+      if (!quotaScopesMatch(quota.spec, resource, object)) continue;
+      // An update can move an object into the scopes of a quota, which has not counted the object so far.
+      const isCounted = increase !== undefined && quotaScopesMatch(quota.spec, resource, old!);
+      // A pod that is older than the quota may lack the requests that the quota demands. It can still be updated.
+      if (isCounted && resource.plural === 'pods' && request.subresource === '') continue;
+      const next = charge(request, quota, isCounted ? increase : usage);
       if (next !== undefined) addSideEffects(effects, replacementSideEffects(served, entry, next));
     }
   },
@@ -53,20 +59,27 @@ function concernsQuota({ operation, subresource, served }: AdmissionRequest): bo
   const { group, plural } = served.resource;
   if (operation === 'CREATE') return subresource === '';
   if (operation !== 'UPDATE' || group !== '') return false;
-  if (plural === 'pods') return subresource === 'resize';
+  if (plural === 'pods') return subresource === '' || subresource === 'resize';
   return subresource === '' && (plural === 'services' || plural === 'persistentvolumeclaims');
 }
 
-/** Returns the additional amounts of the request: the usage of the new object minus the usage of the old one. */
-function increase({ served, object, old, now }: AdmissionRequest): QuotaUsage {
-  if (object === undefined) return {};
-  const taken: Record<string, Quantity> = { ...quotaUsage(served.resource, object, now.getTime()) };
-  if (old === undefined) return taken;
-  for (const [name, amount] of Object.entries(quotaUsage(served.resource, old, now.getTime()))) {
-    const after = taken[name];
-    if (after !== undefined) taken[name] = subtractQuantities(after, amount);
+/**
+ * Returns the usage of the new object. The conditions of a resized pod are ignored: if they report an infeasible
+ * resize, which would not count, they refer to an earlier one.
+ */
+function usageAfter({ served, subresource, now }: AdmissionRequest, object: KubeObject): QuotaUsage {
+  const counted =
+    subresource === 'resize' ? { ...object, status: { ...(object as Pod).status, conditions: [] } } : object;
+  return quotaUsage(served.resource, counted, now.getTime());
+}
+
+function difference(after: QuotaUsage, before: QuotaUsage): QuotaUsage {
+  const added: Record<string, Quantity> = { ...after };
+  for (const [name, amount] of Object.entries(before)) {
+    const total = added[name];
+    if (total !== undefined) added[name] = subtractQuantities(total, amount);
   }
-  return taken;
+  return added;
 }
 
 /**

@@ -26,6 +26,8 @@ interface Call {
  */
 export async function callWebhook(registry: Registry, config: WebhookClientConfig, call: Call): Promise<unknown> {
   const url = new URL(config.url ?? serviceUrl(config));
+  // As in upstream, the path has no empty segments and no slash at its end.
+  url.pathname = url.pathname.split('/').filter(Boolean).join('/');
   url.searchParams.set('timeout', `${call.timeoutSeconds}s`);
   const late = AbortSignal.timeout(call.timeoutSeconds * 1_000);
   try {
@@ -48,13 +50,18 @@ function serviceUrl({ service }: WebhookClientConfig): string {
   return `https://${name}.${namespace}.svc:${port}${path}`;
 }
 
-/** Returns the address of a ready pod behind a Service. The pod's certificate must have the name of the Service. */
+/**
+ * Returns the external name of a Service, or the address of a ready pod behind it. In both cases, the certificate must
+ * have the name of the Service.
+ */
 function endpointOf(registry: Registry, { namespace, name, port = 443 }: Reference) {
   const service = findCachedObject(registry, '/v1/services', `${namespace}/${name}`) as Service | undefined;
   if (service === undefined) throw new Error(`service ${JSON.stringify(name)} not found`);
+  const servername = `${name}.${namespace}.svc`;
+  if (service.spec.type === 'ExternalName') return { hostname: service.spec.externalName ?? '', port, servername };
   const found = pickReadyEndpoint(registry, service, String(port), { allowLoopback: false });
   if (found === undefined) throw new Error(`no endpoints available for service ${JSON.stringify(name)}`);
-  return { hostname: found.address, port: found.port, servername: `${name}.${namespace}.svc` };
+  return { hostname: found.address, port: found.port, servername };
 }
 
 function authorities({ caBundle = '' }: WebhookClientConfig): string | undefined {

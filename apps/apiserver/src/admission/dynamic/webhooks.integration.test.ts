@@ -15,7 +15,7 @@ import {
 } from '@wherry/api';
 import type { JsonMap } from '@wherry/apimachinery';
 import { createCa, issue } from '@wherry/pki';
-import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
 import { configMap, deployment, pod, refusal, service } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
@@ -412,4 +412,42 @@ test('webhooks are not called for the deletion of an object that does not exist'
   expect((await refusal(maps().delete('once', { namespace: 'default' }))).code).toBe(404);
   expect(seen).toHaveLength(1);
   expect(seen[0]?.oldObject).toMatchObject({ kind: 'ConfigMap' });
+});
+
+test.for([
+  ['//one', '/one'],
+  ['//two//x/', '/two/x'],
+  ['/three/', '/three'],
+  ['/a/../four/.', '/four'],
+  ['', '/'],
+])('the path %j in the URL of a webhook is called as %j', async ([given, called]) => {
+  const urls: unknown[] = [];
+  server.on(called!, (_, { url }) => {
+    urls.push(url);
+    return { allowed: true };
+  });
+  await validating(webhook('path', `https://127.0.0.1:${server.port}${given}`));
+  await maps().create(configMap('path'), { dryRun: true });
+  expect(urls).toEqual([`${called}?timeout=10s`]);
+});
+
+test('a Service of type ExternalName is reached at its external name, and has to prove its own name', async () => {
+  const ca = await createCa('webhook-ca');
+  const behind = new WebhookServer(
+    await issue(ca, { commonName: 'outside', dnsNames: ['outside.default.svc'], usages: ['server'] }),
+  );
+  const port = await behind.listen();
+  onTestFinished(() => behind.close());
+  behind.on('/', () => ({ allowed: false, status: { message: 'reached' } }));
+  const through = async (name: string): Promise<string> => {
+    const spec = { type: 'ExternalName', externalName: 'localhost' };
+    await cluster.client.resource(services).create({ metadata: { name, namespace: 'default' }, spec });
+    const clientConfig = { service: { name, namespace: 'default', port }, caBundle: encoded(ca.cert) };
+    await validating(webhook(name, '', { clientConfig }));
+    const { message } = await refusal(maps().create(configMap('outside')));
+    await cluster.client.resource(validatingWebhookConfigurations).delete('validating');
+    return message;
+  };
+  expect(await through('outside')).toContain('denied the request: reached');
+  expect(await through('renamed')).toContain("Host: renamed.default.svc. is not in the cert's altnames");
 });

@@ -49,7 +49,10 @@ export const ObjectMeta = object(
       map(string),
       'Arbitrary metadata for tools, as keys and values. Objects cannot be selected by their annotations.',
     ),
-    creationTimestamp: optional(time, 'Time at which the object was created. Set by the server.'),
+    creationTimestamp: optional(
+      time,
+      'CreationTimestamp is a timestamp that the server sets when it creates the object.',
+    ),
     deletionGracePeriodSeconds: pointer(
       int64,
       'Time in seconds that the object has to terminate gracefully before it is removed. Set when its deletion is requested.',

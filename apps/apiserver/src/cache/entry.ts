@@ -107,6 +107,12 @@ export class Entry implements ReleasableObject, CopyableBytes {
     target.write(this.#bytes, at, 'latin1');
   }
 
+  /** Returns the object's JSON without its first `count` bytes. Nothing is copied yet. */
+  skip(count: number): CopyableBytes {
+    const bytes = this.#bytes;
+    return { byteLength: bytes.length - count, copyTo: (target, at) => target.write(bytes.slice(count), at, 'latin1') };
+  }
+
   /** The `metadata` of the object as JSON. */
   get metadata(): Buffer {
     return Buffer.from(this.#metadataBytes(), 'latin1');

@@ -51,11 +51,11 @@ test.each([
 });
 
 test.each([
-  ['dryRun', 'Some', 'dryRun: Unsupported value: "Some": supported values: "All"'],
+  ['dryRun', 'Some', 'dryRun: Unsupported value: ["Some"]: supported values: "All"'],
   [
     'fieldValidation',
     'Maybe',
-    'fieldValidation: Unsupported value: "Maybe": supported values: "Ignore", "Strict", "Warn"',
+    'fieldValidation: Unsupported value: "Maybe": supported values: "", "Ignore", "Strict", "Warn"',
   ],
   ['fieldManager', 'x'.repeat(129), 'fieldManager: Too long: may not be more than 128 bytes'],
 ])('an invalid value of the option %s is rejected and nothing is stored', async (name, value, why) => {

@@ -9,7 +9,7 @@ import {
 import { booleanParameter } from '../request/query-values.ts';
 
 const MAX_MANAGER_BYTES = 128;
-const fieldValidations = ['Ignore', 'Strict', 'Warn'];
+const fieldValidations = ['', 'Ignore', 'Strict', 'Warn'];
 const policies = ['Foreground', 'Background', 'Orphan'];
 
 type Kind = 'ListOptions' | 'CreateOptions' | 'UpdateOptions' | 'PatchOptions' | 'DeleteOptions';
@@ -39,7 +39,7 @@ export function checkWriteOptions(kind: Kind, query: URLSearchParams, isApply = 
   if (/[\p{Cc}\p{Cf}]/u.test(manager))
     errors.push(fieldInvalid('fieldManager', manager, 'should only contain printable characters'));
   const validation = query.get('fieldValidation') ?? '';
-  if (validation !== '' && !fieldValidations.includes(validation))
+  if (!fieldValidations.includes(validation))
     errors.push(fieldNotSupported('fieldValidation', validation, fieldValidations));
   check(kind, errors);
 }
@@ -67,7 +67,7 @@ export function checkDeleteOptions(options: CheckedDeleteOptions): void {
 }
 
 function dryRunErrors(values: readonly string[]): FieldError[] {
-  return values.some((value) => value !== 'All') ? [fieldNotSupported('dryRun', values.join(','), ['All'])] : [];
+  return values.some((value) => value !== 'All') ? [fieldNotSupported('dryRun', values, ['All'])] : [];
 }
 
 const matchForbidden = (detail: string) => fieldForbidden('resourceVersionMatch', detail);
@@ -86,7 +86,7 @@ export function checkListOptions(query: URLSearchParams): void {
     if ((query.get('continue') ?? '') !== '')
       errors.push(matchForbidden('resourceVersionMatch is forbidden when continue is provided'));
     if (match !== 'Exact' && match !== 'NotOlderThan')
-      errors.push(fieldNotSupported('resourceVersionMatch', match, ['Exact', 'NotOlderThan']));
+      errors.push(fieldNotSupported('resourceVersionMatch', match, ['Exact', 'NotOlderThan', '']));
     if (match === 'Exact' && revision === '0')
       errors.push(matchForbidden('resourceVersionMatch "exact" is forbidden for resourceVersion "0"'));
   }

@@ -16,14 +16,17 @@ export function customResourceSchema({ definition }: Resource, version: OpenApiV
   };
 }
 
-/** The properties that every object has: apiVersion, kind and metadata. */
+/**
+ * The properties that every object has: apiVersion, kind and metadata. Upstream's conformance tests look for the first
+ * words of these descriptions.
+ */
 function objectProperties(version: OpenApiVersion): JsonObject {
   const metadata = schemaReference('io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta', version);
   return {
-    apiVersion: { type: 'string', description: 'API group and version of this object.' },
+    apiVersion: { type: 'string', description: 'APIVersion defines the API group and version of this object.' },
     kind: { type: 'string', description: 'Kind of this object.' },
     metadata: {
-      description: 'Standard metadata, such as name, labels and annotations.',
+      description: "Standard object's metadata, such as name, labels and annotations.",
       ...(version === 'v2' ? metadata : { allOf: [metadata] }),
     },
   };

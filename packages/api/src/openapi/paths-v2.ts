@@ -29,7 +29,7 @@ interface MediaTypeContent {
   content?: Record<string, { schema: { $ref?: string; type?: string } }>;
 }
 
-function toV2Operation({ requestBody, responses, parameters, ...rest }: JsonObject): JsonObject {
+function toV2Operation({ requestBody, responses, parameters = [], ...rest }: JsonObject): JsonObject {
   const body = requestBody as (MediaTypeContent & { required?: boolean }) | undefined;
   const parameterList = (parameters as JsonObject[]).map(toV2Parameter);
   if (body !== undefined)
@@ -39,7 +39,7 @@ function toV2Operation({ requestBody, responses, parameters, ...rest }: JsonObje
     consumes: Object.keys(body?.content ?? { '*/*': {} }),
     produces: Object.keys(Object.values(responses as Record<string, MediaTypeContent>)[0]?.content ?? { '*/*': {} }),
     schemes: ['https'],
-    parameters: parameterList,
+    ...(parameterList.length === 0 ? {} : { parameters: parameterList }),
     responses: Object.fromEntries(
       Object.entries(responses as Record<string, MediaTypeContent & { description: string }>).map(
         ([code, response]) => [

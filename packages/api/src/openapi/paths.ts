@@ -78,7 +78,6 @@ function connectOperation(resource: Resource, operationId: string, action = 'con
     tags: [operationTag(resource)],
     description: `${action} ${resource.kind}`,
     operationId,
-    parameters: [],
     responses: { '200': { description: 'OK', content: { '*/*': { schema: { type: 'string' } } } } },
     'x-kubernetes-action': action,
     'x-kubernetes-group-version-kind': groupVersionKind(resource),
@@ -150,7 +149,7 @@ function describeOperation(
     tags: [operationTag(resource)],
     description: `${action} ${resource.kind}`,
     operationId,
-    parameters,
+    ...(parameters.length === 0 ? {} : { parameters }),
     ...(requestBody === undefined ? {} : { requestBody }),
     responses: {
       '200': { description: 'OK', content: responseContent(schemaReference(responseId, 'v3'), resource) },

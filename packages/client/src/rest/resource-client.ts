@@ -73,12 +73,13 @@ export class ResourceClient<T extends KubeObject> {
   }
 
   async list(options: ListOptions = {}): Promise<KubeList<T>> {
-    return this.#client.request({
+    const list = await this.#client.request<KubeList<T>>({
       method: 'GET',
       path: this.path(options.namespace),
       query: listQuery(options),
       signal: options.signal,
     });
+    return this.#withItemTypes(list);
   }
 
   /**
@@ -151,13 +152,24 @@ export class ResourceClient<T extends KubeObject> {
   }
 
   async deleteCollection(options: DeleteOptions & ListOptions = {}): Promise<KubeList<T> | Status> {
-    return this.#client.request({
+    const answer = await this.#client.request<KubeList<T> | Status>({
       method: 'DELETE',
       path: this.path(options.namespace),
       query: listQuery(options),
       body: deleteBody(options),
       signal: options.signal,
     });
+    return 'items' in answer ? this.#withItemTypes(answer) : answer;
+  }
+
+  /** Sets apiVersion and kind, which the server omits in the items of built-in kinds. */
+  #withItemTypes(list: KubeList<T>): KubeList<T> {
+    // Servers written in Go can send null for an empty list.
+    for (const item of list.items ?? []) {
+      item.kind ??= this.resource.kind;
+      item.apiVersion ??= list.apiVersion;
+    }
+    return list;
   }
 
   async getSubresource<S>(name: string, subresource: string, options: CallOptions = {}): Promise<S> {

@@ -38,32 +38,42 @@ export function bookmarkObject(
   return { kind, apiVersion, metadata } as unknown as KubeObject;
 }
 
+const open = Buffer.from('{');
+
 /**
- * Creates the form for complete objects. It uses the cached JSON unless the API version differs from the stored one.
+ * Creates the form for complete objects. It uses the cached JSON unless the API version differs from the stored one. As
+ * in upstream, the items of a list have kind and apiVersion only if they are custom resources.
  */
 export function createObjectForm(served: Served): JsonForm {
   const { resource, conversion } = served;
   const apiVersion = apiVersionOf(resource);
   const converted = new WeakMap<Entry, Buffer>();
-  const bytesOf = (entry: Entry): BodyPiece => {
+  const bytesOf = (entry: Entry): Entry | Buffer => {
     if (!conversion) return entry;
     let bytes = converted.get(entry);
     if (!bytes) {
-      bytes = Buffer.from(JSON.stringify(conversion.fromStorage(entry.object)));
+      bytes = Buffer.from(JSON.stringify({ kind: resource.kind, apiVersion, ...conversion.fromStorage(entry.object) }));
       converted.set(entry, bytes);
     }
     return bytes;
   };
-  const item = (entry: Entry) => [bytesOf(entry)];
+  const one = (entry: Entry) => [bytesOf(entry)];
+  // The JSON of every object begins with these two fields.
+  const typeBytes = `{"kind":"${resource.kind}","apiVersion":"${apiVersion}",`.length;
+  const withoutType = (entry: Entry) => {
+    const bytes = bytesOf(entry);
+    return [open, Buffer.isBuffer(bytes) ? bytes.subarray(typeBytes) : bytes.skip(typeBytes)];
+  };
+  const omittedBytes = resource.custom ? 0 : typeBytes - open.length;
   return {
     name: `object ${apiVersion}`,
     head: (meta) =>
       `{"kind":"${resource.listKind ?? `${resource.kind}List`}","apiVersion":"${apiVersion}","metadata":${JSON.stringify(meta)},"items":[`,
-    item,
-    one: item,
-    event: item,
+    item: resource.custom ? one : withoutType,
+    one,
+    event: one,
     bookmark: (revision, annotations) => bookmarkObject(resource.kind, apiVersion, revision, annotations),
-    ...(conversion ? {} : { size: (entry: Entry) => entry.byteLength }),
+    ...(conversion ? {} : { size: (entry: Entry) => entry.byteLength - omittedBytes }),
   };
 }
 

@@ -41,10 +41,10 @@ export function createTableForm(served: Served, rows: TableRows, options: TableO
   );
   let watchStarted = false;
   const head = (meta: ListMeta, withColumns: boolean): string =>
-    `{"kind":"Table","apiVersion":"${apiVersion}","metadata":${JSON.stringify(meta)},"columnDefinitions":${withColumns ? columns : '[]'},"rows":[`;
+    `{"kind":"Table","apiVersion":"${apiVersion}","metadata":${JSON.stringify(meta)},"columnDefinitions":${withColumns ? columns : 'null'},"rows":[`;
   const item = (entry: Entry): BodyPiece[] => {
     const cells = Buffer.from(`{"cells":${rows.cells(entry, options.now())}`);
-    return object === undefined ? [cells, rowWithoutObject] : [cells, rowObject, ...object.item(entry), rowEnd];
+    return object === undefined ? [cells, rowWithoutObject] : [cells, rowObject, ...object.one(entry), rowEnd];
   };
   const table = (entry: Entry, withColumns: boolean): BodyPiece[] => [
     Buffer.from(head({ resourceVersion: String(entry.revision) }, withColumns)),
@@ -68,7 +68,7 @@ export function createTableForm(served: Served, rows: TableRows, options: TableO
       kind: 'Table',
       apiVersion,
       metadata: { resourceVersion: String(revision) },
-      columnDefinitions: [],
+      columnDefinitions: null,
       rows: [{ cells: [], object: bookmarkObject(resource.kind, apiVersionOf(resource), revision, annotations) }],
     }),
   };

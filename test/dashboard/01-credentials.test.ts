@@ -1,8 +1,11 @@
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterRoleBindings, configMaps, serviceAccounts } from '@wherry/api';
-import { afterAll, beforeAll, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { openPage, runDashboard, startDashboard, type DashboardFixture } from './open-page.ts';
 import { writeKubeconfig } from './write-kubeconfig.ts';
 
@@ -34,7 +37,7 @@ async function createToken(): Promise<string> {
 test('a user whose token expires can log in again', async () => {
   const { cluster, browser } = dashboard;
   await using server = await runDashboard(await cluster.writeKubeconfig(), '--login');
-  const { page } = await openPage(browser, server.address, '/');
+  const { page } = await openPage(browser, server, '/');
   const logIn = async (): Promise<void> => {
     await page.getByLabel('Token').fill(await createToken());
     await page.getByRole('button', { name: 'Log in' }).click();
@@ -50,6 +53,25 @@ test('a user whose token expires can log in again', async () => {
   await page.getByRole('link', { name: 'note' }).waitFor();
 });
 
+test('another application on this host receives the cookie, and cannot use it', async () => {
+  await using server = await runDashboard(await dashboard.cluster.writeKubeconfig(), '--login');
+  const { page } = await openPage(dashboard.browser, server, '/');
+  await page.getByLabel('Token').fill(await createToken());
+  await page.getByRole('button', { name: 'Log in' }).click();
+  await page.getByRole('heading', { name: 'Everything is running' }).waitFor();
+  await using other = createServer((request, response) => response.end(request.headers.cookie)).listen(0, '127.0.0.1');
+  await once(other, 'listening');
+  const tab = await page.context().newPage();
+  const cookie = await (await tab.goto(`http://127.0.0.1:${(other.address() as AddressInfo).port}`))!.text();
+  other.closeAllConnections();
+  expect(cookie).toContain('wherry-dashboard');
+  const answer = await fetch(new URL('/cluster/api/v1/configmaps', page.url()), { headers: { cookie } });
+  expect(answer.status).toBe(401);
+  // A new tab of the dashboard has the session.
+  await tab.goto(new URL('/objects/core/v1/configmaps', page.url()).href);
+  await tab.getByRole('link', { name: 'note' }).waitFor();
+});
+
 test('a user whose kubeconfig has an expired token is told to renew it', async () => {
   const { cluster, browser } = dashboard;
   const folder = await mkdtemp(join(tmpdir(), 'wherry-dashboard-'));
@@ -58,7 +80,7 @@ test('a user whose kubeconfig has an expired token is told to renew it', async (
   const { servers, ca } = cluster.config;
   await writeKubeconfig(kubeconfig, { servers, ca, token: await createToken() });
   await using server = await runDashboard(kubeconfig);
-  const { page } = await openPage(browser, server.address, '/objects/core/v1/configmaps');
+  const { page } = await openPage(browser, server, '/objects/core/v1/configmaps');
   await page.getByRole('link', { name: 'note' }).waitFor();
   await cluster.clock.advance('11m');
   await page.getByRole('link', { name: 'Services' }).click();

@@ -20,10 +20,10 @@ test('a page that is open during a restart of the apiserver says so, and goes on
   const create = (cluster: Cluster, name: string) =>
     cluster.client.resource(configMaps).create({ metadata: { name, namespace: 'default' } });
   await create(first, 'before');
-  const { address } = resources.use(await runDashboard(kubeconfig));
+  const server = resources.use(await runDashboard(kubeconfig));
   const browser = await startBrowser();
   resources.defer(() => browser.close());
-  const { page } = await openPage(browser, address, '/objects/core/v1/configmaps');
+  const { page } = await openPage(browser, server, '/objects/core/v1/configmaps');
   await page.getByRole('link', { name: 'before' }).waitFor();
   await first.stop();
   await page.getByText('No connection to the cluster.').waitFor();

@@ -58,7 +58,7 @@ test('a search finds lines while new ones arrive, and lines that the user reads 
 test('the download has the whole log, without timestamps unless they are shown', async () => {
   const { page } = await dashboard.open('logs');
   const downloading = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'Download' }).click();
+  await page.getByRole('button', { name: 'Download' }).click();
   const download = await downloading;
   expect(download.suggestedFilename()).toBe('noisy-main.log');
   const [start] = await (await download.createReadStream()).take(1).toArray();

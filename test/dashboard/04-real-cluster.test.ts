@@ -19,7 +19,7 @@ beforeAll(async () => {
 });
 afterAll(() => resources.disposeAsync());
 
-const open = async (path: string): Promise<Page> => (await openPage(browser, dashboard.address, path)).page;
+const open = async (path: string): Promise<Page> => (await openPage(browser, dashboard, path)).page;
 
 test('the exercise with a failing probe is repaired with kubectl', async () => {
   const page = await open('/exercises');

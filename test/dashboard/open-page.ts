@@ -15,8 +15,6 @@ const program =
 
 export interface DashboardFixture extends AsyncDisposable {
   readonly cluster: Cluster;
-  /** The address that the dashboard prints, with its token. */
-  readonly address: string;
   readonly browser: Browser;
   /** Opens a view in a window of its own. */
   open(path: string, options?: BrowserContextOptions): Promise<OpenPage>;
@@ -41,19 +39,16 @@ export async function startDashboard(options: Parameters<typeof startCluster>[0]
   const active = resources.move();
   return {
     cluster,
-    address: server.address,
     browser,
-    open: (path, contextOptions) => openPage(browser, server.address, path, contextOptions),
+    open: (path, contextOptions) => openPage(browser, server, path, contextOptions),
     [Symbol.asyncDispose]: () => active.disposeAsync(),
   };
 }
 
-/**
- * Opens a view in a window of its own, until the end of the test. @param address the address that the dashboard prints
- */
+/** Opens a view in a window of its own, until the end of the test. */
 export async function openPage(
   browser: Browser,
-  address: string,
+  server: DashboardProcess,
   path: string,
   options: BrowserContextOptions = {},
 ): Promise<OpenPage> {
@@ -61,21 +56,19 @@ export async function openPage(
   // Open pages follow the cluster, and would slow the next test down.
   onTestFinished(() => context.close());
   context.setDefaultTimeout(actionMs);
-  // The response sets the cookie, without the time for a page.
-  await context.request.get(address);
   const page = await context.newPage();
   const errors: string[] = [];
   page.on('pageerror', (error) => errors.push(error.message));
   page.on('console', (message) => {
     if (message.type() === 'error') errors.push(`${message.text()} ${message.location().url}`);
   });
-  await page.goto(new URL(path, address).href);
+  await page.goto(await server.addressOf(path));
   return { page, errors };
 }
 
 export interface DashboardProcess extends AsyncDisposable {
-  /** The address that the program prints, with its token. */
-  readonly address: string;
+  /** Returns the address of a view, with a token that the program has printed. Open it before you ask for another. */
+  addressOf(path: string): Promise<string>;
 }
 
 /** Starts the dashboard's program on a free port. */
@@ -84,14 +77,26 @@ export async function runDashboard(kubeconfig: string, ...flags: string[]): Prom
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   const ended = once(child, 'exit');
-  const line = once(createInterface({ input: child.stdout }), 'line') as Promise<[string]>;
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
   const failed = ended.then(([code]) => {
     throw new Error(`the dashboard ended with code ${String(code)}`);
   });
-  const [address] = await Promise.race([line, failed]);
+  const readAddress = async (): Promise<URL> => {
+    const { done, value } = await lines.next();
+    return done ? await failed : new URL(value);
+  };
   failed.catch(() => undefined);
+  let unused: URL | undefined = await readAddress();
   return {
-    address,
+    async addressOf(path) {
+      const printed = unused ?? (await readAddress());
+      const token = printed.searchParams.get('token');
+      const address = new URL(path, printed);
+      if (token === null) return address.href;
+      unused = undefined;
+      address.searchParams.set('token', token);
+      return address.href;
+    },
     async [Symbol.asyncDispose]() {
       child.kill();
       await ended;

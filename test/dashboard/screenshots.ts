@@ -53,12 +53,11 @@ const shots: readonly Shot[] = [
 ];
 
 async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kubectl): Promise<number> {
-  const { name, path, prepare } = shot;
+  const { name, prepare } = shot;
   const context = await browser.newContext({ viewport: size, deviceScaleFactor: 2 });
   context.setDefaultTimeout(120_000);
   const page = await context.newPage();
   await page.goto(address);
-  await page.goto(new URL(path, address).href);
   await page.locator('[data-node]').first().waitFor();
   await prepare(page, kubectl);
   const session = await context.newCDPSession(page);
@@ -83,7 +82,7 @@ resources.defer(() => browser.close());
 await mkdir(folder, { recursive: true });
 let total = 0;
 for (const shot of shots.filter(({ name }) => positionals.length === 0 || positionals.includes(name))) {
-  const bytes = await shoot(browser, dashboard.address, shot, kubectl);
+  const bytes = await shoot(browser, await dashboard.addressOf(shot.path), shot, kubectl);
   total += bytes;
   console.log(`docs/pictures/${shot.name}.webp  ${Math.round(bytes / 1_000)} kB`);
 }

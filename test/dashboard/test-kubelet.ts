@@ -43,7 +43,7 @@ export async function startWithKubelet(pod: string): Promise<KubeletFixture> {
   const active = resources.move();
   return {
     kubelet,
-    open: (tab) => openPage(browser, server.address, `/objects/core/v1/pods/default/${pod}?tab=${tab}`),
+    open: (tab) => openPage(browser, server, `/objects/core/v1/pods/default/${pod}?tab=${tab}`),
     [Symbol.asyncDispose]: () => active.disposeAsync(),
   };
 }

@@ -10,17 +10,24 @@ import { serveDashboard } from './server/serve-dashboard.ts';
 
 type Context = DaemonContext<typeof dashboardFlags>;
 
-/** Serves the page until the signal aborts, and prints its address to standard output. */
+/**
+ * Serves the page until the signal aborts, and prints its address to standard output. An address with a token works
+ * only once, so the next one is printed after each use.
+ */
 export async function runDashboard({ flags, log, signal }: Context): Promise<void> {
   const stop = new AbortController();
   signal.addEventListener('abort', () => stop.abort());
   const config = await readConnection(flags, () => stop.abort());
   await using client = new RestClient({ ...config, userAgent: 'wherry-dashboard' });
-  const access = flags.login ? new LoginSessions(client) : new AddressToken();
+  const access: LoginSessions | AddressToken = flags.login
+    ? new LoginSessions(client)
+    : new AddressToken(() => printAddress());
   const page = await openPage();
   await using server = await serveDashboard({ host: flags.bindAddress, port: flags.port, access, client, page });
   log.info({ url: server.url }, 'serving');
-  process.stdout.write(`${access.kind === 'address' ? access.address(server.url) : server.url}\n`);
+  const printAddress = (): void =>
+    void process.stdout.write(`${access.kind === 'address' ? access.address(server.url) : server.url}\n`);
+  printAddress();
   if (!stop.signal.aborted) await once(stop.signal, 'abort');
   // Without its parent, this process has no reason to continue.
   if (!signal.aborted) process.exit(0);

@@ -1,4 +1,5 @@
 import { StatusError, statusError, type Status } from '@wherry/apimachinery';
+import { sessionKey } from './session.ts';
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -26,7 +27,7 @@ export async function request<T>(method: string, path: string, options: RequestO
   const hasBody = body !== undefined;
   const response = await send(`/cluster${path}${formatQuery(query)}`, {
     method,
-    headers: { accept, ...(hasBody ? { 'content-type': contentType } : {}) },
+    headers: { accept, 'x-wherry-session-key': sessionKey(), ...(hasBody ? { 'content-type': contentType } : {}) },
     ...(hasBody ? { body: typeof body === 'string' ? body : JSON.stringify(body) } : {}),
     ...(signal === undefined ? {} : { signal }),
   }).catch((error: Error) => {

@@ -1,5 +1,6 @@
 import type { Status } from '@wherry/apimachinery';
 import { ConnectionError, formatQuery, toError, type Query } from './request.ts';
+import { sessionKey } from './session.ts';
 
 export interface StreamOptions {
   readonly query?: Query | undefined;
@@ -77,7 +78,10 @@ export async function* streamLines(path: string, options: StreamOptions): AsyncG
  * Kubernetes, such as `v5.channel.k8s.io`.
  */
 export function openSocket(path: string, query: Query | undefined, ...protocols: string[]): WebSocket {
-  const socket = new WebSocket(`/cluster${path}${formatQuery(query)}`, protocols);
+  const socket = new WebSocket(`/cluster${path}${formatQuery(query)}`, [
+    ...protocols,
+    `session-key.wherry.io.${sessionKey()}`,
+  ]);
   socket.binaryType = 'arraybuffer';
   return socket;
 }

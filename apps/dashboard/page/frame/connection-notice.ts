@@ -1,5 +1,6 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { VNode } from 'preact';
+import { sessionKey } from '../client/session.ts';
 import { html } from 'htm/preact';
 import { useConnectionError } from '../state/connection.ts';
 
@@ -31,5 +32,7 @@ export function hasLogin(): boolean {
 }
 
 export function LogOut({ label }: { readonly label: string }): VNode {
-  return html`<form method="post" action="/logout"><button class="button">${label}</button></form>`;
+  return html`<form method="post" action="/logout">
+    <input type="hidden" name="key" value=${sessionKey()} /><button class="button">${label}</button>
+  </form>`;
 }

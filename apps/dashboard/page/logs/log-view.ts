@@ -2,11 +2,11 @@ import type { Pod } from '@wherry/api';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { formatQuery } from '../client/request.ts';
-import { type KubeObject, type ObjectRef, objectPath } from '../client/resource.ts';
+import { type KubeObject, type ObjectRef } from '../client/resource.ts';
 import { useObject } from '../state/live-list.ts';
 import { ErrorNotice, Loading } from '../ui/notice.ts';
 import { containersOf, hasPrevious } from './containers.ts';
+import { downloadLog } from './download-log.ts';
 import { LogLines } from './log-lines.ts';
 import { LogSession } from './log-session.ts';
 import { SearchField, type SearchState } from './search-field.ts';
@@ -28,7 +28,7 @@ function PodLogs({ pod, target }: { readonly pod: Pod; readonly target: ObjectRe
     setContainer(name);
     setPrevious(false);
   };
-  const download = `/cluster${objectPath(target, 'log')}${formatQuery({ container, previous, timestamps })}`;
+  const download = (): void => void downloadLog(target, { container, previous, timestamps });
   const options = html`
     ${
       containers.length > 1 &&
@@ -38,7 +38,7 @@ function PodLogs({ pod, target }: { readonly pod: Pod; readonly target: ObjectRe
     }
     ${hasPrevious(pod, container) && checkBox('Before the restart', previous, setPrevious)}
     ${checkBox('Timestamps', timestamps, setTimestamps)}
-    <a class="button" href=${download} download=${`${target.name}-${container}.log`}>Download</a>
+    <button class="button" onClick=${download}>Download</button>
   `;
   return html`<${ContainerLog}
     key=${`${container} ${previous}`} pod=${target} container=${container} previous=${previous} timestamps=${timestamps}

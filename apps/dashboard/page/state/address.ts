@@ -42,7 +42,7 @@ export function linkTo(path: string, query: Readonly<Record<string, string | und
 
 /** Lets links within the page change the view without loading the page again. Call it once, at the start. */
 export function startNavigation(): void {
-  // The token of the first address has become a cookie, and does not belong into the history of the browser.
+  // The token of the first address has been used up, and does not belong into the history of the browser.
   if ('token' in store.get().query) setQuery({ token: undefined });
   addEventListener('popstate', () => store.set(readAddress()));
   addEventListener('click', (event) => {

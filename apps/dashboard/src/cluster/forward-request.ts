@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RestClient } from '@wherry/client';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Access } from '../server/access.ts';
+import type { Credentials } from '../server/access.ts';
 
 /** Maximum size of a request body. It is slightly more than the limit of the apiserver, which is 3 MiB. */
 export const MAX_BODY_BYTES: number = 4 << 20;
@@ -10,24 +10,19 @@ export const MAX_BODY_BYTES: number = 4 << 20;
 const REQUEST_HEADERS = ['accept', 'content-type', 'if-none-match'] as const;
 const RESPONSE_HEADERS = ['content-type', 'etag', 'retry-after', 'warning', 'audit-id'] as const;
 
-interface Cluster {
-  readonly access: Access;
-  readonly client: RestClient;
-}
-
 /** Sends a request of the page to the apiserver, and its response to the page as it arrives. */
 export async function forwardRequest(
-  { access, client }: Cluster,
+  client: RestClient,
   request: FastifyRequest,
   reply: FastifyReply,
-  path: string,
+  { path, credentials }: { readonly path: string; readonly credentials: Credentials },
 ): Promise<FastifyReply> {
   const disconnected = new AbortController();
   reply.raw.once('close', () => disconnected.abort());
   const { status, headers, body } = await client.forward({
     method: request.method,
     path,
-    headers: { ...pick(request.headers, REQUEST_HEADERS), ...access.credentials(request.headers.cookie) },
+    headers: { ...pick(request.headers, REQUEST_HEADERS), ...credentials },
     body: request.body as Buffer | undefined,
     signal: disconnected.signal,
   });

@@ -2,19 +2,15 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import type { Access } from '../server/access.ts';
+import { KEY_PROTOCOL, readProtocols, type Credentials } from '../server/access.ts';
 import { pick } from './forward-request.ts';
 import { relayStream, STREAM_PROTOCOLS } from './relay-stream.ts';
 
-const WEB_SOCKET_HEADERS = [
-  'sec-websocket-key',
-  'sec-websocket-version',
-  'sec-websocket-protocol',
-  'sec-websocket-extensions',
-] as const;
+const WEB_SOCKET_HEADERS = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
 
 export interface UpgradeTarget {
   readonly path: string;
+  readonly credentials: Credentials;
   readonly socket: Duplex;
   /** Data of the connection that arrived together with the request. */
   readonly head: Buffer;
@@ -25,24 +21,31 @@ export interface UpgradeTarget {
  * STREAM_PROTOCOLS get the response of an ordinary request instead.
  */
 export async function forwardUpgrade(
-  { access, client }: { readonly access: Access; readonly client: RestClient },
+  client: RestClient,
   request: IncomingMessage,
   target: UpgradeTarget,
 ): Promise<void> {
-  const { path, socket, head } = target;
-  const protocols = (request.headers['sec-websocket-protocol'] ?? '').split(',').map((name) => name.trim());
-  const credentials = access.credentials(request.headers.cookie) ?? {};
+  const { path, credentials, socket, head } = target;
+  // The key must not reach the apiserver, which can forward the protocols to a pod.
+  const protocols = readProtocols(request.headers).filter((name) => !name.startsWith(KEY_PROTOCOL));
+  const offered = protocols.length === 0 ? {} : { 'sec-websocket-protocol': protocols.join(', ') };
   const protocol = protocols.find((name) => Object.hasOwn(STREAM_PROTOCOLS, name));
-  if (protocol !== undefined) return relayStream(client, request, { ...target, protocol, credentials });
+  if (protocol !== undefined) return relayStream(client, request, { ...target, protocol });
   try {
     const upstream = await client.upgrade(path, 'websocket', {
       method: 'GET',
-      headers: { ...pick(request.headers, WEB_SOCKET_HEADERS), ...credentials },
+      headers: { ...pick(request.headers, WEB_SOCKET_HEADERS), ...offered, ...credentials },
     });
     upstream.socket.on('error', () => socket.destroy());
     upstream.socket.once('close', () => socket.destroy());
     socket.once('close', () => upstream.socket.destroy());
-    const headers = pick(upstream.headers, ['connection', 'upgrade', 'sec-websocket-accept', ...WEB_SOCKET_HEADERS]);
+    const headers = pick(upstream.headers, [
+      'connection',
+      'upgrade',
+      'sec-websocket-accept',
+      'sec-websocket-protocol',
+      ...WEB_SOCKET_HEADERS,
+    ]);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`);
     if (head.length > 0) upstream.socket.write(head);

@@ -1,11 +1,44 @@
 import { randomBytes, timingSafeEqual } from 'node:crypto';
+import type { IncomingHttpHeaders } from 'node:http';
 
-/** Decides which requests may use the cluster, and with which credentials. */
+/** Headers with the credentials for the apiserver. */
+export type Credentials = Readonly<Record<string, string>>;
+
+/**
+ * Decides which requests may use the cluster, and with which credentials.
+ *
+ * A request needs both secrets of a session: the cookie and the key. Browsers send a cookie to all ports of a host, so
+ * also to a pod that the user opens with port-forward. The key is in the storage of the page, which belongs to one
+ * port, and the server sends it only once, when the session starts.
+ */
 export interface Access {
   /** How users get access: `address` if the address of the server contains a token, `login` if users enter a token. */
   readonly kind: 'address' | 'login';
-  /** Returns headers with the credentials for the apiserver, or undefined for a request without a valid cookie. */
-  credentials(cookieHeader: string | undefined): Readonly<Record<string, string>> | undefined;
+  /** Whether a browser has the cookie of a session. It then receives the page, which is the same for everybody. */
+  hasCookie(cookieHeader: string | undefined): boolean;
+  /** Returns undefined unless the cookie and the key belong to the same session. */
+  credentials(cookieHeader: string | undefined, key: string): Credentials | undefined;
+}
+
+/** The secrets that a browser receives when its session starts. */
+export interface NewSession {
+  /** The value of a Set-Cookie header. */
+  readonly cookie: string;
+  readonly key: string;
+}
+
+/** Browsers cannot add headers to WebSockets, so the key is sent as a protocol with this prefix. */
+export const KEY_PROTOCOL = 'session-key.wherry.io.';
+
+/** Returns the key of the session that a request has, or an empty string. */
+export function readSessionKey(headers: IncomingHttpHeaders): string {
+  const protocol = readProtocols(headers).find((name) => name.startsWith(KEY_PROTOCOL));
+  return protocol?.slice(KEY_PROTOCOL.length) ?? String(headers['x-wherry-session-key'] ?? '');
+}
+
+/** Returns the protocols that the request for a WebSocket offers. */
+export function readProtocols(headers: IncomingHttpHeaders): string[] {
+  return headers['sec-websocket-protocol']?.split(',').map((name) => name.trim()) ?? [];
 }
 
 /** Returns a secret that cannot be guessed. */

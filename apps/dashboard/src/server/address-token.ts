@@ -1,32 +1,51 @@
-import { cookieName, isEqual, randomToken, readCookie, setCookie, type Access } from './access.ts';
+import {
+  cookieName,
+  isEqual,
+  randomToken,
+  readCookie,
+  setCookie,
+  type Access,
+  type Credentials,
+  type NewSession,
+} from './access.ts';
 
 /**
- * Access for the one user who knows the address that the server has printed. The token of the address is exchanged for
- * a cookie. Requests have the credentials of the kubeconfig.
+ * Access for the one user who knows the address that the server has printed. Requests have the credentials of the
+ * kubeconfig. The token of an address works only once, because other users of the host can read it in the arguments of
+ * the browser.
  */
 export class AddressToken implements Access {
   readonly kind = 'address';
-  readonly #token = randomToken();
   readonly #session = randomToken();
+  readonly #key = randomToken();
   readonly #cookieName = cookieName();
+  readonly #onUsed: () => void;
+  #token = randomToken();
+
+  /** @param onUsed called when a token was used, and `address` returns the next one */
+  constructor(onUsed: () => void = () => undefined) {
+    this.#onUsed = onUsed;
+  }
 
   /** Returns the address to open in a browser. */
   address(serverUrl: string): string {
     return `${serverUrl}/?token=${this.#token}`;
   }
 
-  /**
-   * Returns the value of a Set-Cookie header for a user whose address has the token, or undefined for a wrong token.
-   */
-  cookieFor(token: string): string | undefined {
+  /** Exchanges the token of the address for the session. Returns undefined for a wrong or used token. */
+  exchange(token: string): NewSession | undefined {
     if (!isEqual(token, this.#token)) return undefined;
-    return setCookie(this.#cookieName, this.#session);
+    this.#token = randomToken();
+    this.#onUsed();
+    return { cookie: setCookie(this.#cookieName, this.#session), key: this.#key };
   }
 
-  /**
-   * Returns no headers for a valid cookie, because the server's client already has the credentials of the kubeconfig.
-   */
-  credentials(cookieHeader: string | undefined): Readonly<Record<string, string>> | undefined {
-    return isEqual(readCookie(cookieHeader, this.#cookieName) ?? '', this.#session) ? {} : undefined;
+  hasCookie(cookieHeader: string | undefined): boolean {
+    return isEqual(readCookie(cookieHeader, this.#cookieName) ?? '', this.#session);
+  }
+
+  /** Returns no headers for the session, because the server's client already has the credentials of the kubeconfig. */
+  credentials(cookieHeader: string | undefined, key: string): Credentials | undefined {
+    return this.hasCookie(cookieHeader) && isEqual(key, this.#key) ? {} : undefined;
   }
 }

@@ -1,17 +1,21 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { FastifyReply } from 'fastify';
 import type { Page } from '../page/page.ts';
-import type { Access } from './access.ts';
+import type { Access, NewSession } from './access.ts';
 
 /**
  * Sends the HTML document that loads the page. It is the same for all paths, because the page itself selects the view
  * for the path.
+ * @param started the session that this request has started. Only then does the document contain its key.
  */
 export function sendDocument(
   { main, style, icon, importMap }: Page,
   access: Access,
   reply: FastifyReply,
+  started?: NewSession,
 ): FastifyReply {
+  if (started !== undefined) reply.header('set-cookie', started.cookie);
+  const key = started === undefined ? '' : ` data-session-key="${started.key}"`;
   const imports = JSON.stringify({ imports: importMap });
   // Libraries that create style sheets at run time, such as the editor, read this nonce from the link element.
   const nonce = randomBytes(16).toString('base64');
@@ -21,7 +25,7 @@ export function sendDocument(
 <script type="importmap">${imports}</script>
 <script type="module" src="${main}"></script>`;
   const body = '<div id="page"></div><noscript>This page needs JavaScript.</noscript>';
-  return send(reply, { head, body, attributes: `data-access="${access.kind}"` }, [
+  return send(reply, { head, body, attributes: `data-access="${access.kind}"${key}` }, [
     `script-src 'self' 'sha256-${hash}'`,
     `style-src 'self' 'nonce-${nonce}'`,
   ]);
@@ -30,7 +34,9 @@ export function sendDocument(
 /** Sends an error page to users without a valid cookie. It explains how to open the dashboard. */
 export function sendLocked({ style, icon }: Page, reply: FastifyReply): FastifyReply {
   const body = `<main class="gate"><h1>This page is locked</h1>
-<p>Open the address that <code>wherry dashboard</code> has printed. If the command has ended, run it again.</p></main>`;
+<p>Open the last address that <code>wherry dashboard</code> has printed. Each address works only once. If the command has ended, run
+it again.</p>
+<p>If you have not opened this address before, somebody else has: stop the command.</p></main>`;
   return send(reply.code(401), { head: links(style, icon), body }, ["style-src 'self'"]);
 }
 

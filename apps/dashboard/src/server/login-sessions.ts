@@ -1,9 +1,19 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { cookieName, randomToken, readCookie, setCookie, type Access } from './access.ts';
+import {
+  cookieName,
+  isEqual,
+  randomToken,
+  readCookie,
+  setCookie,
+  type Access,
+  type Credentials,
+  type NewSession,
+} from './access.ts';
 
 interface Session {
   readonly token: string;
+  readonly key: string;
   lastUsedMs: number;
 }
 
@@ -30,10 +40,10 @@ export class LoginSessions implements Access {
 
   /**
    * Starts a session if the apiserver accepts the token.
-   * @returns the value of a Set-Cookie header, or undefined for a token that is not valid
+   * @returns undefined for a token that is not valid
    * @throws {ConnectionError} if the apiserver does not respond
    */
-  async logIn(token: string): Promise<string | undefined> {
+  async logIn(token: string): Promise<NewSession | undefined> {
     // Other characters cannot be part of a header.
     if (!/^[\w.~+/=:-]+$/.test(token)) return undefined;
     try {
@@ -47,27 +57,41 @@ export class LoginSessions implements Access {
       if (error instanceof StatusError && [401, 403].includes(error.code)) return undefined;
       throw error;
     }
-    const id = randomToken();
-    this.#sessions.set(id, { token, lastUsedMs: this.#now() });
+    const [id, key] = [randomToken(), randomToken()];
+    this.#sessions.set(id, { token, key, lastUsedMs: this.#now() });
     const [oldest] = this.#sessions.keys();
     if (this.#sessions.size > maxSessions && oldest !== undefined) this.#sessions.delete(oldest);
-    return setCookie(this.#cookieName, id);
+    return { cookie: setCookie(this.#cookieName, id), key };
   }
 
-  /** Ends a session. @returns the value of a Set-Cookie header that removes the cookie */
-  logOut(cookieHeader: string | undefined): string {
-    this.#sessions.delete(readCookie(cookieHeader, this.#cookieName) ?? '');
+  /** Ends a session if the key is its own. @returns the value of a Set-Cookie header that removes the cookie */
+  logOut(cookieHeader: string | undefined, key: string): string {
+    if (this.credentials(cookieHeader, key) !== undefined) this.#sessions.delete(this.#idOf(cookieHeader));
     return `${setCookie(this.#cookieName, '')}; Max-Age=0`;
   }
 
-  credentials(cookieHeader: string | undefined): Readonly<Record<string, string>> | undefined {
-    const id = readCookie(cookieHeader, this.#cookieName) ?? '';
-    const session = this.#sessions.get(id);
-    if (session === undefined) return undefined;
-    this.#sessions.delete(id);
-    if (session.lastUsedMs + idleMs < this.#now()) return undefined;
+  hasCookie(cookieHeader: string | undefined): boolean {
+    return this.#find(this.#idOf(cookieHeader)) !== undefined;
+  }
+
+  credentials(cookieHeader: string | undefined, key: string): Credentials | undefined {
+    const id = this.#idOf(cookieHeader);
+    const session = this.#find(id);
+    if (session === undefined || !isEqual(key, session.key)) return undefined;
     session.lastUsedMs = this.#now();
+    this.#sessions.delete(id);
     this.#sessions.set(id, session);
     return { authorization: `Bearer ${session.token}` };
+  }
+
+  #idOf(cookieHeader: string | undefined): string {
+    return readCookie(cookieHeader, this.#cookieName) ?? '';
+  }
+
+  /** Returns a session, unless it has been idle for too long. */
+  #find(id: string): Session | undefined {
+    const session = this.#sessions.get(id);
+    if (session !== undefined && session.lastUsedMs + idleMs < this.#now()) this.#sessions.delete(id);
+    return this.#sessions.get(id);
   }
 }

@@ -8,6 +8,7 @@ import { forwardRequest, MAX_BODY_BYTES } from '../cluster/forward-request.ts';
 import { forwardUpgrade, rejectUpgrade } from '../cluster/forward-upgrade.ts';
 import type { Page } from '../page/page.ts';
 import { readSource } from '../page/source-text.ts';
+import { readSessionKey, type Access, type Credentials } from './access.ts';
 import type { AddressToken } from './address-token.ts';
 import { findForeignOrigin, isActiveContent, isLoopbackHost } from './check-request.ts';
 import { sendDocument, sendLocked, sendLogin } from './document.ts';
@@ -25,6 +26,11 @@ export interface DashboardServerOptions {
 export interface DashboardServer extends AsyncDisposable {
   /** URL of the server, such as http://127.0.0.1:8265. */
   readonly url: string;
+}
+
+interface Rejection {
+  readonly code: number;
+  readonly message: string;
 }
 
 const CLUSTER_PREFIX = '/cluster/';
@@ -49,11 +55,14 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
   app.addHook('onRequest', async (request, reply) => {
     reply.headers(securityHeaders);
     const rejection = findRejection(options, request.raw);
-    if (rejection === undefined) return;
-    return reply.code(rejection.code).type('text/plain; charset=utf-8').send(`${rejection.message}\n`);
+    return rejection && sendRejection(reply, rejection);
   });
-  app.get(`${CLUSTER_PREFIX}apiservers`, () => ({ count: apiservers.count }));
-  app.all(`${CLUSTER_PREFIX}*`, (request, reply) => forwardRequest(options, request, reply, clusterPath(request.raw)));
+  app.all(`${CLUSTER_PREFIX}*`, (request, reply) => {
+    const admitted = admitToCluster(access, request.raw);
+    if ('code' in admitted) return sendRejection(reply, admitted);
+    if (admitted.path === '/apiservers') return reply.send({ count: apiservers.count });
+    return forwardRequest(options.client, request, reply, admitted);
+  });
   // The files are the same in every installation of this version, so they need no cookie.
   for (const prefix of FILE_PREFIXES) app.get(`${prefix}*`, (request, reply) => sendFile(page, request, reply));
   app.get(`${SOURCE_PREFIX}*`, async (request, reply) => {
@@ -65,11 +74,12 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
   });
   if (access.kind === 'login') addLogin(app, access, page);
   app.get('*', (request, reply) => {
-    const cookie = access.kind === 'address' ? access.cookieFor(readToken(request.raw)) : undefined;
-    if (cookie !== undefined) reply.header('set-cookie', cookie);
-    else if (access.credentials(request.headers.cookie) === undefined)
-      return access.kind === 'login' ? sendLogin(page, reply) : sendLocked(page, reply);
-    return sendDocument(page, access, reply);
+    // The response to a HEAD request has no body for the key, so it must not use up the token.
+    const started =
+      access.kind === 'address' && request.method === 'GET' ? access.exchange(readToken(request.raw)) : undefined;
+    if (started !== undefined || access.hasCookie(request.headers.cookie))
+      return sendDocument(page, access, reply, started);
+    return access.kind === 'login' ? sendLogin(page, reply) : sendLocked(page, reply);
   });
   app.setErrorHandler(sendError);
   const closeUpgraded = handleUpgrades(app, options, apiservers);
@@ -90,17 +100,16 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
  * @returns a function that closes them, because the server cannot stop while they are open
  */
 function handleUpgrades(app: FastifyInstance, options: DashboardServerOptions, apiservers: Apiservers): () => void {
-  const { access } = options;
   const sockets = new Set<Duplex>();
   app.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     sockets.add(socket);
     socket.once('close', () => sockets.delete(socket));
     socket.on('error', () => socket.destroy());
-    const rejection = findRejection(options, request);
-    if (rejection !== undefined) return rejectUpgrade(socket, rejection.code, rejection.message);
-    const target = apiservers.find(clusterPath(request));
+    const admitted = findRejection(options, request) ?? admitToCluster(options.access, request);
+    if ('code' in admitted) return rejectUpgrade(socket, admitted.code, admitted.message);
+    const target = apiservers.find(admitted.path);
     if (target === undefined) return rejectUpgrade(socket, 404, 'There is no such apiserver');
-    void forwardUpgrade({ access, client: target.client }, request, { path: target.path, socket, head });
+    void forwardUpgrade(target.client, request, { path: target.path, credentials: admitted.credentials, socket, head });
   });
   return () => {
     for (const socket of sockets) socket.destroy();
@@ -110,43 +119,54 @@ function handleUpgrades(app: FastifyInstance, options: DashboardServerOptions, a
 /** Sends an error of this server as text. Errors of the apiserver are forwarded unchanged. */
 function sendError(error: FastifyError, _request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const code = error instanceof ConnectionError ? 502 : (error.statusCode ?? 500);
-  return reply.code(code).type('text/plain; charset=utf-8').send(`${error.message}\n`);
+  return sendRejection(reply, { code, message: error.message });
+}
+
+function sendRejection(reply: FastifyReply, { code, message }: Rejection): FastifyReply {
+  return reply.code(code).type('text/plain; charset=utf-8').send(`${message}\n`);
 }
 
 /** Adds the path /login, which receives the token from the login form, and the path /logout, which ends the session. */
 function addLogin(app: FastifyInstance, access: LoginSessions, page: Page): void {
   app.post('/login', async (request, reply) => {
-    const token = new URLSearchParams((request.body as Buffer | undefined)?.toString()).get('token')?.trim() ?? '';
     try {
-      const cookie = await access.logIn(token);
-      if (cookie === undefined) return sendLogin(page, reply, 'The cluster does not accept this token.');
-      return reply.header('set-cookie', cookie).redirect('/', 303);
+      const started = await access.logIn(readField(request, 'token'));
+      if (started === undefined) return sendLogin(page, reply, 'The cluster does not accept this token.');
+      return sendDocument(page, access, reply, started);
     } catch {
       return sendLogin(page, reply, 'The cluster does not respond. Try again in a moment.');
     }
   });
   app.post('/logout', (request, reply) =>
-    reply.header('set-cookie', access.logOut(request.headers.cookie)).redirect('/', 303),
+    reply.header('set-cookie', access.logOut(request.headers.cookie, readField(request, 'key'))).redirect('/', 303),
   );
 }
 
-function findRejection(
-  { access }: DashboardServerOptions,
-  request: IncomingMessage,
-): { readonly code: number; readonly message: string } | undefined {
-  const { headers } = request;
+/** Checks the host and the origin, for requests to all paths. */
+function findRejection({ access }: DashboardServerOptions, { headers }: IncomingMessage): Rejection | undefined {
   // Each name has its own cookies, so a login under the name of another web site is useless for that site.
   if (access.kind === 'address' && !isLoopbackHost(headers))
     return { code: 403, message: `Forbidden: the host ${JSON.stringify(headers.host)} is not allowed` };
   const foreign = findForeignOrigin(headers);
-  if (foreign !== undefined) return { code: 403, message: `Forbidden: ${foreign}` };
-  if (!pathOf(request).startsWith(CLUSTER_PREFIX))
-    return headers.upgrade === undefined ? undefined : { code: 404, message: '404 page not found' };
-  if (access.credentials(headers.cookie) === undefined)
+  return foreign === undefined ? undefined : { code: 403, message: `Forbidden: ${foreign}` };
+}
+
+/**
+ * Checks a request for the cluster. Nothing can be forwarded without the result: the path on the apiserver with its
+ * query, and the credentials.
+ */
+function admitToCluster(
+  access: Access,
+  { url = '', headers }: IncomingMessage,
+): { readonly path: string; readonly credentials: Credentials } | Rejection {
+  const credentials = access.credentials(headers.cookie, readSessionKey(headers));
+  if (credentials === undefined)
     return { code: 401, message: 'The dashboard does not know this browser. Open its address again.' };
   if (isActiveContent(headers))
     return { code: 403, message: 'Forbidden: responses of the cluster cannot be opened as a page' };
-  return undefined;
+  // The router also accepts other spellings of the prefix, such as percent escapes.
+  if (!url.startsWith(CLUSTER_PREFIX)) return { code: 404, message: '404 page not found' };
+  return { path: url.slice(CLUSTER_PREFIX.length - 1), credentials };
 }
 
 function pathOf({ url = '/' }: IncomingMessage): string {
@@ -157,9 +177,9 @@ function readToken({ url = '/' }: IncomingMessage): string {
   return new URLSearchParams(url.split('?')[1]).get('token') ?? '';
 }
 
-/** Returns the path on the apiserver, with its query. */
-function clusterPath(request: IncomingMessage): string {
-  return (request.url ?? '').slice(CLUSTER_PREFIX.length - 1);
+/** Returns a field of a form that was sent. */
+function readField({ body }: FastifyRequest, name: string): string {
+  return new URLSearchParams((body as Buffer | undefined)?.toString()).get(name)?.trim() ?? '';
 }
 
 async function sendFile(page: Page, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {

@@ -20,12 +20,22 @@ afterAll(async () => {
 
 test('the dashboard has the credentials of the command, and ends with it', async () => {
   const stop = new AbortController();
-  const { address, ended } = await startDashboard(cluster.config, { port: 0, signal: stop.signal });
+  const next = Promise.withResolvers<string>();
+  const { address, ended } = await startDashboard(cluster.config, {
+    port: 0,
+    signal: stop.signal,
+    onNextAddress: next.resolve,
+  });
   const opened = await fetch(address);
   expect(opened.status).toBe(200);
   const cookie = opened.headers.get('set-cookie')?.split(';')[0] ?? '';
-  const namespaces = await fetch(new URL('/cluster/api/v1/namespaces/default', address), { headers: { cookie } });
+  const key = /data-session-key="(.*?)"/.exec(await opened.text())?.[1] ?? '';
+  const namespaces = await fetch(new URL('/cluster/api/v1/namespaces/default', address), {
+    headers: { cookie, 'x-wherry-session-key': key },
+  });
   expect(await namespaces.json()).toMatchObject({ metadata: { name: 'default' } });
+  expect((await fetch(address)).status).toBe(401);
+  expect((await fetch(await next.promise)).status).toBe(200);
   stop.abort();
   await ended;
   await expect(fetch(address)).rejects.toThrow('fetch failed');

@@ -8,8 +8,8 @@ export const dashboardCommand = defineCommand({
   usage: '[flags]',
   description: `Serve a web page that shows the cluster, and open it in the browser.
 
-The page uses the credentials in your kubeconfig. It is served only on this host, and its address contains a secret, so that
-nobody else can use it. It is available until you stop the command.`,
+The page uses the credentials in your kubeconfig. It is served only on this host, and its address contains a secret that
+works once. The command then prints an address for the next browser. The page is available until you stop the command.`,
   examples: `# Open the dashboard
 wherry dashboard
 
@@ -23,7 +23,11 @@ wherry dashboard --context=production --no-browser`,
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     if (flags.port < 0 || flags.port > 65_535) throw new CliError(`--port must be from 0 to 65535, not ${flags.port}`);
     const { config } = await session.settings();
-    const dashboard = await startDashboard(config, { port: flags.port, signal: io.signal });
+    const dashboard = await startDashboard(config, {
+      port: flags.port,
+      signal: io.signal,
+      onNextAddress: (address) => out(`A browser has opened the dashboard. For another one, use ${address}\n`),
+    });
     out(`The dashboard is at ${dashboard.address}\nPress Ctrl+C to stop it.\n`);
     if (!flags['no-browser']) openBrowser(dashboard.address, io.env);
     await dashboard.ended;

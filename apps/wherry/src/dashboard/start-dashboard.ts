@@ -5,10 +5,17 @@ import { CliError } from '@wherry/command-line';
 import { programPath } from '../daemons/program-path.ts';
 
 export interface RunningDashboard {
-  /** Address to open in a browser. It contains the token of the page. */
+  /** Address to open in a browser. It contains a token for one use. */
   readonly address: string;
   /** Resolves after the signal has stopped the program. Rejects if the program ends by itself. */
   readonly ended: Promise<void>;
+}
+
+export interface DashboardOptions {
+  readonly port: number;
+  readonly signal: AbortSignal;
+  /** Called with a new address when the last one has been used. */
+  readonly onNextAddress?: (address: string) => void;
 }
 
 const maxErrorLines = 20;
@@ -16,7 +23,7 @@ const maxErrorLines = 20;
 /** Starts the program of the dashboard (apps/dashboard). @throws {CliError} if it does not start */
 export async function startDashboard(
   config: ClientConfig,
-  { port, signal }: { readonly port: number; readonly signal: AbortSignal },
+  { port, signal, onNextAddress }: DashboardOptions,
 ): Promise<RunningDashboard> {
   const child = spawn(process.execPath, [programPath('dashboard'), '--connection-from-stdin', `--port=${port}`], {
     stdio: ['pipe', 'pipe', 'pipe'],
@@ -38,9 +45,11 @@ export async function startDashboard(
   // The connection contains credentials, which other users could read in the arguments of a process. The program ends
   // when its input is closed, so it never outlives this process.
   child.stdin.write(`${JSON.stringify(config)}\n`);
-  const address = new Promise<string>((resolve) => createInterface({ input: child.stdout }).once('line', resolve));
+  const addresses = createInterface({ input: child.stdout });
+  const address = new Promise<string>((resolve) => addresses.once('line', resolve));
   // `address` never settles if the program ends first.
   await Promise.race([address, ended]);
+  addresses.on('line', (next) => onNextAddress?.(next));
   return { address: await address, ended };
 }
 

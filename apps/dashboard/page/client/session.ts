@@ -1,0 +1,13 @@
+/** The server needs the key of the session beside its cookie. All tabs of the dashboard share it. */
+const storageKey = 'wherry-session-key';
+
+/** Stores the key that the first document of a session contains. Call it once, at the start. */
+export function storeSessionKey(): void {
+  const { dataset } = document.documentElement;
+  if (dataset['sessionKey'] !== undefined) localStorage.setItem(storageKey, dataset['sessionKey']);
+  delete dataset['sessionKey'];
+}
+
+export function sessionKey(): string {
+  return globalThis.localStorage?.getItem(storageKey) ?? '';
+}

@@ -18,7 +18,8 @@ import type { KubeletContext, KubeletOptions } from './options.ts';
 import { PodManager } from './pod-manager.ts';
 import { parseAllowedSysctls } from './pod/sysctls.ts';
 import { ProbeMetrics } from './probes/probe-metrics.ts';
-import { Prober } from './probes/prober.ts';
+import type { ProbeKind } from './probes/probe-state.ts';
+import { Prober, type ProbedContainer } from './probes/prober.ts';
 import { DiskUsage } from './stats/disk-usage.ts';
 import { ClaimResolver } from './volumes/claim-resolver.ts';
 import { ConfigObjectManager } from './volumes/config-objects.ts';
@@ -111,7 +112,7 @@ async function nodeLimits(options: KubeletOptions, { memoryBytes }: HostInfo): P
 }
 
 /**
- * Creates the prober, which reports failed probes as events.
+ * Creates the prober, which reports failures and warnings of probes as events.
  * @param changed called with the uid of a pod when the result of a probe has changed
  */
 function createProber(
@@ -120,13 +121,14 @@ function createProber(
   metrics: ProbeMetrics,
   changed: (podUid: string) => void,
 ): Prober {
+  const record = ({ pod, container }: ProbedContainer, kind: ProbeKind, reason: string, text: string): void => {
+    const message = `${kind[0]?.toUpperCase()}${kind.slice(1)} probe ${text}`;
+    recordContainerEvent({ recorder }, pod, container.name, 'Warning', reason, message);
+  };
   return new Prober(docker, {
     changed,
     finished: (...result) => metrics.observe(...result),
-    failed({ pod, container }, kind, message) {
-      const probeName = `${kind[0]?.toUpperCase()}${kind.slice(1)}`;
-      const text = `${probeName} probe failed: ${message}`;
-      recordContainerEvent({ recorder }, pod, container.name, 'Warning', 'Unhealthy', text);
-    },
+    failed: (target, kind, message) => record(target, kind, 'Unhealthy', `failed: ${message}`),
+    warned: (target, kind, message) => record(target, kind, 'ProbeWarning', `warning: ${message}`),
   });
 }

@@ -1,6 +1,6 @@
 import { isPodTerminal, nodes, type Node, type Pod } from '@wherry/api';
 import { containerLabels } from './docker/labels.ts';
-import { admitPod } from './pod/admit.ts';
+import { admitPod, checkPodSize } from './pod/admit.ts';
 import { changedResources, needsRestart, resizableContainers, findPendingAllocation } from './pod/allocation.ts';
 import { newestInstance } from './pod/observed-pod.ts';
 import type { AdmissionRejection } from './pod/admission-rejection.ts';
@@ -50,7 +50,9 @@ export class PodManager {
     const worker = this.#begin(pod);
     const { sandboxes, containers } = this.#parts.containerCache.pod(uid);
     const isNew = sandboxes.length + containers.length === 0 && pod.metadata.deletionTimestamp === undefined;
-    if (isNew && (pod.status?.phase ?? 'Pending') === 'Pending') this.#admit(worker, pod);
+    const tooLarge = containers.length === 0 && !isPodTerminal(pod) ? checkPodSize(pod) : undefined;
+    if (tooLarge !== undefined) this.#refuse(worker, pod, tooLarge);
+    else if (isNew && (pod.status?.phase ?? 'Pending') === 'Pending') this.#admit(worker, pod);
     else if (worker.history.allocation !== undefined) this.#resize(worker, pod);
     worker.update(pod);
   }
@@ -183,7 +185,7 @@ export class PodManager {
     }
     const observed = this.#parts.containerCache.pod(worker.uid);
     for (const container of resizableContainers(pod)) {
-      const changed = changedResources(history.allocation.containers[container.name], container.resources);
+      const changed = changedResources(history.allocation.containers.get(container.name), container.resources);
       const instance = newestInstance(observed, container.name);
       if (instance !== undefined && needsRestart(container, changed)) {
         history.resize.restarts[container.name] = instance.id;

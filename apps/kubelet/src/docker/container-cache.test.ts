@@ -55,3 +55,17 @@ test('after a restart of the engine, the end of a sandbox is known before that o
   await containerCache.relist();
   expect(seen[0]).toEqual([false, 'running']);
 });
+
+test('a container that is newer than the list is kept, and one that is gone is forgotten', async () => {
+  let exists = true;
+  const gone = Object.assign(new Error('no such container'), { statusCode: 404 });
+  const inspect = async () => (exists ? inspected('c', true, 'container') : Promise.reject(gone));
+  const docker = { listContainers: () => [], getContainer: () => ({ inspect }) } as unknown as Docker;
+  const containerCache = new ContainerCache(docker, owner, { address: () => undefined }, () => undefined);
+  await containerCache.refresh('c');
+  await containerCache.relist();
+  expect(containerCache.pod(podUid).containers).toHaveLength(1);
+  exists = false;
+  await containerCache.relist();
+  expect(containerCache.pod(podUid).containers).toEqual([]);
+});

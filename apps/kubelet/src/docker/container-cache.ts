@@ -91,7 +91,8 @@ export class ContainerCache {
   async relist(): Promise<void> {
     const listed = await this.#docker.listContainers({ all: true, filters: { label: ownerFilter(this.#owner) } });
     const ids = new Set(listed.map((one) => one.Id));
-    for (const id of this.#byId.keys()) if (!ids.has(id)) this.forget(id);
+    // A container that is missing from the list may be newer than the list. Only its inspection shows that it is gone.
+    for (const id of new Set(this.#byId.keys()).difference(ids)) await this.refresh(id);
     // Sandboxes are inspected first. If the kubelet learnt about an exited container first, it would restart the
     // container in a sandbox that has ended too.
     const isSandbox = (one: ContainerInfo): boolean => one.Labels[containerLabels.type] === 'podsandbox';

@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@wherry/api';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
-import { expandVariables } from '../env/expand.ts';
+import { expandVariables, SizeBudget } from '../env/expand.ts';
 import { specHash } from '../pod/pod-properties.ts';
 import { sysctlName } from '../pod/sysctls.ts';
 import type { EngineFeatures } from './engine-features.ts';
@@ -32,6 +32,8 @@ export interface ContainerInput {
   readonly pod: Pod;
   readonly container: Container;
   readonly attempt: number;
+  /** Number of times that a rule has restarted all containers of the pod. */
+  readonly round?: number | undefined;
   readonly sandboxId: string;
   /** Id of the container whose process namespace this container joins. */
   readonly targetId?: string | undefined;
@@ -100,7 +102,8 @@ export function createSandboxConfig(
 /** Creates the Docker settings of a container. */
 export function createContainerConfig(input: ContainerInput): ContainerCreateOptions {
   const { owner, pod, container, attempt, sandboxId, env } = input;
-  const expandAll = (list: readonly string[] | undefined) => list?.map((text) => expandVariables(text, env));
+  const budget = new SizeBudget('the command and arguments');
+  const expandAll = (list: readonly string[] | undefined) => list?.map((text) => expandVariables(text, env, budget));
   return {
     name: dockerName(pod, container.name, attempt),
     Image: input.imageId,
@@ -121,6 +124,7 @@ export function createContainerConfig(input: ContainerInput): ContainerCreateOpt
       [containerLabels.containerName]: container.name,
       [containerLabels.sandboxId]: sandboxId,
       [containerLabels.restartCount]: String(attempt),
+      ...optional(containerLabels.round, input.round?.toString()),
       [containerLabels.hash]: specHash(container),
       [containerLabels.image]: container.image ?? '',
       [containerLabels.messageFile]: input.messageFile,

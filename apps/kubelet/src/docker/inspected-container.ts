@@ -61,6 +61,7 @@ export function parseInspection(
     id: info.Id,
     name: found[containerLabels.containerName] ?? '',
     attempt,
+    round: Number(found[containerLabels.round] ?? 0),
     sandboxId: found[containerLabels.sandboxId] ?? '',
     state: running ? 'running' : neverStarted ? 'created' : 'exited',
     pid: state.Pid,

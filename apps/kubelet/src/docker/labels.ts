@@ -18,6 +18,7 @@ export const containerLabels = {
   restartCount: 'annotation.io.kubernetes.container.restartCount',
   grace: 'annotation.io.kubernetes.pod.terminationGracePeriod',
   image: 'io.wherry.container.image',
+  round: 'io.wherry.container.round',
   messageFile: 'io.wherry.container.termination-file',
   messagePolicy: 'annotation.io.kubernetes.container.terminationMessagePolicy',
 } as const;

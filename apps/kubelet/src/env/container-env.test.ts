@@ -87,3 +87,19 @@ test('variables exist for Services of the same namespace and for default/kuberne
   });
   expect([...serviceEnv(all, 'a', false).keys()].some((key) => key.startsWith('MY_DB'))).toBe(false);
 });
+
+const many = <T>(length: number, item: (index: number) => T): T[] => Array.from({ length }, (_, index) => item(index));
+
+test.each<[string, Partial<Container>]>([
+  ['double each other', { env: [{ name: 'A', value: 'x' }, ...many(64, () => ({ name: 'A', value: '$(A)$(A)' }))] }],
+  [
+    'repeat a long value',
+    { env: [{ name: 'A', value: 'x'.repeat(100_000) }, ...many(100, (i) => ({ name: `B${i}`, value: '$(A)' }))] },
+  ],
+  [
+    'repeat a ConfigMap',
+    { envFrom: many(100, (i) => ({ prefix: `${i}`.repeat(50_000), configMapRef: { name: 'cm' } })) },
+  ],
+])('variables that %s are rejected when no process could have them', (_, container) => {
+  expect(() => env(container)).toThrow('the environment variables of the container exceed 6 MiB');
+});

@@ -1,6 +1,6 @@
 import type { ConfigMap, Container, FileKeySelector, Pod, Secret } from '@wherry/api';
-import { findEnvFileVariable, type EnvFileLookup } from './env-file.ts';
-import { expandVariables } from './expand.ts';
+import type { EnvFileLookup } from './env-file.ts';
+import { expandVariables, SizeBudget } from './expand.ts';
 import { fieldValue, resourceValue, type FieldContext } from './field-ref.ts';
 
 /**
@@ -18,6 +18,9 @@ export interface EnvObjects {
  * with the reason CreateContainerConfigError.
  */
 export class EnvError extends Error {}
+
+/** Linux also counts a pointer for each variable. */
+const pointerBytes = 8;
 
 /** Returns the names of the ConfigMaps and Secrets that the environment variables of a container refer to. */
 export function envReferences(container: Container): { configMaps: Set<string>; secrets: Set<string> } {
@@ -39,6 +42,7 @@ export function envReferences(container: Container): { configMaps: Set<string>; 
  * more than once, the last value is used. In env, $(NAME) is replaced with the value of a variable that was defined
  * before.
  * @throws {EnvError} if an object or a key does not exist
+ * @throws {TooLargeError} if the variables are too large for a process
  */
 export function containerEnv(
   pod: Pod,
@@ -48,15 +52,21 @@ export function containerEnv(
   context: FieldContext,
 ): Map<string, string> {
   const env = new Map<string, string>();
+  const budget = new SizeBudget('the environment variables');
   for (const from of container.envFrom ?? []) {
-    for (const [key, value] of variablesFromObject(pod, from, objects)) env.set(`${from.prefix ?? ''}${key}`, value);
+    for (const [key, value] of variablesFromObject(pod, from, objects)) {
+      const name = `${from.prefix ?? ''}${key}`;
+      budget.spend(name.length + value.length + pointerBytes);
+      env.set(name, value);
+    }
   }
   const known = new Map([...services, ...env]);
   for (const variable of container.env ?? []) {
     const value = variable.valueFrom
       ? valueFrom(pod, container, variable, objects, context)
-      : expandVariables(variable.value ?? '', known);
+      : expandVariables(variable.value ?? '', known, budget);
     if (value === undefined) continue;
+    if (variable.valueFrom) budget.spend(value.length);
     env.set(variable.name, value);
     known.set(variable.name, value);
   }
@@ -118,24 +128,16 @@ function valueFrom(
 }
 
 function fileValue({ volumeName, path, key, optional }: FileKeySelector, objects: EnvObjects): string | undefined {
-  const text = objects.file?.(volumeName, path);
-  if (text === undefined) {
+  const file = objects.file?.(volumeName, path);
+  if (file === undefined) {
     if (optional) return undefined;
     throw new EnvError("couldn't parse env file");
   }
-  const value = parseFile(text, key);
-  if (value !== '') return value;
+  const value = file.variables.get(key);
+  if (value === undefined && !file.isValid) throw new EnvError("couldn't parse env file");
+  if (value) return value;
   if (optional) return undefined;
   throw new EnvError(`environment variable key "${key}" not found in file "${path}"`);
-}
-
-function parseFile(text: string, key: string): string {
-  try {
-    return findEnvFileVariable(text, key);
-  } catch (error) {
-    if (error instanceof SyntaxError) throw new EnvError("couldn't parse env file", { cause: error });
-    throw error;
-  }
 }
 
 function missingKey(key: string, kind: string, pod: Pod, name: string): string {

@@ -17,6 +17,12 @@ test.each([
   expect(expandVariables(text, values)).toBe(expected);
 });
 
+test('a text cannot grow without a limit', () => {
+  const long = new Map([['A', 'x'.repeat(100_000)]]);
+  expect(expandVariables('$(A)'.repeat(20), long)).toHaveLength(2_000_000);
+  expect(() => expandVariables('$(A)'.repeat(100), long)).toThrow('exceed 6 MiB');
+});
+
 test('names without a value are found, and escaped references are ignored', () => {
   expect(findMissingVariables('$(A)/$(Z)/$(C)/$(Z)/$$(D)/$(E)', new Map([...values, ['E', '']]))).toEqual([
     'C',

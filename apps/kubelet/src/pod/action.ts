@@ -15,6 +15,8 @@ export type PodAction =
       readonly kind: ContainerKind;
       readonly name: string;
       readonly attempt: number;
+      /** The round of the new container, if a rule can restart all containers of the pod. */
+      readonly round?: number | undefined;
       /** Time at which the previous instance exited, for the restart back-off; undefined for the first start. */
       readonly afterExitMs?: number | undefined;
     }

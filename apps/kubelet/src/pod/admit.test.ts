@@ -1,6 +1,6 @@
 import type { Node, Pod, PodSpec } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { admitPod, type AdmissionInput } from './admit.ts';
+import { admitPod, checkPodSize, type AdmissionInput } from './admit.ts';
 
 const node: Node = {
   metadata: { name: 'n', labels: { disk: 'hdd' } },
@@ -127,4 +127,11 @@ test('a node without enough memory rejects pods that request none, and one witho
     'The node had condition: [MemoryPressure DiskPressure]. ',
   );
   expect(refusal(pod('a', {}, { priority: 2_000_000_000 }), [], full)).toBeUndefined();
+});
+
+test('a pod with more than 500 containers or 1,000 volumes is refused', () => {
+  const named = (length: number) => Array.from({ length }, (_, index) => ({ name: `n${index}` }));
+  expect(checkPodSize(pod('a', {}, { initContainers: named(499), volumes: named(1_000) }))).toBeUndefined();
+  expect(checkPodSize(pod('a', {}, { initContainers: named(500) }))?.reason).toBe('TooManyContainers');
+  expect(checkPodSize(pod('a', {}, { volumes: named(1_001) }))?.reason).toBe('TooManyVolumes');
 });

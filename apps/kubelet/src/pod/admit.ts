@@ -1,6 +1,6 @@
 import { findUntoleratedTaint, matchesNodeAffinity, podQosClass, type Node, type Pod } from '@wherry/api';
 import { requiresAppArmor } from '../docker/security-options.ts';
-import { isCritical } from './pod-properties.ts';
+import { initContainers, isCritical, maxContainers } from './pod-properties.ts';
 import { hostPorts, hostPortsConflict } from './host-ports.ts';
 import type { AdmissionRejection } from './admission-rejection.ts';
 import { findResourceShortage, shortageMessage } from './resource-fit.ts';
@@ -20,6 +20,7 @@ export interface AdmissionInput {
 
 const osLabel = 'kubernetes.io/os';
 const os = 'linux';
+const maxVolumes = 1_000;
 
 /**
  * Checks whether this node can run a pod that was assigned to it, as upstream's kubelet does on admission. Returns
@@ -41,6 +42,19 @@ export function admitPod(input: AdmissionInput): AdmissionRejection | undefined 
   const shortage = findResourceShortage(pod, others, node.status?.allocatable ?? {});
   if (shortage !== undefined) return { reason: `OutOf${shortage.resource}`, message: shortageMessage(shortage) };
   return checkPredicates(pod, others, node) ?? checkAppArmor(input);
+}
+
+/** Checks that the pod is not so large that each of its syncs would delay the other pods of the node. */
+export function checkPodSize(pod: Pod): AdmissionRejection | undefined {
+  const containers = pod.spec.containers.length + initContainers(pod).length;
+  if (containers > maxContainers) {
+    const message = `The pod has ${containers} containers, but at most ${maxContainers} are supported`;
+    return { reason: 'TooManyContainers', message };
+  }
+  const volumes = pod.spec.volumes?.length ?? 0;
+  if (volumes <= maxVolumes) return undefined;
+  const message = `The pod has ${volumes} volumes, but at most ${maxVolumes} are supported`;
+  return { reason: 'TooManyVolumes', message };
 }
 
 /**
@@ -65,8 +79,7 @@ function checkPredicates(pod: Pod, others: readonly Pod[], node: Node): Admissio
   if (!matchesNodeAffinity(pod, node)) {
     return failed('NodeAffinity', "node(s) didn't match Pod's node affinity/selector");
   }
-  const taken = others.flatMap(hostPorts);
-  if (hostPorts(pod).some((port) => taken.some((other) => hostPortsConflict(port, other)))) {
+  if (hostPortsConflict(hostPorts(pod), others.flatMap(hostPorts))) {
     return failed('NodePorts', "node(s) didn't have free ports for the requested pod ports");
   }
   if (findUntoleratedTaint(node.spec.taints, pod.spec.tolerations, ['NoExecute']) !== undefined) {

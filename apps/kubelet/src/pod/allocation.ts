@@ -1,13 +1,12 @@
 import { deepEqual, quantityMilliValue } from '@wherry/apimachinery';
 import type { Container, Pod, ResourceRequirements } from '@wherry/api';
-import { isSidecar } from './pod-properties.ts';
 
 /** The resources that the kubelet has granted to a pod. They stay in force while a resize waits for free resources. */
 export interface ResourceAllocation {
   /** Resources of the pod as a whole (spec.resources). */
   readonly pod: ResourceRequirements | undefined;
   /** Resources by container name. */
-  readonly containers: Readonly<Record<string, ResourceRequirements>>;
+  readonly containers: ReadonlyMap<string, ResourceRequirements>;
 }
 
 /**
@@ -17,7 +16,7 @@ export interface ResourceAllocation {
 export function withAllocation(pod: Pod, allocation: ResourceAllocation | undefined): Pod {
   if (allocation === undefined) return pod;
   const granted = (container: Container): Container => {
-    const resources = allocation.containers[container.name];
+    const resources = allocation.containers.get(container.name);
     return resources === undefined ? container : { ...container, resources };
   };
   const { containers, initContainers } = pod.spec;
@@ -25,9 +24,9 @@ export function withAllocation(pod: Pod, allocation: ResourceAllocation | undefi
   return { ...pod, spec: { ...pod.spec, resources: allocation.pod, ...lists } };
 }
 
-/** Returns the containers whose resources can be changed while they run: app containers and sidecars. */
+/** Returns the containers whose resources can be changed while they run: all except ephemeral ones. */
 export function resizableContainers(pod: Pod): Container[] {
-  return [...(pod.spec.initContainers ?? []).filter(isSidecar), ...pod.spec.containers];
+  return [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
 }
 
 /**
@@ -41,16 +40,16 @@ export function findPendingAllocation(granted: Pod, wanted: Pod): ResourceAlloca
   );
   const isPodResized = changedResources(granted.spec.resources, wanted.spec.resources).length > 0;
   if (!differs && !isPodResized) return undefined;
-  return { pod: granted.spec.resources, containers: Object.fromEntries(before) };
+  return { pod: granted.spec.resources, containers: before };
 }
 
 /** Returns the pod with the resources in its status, which are those that the kubelet granted before it restarted. */
 export function withReportedResources(pod: Pod): Pod {
   const { containerStatuses = [], initContainerStatuses = [], resources: ofPod } = pod.status ?? {};
-  const containers: Record<string, ResourceRequirements> = {};
+  const containers = new Map<string, ResourceRequirements>();
   for (const { name, resources, allocatedResources } of [...containerStatuses, ...initContainerStatuses]) {
     if (resources === undefined || allocatedResources === undefined) continue;
-    containers[name] = { limits: resources.limits, requests: allocatedResources };
+    containers.set(name, { limits: resources.limits, requests: allocatedResources });
   }
   return withAllocation(pod, { pod: ofPod ?? pod.spec.resources, containers });
 }

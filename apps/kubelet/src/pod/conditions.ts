@@ -7,8 +7,8 @@ export interface ConditionInput {
   readonly initStatuses: readonly ContainerStatus[];
   readonly statuses: readonly ContainerStatus[];
   readonly sandboxReady: boolean;
-  /** The conditions PodResizePending and PodResizeInProgress, which exist only while they are True. */
-  readonly resize?: readonly ConditionState[];
+  /** The conditions that only some pods have: those about a resize, and AllContainersRestarting. */
+  readonly optional?: readonly ConditionState[];
   /** The condition DisruptionTarget, if the pod was evicted because of its node. */
   readonly disruption?: PodCondition | undefined;
 }
@@ -31,7 +31,7 @@ export function podConditions(input: ConditionInput, now: string): PodCondition[
     findReady(input.pod, containersReady),
     containersReady,
     { type: 'PodScheduled', status: 'True' },
-    ...(input.resize ?? []),
+    ...(input.optional ?? []),
   ];
   const old = input.pod.status?.conditions ?? [];
   const own = findings.map((finding) => withTimes(finding, old, input.pod, now));

@@ -1,11 +1,21 @@
 import type { Container, ContainerState, ContainerStatus, ContainerUser, Pod, VolumeMount } from '@wherry/api';
+import { formatTime } from '@wherry/client';
 import type { ContainerKind } from './action.ts';
 import { restartTimeMs } from './back-off.ts';
-import { isSidecar, formatPodName, readySandbox, restartsAfterExit } from './pod-properties.ts';
+import {
+  isReplaced,
+  isSidecar,
+  formatPodName,
+  needsBackOff,
+  readySandbox,
+  reportedStatus,
+  restartsAfterExit,
+} from './pod-properties.ts';
 import type { PodHistory } from './pod-history.ts';
 import type { ObservedContainer, ObservedPod } from './observed-pod.ts';
 import { requiredResizeStep } from './resize.ts';
 import { pullErrorShownMs } from './plan-builder.ts';
+import { restartingAllContainers } from './restart-all.ts';
 
 export interface PodStatusInput {
   /** The pod, with the resources that the kubelet granted to it. */
@@ -15,11 +25,6 @@ export interface PodStatusInput {
   readonly nowMs: number;
   /** Whether Docker supports recursive read-only mounts. */
   readonly recursiveReadOnly?: boolean | undefined;
-}
-
-/** Formats a time as a metav1.Time: RFC 3339 with whole seconds. */
-export function formatMetaTime(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
 }
 
 /**
@@ -36,12 +41,12 @@ export function containerStatus(
   const instances = observed.containers.filter((c) => c.name === container.name && c.state !== 'created');
   const newest = instances[0];
   const before = newest === undefined ? undefined : instances.find((c) => c.attempt < newest.attempt);
-  const old = previousStatus(pod, container.name, kind);
+  const old = reportedStatus(pod, container.name);
   if (newest === undefined) return neverStarted(input, container, initial, old);
 
   const hidden = newest.state === 'running' && history.hooks[newest.id] === 'running';
   let state: ContainerState = hidden ? { waiting: { reason: initial } } : containerState(newest);
-  let lastState: ContainerState = before === undefined ? lastStateOf(old, newest) : containerState(before);
+  let lastState: ContainerState = lastStateOf(old, newest, before);
   const waiting = newest.state === 'exited' ? whyWaiting(input, container, kind, newest) : undefined;
   if (waiting !== undefined) {
     lastState = state;
@@ -52,13 +57,14 @@ export function containerStatus(
   // A container can still run after its sandbox has exited, but then it has no network.
   const started = running && readySandbox(observed) !== undefined && (verdict?.started ?? true);
   const endsBeforeApps = kind === 'init' && !isSidecar(container);
-  const ready = endsBeforeApps ? state.terminated?.exitCode === 0 : started && (verdict?.ready ?? true);
+  const isServing = started && newest.isSuperseded !== true && (verdict?.ready ?? true);
+  const ready = endsBeforeApps ? state.terminated?.exitCode === 0 : isServing;
   return {
     name: container.name,
     state,
     lastState,
     ready,
-    restartCount: newest.attempt,
+    restartCount: Math.max(newest.attempt, old?.restartCount ?? 0),
     image: newest.image,
     imageID: newest.imageId,
     containerID: `docker://${newest.id}`,
@@ -101,18 +107,18 @@ function whyWaiting(
   if (pod.metadata.deletionTimestamp !== undefined || history.failed !== undefined || history.released)
     return undefined;
   if (kind === 'ephemeral') return undefined;
-  if (history.kills[exited.id]?.restart === true) return { reason: 'ContainerCreating' };
   const hasSucceeded = kind === 'init' && !isSidecar(container) && exited.exitCode === 0;
-  if (hasSucceeded || !restartsAfterExit(pod, container, exited.exitCode)) return undefined;
+  const replaced = isReplaced(exited, history);
+  if (!replaced && (hasSucceeded || !restartsAfterExit(pod, container, exited.exitCode))) return undefined;
   const held = heldReason(history, container.name, nowMs);
   if (held !== undefined) return held;
-  const entry = history.restarts[container.name];
+  const entry = needsBackOff(container, exited, history) ? history.restarts[container.name] : undefined;
   if (entry !== undefined && restartTimeMs(entry, exited.finishedAtMs, nowMs) > 0) {
     const words = `back-off ${formatBackOffDelay(entry.delayMs)} restarting failed container=${container.name}`;
     return { reason: 'CrashLoopBackOff', message: `${words} pod=${formatPodName(pod)}` };
   }
-  // The container waits for a new sandbox.
-  return readySandbox(observed) === undefined ? { reason: 'ContainerCreating' } : undefined;
+  if (exited.isSuperseded === true) return restartingAllContainers;
+  return replaced || readySandbox(observed) === undefined ? { reason: 'ContainerCreating' } : undefined;
 }
 
 function heldReason(history: PodHistory, name: string, nowMs: number): { reason: string; message: string } | undefined {
@@ -125,15 +131,16 @@ function heldReason(history: PodHistory, name: string, nowMs: number): { reason:
 }
 
 export function containerState(instance: ObservedContainer): ContainerState {
-  if (instance.state === 'running') return { running: { startedAt: formatMetaTime(instance.startedAtMs) } };
+  if (instance.state === 'running') return { running: { startedAt: formatTime(instance.startedAtMs) } };
+  if (instance.lostState !== undefined) return { terminated: instance.lostState };
   const failedToStart = instance.startError !== '' && instance.startedAtMs === 0;
   return {
     terminated: {
       exitCode: instance.exitCode,
       reason: failedToStart ? 'StartError' : reasonOf(instance),
       message: failedToStart ? instance.startError : instance.message === '' ? undefined : instance.message,
-      startedAt: formatMetaTime(instance.startedAtMs),
-      finishedAt: formatMetaTime(instance.finishedAtMs),
+      startedAt: formatTime(instance.startedAtMs),
+      finishedAt: formatTime(instance.finishedAtMs),
       containerID: `docker://${instance.id}`,
     },
   };
@@ -144,23 +151,22 @@ function reasonOf(instance: ObservedContainer): string {
   return instance.exitCode === 0 ? 'Completed' : 'Error';
 }
 
-function previousStatus(pod: Pod, name: string, kind: ContainerKind): ContainerStatus | undefined {
-  const {
-    initContainerStatuses: init,
-    containerStatuses: app,
-    ephemeralContainerStatuses: ephemeral,
-  } = pod.status ?? {};
-  return { init, app, ephemeral }[kind]?.find((status) => status.name === name);
-}
-
 /**
  * Returns the state of the previous instance of a container. If that instance was removed from Docker, the state is
  * taken from the pod's status in the API.
+ * @param before the newest instance in Docker that is older than `newest`
  */
-function lastStateOf(old: ContainerStatus | undefined, newest: ObservedContainer): ContainerState {
+function lastStateOf(
+  old: ContainerStatus | undefined,
+  newest: ObservedContainer,
+  before: ObservedContainer | undefined,
+): ContainerState {
+  if (before !== undefined && (old === undefined || before.attempt === newest.attempt - 1))
+    return containerState(before);
   if (old === undefined || newest.attempt === 0) return {};
-  if (old.containerID === `docker://${newest.id}`) return old.lastState ?? {};
-  return old.state?.terminated === undefined ? (old.lastState ?? {}) : { terminated: old.state.terminated };
+  const terminated = old.state?.terminated;
+  if (old.containerID !== `docker://${newest.id}`) return terminated ? { terminated } : (old.lastState ?? {});
+  return old.lastState?.terminated?.containerID === old.containerID ? {} : (old.lastState ?? {});
 }
 
 /** Formats a duration as Go does: 10s, 2m40s, 5m0s. */

@@ -16,8 +16,15 @@ export function hostPorts(pod: Pod): HostPort[] {
   );
 }
 
-/** Reports whether two host ports conflict. A port without an address is open on all addresses of the node. */
-export function hostPortsConflict(a: HostPort, b: HostPort): boolean {
-  if (a.protocol !== b.protocol || a.hostPort !== b.hostPort) return false;
-  return a.hostIp === undefined || b.hostIp === undefined || a.hostIp === b.hostIp;
+/** Reports whether a wanted host port is taken. A port without an address is open on all addresses of the node. */
+export function hostPortsConflict(wanted: readonly HostPort[], taken: readonly HostPort[]): boolean {
+  const addresses = new Map<string, Set<string | undefined>>();
+  for (const { protocol, hostPort, hostIp } of taken) {
+    const key = `${protocol}/${hostPort}`;
+    addresses.set(key, (addresses.get(key) ?? new Set<string | undefined>()).add(hostIp));
+  }
+  return wanted.some(({ protocol, hostPort, hostIp }) => {
+    const used = addresses.get(`${protocol}/${hostPort}`);
+    return used !== undefined && (hostIp === undefined || used.has(undefined) || used.has(hostIp));
+  });
 }

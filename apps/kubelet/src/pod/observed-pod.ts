@@ -1,4 +1,4 @@
-import type { LinuxContainerUser } from '@wherry/api';
+import type { ContainerStateTerminated, LinuxContainerUser } from '@wherry/api';
 
 /** The state of one pod in Docker. The next steps and the status of the pod are computed from it. */
 export interface ObservedPod {
@@ -6,6 +6,8 @@ export interface ObservedPod {
   readonly sandboxes: readonly ObservedSandbox[];
   /** Containers of the pod, including exited ones, newest attempt first. */
   readonly containers: readonly ObservedContainer[];
+  /** The round in which containers start now. completeObservation() sets it. */
+  readonly round?: number;
 }
 
 export interface ObservedSandbox {
@@ -62,11 +64,27 @@ export interface ObservedContainer {
   readonly logPath?: string;
   /** User of the container's first process; undefined if this kubelet has never seen the container running. */
   readonly user?: LinuxContainerUser | undefined;
+  /** Number of times that a rule had restarted all containers of the pod when this one was created. Defaults to 0. */
+  readonly round?: number | undefined;
+  /** Whether the container belongs to an earlier round, so that it must be stopped and run again. */
+  readonly isSuperseded?: boolean;
+  /** The state to report for a container that has vanished from Docker. */
+  readonly lostState?: ContainerStateTerminated;
 }
 
 export const emptyObservedPod: ObservedPod = { sandboxes: [], containers: [] };
 
-/** Returns the newest instance of a container, in any sandbox or only in the given one. */
-export function newestInstance(observed: ObservedPod, name: string, sandboxId?: string): ObservedContainer | undefined {
-  return observed.containers.find((c) => c.name === name && (sandboxId === undefined || c.sandboxId === sandboxId));
+/** Returns the newest instance of a container. */
+export function newestInstance(observed: ObservedPod, name: string): ObservedContainer | undefined {
+  return observed.containers.find((c) => c.name === name);
+}
+
+/** Returns the newest instance of a container if it belongs to this sandbox and to the current round. */
+export function currentInstance(observed: ObservedPod, name: string, sandboxId: string): ObservedContainer | undefined {
+  return observed.containers.find((c) => c.name === name && c.sandboxId === sandboxId && c.isSuperseded !== true);
+}
+
+/** Returns the newest instance of a container that was started, even if the start failed. */
+export function lastRun(observed: ObservedPod, name: string): ObservedContainer | undefined {
+  return observed.containers.find((c) => c.name === name && c.state !== 'created');
 }

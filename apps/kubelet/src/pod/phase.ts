@@ -59,7 +59,7 @@ function countInit(pod: Pod, statuses: readonly ContainerStatus[]) {
 }
 
 function hasFailed(pod: Pod, container: Container, status: ContainerStatus | undefined): boolean {
-  const exit = lastExit(status);
+  const exit = status?.state?.terminated?.exitCode;
   return exit !== undefined && exit !== 0 && !restartsAfterExit(pod, container, exit);
 }
 

@@ -2,8 +2,8 @@ import type { Container, Pod } from '@wherry/api';
 import { createResourceSettings } from '../docker/resource-settings.ts';
 import type { PodAction, ContainerKind, PodPlan } from './action.ts';
 import { restartTimeMs } from './back-off.ts';
-import { podGracePeriodSeconds, specHash } from './pod-properties.ts';
-import type { StartFailure, PodHistory } from './pod-history.ts';
+import { needsBackOff, podGracePeriodSeconds, reportedStatus, specHash } from './pod-properties.ts';
+import { imageVolumeKey, type StartFailure, type PodHistory } from './pod-history.ts';
 import { newestInstance, type ObservedContainer, type ObservedPod } from './observed-pod.ts';
 import { changedResourceSettings, requiredResizeStep } from './resize.ts';
 
@@ -32,19 +32,21 @@ export class PlanBuilder {
   /** Plans the start of a container, unless it must wait for a retry, an image pull or its restart back-off. */
   start(kind: ContainerKind, container: Container): void {
     const { history, nowMs } = this;
-    if (history.pulling[container.name]) return;
+    if (isPulling(container, history)) return;
     const hold = history.holds[container.name];
     if (hold !== undefined && nowMs < hold.untilMs) return this.wakeAt(nextCheckMs(hold, nowMs));
     const last = newestInstance(this.observed, container.name);
-    // A container that the kubelet replaces has not failed, so it restarts without a delay.
-    const isReplaced = last !== undefined && history.kills[last.id]?.restart === true;
-    const afterExitMs = last?.state === 'exited' && !isReplaced ? last.finishedAtMs : undefined;
+    const afterExitMs = last !== undefined && needsBackOff(container, last, history) ? last.finishedAtMs : undefined;
     if (afterExitMs !== undefined) {
       const until = restartTimeMs(history.restarts[container.name], afterExitMs, nowMs);
       if (until > 0) return this.wakeAt(until);
     }
-    const attempt = last === undefined ? 0 : last.attempt + 1;
-    this.actions.push({ type: 'startContainer', kind, name: container.name, attempt, afterExitMs });
+    const { name } = container;
+    const attempt = Math.max(
+      last === undefined ? 0 : last.attempt + 1,
+      reportedStatus(this.pod, name)?.restartCount ?? 0,
+    );
+    this.actions.push({ type: 'startContainer', kind, name, attempt, round: this.observed.round, afterExitMs });
   }
 
   /**
@@ -96,6 +98,11 @@ export class PlanBuilder {
 
 /** Time for which the status of a container shows ErrImagePull after a failed pull. Then it shows ImagePullBackOff. */
 export const pullErrorShownMs = 2_000;
+
+/** Reports whether the image of a container or of one of its volumes is being pulled. The end of a pull wakes the pod. */
+function isPulling({ name, volumeMounts = [] }: Container, { pulling }: PodHistory): boolean {
+  return pulling[name] === true || volumeMounts.some((mount) => pulling[imageVolumeKey(mount.name)]);
+}
 
 function nextCheckMs(hold: StartFailure, nowMs: number): number {
   const shownUntilMs = hold.sinceMs + pullErrorShownMs;

@@ -20,13 +20,14 @@ export function planEnd(pod: Pod, observed: ObservedPod, history: PodHistory, no
     // If the pod was deleted by force, its containers get only one second.
     const longest = history.eviction?.graceSeconds ?? Number.POSITIVE_INFINITY;
     const grace = why === 'removed' ? 1 : Math.max(Math.min(podGracePeriodSeconds(pod), longest), 1);
-    return { actions: nextToStop(pod, running).flatMap((instance) => stop(instance, history, grace, nowMs)) };
+    return { actions: nextToStop(pod, running).flatMap((instance) => planStop(instance, history, grace, nowMs)) };
   }
   if (why !== 'ended') return { actions: [{ type: 'tearDown' }] };
   return { actions: history.released ? [] : [{ type: 'release' }] };
 }
 
-function stop(instance: ObservedContainer, history: PodHistory, grace: number, nowMs: number): PodAction[] {
+/** Plans to stop a container, unless it is already being stopped with a deadline that is early enough. */
+export function planStop(instance: ObservedContainer, history: PodHistory, grace: number, nowMs: number): PodAction[] {
   const current = history.kills[instance.id];
   // Another delete request can only shorten the grace period.
   if (current !== undefined && current.deadlineMs <= nowMs + grace * 1000) return [];

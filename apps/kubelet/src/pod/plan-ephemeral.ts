@@ -1,4 +1,4 @@
-import { ephemeralContainers } from './pod-properties.ts';
+import { ephemeralContainers, reportedStatus } from './pod-properties.ts';
 import { newestInstance } from './observed-pod.ts';
 import type { PlanBuilder } from './plan-builder.ts';
 
@@ -12,8 +12,7 @@ export function planEphemeral(builder: PlanBuilder): void {
     const instance = newestInstance(observed, container.name);
     if (instance !== undefined && instance.state !== 'created') continue;
     // The container has exited and was removed from Docker.
-    const reported = pod.status?.ephemeralContainerStatuses?.find((status) => status.name === container.name);
-    if (reported?.state?.terminated !== undefined) continue;
+    if (reportedStatus(pod, container.name)?.state?.terminated !== undefined) continue;
     // The kubelet was killed after it created this container and before it started it.
     if (instance !== undefined) builder.actions.push({ type: 'removeContainer', id: instance.id });
     builder.start('ephemeral', container);

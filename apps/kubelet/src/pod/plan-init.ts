@@ -1,6 +1,6 @@
 import type { Container } from '@wherry/api';
-import { hasStartedApps, initContainers, isSidecar, restartsAfterExit } from './pod-properties.ts';
-import { newestInstance, type ObservedContainer } from './observed-pod.ts';
+import { hasEndedForGood, hasStartedApps, initContainers, isReplaced, isSidecar } from './pod-properties.ts';
+import { currentInstance, type ObservedContainer } from './observed-pod.ts';
 import type { PlanBuilder } from './plan-builder.ts';
 
 /**
@@ -13,7 +13,7 @@ export function planInit(builder: PlanBuilder): 'done' | 'wait' | 'failed' {
   // since.
   const isInitialized = hasStartedApps(pod, observed, sandboxId);
   for (const container of initContainers(pod)) {
-    const instance = newestInstance(observed, container.name, sandboxId);
+    const instance = currentInstance(observed, container.name, sandboxId);
     const step = isSidecar(container)
       ? planSidecar(builder, container, instance)
       : isInitialized
@@ -30,11 +30,12 @@ function planInitContainer(
   instance: ObservedContainer | undefined,
 ): 'done' | 'wait' | 'failed' {
   if (instance?.state === 'running') {
-    builder.killIfUnhealthy(container, instance);
+    if (!builder.killIfUnhealthy(container, instance)) builder.resize(container, instance);
     return 'wait';
   }
-  if (instance?.state === 'exited' && instance.exitCode === 0) return 'done';
-  if (instance?.state === 'exited' && !restartsAfterExit(builder.pod, container, instance.exitCode)) return 'failed';
+  const { pod, history } = builder;
+  if (instance?.state === 'exited' && instance.exitCode === 0 && !isReplaced(instance, history)) return 'done';
+  if (hasEndedForGood(pod, container, instance, history)) return 'failed';
   if (instance?.state === 'created') builder.actions.push({ type: 'removeContainer', id: instance.id });
   builder.start('init', container);
   return 'wait';

@@ -1,9 +1,18 @@
 import type { Container, Pod } from '@wherry/api';
 import type { PodPlan } from './action.ts';
-import { readySandbox, restartsAfterExit, runningContainers } from './pod-properties.ts';
+import { completeObservation } from './lost-containers.ts';
+import {
+  hasEndedForGood,
+  initContainers,
+  isEnding,
+  isReplaced,
+  isSidecar,
+  readySandbox,
+  runningContainers,
+} from './pod-properties.ts';
 import type { PodHistory } from './pod-history.ts';
-import { newestInstance, type ObservedContainer, type ObservedPod } from './observed-pod.ts';
-import { planEnd } from './plan-end.ts';
+import { currentInstance, lastRun, newestInstance, type ObservedPod } from './observed-pod.ts';
+import { planEnd, planStop } from './plan-end.ts';
 import { planEphemeral } from './plan-ephemeral.ts';
 import { planInit } from './plan-init.ts';
 import { createKillAction, PlanBuilder } from './plan-builder.ts';
@@ -13,12 +22,14 @@ import { createKillAction, PlanBuilder } from './plan-builder.ts';
  * computePodActions.
  * @param removed whether the pod no longer exists in the API, so that everything of it must be removed
  */
-export function planPod(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs: number, removed = false): PodPlan {
-  if (removed) return planEnd(pod, observed, history, nowMs, 'removed');
+export function planPod(pod: Pod, inDocker: ObservedPod, history: PodHistory, nowMs: number, removed = false): PodPlan {
+  if (removed) return planEnd(pod, inDocker, history, nowMs, 'removed');
   const deleted = pod.metadata.deletionTimestamp !== undefined;
-  if (deleted || history.failed !== undefined || history.released || hasFinalPhase(pod)) {
-    return planEnd(pod, observed, history, nowMs, deleted ? 'deleted' : 'ended');
-  }
+  if (isEnding(pod, history)) return planEnd(pod, inDocker, history, nowMs, deleted ? 'deleted' : 'ended');
+  const observed = completeObservation(pod, inDocker, history, nowMs);
+  // As in upstream, containers get no grace period when all of them restart.
+  const superseded = runningContainers(observed).filter(({ isSuperseded }) => isSuperseded);
+  if (superseded.length > 0) return { actions: superseded.flatMap((one) => planStop(one, history, 0, nowMs)) };
   const sandbox = readySandbox(observed);
   if (sandbox === undefined) return planSandbox(pod, observed, history, nowMs);
 
@@ -35,11 +46,6 @@ export function planPod(pod: Pod, observed: ObservedPod, history: PodHistory, no
   return builder.plan();
 }
 
-/** Reports whether the pod has the phase Succeeded or Failed, which are final. */
-export function hasFinalPhase(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-}
-
 /** Plans the steps for a new sandbox. Containers that still run in the old one are stopped first. */
 function planSandbox(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs: number): PodPlan {
   const running = runningContainers(observed);
@@ -54,7 +60,9 @@ function planSandbox(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs
   const wanted = pod.spec.containers.filter(
     (container) => !hasEndedForGood(pod, container, newestInstance(observed, container.name), history),
   );
-  if (wanted.length === 0) return planEnd(pod, observed, history, nowMs, 'ended');
+  if (wanted.length === 0 || !mayInitializeAgain(pod, wanted, observed, history)) {
+    return planEnd(pod, observed, history, nowMs, 'ended');
+  }
   if (history.sandboxHold !== undefined && nowMs < history.sandboxHold.untilMs) {
     return { actions: [], wakeAtMs: history.sandboxHold.untilMs };
   }
@@ -69,15 +77,30 @@ function planSandbox(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs
   return builder.plan();
 }
 
-function hasEndedForGood(pod: Pod, container: Container, last: ObservedContainer | undefined, history: PodHistory) {
-  if (last?.state !== 'exited' || history.kills[last.id]?.restart === true) return false;
-  return !restartsAfterExit(pod, container, last.exitCode);
+/**
+ * Reports whether the init containers may run in a new sandbox. With the restart policy Never, those that have
+ * completed run again only for an app container that its own policy restarts.
+ * @param wanted the app containers that have not ended for good
+ */
+function mayInitializeAgain(
+  pod: Pod,
+  wanted: readonly Container[],
+  observed: ObservedPod,
+  history: PodHistory,
+): boolean {
+  const restartsApp = wanted.some(({ name }) => lastRun(observed, name) !== undefined);
+  return initContainers(pod).every((container) => {
+    const last = lastRun(observed, container.name);
+    if (last === undefined || isSidecar(container) || isReplaced(last, history)) return true;
+    if (last.exitCode !== 0) return !hasEndedForGood(pod, container, last, history);
+    return pod.spec.restartPolicy !== 'Never' || restartsApp;
+  });
 }
 
 /** Plans the steps for one app container. Returns false if the container has exited and is not restarted. */
 function planApp(builder: PlanBuilder, container: Container): boolean {
   const { observed, pod, sandboxId, history } = builder;
-  const here = newestInstance(observed, container.name, sandboxId);
+  const here = currentInstance(observed, container.name, sandboxId);
   if (here?.state === 'running') {
     if (!builder.killIfUnhealthy(container, here)) builder.resize(container, here);
     return true;

@@ -1,5 +1,8 @@
+import type { Container } from '@wherry/api';
+import { deepEqual } from '@wherry/apimachinery';
 import type { ResourceAllocation } from './allocation.ts';
 import type { BackOff } from './back-off.ts';
+import type { ObservedContainer } from './observed-pod.ts';
 
 /** The state of one pod that the kubelet keeps in memory, because Docker does not store it. */
 export interface PodHistory {
@@ -12,6 +15,10 @@ export interface PodHistory {
   failed?: { readonly reason: string; readonly message: string } | undefined;
   /** The eviction, if the pod was evicted. `failed` is then set too. */
   eviction?: (Eviction & { readonly atMs: number }) | undefined;
+  /** The last run of each container, by name. It stays here if the container vanishes from Docker. */
+  lastRuns: ReadonlyMap<string, ObservedContainer>;
+  /** The image and resources that the back-off and the pull of a container refer to, by container name. */
+  readonly definitions: Map<string, { readonly image: string | undefined; readonly resources: unknown }>;
   /** Restart back-off, by container name. */
   readonly restarts: Record<string, BackOff>;
   /** Reason why the last attempt to start a container failed, and the time of the next attempt, by container name. */
@@ -100,14 +107,42 @@ export interface ProbeResults {
 export function newPodHistory(acceptedAtMs: number): PodHistory {
   return {
     acceptedAtMs,
-    restarts: {},
-    holds: {},
-    pulling: {},
-    pulled: {},
+    lastRuns: new Map(),
+    definitions: new Map(),
+    restarts: recordByName(),
+    holds: recordByName(),
+    pulling: recordByName(),
+    pulled: recordByName(),
     kills: {},
     hooks: {},
     probes: {},
-    resize: { restarts: {} },
+    resize: { restarts: recordByName() },
     released: false,
   };
+}
+
+/** Returns the key of an image volume in the pod's history. The slash distinguishes it from the names of containers. */
+export function imageVolumeKey(volume: string): string {
+  return `volume/${volume}`;
+}
+
+/**
+ * Forgets the back-off and the failures of containers whose image or resources have changed, because the change may be
+ * the repair. During a pull, this waits for the result, which belongs to the old image.
+ */
+export function forgetChangedContainers(history: PodHistory, containers: readonly Container[]): void {
+  for (const { name, image, resources } of containers) {
+    const before = history.definitions.get(name);
+    if (history.pulling[name] || deepEqual(before, { image, resources })) continue;
+    history.definitions.set(name, { image, resources });
+    delete history.restarts[name];
+    if (before?.image === image) continue;
+    delete history.holds[name];
+    delete history.pulled[name];
+  }
+}
+
+/** Creates a record without inherited keys, because `constructor` is a valid name of a container. */
+function recordByName<T>(): Record<string, T> {
+  return Object.create(null) as Record<string, T>;
 }

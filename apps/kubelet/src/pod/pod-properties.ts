@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
-import { isPodTerminal, type Container, type EphemeralContainer, type Pod } from '@wherry/api';
+import { isPodTerminal, type Container, type ContainerStatus, type EphemeralContainer, type Pod } from '@wherry/api';
 import type { ObservedContainer, ObservedPod, ObservedSandbox } from './observed-pod.ts';
+import type { PodHistory } from './pod-history.ts';
 
 /** Formats the name of a pod as in upstream's messages: name_namespace(uid). */
 export function formatPodName(pod: Pod): string {
@@ -29,16 +30,36 @@ export function initContainers(pod: Pod): readonly Container[] {
 }
 
 /**
+ * Maximum number of containers of a pod, including init containers, and of its ephemeral containers. The time for one
+ * sync of a pod grows faster than their number.
+ */
+export const maxContainers = 500;
+
+/**
  * Returns the containers that users have added to the running pod for debugging. They have no ports, probes, hooks and
  * resources.
  */
 export function ephemeralContainers(pod: Pod): readonly EphemeralContainer[] {
-  return pod.spec.ephemeralContainers ?? [];
+  return pod.spec.ephemeralContainers?.slice(0, maxContainers) ?? [];
 }
 
 /** Returns the containers in all lists of the pod's spec. */
 export function allContainers(pod: Pod): readonly Container[] {
   return [...pod.spec.containers, ...initContainers(pod), ...ephemeralContainers(pod)];
+}
+
+/** Returns the status of a container that was last reported. */
+export function reportedStatus({ status }: Pod, name: string): ContainerStatus | undefined {
+  const find = (list: readonly ContainerStatus[] | undefined) => list?.find((candidate) => candidate.name === name);
+  return (
+    find(status?.containerStatuses) ?? find(status?.initContainerStatuses) ?? find(status?.ephemeralContainerStatuses)
+  );
+}
+
+/** Reports whether no container of the pod may start again. */
+export function isEnding(pod: Pod, history: PodHistory): boolean {
+  const isDeleted = pod.metadata.deletionTimestamp !== undefined;
+  return isDeleted || history.failed !== undefined || history.released || isPodTerminal(pod);
 }
 
 /** Returns the sandbox that the pod's containers can join: the newest one, if it runs and its network is ready. */
@@ -56,21 +77,55 @@ export function runningContainers(observed: ObservedPod): ObservedContainer[] {
  * decides. Otherwise, the container's restartPolicy decides, or the pod's if the container has none.
  */
 export function restartsAfterExit(pod: Pod, container: Container, exitCode: number): boolean {
-  const rule = container.restartPolicyRules?.find(({ exitCodes }) => {
-    const isListed = exitCodes?.values?.includes(exitCode) === true;
-    return exitCodes !== undefined && isListed === (exitCodes.operator === 'In');
-  });
-  if (container.restartPolicy !== undefined && rule?.action === 'Restart') return true;
+  if (restartRuleAction(container, exitCode) !== undefined) return true;
   const policy = container.restartPolicy ?? pod.spec.restartPolicy ?? 'Always';
   return policy === 'Always' || (policy === 'OnFailure' && exitCode !== 0);
 }
 
+/** Reports whether a container that exited with this code restarts all containers of its pod. */
+export function restartsAllAfterExit(container: Container, exitCode: number): boolean {
+  return restartRuleAction(container, exitCode) === 'RestartAllContainers';
+}
+
+function restartRuleAction({ restartPolicy, restartPolicyRules }: Container, exitCode: number): string | undefined {
+  if (restartPolicy === undefined) return undefined;
+  return restartPolicyRules?.find(({ exitCodes }) => {
+    const isListed = exitCodes?.values?.includes(exitCode) === true;
+    return exitCodes !== undefined && isListed === (exitCodes.operator === 'In');
+  })?.action;
+}
+
+/** Reports whether the kubelet has stopped a container to run it again, which no restart policy prevents. */
+export function isReplaced(instance: ObservedContainer, history: PodHistory): boolean {
+  return instance.isSuperseded === true || history.kills[instance.id]?.restart === true;
+}
+
+/** Reports whether a container has exited and is not restarted. */
+export function hasEndedForGood(
+  pod: Pod,
+  container: Container,
+  last: ObservedContainer | undefined,
+  history: PodHistory,
+): boolean {
+  return last?.state === 'exited' && !isReplaced(last, history) && !restartsAfterExit(pod, container, last.exitCode);
+}
+
+/** Reports whether the next start of a container has a back-off. One that the kubelet replaced has not failed. */
+export function needsBackOff(container: Container, last: ObservedContainer, history: PodHistory): boolean {
+  if (last.state !== 'exited') return false;
+  if (last.isSuperseded === true) return restartsAllAfterExit(container, last.exitCode);
+  return !isReplaced(last, history);
+}
+
 /**
- * Reports whether an app container was started in this sandbox, which means that all init containers have completed.
+ * Reports whether an app container was started in this sandbox and round, which means that all init containers have
+ * completed.
  */
 export function hasStartedApps(pod: Pod, observed: ObservedPod, sandboxId: string): boolean {
   const apps = new Set(pod.spec.containers.map((c) => c.name));
-  return observed.containers.some((c) => c.sandboxId === sandboxId && apps.has(c.name) && c.state !== 'created');
+  return observed.containers.some(
+    (c) => c.sandboxId === sandboxId && apps.has(c.name) && c.state !== 'created' && c.isSuperseded !== true,
+  );
 }
 
 /**

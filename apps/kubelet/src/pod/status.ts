@@ -1,24 +1,34 @@
 import {
+  isPodTerminal,
   podQosClass,
   type Container,
+  type ContainerState,
   type ContainerStatus,
   type Pod,
   type PodCondition,
   type PodStatus,
 } from '@wherry/api';
+import { formatTime } from '@wherry/client';
 import type { ContainerKind } from './action.ts';
 import { podConditions } from './conditions.ts';
-import { containerStatus, formatMetaTime, type PodStatusInput } from './container-status.ts';
+import { containerStatus, type PodStatusInput } from './container-status.ts';
+import { completeObservation, unknownTermination } from './lost-containers.ts';
 import {
+  allContainers,
   ephemeralContainers,
   initContainers,
+  isEnding,
   isHostNetwork,
   readySandbox,
   runningContainers,
 } from './pod-properties.ts';
-import { hasFinalPhase } from './plan.ts';
 import { podPhase } from './phase.ts';
 import { resizeConditions } from './resize.ts';
+import { restartAllConditions } from './restart-all.ts';
+
+/** Size of the termination messages of all containers together, as in upstream. */
+const maxTerminationBytes = 12 * 1024;
+const maxWaitingBytes = 2 * 1024;
 
 /** IP addresses of the node that the pod runs on. */
 export interface HostAddresses {
@@ -26,18 +36,21 @@ export interface HostAddresses {
 }
 
 /** Computes the status of a pod from its state in Docker, with upstream's reasons and messages. */
-export function computePodStatus(input: PodStatusInput, host: HostAddresses): PodStatus {
-  const { pod, observed, history, nowMs } = input;
+export function computePodStatus(inDocker: PodStatusInput, host: HostAddresses): PodStatus {
+  const { pod, history, nowMs } = inDocker;
+  const observed = completeObservation(pod, inDocker.observed, history, nowMs);
+  const input = { ...inDocker, observed };
   if (history.failed !== undefined && observed.containers.length === 0) return refused(input, host);
   // The pod ended before this kubelet started, and its containers were removed. Its last reported status is still
   // correct.
-  if (hasFinalPhase(pod) && observed.containers.length === 0) return { ...pod.status };
+  if (isPodTerminal(pod) && inDocker.observed.containers.length === 0) return { ...pod.status };
   const hasInit = initContainers(pod).length > 0;
   const initial = hasInit ? 'PodInitializing' : 'ContainerCreating';
   const ended = isOver(input);
   const known = finalStatuses(input);
+  const messageBytes = Math.floor(maxTerminationBytes / allContainers(pod).length);
   const statusOf = (kind: ContainerKind) => (container: Container) =>
-    known.get(container.name) ?? containerStatus(input, container, kind, initial);
+    known.get(container.name) ?? withShortMessages(containerStatus(input, container, kind, initial), messageBytes);
   const initNow = initContainers(pod).map(statusOf('init'));
   const appsNow = pod.spec.containers.map(statusOf('app')).sort((a, b) => (a.name < b.name ? -1 : 1));
   const [initStatuses, statuses] = ended ? settleStatuses(initNow, appsNow) : [initNow, appsNow];
@@ -52,10 +65,10 @@ export function computePodStatus(input: PodStatusInput, host: HostAddresses): Po
       initStatuses,
       statuses,
       sandboxReady: sandbox !== undefined,
-      resize: ended ? [] : resizeConditions(input),
+      optional: [...(ended ? [] : resizeConditions(input)), ...restartAllConditions(pod, observed, phase)],
       disruption: disruptionOf(input),
     },
-    formatMetaTime(nowMs),
+    formatTime(nowMs),
   );
   return {
     phase,
@@ -64,7 +77,7 @@ export function computePodStatus(input: PodStatusInput, host: HostAddresses): Po
     ...(history.failed ?? endReason(pod)),
     ...hostFields(host),
     ...podIpFields(pod, sandbox?.ip ?? '', host),
-    startTime: pod.status?.startTime ?? formatMetaTime(history.acceptedAtMs),
+    startTime: pod.status?.startTime ?? formatTime(history.acceptedAtMs),
     initContainerStatuses: hasInit ? initStatuses : undefined,
     containerStatuses: statuses,
     ephemeralContainerStatuses: ephemeral.length > 0 ? ephemeral : undefined,
@@ -78,10 +91,21 @@ export function computePodStatus(input: PodStatusInput, host: HostAddresses): Po
  * containers are removed to free disk space.
  */
 function finalStatuses({ pod, observed }: PodStatusInput): ReadonlyMap<string, ContainerStatus> {
-  if (!hasFinalPhase(pod) || runningContainers(observed).length > 0) return new Map();
+  if (!isPodTerminal(pod) || runningContainers(observed).length > 0) return new Map();
   const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
   const reported = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
   return new Map(reported.filter(({ state }) => state?.terminated).map((status) => [status.name, status]));
+}
+
+/** Shortens the messages of a container, because the apiserver would reject a status that is too large. */
+function withShortMessages(status: ContainerStatus, terminationBytes: number): ContainerStatus {
+  const cut = <T extends { readonly message?: string | undefined }>(part: T, bytes: number): T =>
+    part.message ? { ...part, message: Buffer.from(part.message.slice(0, bytes)).toString('utf8', 0, bytes) } : part;
+  const shorten = (state: ContainerState = {}): ContainerState => {
+    if (state.terminated !== undefined) return { terminated: cut(state.terminated, terminationBytes) };
+    return state.waiting === undefined ? state : { waiting: cut(state.waiting, maxWaitingBytes) };
+  };
+  return { ...status, state: shorten(status.state), lastState: shorten(status.lastState) };
 }
 
 /** Adjusts the status of an ephemeral container, which is never ready and has no startup probe. */
@@ -99,7 +123,7 @@ function disruptionOf({ pod, history: { eviction } }: PodStatusInput): PodCondit
     type: 'DisruptionTarget',
     status: 'True',
     observedGeneration: pod.metadata.generation,
-    lastTransitionTime: formatMetaTime(eviction.atMs),
+    lastTransitionTime: formatTime(eviction.atMs),
     reason: 'TerminationByKubelet',
     message: eviction.message,
   };
@@ -107,18 +131,12 @@ function disruptionOf({ pod, history: { eviction } }: PodStatusInput): PodCondit
 
 /** Reports whether no container of the pod runs and none will be started again. */
 function isOver({ pod, observed, history }: PodStatusInput): boolean {
-  if (runningContainers(observed).length > 0) return false;
-  return (
-    pod.metadata.deletionTimestamp !== undefined ||
-    history.failed !== undefined ||
-    history.released ||
-    hasFinalPhase(pod)
-  );
+  return runningContainers(observed).length === 0 && isEnding(pod, history);
 }
 
 /** Returns the reported reason why the pod ended, if it ended before this kubelet started. */
 function endReason(pod: Pod): Pick<PodStatus, 'reason' | 'message'> {
-  return hasFinalPhase(pod) ? { reason: pod.status?.reason, message: pod.status?.message } : {};
+  return isPodTerminal(pod) ? { reason: pod.status?.reason, message: pod.status?.message } : {};
 }
 
 /** Returns the phase of the pod. Succeeded and Failed never change. */
@@ -128,7 +146,7 @@ function phaseOf(
   statuses: readonly ContainerStatus[],
   ended: boolean,
 ): string {
-  if (hasFinalPhase(pod)) return pod.status?.phase ?? 'Failed';
+  if (isPodTerminal(pod)) return pod.status?.phase ?? 'Failed';
   return podPhase(pod, initStatuses, statuses, ended);
 }
 
@@ -157,11 +175,7 @@ function hasRun({ state, lastState }: ContainerStatus): boolean {
 function settledStatus(status: ContainerStatus): ContainerStatus {
   if (status.state?.waiting === undefined)
     return { ...status, ready: status.state?.running !== undefined && status.ready };
-  const terminated = status.lastState?.terminated ?? {
-    exitCode: 137,
-    reason: 'ContainerStatusUnknown',
-    message: 'The container could not be located when the pod was terminated',
-  };
+  const terminated = status.lastState?.terminated ?? unknownTermination;
   return { ...status, state: { terminated }, lastState: {}, ready: false, started: false };
 }
 
@@ -173,7 +187,7 @@ function refused({ pod, history, nowMs }: PodStatusInput, host: HostAddresses): 
     ...history.failed,
     ...hostFields(host),
     observedGeneration: pod.metadata.generation,
-    startTime: pod.status?.startTime ?? formatMetaTime(nowMs),
+    startTime: pod.status?.startTime ?? formatTime(nowMs),
     qosClass: pod.status?.qosClass ?? podQosClass(pod),
   };
 }

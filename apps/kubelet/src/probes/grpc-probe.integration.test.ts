@@ -13,7 +13,10 @@ server.on('stream', (stream) => {
   stream.on('end', () => {
     requests.push(Buffer.concat(chunks));
     stream.respond({ ':status': 200, 'content-type': 'application/grpc' });
-    stream.end(Buffer.from([0, 0, 0, 0, 2, 8, status]));
+    const service = requests.at(-1)?.subarray(7).toString();
+    if (service !== 'flood' && service !== 'trickle') return void stream.end(Buffer.from([0, 0, 0, 0, 2, 8, status]));
+    const timer = setInterval(() => stream.write(Buffer.alloc(service === 'flood' ? 8192 : 1)), 10);
+    stream.on('close', () => clearInterval(timer)).on('error', () => clearInterval(timer));
   });
 });
 beforeAll(async () => {
@@ -22,12 +25,9 @@ beforeAll(async () => {
 });
 afterAll(() => server.close());
 
-function check(service: string) {
+function check(service: string, timeoutSeconds = 20) {
   const { port } = server.address() as AddressInfo;
-  return runProbe(
-    { ip: '127.0.0.1', container: {} } as never,
-    { grpc: { port, service }, timeoutSeconds: 20 } as never,
-  );
+  return runProbe({ ip: '127.0.0.1', container: {} } as never, { grpc: { port, service }, timeoutSeconds } as never);
 }
 
 test('the service of a gRPC probe may have a long name', async () => {
@@ -45,4 +45,9 @@ test('the service of a gRPC probe may have a long name', async () => {
 test('a service that is not serving fails the probe', async () => {
   status = 2;
   expect(await check('')).toMatchObject({ ok: false, message: expect.stringContaining('NOT_SERVING') });
+});
+
+test('an endless response fails the probe by its size or by the timeout', async () => {
+  expect(await check('flood')).toEqual({ ok: false, message: 'the response is larger than 10 KiB' });
+  expect(await check('trickle', 0.2)).toMatchObject({ ok: false, message: expect.stringContaining('timeout') });
 });

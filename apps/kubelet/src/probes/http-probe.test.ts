@@ -15,20 +15,21 @@ beforeAll(async () => {
     if (url === '/broken') response.writeHead(500);
     else if (url === '/to-broken') response.writeHead(302, { location: '/broken' });
     else if (url === '/elsewhere') response.writeHead(302, { location: 'http://other.invalid/broken' });
+    else if (url === '/upgrade') response.writeHead(101, { connection: 'upgrade', upgrade: 'other' });
     else if (url === '/nowhere') response.writeHead(302);
     else if (left > 0) response.writeHead(307, { location: `http://127.0.0.1:${port}/${left - 1}` });
-    response.end();
+    response.end(url === '/elsewhere' ? 'moved' : undefined);
   }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   ({ port } = server.address() as AddressInfo);
 });
 afterAll(() => server.close());
 
-async function probe(path: string, host?: string) {
+async function probe(path: string, host?: string, timeoutSeconds = 30) {
   requested = [];
   const container = { name: 'c', image: 'i' };
   const target = { docker: undefined as never, containerId: '', container, ip: '127.0.0.1' };
-  return runProbe(target, { httpGet: { path, port, host }, timeoutSeconds: 30 });
+  return runProbe(target, { httpGet: { path, port, host }, timeoutSeconds });
 }
 
 test('a probe fails if it is redirected to a failing page of the same host', async () => {
@@ -36,9 +37,19 @@ test('a probe fails if it is redirected to a failing page of the same host', asy
   expect(requested).toEqual(['/to-broken', '/broken']);
 });
 
-test('redirects to other hosts or without a location are not followed and count as success', async () => {
-  expect(await probe('/elsewhere')).toMatchObject({ ok: true });
-  expect(await probe('/nowhere')).toMatchObject({ ok: true });
+test('redirects to other hosts or without a location are not followed and count as success with a warning', async () => {
+  const warning = 'Probe terminated redirects, Response body: ';
+  expect(await probe('/elsewhere')).toMatchObject({ ok: true, warning: `${warning}moved` });
+  expect(await probe('/nowhere')).toMatchObject({ ok: true, warning });
+  expect(await probe('/1')).toEqual({ ok: true, message: '' });
+});
+
+test('a response that switches the protocol fails the probe', async () => {
+  expect(await probe('/upgrade')).toEqual({ ok: false, message: 'HTTP probe failed with statuscode: 101' });
+});
+
+test('the timeout can be longer than a timer', async () => {
+  expect(await probe('/1', undefined, 2 ** 31 - 1)).toMatchObject({ ok: true });
 });
 
 test('a probe sends at most ten requests', async () => {

@@ -26,7 +26,7 @@ interface HttpResponse {
 
 /**
  * Sends the GET request of a probe. The status codes 200 to 399 mean success. Redirects are followed if they stay on
- * the same host. A redirect to another host means success.
+ * the same host. A redirect to another host means success with a warning.
  * @param pod the port to connect to, and the address of the pod, which is used if the probe specifies no host
  * @throws {Error} if there is no response within the timeout
  */
@@ -34,7 +34,7 @@ export async function sendHttpProbe(
   pod: { readonly host: string; readonly port: number },
   { scheme = 'HTTP', host, path = '', httpHeaders = [] }: HTTPGetAction,
   timeoutMs: number,
-): Promise<{ readonly ok: boolean; readonly message: string }> {
+): Promise<{ readonly ok: boolean; readonly message: string; readonly warning?: string }> {
   const name = host || pod.host;
   const origin = `${scheme.toLowerCase()}://${name.includes(':') ? `[${name}]` : name}:${pod.port}`;
   const headers: Record<string, string> = { 'User-Agent': 'kube-probe/1.36', Accept: '*/*', Connection: 'close' };
@@ -47,7 +47,10 @@ export async function sendHttpProbe(
     const { status, location, body } = await get(url, displayUrl, headers, signal);
     const next = redirects.has(status) && location ? new URL(location, url) : undefined;
     if (next === undefined || next.hostname !== url.hostname) {
-      if (status >= 200 && status < 400) return { ok: true, message: body };
+      if (status >= 200 && status < 300) return { ok: true, message: body };
+      if (status >= 300 && status < 400) {
+        return { ok: true, message: body, warning: `Probe terminated redirects, Response body: ${body}` };
+      }
       return { ok: false, message: `HTTP probe failed with statuscode: ${status}` };
     }
     if (requests === maxRequests) throw new Error(`Get "${next.href}": stopped after ${maxRequests} redirects`);
@@ -75,6 +78,11 @@ async function get(
         );
       });
       request.on('error', reject);
+      // Without this listener, the status code 101 would end the request with neither a response nor an error.
+      request.on('upgrade', ({ statusCode = 0 }, socket) => {
+        socket.destroy();
+        resolve({ status: statusCode, location: undefined, body: '' });
+      });
       request.end();
     });
   } catch (error) {

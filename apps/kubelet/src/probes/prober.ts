@@ -2,6 +2,7 @@ import type { Container, Pod, Probe } from '@wherry/api';
 import type Docker from 'dockerode';
 import type { ObservedContainer } from '../pod/observed-pod.ts';
 import type { ProbeResults } from '../pod/pod-history.ts';
+import { maxTimerMs, timerDelayMs } from '../timer-delay.ts';
 import { initialProbeState, isProbeDone, nextProbeState, type ProbeKind, type ProbeState } from './probe-state.ts';
 import { runProbe } from './run-probe.ts';
 
@@ -19,13 +20,16 @@ export interface ProbeEvents {
   finished(target: ProbedContainer, kind: ProbeKind, ok: boolean, seconds: number): void;
   /** Called after each failed run of a probe. */
   failed(target: ProbedContainer, kind: ProbeKind, message: string): void;
+  /** Called after each run of a probe that succeeded with a warning. */
+  warned(target: ProbedContainer, kind: ProbeKind, message: string): void;
 }
 
 interface RunningProbes {
   readonly target: ProbedContainer;
   readonly states: Map<ProbeKind, ProbeState>;
   readonly timers: Map<ProbeKind, NodeJS.Timeout>;
-  stopped: boolean;
+  /** The probes that have not been stopped. */
+  readonly active: Set<ProbeKind>;
 }
 
 /** Runs the probes of all containers periodically. The file probe-state.ts evaluates the outcomes. */
@@ -48,7 +52,7 @@ export class Prober {
     if (this.#byId.has(instance.id)) return;
     const kinds = (['startup', 'liveness', 'readiness'] as const).filter((kind) => probeOf(container, kind));
     if (kinds.length === 0) return;
-    const running: RunningProbes = { target, states: new Map(), timers: new Map(), stopped: false };
+    const running: RunningProbes = { target, states: new Map(), timers: new Map(), active: new Set(kinds) };
     for (const kind of kinds) running.states.set(kind, restoreReadiness(initialProbeState(kind), kind, wasReady));
     this.#byId.set(instance.id, running);
     // Liveness and readiness probes start after the startup probe has succeeded.
@@ -72,14 +76,23 @@ export class Prober {
   /** Stops the probes of all containers of the pod that are not in `containerIds`. */
   keepOnly(podUid: string, containerIds: ReadonlySet<string>): void {
     for (const [id, running] of this.#byId) {
-      if (running.target.pod.metadata.uid === podUid && !containerIds.has(id)) this.#stop(id, running);
+      if (running.target.pod.metadata.uid !== podUid || containerIds.has(id)) continue;
+      for (const kind of running.active) this.#stop(running, kind);
+      this.#byId.delete(id);
     }
   }
 
-  #stop(id: string, running: RunningProbes): void {
-    running.stopped = true;
-    for (const timer of running.timers.values()) clearTimeout(timer);
-    this.#byId.delete(id);
+  /** Stops the startup and liveness probes of a container that is being stopped. */
+  keepReadinessOnly(containerId: string): void {
+    const running = this.#byId.get(containerId);
+    if (running === undefined) return;
+    this.#stop(running, 'startup');
+    this.#stop(running, 'liveness');
+  }
+
+  #stop(running: RunningProbes, kind: ProbeKind): void {
+    running.active.delete(kind);
+    clearTimeout(running.timers.get(kind));
   }
 
   #started(running: RunningProbes): boolean {
@@ -94,10 +107,11 @@ export class Prober {
   }
 
   #schedule(running: RunningProbes, kind: ProbeKind, delayMs: number): void {
-    if (running.stopped) return;
+    if (!running.active.has(kind)) return;
     const timer = setTimeout(() => {
+      if (delayMs > maxTimerMs) return this.#schedule(running, kind, delayMs - maxTimerMs);
       this.#probe(running, kind).catch((error: unknown) => this.#events.failed(running.target, kind, String(error)));
-    }, delayMs);
+    }, timerDelayMs(delayMs));
     timer.unref();
     running.timers.set(kind, timer);
   }
@@ -109,10 +123,11 @@ export class Prober {
     if (probe === undefined || state === undefined) return;
     const target = { docker: this.#docker, containerId: instance.id, container, ip };
     const beganMs = performance.now();
-    const { ok, message } = await runProbe(target, probe);
-    if (running.stopped) return;
+    const { ok, message, warning } = await runProbe(target, probe);
+    if (!running.active.has(kind)) return;
     this.#events.finished(running.target, kind, ok, (performance.now() - beganMs) / 1000);
     if (!ok) this.#events.failed(running.target, kind, message);
+    if (warning !== undefined) this.#events.warned(running.target, kind, warning);
     const after = nextProbeState(state, probe, ok);
     running.states.set(kind, after);
     if (after.healthy !== state.healthy || after.decided !== state.decided)

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import type { Container, HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
 import type Docker from 'dockerode';
 import { execInContainer } from '../docker/exec.ts';
+import { timerDelayMs } from '../timer-delay.ts';
 import { formatDialError, sendHttpProbe } from './http-probe.ts';
 
 export interface ProbeTarget {
@@ -16,11 +17,16 @@ export interface ProbeTarget {
 export interface ProbeOutcome {
   readonly ok: boolean;
   readonly message: string;
+  /** Message for an event about a probe that has succeeded. */
+  readonly warning?: string;
 }
+
+/** A response of the health service has 7 bytes. */
+const maxGrpcResponseBytes = 10 * 1024;
 
 /** Runs a probe once. An error counts as a failed probe. */
 export async function runProbe(target: ProbeTarget, probe: Probe): Promise<ProbeOutcome> {
-  const timeoutMs = (probe.timeoutSeconds ?? 1) * 1000;
+  const timeoutMs = timerDelayMs((probe.timeoutSeconds ?? 1) * 1000);
   try {
     if (probe.exec) return await probeExec(target, probe.exec.command ?? [], timeoutMs);
     if (probe.httpGet) return await probeHttp(target, probe.httpGet, timeoutMs);
@@ -70,24 +76,27 @@ async function probeTcp(host: string, port: number, timeoutMs: number): Promise<
  */
 async function probeGrpc(ip: string, port: number, service: string, timeoutMs: number): Promise<ProbeOutcome> {
   const session = connectHttp2(`http://${ip}:${port}`);
+  let deadline: NodeJS.Timeout | undefined;
   try {
     return await new Promise<ProbeOutcome>((resolve, reject) => {
-      session.once('error', reject);
+      session.on('error', reject);
       const stream = session.request({
         ':method': 'POST',
         ':path': '/grpc.health.v1.Health/Check',
         'content-type': 'application/grpc',
         te: 'trailers',
       });
-      stream.setTimeout(timeoutMs, () => {
-        stream.close();
+      // The timeout of the stream would start again with each byte of an endless response.
+      deadline = setTimeout(() => {
         reject(new Error(`timeout: failed to connect service "${ip}:${port}" within ${timeoutMs / 1000}s`));
+      }, timeoutMs);
+      let body = Buffer.alloc(0);
+      stream.on('data', (chunk: Buffer) => {
+        body = Buffer.concat([body, chunk]);
+        if (body.length > maxGrpcResponseBytes) stream.destroy(new Error('the response is larger than 10 KiB'));
       });
-      const chunks: Buffer[] = [];
-      stream.on('data', (chunk: Buffer) => chunks.push(chunk));
       stream.on('error', reject);
       stream.on('end', () => {
-        const body = Buffer.concat(chunks);
         // The response contains the field `status` (08) with the value SERVING (01).
         const serving = body.length >= 7 && body[5] === 0x08 && body[6] === 1;
         resolve({ ok: serving, message: serving ? '' : 'service unhealthy (responded with "NOT_SERVING")' });
@@ -98,6 +107,7 @@ async function probeGrpc(ip: string, port: number, service: string, timeoutMs: n
       stream.end(Buffer.concat([prefix, message]));
     });
   } finally {
+    clearTimeout(deadline);
     session.destroy();
   }
 }

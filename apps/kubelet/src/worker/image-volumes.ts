@@ -1,6 +1,7 @@
 import type { Container, Pod } from '@wherry/api';
 import { containerLabels, dockerName, podLabels } from '../docker/labels.ts';
 import { engineStatusCode } from '../docker/engine-error.ts';
+import { imageVolumeKey } from '../pod/pod-history.ts';
 import { overlayLayers } from '../volumes/image-layers.ts';
 import type { VolumeImage } from '../volumes/volume-manager.ts';
 import { findImage } from './find-image.ts';
@@ -19,7 +20,7 @@ export async function findImageVolumes(worker: PodHandle, pod: Pod): Promise<Ima
   await Promise.all(
     (pod.spec.volumes ?? []).map(async ({ name, image: source }) => {
       if (source === undefined) return;
-      const key = keyOf(name);
+      const key = imageVolumeKey(name);
       const hold = history.holds[key];
       if (history.pulling[key] || (hold !== undefined && parts.now() < hold.untilMs)) return;
       const id = await findImage(worker, pod, {
@@ -45,14 +46,9 @@ export async function findImageVolumes(worker: PodHandle, pod: Pod): Promise<Ima
 export function hasImageVolumes({ history }: PodHandle, pod: Pod, container: Container, found: ImageVolumes): boolean {
   const mounted = new Set(container.volumeMounts?.map(({ name }) => name));
   const missing = (pod.spec.volumes ?? []).filter(({ name, image }) => image && mounted.has(name) && !found.has(name));
-  const hold = missing.map(({ name }) => history.holds[keyOf(name)]).find((one) => one !== undefined);
+  const hold = missing.map(({ name }) => history.holds[imageVolumeKey(name)]).find((one) => one !== undefined);
   if (hold !== undefined) history.holds[container.name] = hold;
   return missing.length === 0;
-}
-
-/** Returns the key of an image volume in the pod's history. The slash distinguishes it from the names of containers. */
-function keyOf(volume: string): string {
-  return `volume/${volume}`;
 }
 
 async function mountVolumeImage(worker: PodHandle, pod: Pod, name: string, id: string): Promise<VolumeImage> {

@@ -2,11 +2,15 @@ import type { Pod } from '@wherry/api';
 import { ignoreIfGone } from '../docker/engine-error.ts';
 import type { PodAction } from '../pod/action.ts';
 import { allContainers, isHostNetwork, readySandbox } from '../pod/pod-properties.ts';
+import { timerDelayMs } from '../timer-delay.ts';
 import { runPreStop } from './hooks.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { recordContainerEvent } from './record-event.ts';
 
 type Kill = Extract<PodAction, { type: 'killContainer' }>;
+
+/** 68 years. Docker converts the timeout to nanoseconds, and much longer ones overflow. */
+const maxStopSeconds = 2 ** 31 - 1;
 
 /**
  * Stops a container in the background: runs the preStop hook, sends the stop signal, and sends SIGKILL when the grace
@@ -30,15 +34,15 @@ async function stop(worker: PodHandle, pod: Pod, action: Kill, isRepeated: boole
   const { parts, history } = worker;
   const container = allContainers(pod).find((c) => c.name === action.name);
   const began = parts.now();
-  if (!isRepeated && container !== undefined) {
+  if (!isRepeated && container !== undefined && action.graceSeconds > 0) {
     const sandbox = readySandbox(parts.containerCache.pod(worker.uid));
     const ip = isHostNetwork(pod) ? (parts.hostIPs[0] ?? '') : (sandbox?.ip ?? '');
-    await runPreStop(worker, pod, container, action.id, ip, action.graceSeconds * 1000);
+    await runPreStop(worker, pod, container, action.id, ip, timerDelayMs(action.graceSeconds * 1000));
   }
   // As in upstream, a container gets at least two seconds after its preStop hook, even if the hook has used up the
   // grace period.
   const left = Math.max(Math.ceil(action.graceSeconds - (parts.now() - began) / 1000), isRepeated ? 1 : 2);
-  const seconds = Math.min(left, Math.max(action.graceSeconds, 1));
+  const seconds = Math.min(left, Math.max(action.graceSeconds, 1), maxStopSeconds);
   const deadlineMs = history.kills[action.id]?.deadlineMs;
   await ignoreIfGone(parts.patient.getContainer(action.id).stop({ t: seconds }));
   await parts.containerCache.refresh(action.id);

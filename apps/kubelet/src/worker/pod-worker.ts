@@ -1,9 +1,18 @@
 import { deepEqual } from '@wherry/apimachinery';
 import type { Pod, PodStatus } from '@wherry/api';
 import { withReportedResources, findPendingAllocation, withAllocation } from '../pod/allocation.ts';
-import type { Eviction, PodHistory } from '../pod/pod-history.ts';
-import { newPodHistory } from '../pod/pod-history.ts';
-import { activeDeadlineMs, isHostNetwork, readySandbox, runningContainers } from '../pod/pod-properties.ts';
+import { findLastRuns } from '../pod/lost-containers.ts';
+import { forgetChangedContainers, newPodHistory, type Eviction, type PodHistory } from '../pod/pod-history.ts';
+import {
+  activeDeadlineMs,
+  allContainers,
+  isEnding,
+  isHostNetwork,
+  maxContainers,
+  readySandbox,
+  reportedStatus,
+  runningContainers,
+} from '../pod/pod-properties.ts';
 import type { ObservedPod } from '../pod/observed-pod.ts';
 import { hostPorts } from '../pod/host-ports.ts';
 import type { PodOperation } from '../metrics/kubelet-metrics.ts';
@@ -16,10 +25,7 @@ import type { PodHandle } from './pod-handle.ts';
 import { recordContainerEvent, recordPodEvent } from './record-event.ts';
 import { setUpVolumes } from './start-container.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
-
-const retryMs = 2_000;
-/** Maximum delay of a timer. Node.js fires timers with a longer delay at once. */
-const maxTimerMs = 2 ** 31 - 1;
+import { SyncLoop } from './sync-loop.ts';
 
 /**
  * The worker of one pod. Each sync of the pod reads the state of its containers, reports the status, plans the next
@@ -31,19 +37,21 @@ export class PodWorker implements PodHandle {
   readonly history: PodHistory;
   readonly parts: KubeletComponents;
   readonly #onEnd: (uid: string) => void;
+  readonly #loop = new SyncLoop(
+    () => this.#sync(),
+    (error) => {
+      const { name, namespace } = this.#pod.metadata;
+      this.parts.log.error({ pod: name, namespace, err: error }, 'pod sync failed');
+    },
+  );
   #pod: Pod;
   #removed = false;
-  #needsSync = false;
   /**
    * Whether the files in the pod's volumes may be outdated. True at the start, because objects may have changed while
    * no kubelet was running, and tokens are only kept in memory.
    */
   #volumesStale = true;
-  #isRunning = false;
-  #hasEnded = false;
   #isWaiting = false;
-  #timer: NodeJS.Timeout | undefined;
-  #wakeAtMs = 0;
   #reported: PodStatus | undefined;
   /** Reason for the next sync, for the metrics. */
   #operation: PodOperation = 'create';
@@ -81,6 +89,11 @@ export class PodWorker implements PodHandle {
     // Labels and annotations can be files in a downwardAPI volume.
     if (pod.metadata.generation !== this.#pod.metadata.generation || !hasSameMetadata(pod, this.#pod))
       this.#volumesStale = true;
+    const ephemeral = pod.spec.ephemeralContainers?.length ?? 0;
+    if (ephemeral > maxContainers && pod.metadata.generation !== this.#pod.metadata.generation) {
+      const message = `Only the first ${maxContainers} of ${ephemeral} ephemeral containers are started`;
+      recordPodEvent(this.parts, pod, 'Warning', 'TooManyContainers', message);
+    }
     this.#pod = pod;
     if (this.#operation === 'sync') this.#operation = 'update';
     this.parts.statuses.observe(pod);
@@ -113,12 +126,7 @@ export class PodWorker implements PodHandle {
   }
 
   wake(): void {
-    this.#needsSync = true;
-    if (this.#isRunning || this.#hasEnded || this.#isWaiting) return;
-    this.#isRunning = true;
-    void this.#run().finally(() => {
-      this.#isRunning = false;
-    });
+    if (!this.#isWaiting) this.#loop.request();
   }
 
   /** Called when an object in the pod's volumes has changed, or when an object that the pod waits for was created. */
@@ -133,23 +141,12 @@ export class PodWorker implements PodHandle {
 
   /** Requests a sync after a delay. If there are several requests, the earliest time is used. */
   wakeIn(delayMs: number): void {
-    const atMs = this.parts.now() + Math.max(delayMs, 0);
-    if (this.#timer !== undefined && this.#wakeAtMs <= atMs) return;
-    clearTimeout(this.#timer);
-    this.#wakeAtMs = atMs;
-    this.#timer = setTimeout(
-      () => {
-        this.#timer = undefined;
-        this.wake();
-      },
-      Math.min(Math.max(delayMs, 0), maxTimerMs),
-    );
+    this.#loop.requestIn(delayMs);
   }
 
   /** Ends the worker. Called after everything of the pod was removed from this node. */
   end(): void {
-    this.#hasEnded = true;
-    clearTimeout(this.#timer);
+    this.#loop.stop();
     this.parts.prober.keepOnly(this.uid, new Set());
     this.parts.probeMetrics.forget(this.uid);
     this.parts.objects.unwatch(this.uid);
@@ -189,31 +186,23 @@ export class PodWorker implements PodHandle {
     this.#receivedAtMs = undefined;
   }
 
-  async #run(): Promise<void> {
-    while (this.#needsSync && !this.#hasEnded) {
-      this.#needsSync = false;
-      const beganMs = performance.now();
-      const isEnding = this.#removed || this.#pod.metadata.deletionTimestamp !== undefined;
-      const operation = isEnding ? 'kill' : this.#operation;
-      this.#operation = 'sync';
-      try {
-        await this.#syncOnce();
-        this.parts.metrics.podSynced(operation, (performance.now() - beganMs) / 1000);
-      } catch (error) {
-        const { name, namespace } = this.#pod.metadata;
-        this.parts.log.error({ pod: name, namespace, err: error }, 'pod sync failed');
-        this.wakeIn(retryMs);
-      }
-    }
+  async #sync(): Promise<void> {
+    const beganMs = performance.now();
+    const isDeleted = this.#removed || this.#pod.metadata.deletionTimestamp !== undefined;
+    const operation = isDeleted ? 'kill' : this.#operation;
+    this.#operation = 'sync';
+    await this.#syncOnce();
+    this.parts.metrics.podSynced(operation, (performance.now() - beganMs) / 1000);
   }
 
   async #syncOnce(): Promise<void> {
     const { parts, history } = this;
     const observed = parts.containerCache.pod(this.uid);
-    this.#forgetOldEntries(observed);
+    const pod = { ...this.granted, status: this.#knownStatus() };
+    history.lastRuns = findLastRuns(pod, observed, history, parts.now());
+    this.#forgetOldEntries(pod, observed);
     this.#checkDeadline();
     this.#probe(observed);
-    const pod = { ...this.granted, status: this.#knownStatus() };
     const nowMs = parts.now();
     const plan = planPod(pod, observed, history, nowMs, this.#removed);
     this.report();
@@ -259,22 +248,22 @@ export class PodWorker implements PodHandle {
     await this.parts.network()?.expose({ podUid: this.uid, attempt: sandbox.attempt }, hostPorts(this.#pod));
   }
 
+  /** Starts and stops probes. A container that is being stopped keeps its readiness probe, so that it can drain. */
   #probe(observed: ObservedPod): void {
     const { parts, history } = this;
-    const ending = this.#removed || this.#pod.metadata.deletionTimestamp !== undefined;
-    const ip = isHostNetwork(this.#pod) ? (parts.hostIPs[0] ?? '') : readySandbox(observed)?.ip;
-    const alive = runningContainers(observed).filter((instance) => history.kills[instance.id] === undefined);
-    parts.prober.keepOnly(this.uid, new Set(ending ? [] : alive.map((instance) => instance.id)));
-    if (ending || ip === undefined) return;
-    const containers = [...this.#pod.spec.containers, ...(this.#pod.spec.initContainers ?? [])];
-    for (const instance of alive) {
-      const container = containers.find((candidate) => candidate.name === instance.name);
+    const pod = this.#pod;
+    const ip = isHostNetwork(pod) ? (parts.hostIPs[0] ?? '') : readySandbox(observed)?.ip;
+    const running = this.#removed ? [] : runningContainers(observed);
+    parts.prober.keepOnly(this.uid, new Set(running.map(({ id }) => id)));
+    const containers = new Map(allContainers(pod).map((container) => [container.name, container]));
+    for (const instance of running) {
+      const container = containers.get(instance.name);
       if (container === undefined || history.hooks[instance.id] === 'running') continue;
-      const reported = [
-        ...(this.#pod.status?.containerStatuses ?? []),
-        ...(this.#pod.status?.initContainerStatuses ?? []),
-      ].find((status) => status.containerID === `docker://${instance.id}`);
-      parts.prober.ensure({ pod: this.#pod, container, instance, ip }, parts.now(), reported?.ready === true);
+      const reported = reportedStatus(pod, instance.name);
+      const wasReady = reported?.containerID === `docker://${instance.id}` && reported.ready;
+      if (ip !== undefined) parts.prober.ensure({ pod, container, instance, ip }, parts.now(), wasReady);
+      if (isEnding(pod, history) || history.kills[instance.id] !== undefined)
+        parts.prober.keepReadinessOnly(instance.id);
       const verdict = parts.prober.verdict(instance.id);
       if (verdict !== undefined) history.probes[instance.id] = verdict;
     }
@@ -291,14 +280,17 @@ export class PodWorker implements PodHandle {
   }
 
   /**
-   * Removes the entries of deleted containers from the history, and start errors after they were shown in the status
-   * for long enough.
+   * Removes the entries of deleted and changed containers from the history, and start errors after they were shown in
+   * the status for long enough.
    */
-  #forgetOldEntries(observed: ObservedPod): void {
+  #forgetOldEntries(pod: Pod, observed: ObservedPod): void {
+    forgetChangedContainers(this.history, allContainers(pod));
+    // The creation of a sandbox can report an error although the sandbox is ready.
+    if (readySandbox(observed) !== undefined) this.history.sandboxHold = undefined;
     for (const [name, hold] of Object.entries(this.history.holds)) {
       if (hold.reason === 'RunContainerError' && hold.untilMs <= this.parts.now()) delete this.history.holds[name];
     }
-    const ids = new Set(observed.containers.map((instance) => instance.id));
+    const ids = new Set([...observed.containers, ...this.history.lastRuns.values()].map(({ id }) => id));
     for (const record of [this.history.kills, this.history.hooks, this.history.probes]) {
       for (const id of Object.keys(record)) if (!ids.has(id)) delete record[id];
     }

@@ -6,10 +6,12 @@ import { engineMessage, engineStatusCode, isConnectionError, ignoreIfGone } from
 import { MountError } from '../docker/mount-settings.ts';
 import { containerEnv, EnvError, envReferences } from '../env/container-env.ts';
 import { readEnvFiles } from '../env/env-file.ts';
+import { TooLargeError } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import type { PodAction } from '../pod/action.ts';
 import { nextBackOff } from '../pod/back-off.ts';
 import { allContainers, ephemeralContainers, isHostNetwork } from '../pod/pod-properties.ts';
+import { findLastRuns } from '../pod/lost-containers.ts';
 import { newestInstance, type ObservedPod } from '../pod/observed-pod.ts';
 import { VolumeError, findVolumeReferences } from '../volumes/volume-files.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
@@ -31,6 +33,8 @@ export type VolumePaths = ReadonlyMap<string, string>;
 const startFailed = 'RunContainerError';
 const retryMs = 10_000;
 const volumeRetryMs = 2_000;
+/** Limits the memory for the settings of a pod's containers, and the calls that one pod makes to Docker at once. */
+const maxParallelStarts = 8;
 /** Time for which the status shows the start error, before it shows CrashLoopBackOff. */
 const startErrorShownMs = 2_000;
 
@@ -48,10 +52,11 @@ export async function startContainers(
   volumes.catch(() => undefined);
   const images = findImageVolumes(worker, pod);
   images.catch(() => undefined);
-  const results = await Promise.allSettled([
-    sandbox.ready,
-    ...starts.map((s) => startOne(worker, pod, sandbox, { volumes, images }, s)),
-  ]);
+  const queue = starts.values();
+  const startQueued = async (): Promise<void> => {
+    for (const start of queue) await startOne(worker, pod, sandbox, { volumes, images }, start);
+  };
+  const results = await Promise.allSettled([sandbox.ready, ...Array.from({ length: maxParallelStarts }, startQueued)]);
   for (const result of results.slice(1)) if (result.status === 'rejected') throw result.reason;
   if (starts.length > 0 || observed.sandboxes.length === 0) worker.wake();
 }
@@ -134,7 +139,7 @@ async function createAndStart(
   action: Start,
   imageId: string,
 ): Promise<void> {
-  const { docker, containerCache, volumes, objects, owner, limits } = worker.parts;
+  const { volumes, objects, owner, limits } = worker.parts;
   const found = await objects.fetch(pod.metadata.namespace ?? '', envReferences(container));
   const context = fieldContext(worker, await sandbox.ip);
   const links = serviceEnv(
@@ -163,12 +168,12 @@ async function createAndStart(
     if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, readOnly: false });
   }
   const sandboxId = await sandbox.id;
-  const { attempt } = action;
   const config = createContainerConfig({
     owner,
     pod,
     container,
-    attempt,
+    attempt: action.attempt,
+    round: action.round,
     sandboxId,
     targetId: targetOf(worker, pod, container),
     imageId,
@@ -182,7 +187,20 @@ async function createAndStart(
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Created', 'Container created');
   // The container was created while the sandbox was starting. It can start when the sandbox is ready.
   await sandbox.ready;
-  if (container.lifecycle?.postStart !== undefined) worker.history.hooks[id] = 'running';
+  await startCreated(worker, pod, container, sandboxId, id);
+  runPostStart(worker, pod, container, id, context.podIp);
+}
+
+async function startCreated(
+  worker: PodHandle,
+  pod: Pod,
+  container: Container,
+  sandboxId: string,
+  id: string,
+): Promise<void> {
+  const { history, parts } = worker;
+  const { docker, containerCache } = parts;
+  if (container.lifecycle?.postStart !== undefined) history.hooks[id] = 'running';
   try {
     await docker.getContainer(id).start();
   } catch (error) {
@@ -193,7 +211,8 @@ async function createAndStart(
   }
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Started', 'Container started');
   await containerCache.refresh(id);
-  if (container.lifecycle?.postStart !== undefined) runPostStart(worker, pod, container, id, context.podIp);
+  // The container can vanish before the next sync, which waits for the start of the other containers.
+  history.lastRuns = findLastRuns(pod, containerCache.pod(worker.uid), history, parts.now());
 }
 
 /**
@@ -262,7 +281,7 @@ function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: un
   const reason =
     error instanceof ContainerStartError
       ? error.reason
-      : error instanceof EnvError || error instanceof VolumeError || error instanceof MountError
+      : [EnvError, TooLargeError, VolumeError, MountError].some((type) => error instanceof type)
         ? 'CreateContainerConfigError'
         : 'CreateContainerError';
   const message = engineMessage(error);

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deepEqual, isNotFound } from '@wherry/apimachinery';
+import { deepEqual, isNotFound, StatusError } from '@wherry/apimachinery';
 import { pods, type Pod, type PodStatus } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
@@ -13,6 +13,8 @@ interface PodEntry {
   stored: PodStatus | undefined;
   storedVersion: bigint;
   writing: Promise<void> | undefined;
+  /** Resolved if the apiserver rejects the wanted status as invalid or too large. */
+  rejection: PromiseWithResolvers<void>;
 }
 
 const retryMs = 500;
@@ -51,20 +53,31 @@ export class StatusWriter {
     const entry = this.#entry(pod);
     if (entry.writing === undefined && deepEqual(plain(entry.stored), plain(status))) return;
     entry.wanted = status;
-    entry.writing ??= this.#write(entry).finally(() => {
-      entry.writing = undefined;
-    });
+    entry.rejection = Promise.withResolvers();
+    this.#startWriting(entry);
   }
 
-  /** Waits until the latest status was written or the pod no longer exists. */
+  /**
+   * Waits until the latest status was written or the pod no longer exists. A status that the apiserver rejects ends the
+   * wait too, because it would keep the pod from being deleted.
+   */
   async flush(pod: Pod): Promise<void> {
-    await this.#entries.get(pod.metadata.uid ?? '')?.writing;
+    const entry = this.#entries.get(pod.metadata.uid ?? '');
+    await Promise.race([entry?.writing, entry?.rejection.promise]);
   }
 
   forget(podUid: string): void {
     const entry = this.#entries.get(podUid);
     if (entry !== undefined) entry.wanted = undefined;
     this.#entries.delete(podUid);
+  }
+
+  #startWriting(entry: PodEntry): void {
+    entry.writing ??= this.#write(entry).finally(() => {
+      entry.writing = undefined;
+      // set() may have been called after the last write had ended.
+      if (entry.wanted !== undefined) this.#startWriting(entry);
+    });
   }
 
   async #write(entry: PodEntry): Promise<void> {
@@ -89,6 +102,7 @@ export class StatusWriter {
         if (isNotFound(error) || !this.#entries.has(uid ?? '')) entry.wanted = undefined;
         else {
           this.#log.warn({ pod: name, namespace, err: error }, 'pod status not written');
+          if (isRejection(error) && entry.wanted === wanted) entry.rejection.resolve();
           await sleep(delayMs, undefined, { ref: false });
           delayMs = Math.min(delayMs * 2, maxRetryMs);
         }
@@ -106,10 +120,15 @@ export class StatusWriter {
       stored: pod.status,
       storedVersion: versionOf(pod),
       writing: undefined,
+      rejection: Promise.withResolvers(),
     };
     this.#entries.set(uid, entry);
     return entry;
   }
+}
+
+function isRejection(error: unknown): boolean {
+  return error instanceof StatusError && (error.code === 413 || error.code === 422);
 }
 
 /** Returns the resourceVersion of a pod. The apiserver's versions are increasing numbers, so they can be compared. */

@@ -1,5 +1,6 @@
 /** The allowed imports between packages (ARCHITECTURE.md). `from` may import the packages listed here and no others. */
 const ladder = {
+  basics: [],
   'build-info': [],
   apimachinery: [],
   api: ['apimachinery'],
@@ -13,7 +14,7 @@ const ladder = {
   'node-iptables': [],
   streaming: [],
 };
-const others = (allowed) => `^packages/(?!(build-info|${allowed.join('|')})/)`;
+const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;
 
 /**
  * The layers of the apiserver (apps/apiserver/README.md). A layer may import those below it in this list. The files in

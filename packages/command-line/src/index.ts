@@ -26,6 +26,6 @@ export {
   string,
 } from './flags.ts';
 export { globalFlags } from './global-flags.ts';
-export { type Io, readAll } from './io.ts';
+export { type Io, readInput } from './io.ts';
 export { Session } from './session.ts';
 export { descriptionLayout, alignColumns, plainLayout, tableLayout } from './tab-writer.ts';

@@ -1,4 +1,8 @@
+import { resolve } from 'node:path';
 import type { Readable, Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { decodeText, readTextFile } from '@wherry/basics';
+import { CliError, fileErrorReason } from './errors.ts';
 
 /** Streams, environment and signals of the process that a command may use. Tests replace them. */
 export interface Io {
@@ -12,9 +16,14 @@ export interface Io {
   now(): Date;
 }
 
-/** Reads a stream to its end, as text. */
-export async function readAll(stream: Readable): Promise<string> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of stream) chunks.push(typeof chunk === 'string' ? Buffer.from(chunk) : (chunk as Buffer));
-  return Buffer.concat(chunks).toString('utf8');
+/**
+ * Reads a text file of the user, or standard input for the name `-`.
+ * @throws {CliError} with the name, if the file is unreadable or not text
+ */
+export async function readInput(name: string, io: Pick<Io, 'stdin' | 'cwd'>): Promise<string> {
+  try {
+    return name === '-' ? decodeText(await buffer(io.stdin)) : await readTextFile(resolve(io.cwd, name));
+  } catch (error) {
+    throw new CliError(`error reading ${name === '-' ? 'STDIN' : name}: ${fileErrorReason(error)}`);
+  }
 }

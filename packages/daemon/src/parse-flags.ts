@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { readTextFileSync } from '@wherry/basics';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { flagName, parseFlagValue, stringFlag, integerFlag, type FlagTable, type FlagValues } from './flags.ts';
 
@@ -63,7 +63,7 @@ export async function parseFlags<F extends FlagTable>(
   program: ProgramSpec<F>,
   table: F,
   argv: readonly string[],
-  readFile: (path: string) => string = (path) => readFileSync(path, 'utf8'),
+  readFile: (path: string) => string = readTextFileSync,
 ): Promise<FlagValues<F> & CommonFlagValues & { readonly configuration?: unknown }> {
   const allFlags: FlagTable = { ...table, ...commonFlags };
   const { values: commandLineValues, checkOnly } = parseCommandLine(program, allFlags, argv);

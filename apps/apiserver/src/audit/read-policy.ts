@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import {
   fieldInvalid,
   fieldNotSupported,
@@ -9,6 +8,7 @@ import {
   type FieldError,
   type JsonMap,
 } from '@wherry/apimachinery';
+import { readTextFile } from '@wherry/basics';
 import {
   auditLevels,
   auditStages,
@@ -29,7 +29,7 @@ const API_VERSION = 'audit.k8s.io/v1';
 export async function readAuditPolicy(path: string, warn: (text: string) => void): Promise<AuditPolicy> {
   let text: string;
   try {
-    text = await readFile(path, 'utf8');
+    text = await readTextFile(path);
   } catch (error) {
     const why = (error as Error).message;
     throw new Error(`loading audit policy file: failed to read file path ${JSON.stringify(path)}: ${why}`, {

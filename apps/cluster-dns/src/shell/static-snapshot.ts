@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import type { EndpointSlice, Namespace, Pod, Service } from '@wherry/api';
+import { readTextFileSync } from '@wherry/basics';
 import type { ClusterIndex } from '../core/cluster-index.ts';
 
 type SnapshotObject = Service | EndpointSlice | Namespace | Pod;
@@ -9,7 +9,7 @@ type SnapshotObject = Service | EndpointSlice | Namespace | Pod;
  * @throws {Error} if the file is invalid
  */
 export function loadStaticSnapshot(path: string, index: ClusterIndex): number {
-  const document = JSON.parse(readFileSync(path, 'utf8')) as { items?: unknown } | unknown[];
+  const document = JSON.parse(readTextFileSync(path)) as { items?: unknown } | unknown[];
   const items = Array.isArray(document) ? document : document.items;
   if (!Array.isArray(items)) throw new Error(`${path}: expected a list of objects`);
   for (const item of items) addObject(item as SnapshotObject, index, path);

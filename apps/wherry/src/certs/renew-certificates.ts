@@ -1,8 +1,9 @@
 import { randomBytes } from 'node:crypto';
 import { rename, stat, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
+import { readTextFile } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
-import { type KeyPair, readFileIfPresent, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
+import { type KeyPair, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
 import { parse, stringify } from 'yaml';
 import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -59,7 +60,7 @@ async function saveCertificate(paths: ClusterPaths, { storage }: KnownCertificat
 
 /** Replaces the certificate in a kubeconfig, and keeps the rest of the file. */
 async function replaceEmbeddedCertificate(path: string, keyPair: KeyPair): Promise<void> {
-  const text = (await readFileIfPresent(path)) ?? '';
+  const text = await readTextFile(path);
   const file = parse(text) as { users: { user: Record<string, unknown> }[] };
   const [entry] = file.users;
   if (entry === undefined) throw new Error(`${path} has no user`);

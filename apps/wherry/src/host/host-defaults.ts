@@ -1,5 +1,5 @@
-import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
+import { readTextFileSync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { type ConfigurationFile, parseConfiguration } from '../init/configuration-file.ts';
 import type { HostDefaults } from '../init/init-options.ts';
@@ -20,7 +20,7 @@ export function readConfigurationFile(path: string, verb: 'init' | 'join'): Part
   if (path === '') return {};
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFileSync(path);
   } catch (error) {
     throw new CliError(`--config: unable to read ${path}: ${(error as Error).message}`);
   }

@@ -101,3 +101,26 @@ describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls su
     expect(callingUser({})).toBeUndefined();
   });
 });
+
+describe('a kubeconfig that was saved on Windows', () => {
+  const text = '\uFEFFcontexts:\r\n- name: café\r\n';
+  function save(bytes: Buffer): void {
+    mkdirSync(join(folder, 'root/.kube'));
+    writeFileSync(config('root'), bytes);
+  }
+
+  it.each(['utf8', 'utf16le'] as const)('keeps its contexts (%s)', (encoding) => {
+    save(Buffer.from(text, encoding));
+    mergeIntoUserKubeconfig(paths);
+    expect(readFileSync(config('root'), 'utf8')).toMatch(/name: café\n.*name: wherry\n/);
+    removeFromUserKubeconfig(paths);
+    expect(readFileSync(config('root'), 'utf8')).toBe(encoding === 'utf8' ? text : 'contexts:\n- name: café\n');
+  });
+
+  it('is not changed if it has another encoding', () => {
+    const bytes = Buffer.from(text.slice(1), 'latin1');
+    save(bytes);
+    expect(() => mergeIntoUserKubeconfig(paths)).toThrow(/\.kube\/config": line 2 contains invalid UTF-8/);
+    expect(readFileSync(config('root'))).toEqual(bytes);
+  });
+});

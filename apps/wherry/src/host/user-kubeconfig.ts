@@ -1,6 +1,8 @@
+import { isUtf8 } from 'node:buffer';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { decodeText } from '@wherry/basics';
 import { parse, stringify } from 'yaml';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
 import { WHERRY_CONTEXT, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
@@ -69,7 +71,7 @@ function callerTarget({ config }: ClusterPaths, caller: CallingUser): Target {
 
 function merge(target: Target, adminConfig: KubeconfigFile): string {
   const { path, recordPath, caller } = target;
-  const original = withPermissionsOf(target, () => (existsSync(path) ? readFileSync(path, 'utf8') : undefined));
+  const original = readOriginal(target);
   const file = parseKubeconfig(original, path);
   if (!existsSync(recordPath) && !(file.contexts ?? []).some((context) => context.name === WHERRY_CONTEXT)) {
     writeFileSync(recordPath, JSON.stringify({ original, caller } satisfies KubeconfigRecord), { mode: 0o600 });
@@ -93,7 +95,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
 /** Removes the context from a kubeconfig, and restores the original file if nothing else has changed. */
 function restore(target: Target): void {
   const { path, recordPath } = target;
-  const text = withPermissionsOf(target, () => (existsSync(path) ? readFileSync(path, 'utf8') : undefined));
+  const text = readOriginal(target);
   const file = parseKubeconfig(text, path);
   if (!(file.contexts ?? []).some((context) => context.name === WHERRY_CONTEXT)) return;
   const { original } = readRecord(recordPath);
@@ -114,6 +116,16 @@ function restore(target: Target): void {
   });
 }
 
+/** Returns the text of a kubeconfig, if it exists. UTF-8 keeps its line ends, so that the file can be restored exactly. */
+function readOriginal(target: Target): string | undefined {
+  const bytes = withPermissionsOf(target, () => (existsSync(target.path) ? readFileSync(target.path) : undefined));
+  try {
+    return bytes === undefined || isUtf8(bytes) ? bytes?.toString() : decodeText(bytes);
+  } catch (cause) {
+    throw new Error(`error loading config file "${target.path}": ${(cause as Error).message}`, { cause });
+  }
+}
+
 function withPermissionsOf<T>({ caller }: Target, work: () => T): T {
   return caller === undefined ? work() : runAsUser(caller, work);
 }
@@ -124,7 +136,7 @@ function readRecord(path: string): KubeconfigRecord {
 
 function parseKubeconfig(text: string | undefined, path: string): KubeconfigFile {
   if (text === undefined) return {};
-  const value: unknown = parse(text);
+  const value: unknown = parse(decodeText(Buffer.from(text)));
   if (value === null) return {};
   if (typeof value !== 'object' || Array.isArray(value)) throw new Error(`${path} is not a kubeconfig file`);
   return value as KubeconfigFile;

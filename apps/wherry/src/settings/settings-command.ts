@@ -1,8 +1,16 @@
 import { spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
-import { CliError, type CommandSpec, defineCommand, openEditor, string, UsageError } from '@wherry/command-line';
+import { join } from 'node:path';
+import {
+  CliError,
+  type CommandSpec,
+  defineCommand,
+  openEditor,
+  readInput,
+  string,
+  UsageError,
+} from '@wherry/command-line';
 import { programPath } from '../daemons/program-path.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
@@ -72,7 +80,7 @@ const editCommand = defineCommand({
       try {
         await writeFile(file, formatSettings(current), { mode: 0o600 });
         await openEditor(io, file);
-        const edited = parseSettings(await readFile(file, 'utf8'), file, current);
+        const edited = parseSettings(await readInput(file, io), file, current);
         if (!isSameSettings(edited, current)) return edited;
         out('Edit cancelled, no changes made.\n');
         return undefined;
@@ -96,7 +104,7 @@ With -f, the settings in the file replace those of the cluster first.`,
   run: ({ flags: { home, filename }, args, out, io }) => {
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     return change(home, out, async (current) =>
-      filename === '' ? current : parseSettings(await readFile(resolve(io.cwd, filename), 'utf8'), filename, current),
+      filename === '' ? current : parseSettings(await readInput(filename, io), filename, current),
     );
   },
 });

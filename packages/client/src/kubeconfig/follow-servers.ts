@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { rename, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { readTextFile } from '@wherry/basics';
 import { clusterEntryOf, clusterServers, parseKubeconfig, type KubeconfigFile } from './kubeconfig-file.ts';
 import { RestClient } from '../rest/rest-client.ts';
 
@@ -83,7 +84,7 @@ async function fetchAnnouncedServers({ servers, config }: RestClient, signal: Ab
 }
 
 async function updateKubeconfig(file: string, servers: readonly string[]): Promise<void> {
-  const text = await readFile(file, 'utf8');
+  const text = await readTextFile(file);
   // YAML files are edited by users and may contain comments.
   if (!text.startsWith('{')) return;
   const content = JSON.parse(text) as KubeconfigFile;

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, isAbsolute, join } from 'node:path';
+import { readTextFileSync } from '@wherry/basics';
 import type { ExecPlugin } from '../client-config.ts';
 
 /** Content of a kubeconfig file (clientcmd v1). Unknown fields are preserved. */
@@ -91,7 +91,7 @@ const maxFileBytes = 16 << 20;
 export function readKubeconfigFile(path: string): KubeconfigFile | undefined {
   let text: string;
   try {
-    text = readFileSync(path, 'utf8');
+    text = readTextFileSync(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new Error(`error loading config file "${path}": ${(error as Error).message}`, { cause: error });

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readTextFile } from '@wherry/basics';
 import type { ClientConfig, ExecPlugin } from '../client-config.ts';
 
 const tokenCacheMs = 60_000;
@@ -27,7 +27,7 @@ export class Credentials {
     if (exec !== undefined && this.#expiresAtMs <= Date.now()) return await this.#pluginHeaders(exec);
     if (tokenFile === undefined) return this.#staticHeaders;
     if (performance.now() - this.#tokenReadAtMs > tokenCacheMs) {
-      this.#token = (await readFile(tokenFile, 'utf8')).trim();
+      this.#token = (await readTextFile(tokenFile)).trim();
       this.#tokenReadAtMs = performance.now();
     }
     return { ...this.#staticHeaders, authorization: `Bearer ${this.#token}` };

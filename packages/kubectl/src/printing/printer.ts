@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readTextFile } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { singularName } from '../resources/api-resource.ts';
 import { fieldAt, type Unstructured } from '../resources/unstructured.ts';
@@ -134,7 +134,7 @@ async function goTemplatePrinter(text: string): Promise<Printer> {
 
 async function readTemplate(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return await readTextFile(path);
   } catch (cause) {
     throw new CliError(`error reading --template ${path}, ${(cause as Error).message}`);
   }

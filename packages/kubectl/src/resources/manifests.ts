@@ -1,9 +1,9 @@
-import { readdir, readFile, stat } from 'node:fs/promises';
+import { readdir, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { parseExactJson } from '@wherry/apimachinery';
 import { parseAllDocuments } from 'yaml';
 import { exactYamlOptions } from '@wherry/client/yaml-options';
-import { CliError, type Io, readAll } from '@wherry/command-line';
+import { CliError, type Io, readInput } from '@wherry/command-line';
 import { fieldAt, isUnstructured, type Unstructured } from './unstructured.ts';
 
 export interface Manifest {
@@ -23,11 +23,11 @@ export async function readManifests(
   const manifests: Manifest[] = [];
   for (const name of names) {
     if (name === '-') {
-      manifests.push(...parseManifests(await readAll(io.stdin), 'STDIN'));
+      manifests.push(...parseManifests(await readInput(name, io), 'STDIN'));
       continue;
     }
     for (const file of await filesOf(name, io.cwd, options.recursive)) {
-      manifests.push(...parseManifests(await readFile(resolve(io.cwd, file), 'utf8'), file));
+      manifests.push(...parseManifests(await readInput(file, io), file));
     }
   }
   if (manifests.length === 0) throw new CliError(`no objects passed to ${options.verb}`);

@@ -1,7 +1,5 @@
-import { readFile } from 'node:fs/promises';
-import { resolve } from 'node:path';
 import { parseExactJson } from '@wherry/apimachinery';
-import { CliError, type Invocation, readAll } from '@wherry/command-line';
+import { CliError, type Invocation, readInput } from '@wherry/command-line';
 
 /** Sends a file unchanged for `create --raw` and `replace --raw`, and prints the response unchanged. */
 export async function sendRaw(
@@ -15,7 +13,7 @@ export async function sendRaw(
     throw new CliError('--raw can only use a single local file or stdin');
   }
   checkRawPath(raw);
-  const text = file === '-' ? await readAll(io.stdin) : await readFile(resolve(io.cwd, file), 'utf8');
+  const text = await readInput(file, io);
   const [path = '', query = ''] = raw.split('?');
   const parameters: Record<string, string[]> = {};
   for (const [key, value] of new URLSearchParams(query)) (parameters[key] ??= []).push(value);

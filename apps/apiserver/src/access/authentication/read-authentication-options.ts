@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import { readTextFile } from '@wherry/basics';
 import type { FlagValues } from '@wherry/daemon';
 import type { AuthenticationOptions } from './authenticator.ts';
 import type { authenticationFlags } from './flags.ts';
@@ -11,10 +12,8 @@ import { readServiceAccountKeys } from './service-account-keys.ts';
 export async function readAuthenticationOptions(
   flags: FlagValues<typeof authenticationFlags>,
 ): Promise<Omit<AuthenticationOptions, 'clientCa'>> {
-  const [signingKey, tokenFile, proxyCa, oidcCa] = await Promise.all(
-    [flags.serviceAccountSigningKeyFile, flags.tokenAuthFile, flags.requestheaderClientCaFile, flags.oidcCaFile].map(
-      read,
-    ),
+  const [signingKey, proxyCa, oidcCa] = await Promise.all(
+    [flags.serviceAccountSigningKeyFile, flags.requestheaderClientCaFile, flags.oidcCaFile].map(read),
   );
   const serviceAccounts = readServiceAccountKeys({
     issuers: flags.serviceAccountIssuer,
@@ -26,7 +25,7 @@ export async function readAuthenticationOptions(
   });
   return {
     anonymous: flags.anonymousAuth,
-    tokenFile,
+    tokenFile: flags.tokenAuthFile === undefined ? undefined : await readTokenFile(flags.tokenAuthFile),
     bootstrapTokens: flags.enableBootstrapTokenAuth,
     serviceAccounts,
     oidc:
@@ -56,6 +55,14 @@ export async function readAuthenticationOptions(
             extraHeaderPrefixes: flags.requestheaderExtraHeadersPrefix,
           },
   };
+}
+
+async function readTokenFile(path: string): Promise<string> {
+  try {
+    return await readTextFile(path);
+  } catch (cause) {
+    throw new Error(`error reading token file ${JSON.stringify(path)}: ${(cause as Error).message}`, { cause });
+  }
 }
 
 async function read(path: string | undefined): Promise<string | undefined> {

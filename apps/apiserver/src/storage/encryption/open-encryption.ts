@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readTextFile } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import { Counter, Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { Storage } from '@wherry/store';
@@ -53,7 +53,7 @@ export async function openEncryption(storage: Storage, options: EncryptionOption
 
 async function read(path: string): Promise<string> {
   try {
-    return await readFile(path, 'utf8');
+    return await readTextFile(path);
   } catch (error) {
     const { message } = error as Error;
     throw new Error(`error opening encryption provider configuration file ${JSON.stringify(path)}: ${message}`, {

@@ -10,6 +10,7 @@ import {
   roles,
   secrets,
 } from '@wherry/api';
+import { readTextFileSync } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { parse } from 'yaml';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -72,7 +73,7 @@ export function parseDaemonFlags(args: readonly string[]): Map<string, string> {
 }
 
 function readYaml(path: string | undefined): unknown {
-  return path === undefined || path === '' ? undefined : parse(readFileSync(path, 'utf8'));
+  return path === undefined || path === '' ? undefined : parse(readTextFileSync(path));
 }
 
 function hasOwnCa(apiserver: DaemonFacts | undefined): boolean {

@@ -1,7 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { readTextFile } from '@wherry/basics';
 import type { KubeconfigFile } from '@wherry/client';
 import { parse } from 'yaml';
 import { CliError, type Invocation } from '@wherry/command-line';
@@ -19,7 +20,7 @@ export async function findKubeconfigToChange(
 
 /** Reads a kubeconfig without changing its relative paths. Returns an empty one if the file does not exist. */
 export async function readKubeconfigFile(path: string): Promise<KubeconfigFile> {
-  const text = await readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
+  const text = await readTextFile(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return '';
     throw new CliError(`error loading config file ${JSON.stringify(path)}: ${error.message}`);
   });

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Pod } from '@wherry/api';
+import { readTextFile } from '@wherry/basics';
 import {
   bool,
   CliError,
@@ -147,7 +147,7 @@ async function readRequest(
 }
 
 async function readCustom(path: string, name: string): Promise<object> {
-  const text = await readFile(path, 'utf8').catch((error: unknown) => {
+  const text = await readTextFile(path).catch((error: unknown) => {
     throw new CliError(
       `must pass a container spec json file for custom profile: open ${name}: ${fileErrorReason(error)}`,
     );

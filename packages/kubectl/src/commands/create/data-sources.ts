@@ -1,5 +1,6 @@
 import { readdir, readFile, stat } from 'node:fs/promises';
 import { basename, join, resolve } from 'node:path';
+import { readTextFile } from '@wherry/basics';
 import { array, CliError, fileErrorReason } from '@wherry/command-line';
 
 export const dataSourceFlags = {
@@ -39,7 +40,10 @@ export async function readDataSources(sources: DataSources, cwd: string): Promis
     add(literal.slice(0, equals), Buffer.from(unquoted(literal.slice(equals + 1))));
   }
   for (const file of sources['from-env-file']) {
-    for (const line of (await readSourceFile(file, cwd)).toString('utf8').split(/\r?\n/)) {
+    const content = await readTextFile(resolve(cwd, file)).catch((error: unknown) => {
+      throw readError(file, error);
+    });
+    for (const line of content.split('\n')) {
       const text = line.trimStart();
       if (text === '' || text.startsWith('#')) continue;
       const equals = text.indexOf('=');

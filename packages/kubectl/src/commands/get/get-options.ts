@@ -1,4 +1,4 @@
-import { bool, int, type Invocation, list, string } from '@wherry/command-line';
+import { bool, int, type Invocation, list, string, readInput } from '@wherry/command-line';
 import { createPrinter, splitOutputFlag } from '../../printing/printer.ts';
 import type { ApiResource } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';
@@ -83,7 +83,7 @@ export async function createGetPrinter({ flags }: GetInvocation): ReturnType<typ
   });
 }
 
-export async function createCustomColumnsPrinter({ flags }: GetInvocation): Promise<{
+export async function createCustomColumnsPrinter({ flags, io }: GetInvocation): Promise<{
   format: (objects: readonly Unstructured[], noHeaders: boolean) => string;
 }> {
   const { format, argument } = splitOutputFlag(flags.output);
@@ -91,7 +91,7 @@ export async function createCustomColumnsPrinter({ flags }: GetInvocation): Prom
   const parsed =
     format === 'custom-columns'
       ? columns.parseCustomColumns(argument)
-      : columns.parseCustomColumnsFile(await (await import('node:fs/promises')).readFile(argument, 'utf8'));
+      : columns.parseCustomColumnsFile(await readInput(argument, io));
   const columnWidths: number[] = [];
   return { format: (objects, noHeaders) => columns.formatCustomColumns(parsed, objects, { noHeaders }, columnWidths) };
 }

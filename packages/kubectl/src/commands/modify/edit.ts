@@ -1,11 +1,13 @@
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { readTextFile } from '@wherry/basics';
 import {
   bool,
   CliError,
   defineCommand,
   explainError,
+  fileErrorReason,
   type Invocation,
   openEditor,
   statusOf,
@@ -80,7 +82,12 @@ async function editObject(
       const shown = asJson ? body : header + notes + body;
       await writeFile(file, shown, { mode: 0o600 });
       await openEditor(invocation.io, file);
-      const text = await readFile(file, 'utf8');
+      const text = await readTextFile(file).catch((error: unknown) => {
+        keep = true;
+        throw new CliError(
+          `error reading your changes, which stay in ${JSON.stringify(file)}: ${fileErrorReason(error)}`,
+        );
+      });
       const edited = withoutComments(text);
       if (edited.trim() === '' || text === shown) {
         if (problem !== '') {
@@ -124,7 +131,7 @@ export async function editObjectText(
     const file = join(directory, `${info.resource.plural}-${info.name}.yaml`);
     await writeFile(file, header + text, { mode: 0o600 });
     await openEditor(invocation.io, file);
-    const edited = withoutComments(await readFile(file, 'utf8'));
+    const edited = withoutComments(await readTextFile(file));
     return edited.trim() === '' || edited === text ? undefined : parseManifests(edited, file)[0]?.object;
   } finally {
     await rm(directory, { recursive: true, force: true });

@@ -1,5 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
+import { readTextFile } from '@wherry/basics';
 import { parse } from 'yaml';
 import { exactIntegerTags } from '@wherry/client/yaml-options';
 import { CliError, defineCommand, fileErrorReason, isStatusReason, string, throwCollected } from '@wherry/command-line';
@@ -85,7 +85,7 @@ function unsupported(error: unknown, contentType: string, { resource }: Resource
 
 async function readPatchFile(path: string, cwd: string): Promise<string> {
   try {
-    return await readFile(resolve(cwd, path), 'utf8');
+    return await readTextFile(resolve(cwd, path));
   } catch (error) {
     throw new CliError(`unable to read patch file: open ${path}: ${fileErrorReason(error)}`);
   }

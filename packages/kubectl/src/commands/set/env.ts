@@ -1,4 +1,4 @@
-import { array, bool, CliError, defineCommand, type Invocation, list, readAll, string } from '@wherry/command-line';
+import { array, bool, CliError, defineCommand, type Invocation, list, readInput, string } from '@wherry/command-line';
 import { serverResources } from '../../resources/discovery.ts';
 import { findApiResource, resourcePath } from '../../resources/api-resource.ts';
 import { requireResource } from '../../resources/select.ts';
@@ -87,7 +87,7 @@ async function readChanges(
 ): Promise<{ set: EnvVar[]; remove: string[] }> {
   const set: EnvVar[] = [];
   const remove: string[] = [];
-  const lines = changes.includes('-') ? (await readAll(io.stdin)).split('\n') : [];
+  const lines = changes.includes('-') ? (await readInput('-', io)).split('\n') : [];
   const all = [
     ...changes.filter((arg) => arg !== '-'),
     ...lines.filter((line) => line !== '' && !line.startsWith('#')),

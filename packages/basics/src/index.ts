@@ -1,0 +1,1 @@
+export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';

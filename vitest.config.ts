@@ -148,7 +148,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
     },
   },
 ];
-const isInSandbox = process.env['WHERRY_SANDBOX'] !== undefined;
+const isInSandbox = process.env['WHERRY_SANDBOX'] === '1';
 const named = onThisHost
   .map(({ test }) => test?.name as string)
   .find((name) => process.argv.join('=').includes(`--project=${name}`));

@@ -20,8 +20,11 @@ jobs:
     steps:
       - uses: actions/checkout@v4
         with:
-          # One suite upgrades from a released commit.
+          # One suite upgrades from the released commits.
           fetch-depth: 0
           persist-credentials: false
-      # The tests start containers and write iptables rules.
-      - run: sudo --preserve-env=CI scripts/test
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      # The tests create namespaces and start containers. Root's own PATH has neither npm nor micromamba.
+      - run: sudo --preserve-env=CI env "PATH=$PATH" scripts/test

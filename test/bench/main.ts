@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
@@ -57,6 +58,8 @@ const parts: Record<string, Part> = {
   compose,
   failover,
 };
+/** These parts use the cluster of scripts/up, so they run in a sandbox. */
+const WITH_CLUSTER = ['pod-start', 'many-pods', 'memory', 'add-on-memory'];
 const DOCUMENT = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
 
 const { values, positionals } = parseArgs({
@@ -67,6 +70,11 @@ const chosen = positionals.length > 0 ? positionals : Object.keys(parts);
 for (const name of chosen) {
   const part = parts[name];
   if (!part) throw new Error(`no part ${name}; there are ${Object.keys(parts).join(', ')}`);
+  if (WITH_CLUSTER.includes(name) && process.env['WHERRY_SANDBOX'] !== '1') {
+    const command = [process.execPath, import.meta.filename, name, ...(values.write ? ['--write'] : [])];
+    execFileSync(fileURLToPath(new URL('../../scripts/sandbox', import.meta.url)), command, { stdio: 'inherit' });
+    continue;
+  }
   const text = `${(await part()).trim()}\n\n_Measured with \`npm run bench -- ${name}\` on ${machine()}._\n`;
   process.stdout.write(`\n## ${name}\n\n${text}`);
   if (values.write) replaceSection(name, text);

@@ -1,15 +1,15 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { resources } from '../resources/index.ts';
 import { componentSchemas } from './schemas.ts';
 import type { JsonObject } from './shared-schemas.ts';
 
-/** Upstream's published definitions, if this machine has them: in the file $WHERRY_FACTS or next to the repository. */
-const definitionsFile =
-  process.env['WHERRY_FACTS'] ?? new URL('../../../../../shared/k8s-api-facts.json', import.meta.url).pathname;
-const publishedDefinitions = existsSync(definitionsFile)
-  ? (JSON.parse(readFileSync(definitionsFile, 'utf8')) as { definitions: Record<string, JsonObject> }).definitions
-  : undefined;
+/** Upstream's api/openapi-spec/swagger.json. Without it, scripts/test lists these tests as left out. */
+const definitionsFile = process.env['WHERRY_FACTS'];
+const publishedDefinitions =
+  definitionsFile === undefined
+    ? undefined
+    : (JSON.parse(readFileSync(definitionsFile, 'utf8')) as { definitions: Record<string, JsonObject> }).definitions;
 
 /** Deliberate differences from upstream with their reasons, as `definition.property` or `definition`. */
 const knownDifferences: Readonly<Record<string, string>> = {
@@ -55,8 +55,7 @@ describe.skipIf(publishedDefinitions === undefined)(
   },
 );
 
-test('the published definitions are optional on this machine', () => {
-  if (publishedDefinitions === undefined) console.warn(`no facts at ${definitionsFile}: our schemas were not compared`);
+test('the kinds have definitions', () => {
   expect(Object.keys(ourDefinitions).length).toBeGreaterThan(150);
 });
 

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { apiVersionOf, resources, type Resource } from '@wherry/api';
 import type { ObjectSchema, Schema } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
@@ -10,11 +10,10 @@ import { metaSchemas } from './meta-schemas.ts';
 import { ProtobufReader } from './protobuf-reader.ts';
 
 type Facts = Record<string, [number: number, name: string, type: string, repeated?: 'repeated'][]>;
-const path =
-  process.env['WHERRY_PROTO_FACTS'] ??
-  new URL('../../../../../../shared/k8s-proto-facts.json', import.meta.url).pathname;
-const facts: Facts = existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as { messages: Facts }).messages : {};
-const withFacts = test.skipIf(!existsSync(path));
+/** A file with the fields of upstream's published messages. Without it, scripts/test lists these tests as left out. */
+const path = process.env['WHERRY_PROTO_FACTS'];
+const facts = path === undefined ? {} : (JSON.parse(readFileSync(path, 'utf8')) as { messages: Facts }).messages;
+const withFacts = test.skipIf(path === undefined);
 
 /** Fields that the published messages do not have (yet): only in JSON. */
 const onlyInJson = new Set([

@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@wherry/api';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
-import { expandVariables, SizeBudget } from '../env/expand.ts';
+import { expandVariables, processBudget } from '../env/expand.ts';
 import { specHash } from '../pod/pod-properties.ts';
 import { sysctlName } from '../pod/sysctls.ts';
 import type { EngineFeatures } from './engine-features.ts';
@@ -102,7 +102,7 @@ export function createSandboxConfig(
 /** Creates the Docker settings of a container. */
 export function createContainerConfig(input: ContainerInput): ContainerCreateOptions {
   const { owner, pod, container, attempt, sandboxId, env } = input;
-  const budget = new SizeBudget('the command and arguments');
+  const budget = processBudget('the command and arguments');
   const expandAll = (list: readonly string[] | undefined) => list?.map((text) => expandVariables(text, env, budget));
   return {
     name: dockerName(pod, container.name, attempt),

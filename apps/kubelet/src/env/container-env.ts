@@ -1,6 +1,6 @@
 import type { ConfigMap, Container, FileKeySelector, Pod, Secret } from '@wherry/api';
 import type { EnvFileLookup } from './env-file.ts';
-import { expandVariables, SizeBudget } from './expand.ts';
+import { expandVariables, processBudget } from './expand.ts';
 import { fieldValue, resourceValue, type FieldContext } from './field-ref.ts';
 
 /**
@@ -52,7 +52,7 @@ export function containerEnv(
   context: FieldContext,
 ): Map<string, string> {
   const env = new Map<string, string>();
-  const budget = new SizeBudget('the environment variables');
+  const budget = processBudget('the environment variables');
   for (const from of container.envFrom ?? []) {
     for (const [key, value] of variablesFromObject(pod, from, objects)) {
       const name = `${from.prefix ?? ''}${key}`;

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import type { Container } from '@wherry/api';
-import { SizeBudget } from './expand.ts';
+import { processBudget } from './expand.ts';
 
 export interface EnvFile {
   /** The variables before the first invalid line. If a name occurs more than once, its first value is used. */
@@ -24,7 +24,7 @@ const pathOnly = 0o10000000;
  */
 export async function readEnvFiles(container: Container, volumes: ReadonlyMap<string, string>): Promise<EnvFileLookup> {
   const found = new Map<string, EnvFile | undefined>();
-  const budget = new SizeBudget('the env files');
+  const budget = processBudget('the env files');
   for (const { valueFrom } of container.env ?? []) {
     const { volumeName = '', path = '' } = valueFrom?.fileKeyRef ?? {};
     const volume = volumes.get(volumeName);

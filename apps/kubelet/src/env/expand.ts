@@ -1,24 +1,8 @@
-/** Linux starts no program whose arguments and environment are larger than 6 MiB, so no usable container is refused. */
-const maxMebibytes = 6;
+import { SizeBudget } from '../size-budget.ts';
 
-/** Thrown if the environment or the arguments of a container are too large. */
-export class TooLargeError extends Error {}
-
-/** Limits the text that is built for one container. Without it, variables that refer to each other could double it. */
-export class SizeBudget {
-  readonly #subject: string;
-  #left = maxMebibytes * 2 ** 20;
-
-  /** @param subject name of the text in the error message */
-  constructor(subject: string) {
-    this.#subject = subject;
-  }
-
-  /** @throws {TooLargeError} if the limit is exceeded */
-  spend(length: number): void {
-    this.#left -= length;
-    if (this.#left < 0) throw new TooLargeError(`${this.#subject} of the container exceed ${maxMebibytes} MiB`);
-  }
+/** Creates the budget for a part of a container. Linux starts no program with over 6 MiB of arguments and variables. */
+export function processBudget(part: string): SizeBudget {
+  return new SizeBudget(`${part} of the container`, 6);
 }
 
 /**
@@ -29,7 +13,7 @@ export class SizeBudget {
 export function expandVariables(
   text: string,
   values: ReadonlyMap<string, string>,
-  budget = new SizeBudget('the expanded variables'),
+  budget = processBudget('the expanded variables'),
 ): string {
   return text.replaceAll(/\$\$|\$\(([^()]*)\)/g, (whole, name: string | undefined) => {
     if (whole === '$$') return '$';

@@ -63,9 +63,16 @@ export function resourceValue(container: Container, selector: ResourceFieldSelec
   return String(Math.ceil(amount / divisor));
 }
 
-function mapLines(map: Readonly<Record<string, string>> | undefined): string {
-  return Object.entries(map ?? {})
-    .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
-    .join('\n');
+/** A pod can refer thousands of times to its annotations, which can have thousands of keys to sort. */
+const formattedMaps = new WeakMap<object, string>();
+
+function mapLines(map: Readonly<Record<string, string>> = {}): string {
+  const text =
+    formattedMaps.get(map) ??
+    Object.entries(map)
+      .sort(([a], [b]) => (a < b ? -1 : 1))
+      .map(([key, value]) => `${key}=${JSON.stringify(value)}`)
+      .join('\n');
+  formattedMaps.set(map, text);
+  return text;
 }

@@ -129,9 +129,15 @@ test('a node without enough memory rejects pods that request none, and one witho
   expect(refusal(pod('a', {}, { priority: 2_000_000_000 }), [], full)).toBeUndefined();
 });
 
-test('a pod with more than 500 containers or 1,000 volumes is refused', () => {
+test('a pod with more than 500 containers, 1,000 volumes or 1,000 referenced objects is refused', () => {
   const named = (length: number) => Array.from({ length }, (_, index) => ({ name: `n${index}` }));
   expect(checkPodSize(pod('a', {}, { initContainers: named(499), volumes: named(1_000) }))).toBeUndefined();
   expect(checkPodSize(pod('a', {}, { initContainers: named(500) }))?.reason).toBe('TooManyContainers');
   expect(checkPodSize(pod('a', {}, { volumes: named(1_001) }))?.reason).toBe('TooManyVolumes');
+  const sources = named(1_001).map((secret) => ({ secret }));
+  expect(checkPodSize(pod('a', {}, { volumes: [{ name: 'v', projected: { sources } }] }))?.reason).toBe(
+    'TooManyVolumes',
+  );
+  const containers = [{ name: 'c', envFrom: named(1_001).map((secretRef) => ({ secretRef })) }];
+  expect(checkPodSize(pod('a', {}, { containers }))?.reason).toBe('TooManyReferences');
 });

@@ -1,6 +1,7 @@
 import { findUntoleratedTaint, matchesNodeAffinity, podQosClass, type Node, type Pod } from '@wherry/api';
 import { requiresAppArmor } from '../docker/security-options.ts';
-import { initContainers, isCritical, maxContainers } from './pod-properties.ts';
+import { envReferences } from '../env/container-env.ts';
+import { allContainers, initContainers, isCritical, maxContainers } from './pod-properties.ts';
 import { hostPorts, hostPortsConflict } from './host-ports.ts';
 import type { AdmissionRejection } from './admission-rejection.ts';
 import { findResourceShortage, shortageMessage } from './resource-fit.ts';
@@ -21,6 +22,8 @@ export interface AdmissionInput {
 const osLabel = 'kubernetes.io/os';
 const os = 'linux';
 const maxVolumes = 1_000;
+/** The kubelet fetches all of these objects at once. */
+const maxReferences = 1_000;
 
 /**
  * Checks whether this node can run a pod that was assigned to it, as upstream's kubelet does on admission. Returns
@@ -46,15 +49,22 @@ export function admitPod(input: AdmissionInput): AdmissionRejection | undefined 
 
 /** Checks that the pod is not so large that each of its syncs would delay the other pods of the node. */
 export function checkPodSize(pod: Pod): AdmissionRejection | undefined {
-  const containers = pod.spec.containers.length + initContainers(pod).length;
-  if (containers > maxContainers) {
-    const message = `The pod has ${containers} containers, but at most ${maxContainers} are supported`;
-    return { reason: 'TooManyContainers', message };
+  const { containers, volumes = [] } = pod.spec;
+  const sources = volumes.reduce((sum, { projected }) => sum + (projected?.sources?.length || 1), 0);
+  for (const [reason, what, count, limit] of [
+    ['TooManyContainers', 'containers', containers.length + initContainers(pod).length, maxContainers],
+    ['TooManyVolumes', 'volumes and sources of projected volumes', sources, maxVolumes],
+    ['TooManyReferences', 'ConfigMaps and Secrets for variables and pulls', countReferences(pod), maxReferences],
+  ] as const) {
+    if (count > limit) return { reason, message: `The pod has ${count} ${what}, but at most ${limit} are supported` };
   }
-  const volumes = pod.spec.volumes?.length ?? 0;
-  if (volumes <= maxVolumes) return undefined;
-  const message = `The pod has ${volumes} volumes, but at most ${maxVolumes} are supported`;
-  return { reason: 'TooManyVolumes', message };
+  return undefined;
+}
+
+function countReferences(pod: Pod): number {
+  const references = allContainers(pod).map(envReferences);
+  const distinct = (kind: 'configMaps' | 'secrets') => new Set(references.flatMap((found) => [...found[kind]])).size;
+  return distinct('configMaps') + distinct('secrets') + (pod.spec.imagePullSecrets?.length ?? 0);
 }
 
 /**

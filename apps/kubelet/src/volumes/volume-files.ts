@@ -1,5 +1,6 @@
 import type { ConfigMap, DownwardAPIVolumeFile, Pod, Secret, ServiceAccountTokenProjection, Volume } from '@wherry/api';
 import { fieldValue, resourceValue, type FieldContext } from '../env/field-ref.ts';
+import { SizeBudget } from '../size-budget.ts';
 import type { VolumeFiles, VolumeFile } from './atomic-writer.ts';
 
 export interface VolumeObjects {
@@ -32,35 +33,51 @@ export function findVolumeReferences(volumes: readonly Volume[]): { configMaps: 
   return { configMaps, secrets };
 }
 
+/** Creates the budget for the files in all volumes of a pod, which are in the kubelet's memory at the same time. */
+export function volumeFilesBudget(): SizeBudget {
+  return new SizeBudget('the files in the volumes of the pod', 64);
+}
+
+/** Each file takes at least one block of a disk or one page of a tmpfs. */
+const minFileBytes = 4096;
+
+type AddFile = (path: string, file: VolumeFile) => void;
+
 /**
  * Returns the files of a configMap, secret, downwardAPI or projected volume, or undefined for other types.
  * @throws {VolumeError} if an object or a key does not exist
+ * @throws {TooLargeError} if the files exceed the budget
  */
 export function createVolumeFiles(
   pod: Pod,
   volume: Volume,
   objects: VolumeObjects,
   context: FieldContext,
+  budget = volumeFilesBudget(),
 ): VolumeFiles | undefined {
   const files = new Map<string, VolumeFile>();
+  const add: AddFile = (path, file) => {
+    budget.spend(Math.max(file.data.length, minFileBytes));
+    files.set(path, file);
+  };
   if (volume.configMap) {
     const { name = '', items, optional, defaultMode = 0o644 } = volume.configMap;
-    addConfigMap(files, pod, objects.configMap(name), { name, items, optional }, defaultMode);
+    addConfigMap(add, pod, objects.configMap(name), { name, items, optional }, defaultMode);
   } else if (volume.secret) {
     const { secretName: name = '', items, optional, defaultMode = 0o644 } = volume.secret;
-    addSecret(files, pod, objects.secret(name), { name, items, optional }, defaultMode);
+    addSecret(add, pod, objects.secret(name), { name, items, optional }, defaultMode);
   } else if (volume.downwardAPI) {
-    addDownward(files, pod, volume.downwardAPI.items ?? [], volume.downwardAPI.defaultMode ?? 0o644, context);
+    addDownward(add, pod, volume.downwardAPI.items ?? [], volume.downwardAPI.defaultMode ?? 0o644, context);
   } else if (volume.projected) {
     const mode = volume.projected.defaultMode ?? 0o644;
     for (const source of volume.projected.sources ?? []) {
       if (source.configMap) {
-        addConfigMap(files, pod, objects.configMap(source.configMap.name ?? ''), source.configMap, mode);
-      } else if (source.secret) addSecret(files, pod, objects.secret(source.secret.name ?? ''), source.secret, mode);
-      else if (source.downwardAPI) addDownward(files, pod, source.downwardAPI.items ?? [], mode, context);
+        addConfigMap(add, pod, objects.configMap(source.configMap.name ?? ''), source.configMap, mode);
+      } else if (source.secret) addSecret(add, pod, objects.secret(source.secret.name ?? ''), source.secret, mode);
+      else if (source.downwardAPI) addDownward(add, pod, source.downwardAPI.items ?? [], mode, context);
       else if (source.serviceAccountToken) {
         const data = Buffer.from(objects.token(source.serviceAccountToken));
-        files.set(source.serviceAccountToken.path, { data, ...tokenPermissions(pod, mode) });
+        add(source.serviceAccountToken.path, { data, ...tokenPermissions(pod, mode) });
       }
     }
   } else return undefined;
@@ -91,31 +108,15 @@ interface Reference {
   readonly optional?: boolean | undefined;
 }
 
-function addConfigMap(
-  files: Map<string, VolumeFile>,
-  pod: Pod,
-  found: ConfigMap | undefined,
-  reference: Reference,
-  mode: number,
-): void {
+function addConfigMap(add: AddFile, pod: Pod, found: ConfigMap | undefined, reference: Reference, mode: number): void {
   if (found === undefined) return failUnlessOptional('configmap', reference);
-  const entries = new Map<string, Buffer>();
-  for (const [key, text] of Object.entries(found.data ?? {})) entries.set(key, Buffer.from(text));
-  for (const [key, base64] of Object.entries(found.binaryData ?? {})) entries.set(key, Buffer.from(base64, 'base64'));
-  addEntries(files, entries, reference, mode, `configmap references non-existent config key`);
+  const content = { text: found.data ?? {}, base64: found.binaryData ?? {} };
+  addEntries(add, content, reference, mode, 'configmap references non-existent config key');
 }
 
-function addSecret(
-  files: Map<string, VolumeFile>,
-  pod: Pod,
-  found: Secret | undefined,
-  reference: Reference,
-  mode: number,
-): void {
+function addSecret(add: AddFile, pod: Pod, found: Secret | undefined, reference: Reference, mode: number): void {
   if (found === undefined) return failUnlessOptional('secret', reference);
-  const entries = new Map<string, Buffer>();
-  for (const [key, base64] of Object.entries(found.data ?? {})) entries.set(key, Buffer.from(base64, 'base64'));
-  addEntries(files, entries, reference, mode, 'references non-existent secret key');
+  addEntries(add, { text: {}, base64: found.data ?? {} }, reference, mode, 'references non-existent secret key');
 }
 
 function failUnlessOptional(kind: string, { name, optional }: Reference): void {
@@ -123,25 +124,22 @@ function failUnlessOptional(kind: string, { name, optional }: Reference): void {
 }
 
 function addEntries(
-  files: Map<string, VolumeFile>,
-  entries: ReadonlyMap<string, Buffer>,
+  add: AddFile,
+  { text, base64 }: Record<'text' | 'base64', Readonly<Record<string, string>>>,
   { items, optional }: Reference,
   defaultMode: number,
   message: string,
 ): void {
-  if (items === undefined || items.length === 0) {
-    for (const [key, data] of entries) files.set(key, { data, mode: defaultMode });
-    return;
-  }
-  for (const { key, path, mode } of items) {
-    const data = entries.get(key);
-    if (data !== undefined) files.set(path, { data, mode: mode ?? defaultMode });
+  const wanted: Items = items?.length ? items : Object.keys({ ...text, ...base64 }).map((key) => ({ key, path: key }));
+  for (const { key, path, mode = defaultMode } of wanted) {
+    if (Object.hasOwn(base64, key)) add(path, { data: Buffer.from(base64[key] ?? '', 'base64'), mode });
+    else if (Object.hasOwn(text, key)) add(path, { data: Buffer.from(text[key] ?? ''), mode });
     else if (!optional) throw new VolumeError(`${message}: ${key}`);
   }
 }
 
 function addDownward(
-  files: Map<string, VolumeFile>,
+  add: AddFile,
   pod: Pod,
   items: readonly DownwardAPIVolumeFile[],
   defaultMode: number,
@@ -158,6 +156,6 @@ function addDownward(
       if (container === undefined) throw new VolumeError(`container ${containerName} not found`);
       text = resourceValue(container, item.resourceFieldRef, context);
     }
-    files.set(item.path, { data: Buffer.from(text), mode: item.mode ?? defaultMode });
+    add(item.path, { data: Buffer.from(text), mode: item.mode ?? defaultMode });
   }
 }

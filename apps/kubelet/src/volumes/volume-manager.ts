@@ -5,6 +5,7 @@ import { volumeClaimNameOf, type Container, type PersistentVolume, type Pod, typ
 import type { BindMount } from '../docker/container-config.ts';
 import { expandVariables, findMissingVariables } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
+import type { SizeBudget } from '../size-budget.ts';
 import { writeVolumeFiles } from './atomic-writer.ts';
 import type { PersistentVolumeLookup } from './claim-resolver.ts';
 import { prepareEmptyDir } from './empty-dir.ts';
@@ -12,7 +13,7 @@ import { prepareHostPath } from './host-path.ts';
 import { mountLayers } from './image-layers.ts';
 import { mountsBelow, mountTmpfs, unmount } from './mounts.ts';
 import { mountNfs } from './nfs.ts';
-import { VolumeError, createVolumeFiles, type VolumeObjects } from './volume-files.ts';
+import { VolumeError, createVolumeFiles, volumeFilesBudget, type VolumeObjects } from './volume-files.ts';
 import { preparePersistentVolume } from './persistent-volume.ts';
 import { PodPaths } from './pod-paths.ts';
 import { bindSubPath } from './sub-path.ts';
@@ -73,6 +74,7 @@ export class VolumeManager {
    */
   async setUp(pod: Pod, objects: VolumeSources, context: FieldContext): Promise<Map<string, string>> {
     const paths = new Map<string, string>();
+    const budget = volumeFilesBudget();
     await mkdir(this.dirs(pod).root, { recursive: true, mode: 0o750 });
     await Promise.all(
       (pod.spec.volumes ?? []).map(async (volume) => {
@@ -82,7 +84,7 @@ export class VolumeManager {
         const observe = (hasFailed: boolean): void =>
           this.#mounted(volumePluginName(pod, volume), (performance.now() - beganMs) / 1000, hasFailed);
         try {
-          paths.set(volume.name, await this.#setUpVolume(pod, volume, objects, context));
+          paths.set(volume.name, await this.#setUpVolume(pod, volume, objects, context, budget));
           observe(false);
         } catch (error) {
           observe(true);
@@ -99,7 +101,13 @@ export class VolumeManager {
     return this.#paths.get(podUid) ?? new Map();
   }
 
-  async #setUpVolume(pod: Pod, volume: Volume, objects: VolumeSources, context: FieldContext): Promise<string> {
+  async #setUpVolume(
+    pod: Pod,
+    volume: Volume,
+    objects: VolumeSources,
+    context: FieldContext,
+    budget: SizeBudget,
+  ): Promise<string> {
     const group = pod.spec.securityContext?.fsGroup;
     if (volume.hostPath) {
       await prepareHostPath(volume.hostPath.path, volume.hostPath.type);
@@ -113,7 +121,7 @@ export class VolumeManager {
       await prepareEmptyDir(volume.emptyDir, dir, group);
       return dir;
     }
-    const payload = createVolumeFiles(pod, volume, objects, context);
+    const payload = createVolumeFiles(pod, volume, objects, context, budget);
     if (payload === undefined) throw new VolumeError('this kind of volume is not supported');
     const isNew = (await mkdir(dir, { recursive: true })) !== undefined;
     // Secrets and tokens must not be written to the disk, so they are in a tmpfs.

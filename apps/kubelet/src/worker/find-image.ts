@@ -1,8 +1,9 @@
 import type { Pod, Secret } from '@wherry/api';
+import { engineMessage } from '../docker/engine-error.ts';
 import { findRegistryCredentials } from '../images/registry-credentials.ts';
 import type { PodHandle } from './pod-handle.ts';
 
-const notAllowedRetryMs = 10_000;
+const retryMs = 10_000;
 
 /** An image that a container or a volume needs. */
 export interface WantedImage {
@@ -38,12 +39,16 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
     const { reason, message } = found;
     wanted.record('Warning', reason === 'InvalidImageName' ? 'InspectFailed' : reason, message);
     wanted.record('Warning', 'Failed', `Error: ${reason}`);
-    history.holds[key] = { reason, message, sinceMs: now, untilMs: now + notAllowedRetryMs };
+    history.holds[key] = { reason, message, sinceMs: now, untilMs: now + retryMs };
     return undefined;
   }
   wanted.record('Normal', 'Pulling', `Pulling image "${image}"`);
   history.pulling[key] = true;
-  pull(worker, pod, wanted, now).catch((error: unknown) => parts.log.error({ image, err: error }, 'image pull failed'));
+  pull(worker, pod, wanted, now).catch((error: unknown) => {
+    parts.log.error({ image, err: error }, 'image pull failed');
+    const sinceMs = parts.now();
+    history.holds[key] = { reason: 'ErrImagePull', message: engineMessage(error), sinceMs, untilMs: sinceMs + retryMs };
+  });
   return undefined;
 }
 

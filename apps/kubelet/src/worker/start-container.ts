@@ -6,13 +6,13 @@ import { engineMessage, engineStatusCode, isConnectionError, ignoreIfGone } from
 import { MountError } from '../docker/mount-settings.ts';
 import { containerEnv, EnvError, envReferences } from '../env/container-env.ts';
 import { readEnvFiles } from '../env/env-file.ts';
-import { TooLargeError } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import type { PodAction } from '../pod/action.ts';
 import { nextBackOff } from '../pod/back-off.ts';
 import { allContainers, ephemeralContainers, isHostNetwork } from '../pod/pod-properties.ts';
 import { findLastRuns } from '../pod/lost-containers.ts';
 import { newestInstance, type ObservedPod } from '../pod/observed-pod.ts';
+import { TooLargeError } from '../size-budget.ts';
 import { VolumeError, findVolumeReferences } from '../volumes/volume-files.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
 import { determineContainerSettings } from './container-settings.ts';

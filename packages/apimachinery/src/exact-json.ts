@@ -49,6 +49,12 @@ export function jsonInteger(integer: bigint): number | bigint {
   return Number.isSafeInteger(rounded) || integer !== BigInt.asIntN(64, integer) ? rounded : integer;
 }
 
+/** Returns the exact value of an integer field that parseRoundedJson() may have rounded. */
+export function exactInteger<K extends string>(object: Readonly<Record<K, number>>, key: K): bigint {
+  const exact = getOwn((object as WithExactFields)[exactFields], key);
+  return exact !== undefined && Number(exact) === object[key] ? exact : BigInt(object[key]);
+}
+
 export function isNumeric(value: unknown): value is number | bigint {
   return typeof value === 'number' || typeof value === 'bigint';
 }

@@ -3,7 +3,14 @@ export { decode, type Decoded } from './decode.ts';
 export { decodeFailureMessage, strictFailureMessage } from './decode-errors.ts';
 export { checkDepth, exceedsDepth, maxJsonDepth } from './json.ts';
 export { findDuplicateFields } from './duplicate-fields.ts';
-export { isNumeric, jsonInteger, parseExactJson, parseRoundedJson, stringifyRoundedJson } from './exact-json.ts';
+export {
+  exactInteger,
+  isNumeric,
+  jsonInteger,
+  parseExactJson,
+  parseRoundedJson,
+  stringifyRoundedJson,
+} from './exact-json.ts';
 export * from './field-error.ts';
 export { formatGoType, formatGoValue } from './go-format.ts';
 export {

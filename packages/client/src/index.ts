@@ -83,3 +83,4 @@ export {
   type Reconcile,
   type WorkQueueOptions,
 } from './informer/work-queue.ts';
+export { pathSegment } from './rest/path-segment.ts';

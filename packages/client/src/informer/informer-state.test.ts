@@ -81,6 +81,26 @@ it('backs off if the server ends each watch immediately', () => {
   ).toBe('waiting 100 to watch 5');
 });
 
+it.each(['expired', 'rejected'] as const)('backs off if each list works and each watch is %s', (failure) => {
+  let state = initialInformerState;
+  for (let atMs = 0; atMs < 20; atMs++) {
+    state = stepInformer(state, { type: 'waited' }, atMs, 0);
+    state = stepInformer(state, { type: 'listed', resourceVersion: '5' }, atMs, 0);
+    state = stepInformer(state, { type: 'watchEnded', failure }, atMs, 0);
+  }
+  expect(state).toMatchObject({ name: 'waiting', delayMs: 30_000 });
+});
+
+it('backs off if each watch ends after a bookmark without progress', () => {
+  expect(
+    runInputs([
+      [0, { type: 'listed', resourceVersion: '5' }],
+      [1, { type: 'progress', resourceVersion: '5' }],
+      [2, { type: 'watchEnded' }],
+    ]).at(-1),
+  ).toBe('waiting 100 to watch 5');
+});
+
 describe('a permanent error', () => {
   it('causes a new list after the back-off', () => {
     expect(

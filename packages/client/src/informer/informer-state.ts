@@ -58,7 +58,8 @@ export function stepInformer(
 ): InformerState {
   switch (input.type) {
     case 'listed':
-      return watching(input.resourceVersion, nowMs, 0);
+      // Failures are kept until a watch works. Otherwise, a server that refuses all watches is listed without pause.
+      return watching(input.resourceVersion, nowMs, state.failures);
     case 'listFailed': {
       const resourceVersion = input.failure === 'expired' ? '' : state.resourceVersion;
       // No delay the first time: the next list asks for the newest data, which cannot have expired.
@@ -68,7 +69,7 @@ export function stepInformer(
       return waiting('list', resourceVersion, state.failures, jitter, timing);
     }
     case 'progress':
-      if (state.name !== 'watching') return state;
+      if (state.name !== 'watching' || input.resourceVersion === state.resourceVersion) return state;
       return { ...state, resourceVersion: input.resourceVersion, active: true, failures: 0 };
     case 'watchEnded':
       return afterWatch(state, input.failure, nowMs, jitter, timing);
@@ -87,10 +88,14 @@ function afterWatch(
   timing: InformerTiming,
 ): InformerState {
   const { resourceVersion } = state;
-  if (failure === 'expired') return { name: 'listing', resourceVersion: '', failures: state.failures };
-  if (failure === 'rejected') return waiting('list', resourceVersion, state.failures, jitter, timing);
   const wasHealthy = state.name === 'watching' && (state.active || nowMs - state.sinceMs >= timing.shortWatchMs);
   const failures = wasHealthy ? 0 : state.failures;
+  if (failure === 'expired') {
+    return failures === 0
+      ? { name: 'listing', resourceVersion: '', failures: 1 }
+      : waiting('list', '', failures, jitter, timing);
+  }
+  if (failure === 'rejected') return waiting('list', resourceVersion, failures, jitter, timing);
   if (failure === undefined && wasHealthy) return watching(resourceVersion, nowMs, 0);
   return waiting('watch', resourceVersion, failures, jitter, timing);
 }

@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { isExpired, StatusError, type KubeObject, type WatchEvent } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import { deadline } from '../deadline.ts';
@@ -37,6 +37,8 @@ const minWatchSeconds = 300;
  * once a minute. A dead HTTP/2 connection is detected much sooner, by pings.
  */
 const maxSilenceMs = 180_000;
+/** Number of listed objects whose handlers are called in one iteration of the event loop. */
+const notifyBatch = 1_000;
 
 /**
  * A local copy of a resource that follows the apiserver by list and watch. Handlers are called in the order of events.
@@ -145,7 +147,7 @@ export class Informer<T extends KubeObject> {
     } catch (error) {
       return { type: 'listFailed', failure: this.#classify(error) };
     }
-    for (const delta of this.#store.replace(list.items.map((item) => this.#prepare(item)))) this.#notify(delta);
+    await this.#notifyAll(this.#store.replace(list.items.map((item) => this.#prepare(item))));
     if (!this.#hasSynced) {
       this.#hasSynced = true;
       this.#synced.resolve();
@@ -198,8 +200,17 @@ export class Informer<T extends KubeObject> {
     return this.#options.transform === undefined ? object : this.#options.transform(object);
   }
 
-  #notify(delta: Delta<T>): void {
-    for (const handler of this.#handlers) {
+  async #notifyAll(deltas: readonly Delta<T>[]): Promise<void> {
+    // A handler that is added between two batches receives the objects from the store.
+    const handlers = [...this.#handlers];
+    for (const [index, delta] of deltas.entries()) {
+      if (index > 0 && index % notifyBatch === 0) await setImmediate();
+      this.#notify(delta, handlers);
+    }
+  }
+
+  #notify(delta: Delta<T>, handlers: readonly Handler<T>[] = this.#handlers): void {
+    for (const handler of handlers) {
       if (delta.type === 'add') handler.onAdd?.(delta.object);
       else if (delta.type === 'update') handler.onUpdate?.(delta.old, delta.object);
       else handler.onDelete?.(delta.object);

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { runWorkers, WorkQueue } from './work-queue.ts';
 
 beforeEach(() => void vi.useFakeTimers());
-afterEach(() => void vi.useRealTimers());
+afterEach(() => void vi.restoreAllMocks().useRealTimers());
 
 it('returns a key once, even if it was added several times', async () => {
   const queue = new WorkQueue();
@@ -121,4 +121,45 @@ it('reports its events like client-go', async () => {
   queue.done('a');
   expect(seen).toEqual(['added a', 'started a', 'added a', 'retried', 'finished a']);
   queue.shutDown();
+});
+
+it.each([0, -1, Number.NaN])('backs off from a key that is always requeued after %d ms', async (requeueAfterMs) => {
+  const queue = new WorkQueue();
+  const stop = new AbortController();
+  const delays: number[] = [];
+  vi.spyOn(queue.clock, 'after').mockImplementation((delayMs, callback) => {
+    delays.push(delayMs);
+    queueMicrotask(callback);
+    return { cancel: () => undefined };
+  });
+  let calls = 0;
+  const reconcile = () => {
+    if (++calls === 10) stop.abort();
+    return Promise.resolve({ requeueAfterMs });
+  };
+  queue.add('a');
+  await runWorkers(queue, 1, reconcile, stop.signal, () => undefined);
+  expect(delays).toEqual([5, 10, 20, 40, 80, 160, 320, 640, 1_000, 1_000]);
+});
+
+it('yields to the event loop while a reconcile keeps adding its own key', async () => {
+  vi.useRealTimers();
+  const queue = new WorkQueue();
+  const stop = new AbortController();
+  setImmediate(() => stop.abort());
+  let calls = 0;
+  const reconcile = (key: string) => {
+    if (++calls < 1_000) queue.add(key);
+    return Promise.resolve();
+  };
+  queue.add('a');
+  await runWorkers(queue, 1, reconcile, stop.signal, () => undefined);
+  expect(calls).toBe(1);
+});
+
+it('discards the delay of a key', () => {
+  const queue = new WorkQueue();
+  queue.addAfter('a', 1e15);
+  queue.cancelDelay('a');
+  expect(vi.getTimerCount()).toBe(0);
 });

@@ -1,7 +1,10 @@
+import { setImmediate } from 'node:timers/promises';
 import { systemClock, type Clock, type Timer } from '../clock.ts';
 
 const firstDelayMs = 5;
 const maxDelayMs = 1_000_000;
+/** Longest delay for a key whose reconciles keep asking to be repeated at once. */
+const maxRepeatDelayMs = 1_000;
 
 export interface WorkQueueOptions {
   /** Clock for delayed keys. Default: the system clock. */
@@ -64,7 +67,7 @@ export class WorkQueue<K extends string = string> {
   /** Adds a key after a delay. The earliest of several delays for the same key applies. */
   addAfter(key: K, delayMs: number): void {
     if (this.#shutDown) return;
-    if (delayMs <= 0) return this.add(key);
+    if (delayMs <= 0 || Number.isNaN(delayMs)) return this.add(key);
     const atMs = this.clock.monotonicMs() + delayMs;
     const waiting = this.#delayed.get(key);
     if (waiting !== undefined) {
@@ -75,12 +78,18 @@ export class WorkQueue<K extends string = string> {
     this.#delayed.set(key, { atMs, timer });
   }
 
-  /** Adds a key after a failure. The delay starts at 5 ms and doubles up to 1,000 s, until `forget` resets it. */
-  addRateLimited(key: K): void {
+  /** Discards the delay of a key, for example after its object was deleted. */
+  cancelDelay(key: K): void {
+    this.#delayed.get(key)?.timer.cancel();
+    this.#delayed.delete(key);
+  }
+
+  /** Adds a key after a failure. The delay starts at 5 ms and doubles up to `limitMs`, until `forget` resets it. */
+  addRateLimited(key: K, limitMs: number = maxDelayMs): void {
     const failures = this.failures(key);
     this.#failures.set(key, failures + 1);
     this.#observer?.retried();
-    this.addAfter(key, Math.min(maxDelayMs, firstDelayMs * 2 ** Math.min(failures, 30)));
+    this.addAfter(key, Math.min(limitMs, firstDelayMs * 2 ** Math.min(failures, 30)));
   }
 
   forget(key: K): void {
@@ -152,7 +161,7 @@ export class WorkQueue<K extends string = string> {
 
 /**
  * Reconciles the object with this key. If the result contains `requeueAfterMs`, the key is queued again after that
- * time.
+ * time. If that is not a positive number, the delay starts at 5 ms and doubles up to 1 s while this repeats.
  */
 export type Reconcile<K extends string> = (
   key: K,
@@ -162,6 +171,7 @@ export type Reconcile<K extends string> = (
 /**
  * Runs `reconcile` for the keys of a queue, with `workers` concurrent calls, until the signal aborts and the running
  * calls have ended. After an exception the key is retried with back-off, after `requeueAfterMs` it is reconciled again.
+ * A worker yields to the event loop after each key, so that no sequence of keys blocks timers and I/O.
  */
 export async function runWorkers<K extends string>(
   queue: WorkQueue<K>,
@@ -174,15 +184,14 @@ export async function runWorkers<K extends string>(
     for (let key = await queue.get(signal); key !== undefined; key = await queue.get(signal)) {
       try {
         const result = await reconcile(key, signal);
-        queue.forget(key);
-        const delayMs = result?.requeueAfterMs;
-        if (delayMs !== undefined) queue.addAfter(key, delayMs);
+        requeue(queue, key, result?.requeueAfterMs);
       } catch (error) {
         if (!signal.aborted) onError(key, error);
         queue.addRateLimited(key);
       } finally {
         queue.done(key);
       }
+      await setImmediate();
     }
   };
   queue.clock.workers?.add(queue);
@@ -191,4 +200,11 @@ export async function runWorkers<K extends string>(
   } finally {
     queue.clock.workers?.delete(queue);
   }
+}
+
+function requeue<K extends string>(queue: WorkQueue<K>, key: K, delayMs: number | undefined): void {
+  if (delayMs !== undefined && (delayMs <= 0 || Number.isNaN(delayMs)))
+    return queue.addRateLimited(key, maxRepeatDelayMs);
+  queue.forget(key);
+  if (delayMs !== undefined) queue.addAfter(key, delayMs);
 }

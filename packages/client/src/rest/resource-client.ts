@@ -2,6 +2,7 @@ import type { KubeList, KubeObject, Status, WatchEvent } from '@wherry/apimachin
 import type { Resource } from '@wherry/api';
 import type { Query, RequestSender } from './request.ts';
 import { watchBatches } from './watch-stream.ts';
+import { pathSegment } from './path-segment.ts';
 
 export interface CallOptions {
   readonly namespace?: string | undefined;
@@ -195,13 +196,13 @@ export class ResourceClient<T extends KubeObject> {
     const { group, version, plural, namespaced } = this.resource;
     let path = group === '' ? `/api/${version}` : `/apis/${group}/${version}`;
     if (namespaced) {
-      if (namespace !== undefined && namespace !== '') path += `/namespaces/${encodeURIComponent(namespace)}`;
+      if (namespace !== undefined && namespace !== '') path += `/namespaces/${pathSegment(namespace)}`;
       else if (name !== undefined)
         throw new Error(`an empty namespace may not be set when a resource name is provided`);
     }
     path += `/${plural}`;
     if (name === '') throw new Error('resource name may not be empty');
-    if (name !== undefined) path += `/${encodeURIComponent(name)}`;
+    if (name !== undefined) path += `/${pathSegment(name)}`;
     return subresource === undefined ? path : `${path}/${subresource}`;
   }
 

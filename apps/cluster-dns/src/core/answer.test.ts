@@ -245,3 +245,17 @@ describe('a change', () => {
     expect(ask('db.ns.svc.cluster.local', 'A', {}, index)).toEqual(['A 10.244.0.1', 'A 10.244.0.2']);
   });
 });
+
+it('does not create SRV records for all ports of all endpoints if only few fit into the response', () => {
+  const index = clusterIndexFixture();
+  const ports = Array.from({ length: 200 }, (_, i) => port(`p${i}`, i + 1));
+  index.setService(service('many', { clusterIP: 'None' }));
+  index.setSlice(
+    slice(
+      'many',
+      Array.from({ length: 100 }, (_, i) => ({ ip: `10.244.9.${i}` })),
+      ports,
+    ),
+  );
+  expect(ask('many.ns.svc.cluster.local', 'SRV', {}, index)).toHaveLength(200);
+});

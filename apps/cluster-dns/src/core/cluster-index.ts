@@ -267,10 +267,9 @@ function mergeSlices(slices: Iterable<SliceView>): EndpointSet {
   return { v4, v6, byLabel };
 }
 
-function mergePorts(some: readonly PortView[], more: readonly PortView[]): PortView[] {
-  const isKnown = (port: PortView): boolean =>
-    some.some((known) => known.port === port.port && known.name === port.name && known.protocol === port.protocol);
-  return [...some, ...more.filter((port) => !isKnown(port))];
+function mergePorts(some: readonly PortView[], more: readonly PortView[]): readonly PortView[] {
+  if (some === more) return some;
+  return [...new Map([...some, ...more].map((port) => [`${port.name} ${port.protocol} ${port.port}`, port])).values()];
 }
 
 function getOrAddMap<V>(outer: Map<string, Map<string, V>>, key: string): Map<string, V> {

@@ -64,6 +64,8 @@ function endpointRecords(
   const picked = [...pick(v4), ...pick(v6)];
   const targets = new Map<string, { port: number; target: string }>();
   for (const { label, ports } of picked) {
+    // No more records fit into the response. Each further endpoint could add thousands of ports.
+    if (targets.size >= maxRecords) break;
     const target = `${label}.${service}`;
     const matchingPorts = matches === undefined ? ports : ports.filter(matches);
     for (const { port } of matchingPorts) targets.set(`${port} ${target}`, { port, target });

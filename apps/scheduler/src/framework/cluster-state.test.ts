@@ -7,6 +7,7 @@ import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-
 import { createPodInfo } from './pod-info.ts';
 import { feasibleNodesToFind, schedulePod } from './schedule-pod.ts';
 import { cases } from '../../../../test/fixture/cases.ts';
+import { NodeInfo } from './node-info.ts';
 
 const shortPod = (i: number, milli: number, port: number | undefined): PodFixtureOptions => ({
   name: `p${i}`,
@@ -111,4 +112,13 @@ it('looks at all nodes of small clusters, and at a shrinking part of large ones'
 it('compares the configured share of the nodes, and never fewer than 100', () => {
   expect([50, 200, 1_000, 5_000].map((nodes) => feasibleNodesToFind(nodes, 30))).toEqual([50, 100, 300, 1_500]);
   expect(feasibleNodesToFind(5_000, 100)).toBe(5_000);
+});
+
+it('has exact sums again after a pod with huge requests has left its node', () => {
+  const node = new NodeInfo('n');
+  const huge = createPodInfo(podFixture({ name: 'huge', cpu: '9P' }));
+  node.addPod(createPodInfo(podFixture({ name: 'small', cpu: '100m' })));
+  node.addPod(huge);
+  node.removePod(huge.key);
+  expect([node.requested.cpuMilli, node.nonZero.cpuMilli]).toEqual([100, 100]);
 });

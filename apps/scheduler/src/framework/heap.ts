@@ -1,6 +1,6 @@
 /** A binary heap. It cannot remove single items, so its owner skips outdated items after `pop`. */
 export class Heap<T> {
-  readonly #items: T[] = [];
+  #items: T[] = [];
   readonly #compare: (a: T, b: T) => number;
 
   constructor(compare: (a: T, b: T) => number) {
@@ -32,6 +32,12 @@ export class Heap<T> {
     const last = items.pop();
     if (items.length > 0 && last !== undefined) this.#sink(last);
     return top;
+  }
+
+  /** Removes all items that do not pass a test. */
+  retain(test: (item: T) => boolean): void {
+    // A sorted array is a valid heap.
+    this.#items = this.#items.filter(test).sort(this.#compare);
   }
 
   #sink(item: T): void {

@@ -85,9 +85,22 @@ export class NodeInfo {
     if (info === undefined) return undefined;
     this.version++;
     this.pods.delete(key);
-    this.#count(info, -1);
+    if (this.#hasRoundedSums()) this.#countAgain();
+    else this.#count(info, -1);
     for (const port of info.hostPorts) this.hostPorts.remove(port);
     return info;
+  }
+
+  /** Whether a pod requests so much that the sums are not exact, so that a subtraction would leave them wrong. */
+  #hasRoundedSums(): boolean {
+    const { other, ...sums } = this.requested;
+    return [sums, other, this.nonZero].some((of) => Object.values(of).some((sum) => sum > Number.MAX_SAFE_INTEGER));
+  }
+
+  #countAgain(): void {
+    Object.assign(this.requested, noResources());
+    Object.assign(this.nonZero, { cpuMilli: 0, memoryBytes: 0 });
+    for (const info of this.pods.values()) this.#count(info, 1);
   }
 
   #count(info: PodInfo, sign: 1 | -1): void {

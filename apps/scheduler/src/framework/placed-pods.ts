@@ -44,6 +44,10 @@ export class PlacedPods {
     return this.#affinities.size > 0;
   }
 
+  hasNamespace(namespace: string): boolean {
+    return this.#byLabel.has(namespace);
+  }
+
   add(info: PodInfo, node: NodeInfo): void {
     const group = this.#groupFor(info);
     const affinity = info.affinity === undefined ? undefined : this.#affinityFor(info.affinity);

@@ -1,9 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { defaultProfiles } from '../testing/default-profile.ts';
 import { ClusterState } from './cluster-state.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { createPodInfo, type PodInfo } from './pod-info.ts';
 import { SchedulingQueue, type QueuedPod } from './scheduling-queue.ts';
+import { Heap } from './heap.ts';
 
 const pod = (name: string, priority = 0, cpu = '1'): PodInfo =>
   createPodInfo(podFixture({ name, cpu, spec: { priority } }));
@@ -126,4 +127,17 @@ it('wakes pods when what stood in their way no longer counts', () => {
   expect(queue.wake({ type: 'pod-freed', freed: createPodInfo(podFixture({ name: 'stranger' })) }, 10)).toBe(0);
   // The last of a group leaves: another may be the first, wherever it likes.
   expect(queue.wake({ type: 'pod-freed', freed: createPodInfo(podFixture({ ...x, name: 'last' })) }, 10)).toBe(1);
+});
+
+it('does not keep deleted pods while nobody takes pods from it', () => {
+  const push = vi.spyOn(Heap.prototype, 'push');
+  const queue = queueOf(pod('stays'));
+  for (let i = 0; i < 1_000; i++) {
+    const info = pod(`p${i}`);
+    queue.add(info, i);
+    queue.delete(info.key);
+  }
+  expect((push.mock.contexts[0] as Heap<unknown>).size).toBeLessThan(200);
+  push.mockRestore();
+  expect(pop(queue, 1_000).info.pod.metadata.name).toBe('stays');
 });

@@ -34,6 +34,9 @@ export const defaultQueueTiming: QueueTiming = {
   maxUnschedulableMs: 300_000,
 };
 
+/** Number of outdated entries that the active queue may always keep. */
+const maxOutdated = 100;
+
 interface Entry {
   readonly pod: QueuedPod;
   /**
@@ -112,6 +115,9 @@ export class SchedulingQueue {
     if (pod === undefined) return;
     this.#leave(pod);
     this.#pods.delete(key);
+    // A scheduler that is not the leader never calls `pop`, which removes outdated entries.
+    if (this.#active.size > 2 * this.#counts.active + maxOutdated)
+      this.#active.retain((entry) => isCurrent(entry, 'active'));
   }
 
   /** Removes and returns the next pod to schedule. Call `delete` or `fail` for it when the attempt has ended. */

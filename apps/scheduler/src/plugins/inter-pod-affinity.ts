@@ -165,8 +165,9 @@ function maySelect({ selector, namespaces, namespaceSelector }: AffinityTerm, { 
 function podsOfAll(terms: readonly AffinityTerm[], view: ClusterView): PodCountsByNode {
   const { namespaces } = view;
   const named = terms.find(({ namespaceSelector }) => namespaceSelector === undefined)?.namespaces;
-  const covered = [...new Set(named ?? view.pods.namespaces)].filter((name) =>
-    terms.every((term) => coversNamespace(term, name, namespaces)),
+  // A term can name any number of namespaces, but only those with pods matter.
+  const covered = [...new Set(named ?? view.pods.namespaces)].filter(
+    (name) => view.pods.hasNamespace(name) && terms.every((term) => coversNamespace(term, name, namespaces)),
   );
   const selector = terms.flatMap((term) => term.selector);
   return view.pods.count(covered, selector, 'with terminating');

@@ -13,9 +13,8 @@ export const nodePorts: Plugin = {
   },
   mayHelp(event, info) {
     if (event.type === 'pod-freed') {
-      return event.freed.hostPorts.some(({ port, protocol }) =>
-        info.hostPorts.some((wanted) => wanted.port === port && wanted.protocol === protocol),
-      );
+      const wanted = new Set(info.hostPorts.map(({ port, protocol }) => `${protocol}/${port}`));
+      return event.freed.hostPorts.some(({ port, protocol }) => wanted.has(`${protocol}/${port}`));
     }
     return event.type === 'node-added';
   },

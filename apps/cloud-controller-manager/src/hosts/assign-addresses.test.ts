@@ -67,6 +67,23 @@ describe('without a pool, a Service', () => {
     });
   });
 
+  it('keeps its address when any Service puts it into externalIPs', () => {
+    const external = { type: 'ClusterIP', externalIPs: ['192.168.1.1'] };
+    const [older, holder, newer] = [
+      serviceFixture('older', external),
+      serviceFixture('holder'),
+      serviceFixture('newer', external),
+    ];
+    const assigned = assign([holder]);
+    const both = { holder: '192.168.1.1 192.168.1.2' };
+    expect(result(assign([older, holder, newer], { assigned }))).toEqual(both);
+    const grown = { ...holder, spec: { ...holder.spec, ports: [tcp(80), tcp(443)] } };
+    expect(result(assign([older, grown], { assigned }))).toEqual(both);
+    // After its node was not ready, the load balancer is still the older claim.
+    expect(result(assign([holder, newer]))).toEqual(both);
+    expect(result(assign([older, holder]))).toEqual({ holder: '192.168.1.2' });
+  });
+
   it('keeps its port when an older Service wants it, and when the node does not answer', () => {
     const services = [serviceFixture('older'), serviceFixture('holder')];
     const assigned = assign(services.slice(1));

@@ -7,26 +7,31 @@ import { loadBalancerPorts, nodePorts, type ProtocolPort } from './ports.ts';
 /** Maximum number of reasons in the message about a Service that gets no address. */
 const maxObstacles = 3;
 
+/** A Service that asks for addresses, and what it had before. */
+interface Claim {
+  readonly service: Service;
+  /** The addresses and ports that were assigned to the Service, such as `10.0.0.5 TCP/80`. */
+  readonly held: ReadonlySet<string>;
+  /** The assigned addresses, unless the Service has new ports. */
+  readonly kept: ReadonlySet<string>;
+}
+
 /** Assigns to each Service the addresses of all nodes on which its ports are free. */
 export function nodeAddressAssigner(state: LoadBalancerState): AddressAssigner {
   const nodes = usableNodes(state.nodes);
   const onAllNodes = new Map<ProtocolPort, Service>();
-  /**
-   * The Services that use a port as external IP or load balancer. The map has entries such as `10.0.0.5 TCP/80` =>
-   * `default/web`.
-   */
+  /** The load balancers that use a port, with entries such as `10.0.0.5 TCP/80` => `default/web`. */
   const taken = new Map<string, string>();
-  for (const service of state.services) {
-    for (const port of nodePorts(service)) onAllNodes.set(port, service);
-    for (const ip of service.spec.externalIPs ?? [])
-      for (const port of loadBalancerPorts(service)) taken.set(`${ip} ${port}`, keyOf(service));
-  }
-
+  for (const service of state.services) for (const port of nodePorts(service)) onAllNodes.set(port, service);
+  const externalUsers = externalIpUsers(state.services, nodes);
   return {
     keeps: (service) => (previousAssignment(state, service)?.addresses.length ?? 0) > 0,
     assign(service) {
       const key = keyOf(service);
       const ports = loadBalancerPorts(service);
+      const held = heldPorts(state, service);
+      const kept = new Set(previousAssignment(state, service)?.addresses);
+      const claim = { service, held, kept };
       const isLocal = service.spec.externalTrafficPolicy === 'Local';
       const candidates = isLocal
         ? nodes.filter(({ metadata }) => state.endpointNodes.get(key)?.has(metadata.name as string))
@@ -36,7 +41,7 @@ export function nodeAddressAssigner(state: LoadBalancerState): AddressAssigner {
       for (const node of candidates) {
         const address = internalIPOf(node);
         if (address === undefined) continue;
-        const obstacle = ports.map((port) => obstacleAt(node, address, port, service)).find(Boolean);
+        const obstacle = ports.map((port) => obstacleAt(node, address, port, claim)).find(Boolean);
         if (obstacle === undefined) addresses.push(address);
         else obstacles.add(obstacle);
       }
@@ -47,25 +52,52 @@ export function nodeAddressAssigner(state: LoadBalancerState): AddressAssigner {
     },
   };
 
-  function obstacleAt(node: Node, address: string, port: ProtocolPort, service: Service): string | undefined {
+  function obstacleAt(node: Node, address: string, port: ProtocolPort, claim: Claim): string | undefined {
     if (port.startsWith('SCTP/')) return `port ${port} needs a pool of addresses: nodes cannot share SCTP ports`;
     const name = node.metadata.name as string;
     const used = state.used.get(name);
     if (used !== undefined && 'reason' in used) return `node ${name} cannot share its ports: ${used.reason}`;
-    const user = used?.get(port) ?? serviceAt(address, port, service);
+    const user = used?.get(port) ?? serviceAt(address, port, claim);
     if (user !== undefined) return `port ${port} of node ${name} is used by ${user}`;
     // Rules on the node protect its processes, so Services stay if the node does not answer for a while.
-    const isKept = previousAssignment(state, service)?.addresses.includes(address) === true;
-    return used === undefined && !isKept ? `kube-proxy of node ${name} does not answer` : undefined;
+    return used === undefined && !claim.kept.has(address) ? `kube-proxy of node ${name} does not answer` : undefined;
   }
 
-  function serviceAt(address: string, port: ProtocolPort, service: Service): string | undefined {
+  function serviceAt(address: string, port: ProtocolPort, { service, held }: Claim): string | undefined {
     const withNodePort = onAllNodes.get(port);
     if (withNodePort !== undefined && keyOf(withNodePort) !== keyOf(service))
       return `the node port of Service ${keyOf(withNodePort)}`;
-    const other = taken.get(`${address} ${port}`);
+    const place = `${address} ${port}`;
+    // Any user can write externalIPs, also into an old Service. They never take a port from a load balancer that has it.
+    const external = held.has(place) ? undefined : externalUsers.get(place);
+    const other =
+      taken.get(place) ?? (external !== undefined && !isOlder(service, external) ? keyOf(external) : undefined);
     return other === undefined || other === keyOf(service) ? undefined : `Service ${other}`;
   }
+}
+
+/** Returns the oldest Service that has a node's address in its externalIPs, by keys such as `10.0.0.5 TCP/80`. */
+function externalIpUsers(services: readonly Service[], nodes: readonly Node[]): Map<string, Service> {
+  const ofNodes = new Set(nodes.map(internalIPOf));
+  const users = new Map<string, Service>();
+  for (const service of services) {
+    for (const address of new Set(service.spec.externalIPs).intersection(ofNodes)) {
+      for (const port of loadBalancerPorts(service)) {
+        const other = users.get(`${address} ${port}`);
+        if (other === undefined || isOlder(service, other)) users.set(`${address} ${port}`, service);
+      }
+    }
+  }
+  return users;
+}
+
+function heldPorts({ assigned }: LoadBalancerState, service: Service): Set<string> {
+  const { addresses = [], ports = [] } = assigned.get(keyOf(service)) ?? {};
+  return new Set(addresses.flatMap((address) => ports.map((port) => `${address} ${port}`)));
+}
+
+function isOlder(a: Service, b: Service): boolean {
+  return (a.metadata.creationTimestamp ?? '') < (b.metadata.creationTimestamp ?? '');
 }
 
 /**

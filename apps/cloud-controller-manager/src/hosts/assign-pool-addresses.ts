@@ -61,8 +61,8 @@ function whyNotShared(address: string, service: Service, other: Service): string
   const user = `${address} is used by Service ${keyOf(other)}`;
   if (requestedAddress(service) !== address || requestedAddress(other) !== address)
     return `${user}; to share it, both Services must request it`;
-  const taken = loadBalancerPorts(other);
-  const port = loadBalancerPorts(service).find((candidate) => taken.includes(candidate));
+  const taken = new Set(loadBalancerPorts(other));
+  const port = loadBalancerPorts(service).find((candidate) => taken.has(candidate));
   if (port !== undefined) return `port ${port} of ${user}`;
   // One node announces the address, so it must have endpoints of both.
   const isLocal = [service, other].some(({ spec }) => spec.externalTrafficPolicy === 'Local');

@@ -9,6 +9,8 @@ const { get } = process.getBuiltinModule('node:http');
 
 const timeoutMs = 1_000;
 const maxConcurrent = 32;
+/** Number of ports that kube-proxy checks for one request. */
+const maxAskedPorts = 256;
 const maxAnswerBytes = 64 * 1024;
 /**
  * Time in milliseconds for which the answer of a kube-proxy is cached. If a process opens a port in the meantime,
@@ -18,7 +20,7 @@ export const answerValidityMs = 30_000;
 
 interface Answer {
   readonly atMs: number;
-  readonly ports: readonly ProtocolPort[];
+  readonly ports: ReadonlySet<ProtocolPort>;
   readonly result: PortsOfNode;
 }
 
@@ -43,27 +45,47 @@ export class KubeProxies {
     const open = nodes.filter(({ metadata: { name } }) => {
       const answer = this.#answers.get(name);
       const isValid = answer?.result !== undefined && nowMs - answer.atMs < answerValidityMs;
-      return !isValid || !ports.every((port) => answer.ports.includes(port));
+      return !isValid || !ports.every((port) => answer.ports.has(port));
     });
+    const asked = new Set(ports);
     const askNext = async (): Promise<void> => {
       for (let node = open.pop(); node !== undefined; node = open.pop()) {
-        const result = await this.#ask(internalIPOf(node), ports);
-        this.#answers.set(node.metadata.name, { atMs: performance.now(), ports, result });
+        const result = await this.#askAll(internalIPOf(node), ports);
+        this.#answers.set(node.metadata.name, { atMs: performance.now(), ports: asked, result });
       }
     };
     await Promise.all(Array.from({ length: maxConcurrent }, askNext));
     return new Map([...this.#answers].map(([name, { result }]) => [name, result]));
   }
 
-  async #ask(address: string | undefined, ports: readonly ProtocolPort[]): Promise<PortsOfNode> {
+  async #askAll(address: string | undefined, ports: readonly ProtocolPort[]): Promise<PortsOfNode> {
     if (address === undefined) return undefined;
+    const used = new Map<ProtocolPort, string>();
+    for (let start = 0; start < ports.length; start += maxAskedPorts) {
+      const part = await this.#ask(address, ports.slice(start, start + maxAskedPorts));
+      if (part === undefined || 'reason' in part) return part;
+      for (const [port, user] of part) used.set(port, user);
+    }
+    return used;
+  }
+
+  async #ask(address: string, ports: readonly ProtocolPort[]): Promise<PortsOfNode> {
     const query = new URLSearchParams({ ports: ports.join(',').toLowerCase() });
     const response = await request(`http://${address}:${this.#port}${loadBalancer.hostPortsPath}?${query.toString()}`);
     if (response === undefined) return undefined;
     if (response.status === 404) return { reason: 'its kube-proxy does not support it' };
-    const { inUse, reason } = JSON.parse(response.body) as { inUse?: string[]; reason?: string };
-    if (inUse === undefined) return { reason: reason ?? `status ${response.status}` };
+    return parseAnswer(response.status, response.body);
+  }
+}
+
+function parseAnswer(status: number, body: string): PortsOfNode {
+  try {
+    const { inUse, reason } = JSON.parse(body) as { inUse?: string[]; reason?: string };
+    if (inUse === undefined) return { reason: reason ?? `status ${status}` };
     return new Map(inUse.map((port) => [port.toUpperCase() as ProtocolPort, 'a process']));
+  } catch {
+    // One node must not keep all Services from getting addresses, and its response must not appear in their Events.
+    return { reason: `its response with status ${status} is invalid` };
   }
 }
 

@@ -50,5 +50,5 @@ export interface AddressAssigner {
  */
 export function previousAssignment({ assigned }: LoadBalancerState, service: Service): AddressAssignment | undefined {
   const assignment = assigned.get(keyOf(service));
-  return loadBalancerPorts(service).every((port) => assignment?.ports.includes(port)) ? assignment : undefined;
+  return new Set(loadBalancerPorts(service)).isSubsetOf(new Set(assignment?.ports)) ? assignment : undefined;
 }

@@ -39,6 +39,7 @@ import {
 import { statefulSetController } from './stateful-set/controller.ts';
 import { taintEvictionController } from './taint-eviction/controller.ts';
 import { ttlAfterFinishedController } from './ttl-after-finished/controller.ts';
+import { serviceCidrController } from './service-cidr/controller.ts';
 
 /** The contents of the certificate and key files that the flags name. */
 export interface ControllerFiles {
@@ -81,6 +82,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
       options.mirroringMaxEndpointsPerSubset,
     ),
     endpointsController(options.concurrentEndpointSyncs),
+    serviceCidrController(),
     replicaSetController(options.concurrentReplicasetSyncs),
     replicationControllerController(options.concurrentRcSyncs),
     deploymentController(options.concurrentDeploymentSyncs),
@@ -123,6 +125,7 @@ const names = [
   'endpointslice-controller',
   'endpointslice-mirroring-controller',
   'endpoints-controller',
+  'service-cidr-controller',
   'replicaset-controller',
   'replicationcontroller-controller',
   'deployment-controller',

@@ -252,3 +252,47 @@ test('a local path comes with the claim’s first pod, on its node, and its node
   await eventually(async () => (await listItems(cluster, persistentVolumes)).length === 0);
   expect((await node.get('n1')).metadata.annotations?.[key]).toBeUndefined();
 });
+
+const podWithClaim = (name: string, claimName: string, nodeName?: string) =>
+  cluster.client.resource(pods).create({
+    metadata: { name, namespace },
+    spec: {
+      nodeName,
+      containers: [{ name: 'c', image: 'i' }],
+      volumes: [{ name: 'd', persistentVolumeClaim: { claimName } }],
+    },
+  });
+
+test('a pod protects its claim only when it has a node', async () => {
+  await create(claim('scheduled', '1Gi'), claim('stranded', '1Gi'));
+  await podWithClaim('scheduled', 'scheduled', 'n');
+  await podWithClaim('stranded', 'stranded');
+  await cluster.start([claimProtectionController()]);
+  for (const name of ['scheduled', 'stranded'])
+    await cluster.client.resource(persistentVolumeClaims).delete(name, { namespace });
+  const names = async () => (await listItems(cluster, persistentVolumeClaims)).map(({ metadata }) => metadata.name);
+  await eventually(async () => !(await names()).includes('stranded'));
+  expect(await names()).toEqual(['scheduled']);
+});
+
+test('a provisioned volume is marked as used when a pod has started, and one of an earlier version at once', async () => {
+  const provisioned = (name: string, more: Record<string, string> = {}): PersistentVolume => ({
+    ...volume(name, '1Gi', { claimRef: { namespace, name } }),
+    metadata: { name, annotations: { [volumeAnnotations.provisionedBy]: localPath.provisioner, ...more } },
+  });
+  const used = async (name: string) => (await getVolume(name)).metadata.annotations?.[localPath.usedAnnotation];
+  await podWithClaim('first', 'a-old-and-awaited', 'n');
+  const pod = await podWithClaim('user', 'b-new', 'n');
+  await create(
+    provisioned('a-old-and-awaited'),
+    provisioned('b-new', { [localPath.usedAnnotation]: 'false' }),
+    provisioned('c-old'),
+  );
+  await cluster.start([localPathProvisioner()]);
+  await expect.poll(() => used('c-old'), { timeout: 15_000 }).toBe('true');
+  expect([await used('a-old-and-awaited'), await used('b-new')]).toEqual([undefined, 'false']);
+
+  const container = { name: 'c', image: 'i', imageID: '', containerID: 'docker://1', ready: true, restartCount: 0 };
+  await cluster.client.resource(pods).updateStatus({ ...pod, status: { containerStatuses: [container] } });
+  await expect.poll(() => used('b-new'), { timeout: 15_000 }).toBe('true');
+});

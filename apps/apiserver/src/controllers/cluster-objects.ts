@@ -66,7 +66,8 @@ async function ensureServiceCidr(registry: ServerRegistry, cidr: string, now: Da
   const { group, version, plural } = serviceCidrs as Resource;
   const served = findServed(registry, group, version, plural);
   const present = served?.cache.get(serviceCidrName)?.object as ServiceCIDR | undefined;
-  if (served === undefined || isReady(present)) return;
+  // The controller-manager reports in the condition why a deleted ServiceCIDR is still there.
+  if (served === undefined || isReady(present) || present?.metadata.deletionTimestamp !== undefined) return;
   const options = { user: apiserverUser, now, dryRun: false, subresource: 'status' };
   try {
     await updateObject(registry, served, serviceCidrName, serviceCidrName, options, (old) => {

@@ -1,4 +1,4 @@
-import type { ObjectMeta } from '@wherry/apimachinery';
+import { exactInteger, jsonInteger, type ObjectMeta } from '@wherry/apimachinery';
 import {
   podTemplateHash,
   samePodTemplate,
@@ -10,6 +10,7 @@ import {
 } from '@wherry/api';
 import { controllerOf, controllerRef } from '../ownership/controller-ref.ts';
 import type { CreateStep, DeleteStep, PatchStep } from '../runner/plan.ts';
+import { compareRevisions, nextRevision } from './revision-number.ts';
 
 /** The kinds whose earlier templates are stored in ControllerRevisions. */
 export type RevisionedWorkload = DaemonSet | StatefulSet;
@@ -48,7 +49,8 @@ export function revisionHistoryOf(
   const known = kept.revisions.toSorted(byRevision);
   const collisionCount = (set.status?.collisionCount ?? 0) + (isNameTaken(set, kept.taken) ? 1 : 0);
   const last = known.at(-1);
-  const revision = (last?.revision ?? 0) + 1;
+  // Above 2^53 this is a bigint, which is only written to JSON.
+  const revision = jsonInteger(nextRevision(last === undefined ? 0n : exactInteger(last, 'revision'))) as number;
   const same = known.findLast((one) => revisionHasTemplate(one, set.spec.template));
   if (same === undefined) {
     const newest = newRevision(set, resource, hashLabel, revision);
@@ -145,5 +147,5 @@ function isNameTaken(set: RevisionedWorkload, taken: ControllerRevision | undefi
 
 function byRevision(a: ControllerRevision, b: ControllerRevision): number {
   const age = ({ metadata }: ControllerRevision): string => `${metadata.creationTimestamp ?? ''} ${metadata.name}`;
-  return a.revision - b.revision || (age(a) < age(b) ? -1 : 1);
+  return compareRevisions(exactInteger(a, 'revision'), exactInteger(b, 'revision')) || (age(a) < age(b) ? -1 : 1);
 }

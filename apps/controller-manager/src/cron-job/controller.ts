@@ -33,7 +33,8 @@ function cronJobOf(job: Job): string[] {
  * be older than the status.
  */
 async function unseen({ metadata, status }: CronJob, known: readonly Job[], live: LiveReader): Promise<Job[]> {
-  const missing = (status?.active ?? []).filter(({ uid }) => !known.some((job) => job.metadata.uid === uid));
+  const uids = new Set(known.map((job) => job.metadata.uid));
+  const missing = (status?.active ?? []).filter(({ uid }) => !uids.has(uid));
   const found = await Promise.all(
     missing.map(async ({ name = '', uid }) => {
       const job = await live.get(jobs, metadata.namespace, name);

@@ -9,7 +9,6 @@ export interface ScheduledTimes {
   readonly tooManyMissed: boolean;
 }
 
-const minuteMs = 60_000;
 /** Maximum number of missed times without a warning, as in upstream. It is enough for an hourly job over a weekend. */
 const maxMissed = 100;
 
@@ -32,20 +31,15 @@ export function scheduledTimesOf(
   return { at, next: after(at), tooManyMissed: missed > maxMissed };
 }
 
-/**
- * Finds the last scheduled time before now. Searches backwards in growing steps, because many times may have been
- * missed.
- */
+/** Finds the last scheduled time that is not after now. It halves the range, because many times may have been missed. */
 function latest(after: (time: number) => number, first: number, now: number): number {
-  for (let backMs = minuteMs; now - backMs > first; backMs *= 2) {
-    const found = after(now - backMs);
-    if (found <= now) return lastFrom(after, found, now);
+  let at = first;
+  // No time is scheduled between `end` and now.
+  for (let end = now; after(at) <= now; ) {
+    const middle = Math.floor((at + end) / 2);
+    const found = after(middle);
+    if (found <= now) at = found;
+    else end = middle;
   }
-  return lastFrom(after, first, now);
-}
-
-function lastFrom(after: (time: number) => number, from: number, now: number): number {
-  let at = from;
-  for (let next = after(at); next <= now; next = after(at)) at = next;
   return at;
 }

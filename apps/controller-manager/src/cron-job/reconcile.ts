@@ -7,7 +7,6 @@ import {
   type CronJob,
   type CronJobStatus,
   type Job,
-  type ObjectReference,
 } from '@wherry/api';
 import { formatTime, objectReference } from '@wherry/client';
 import { finishedCondition } from '../job/finished.ts';
@@ -48,10 +47,11 @@ export function reconcileCronJob(view: CronJobView, now: number): Plan<CronJobMe
   const say: Say = (type, reason, message) => events.push({ about: cronJob, type, reason, message });
   const active = activeJobs(view, say);
   const { next, scheduledAt, replaced = [] } = begin(cronJob, active, memory.since, now, say);
-  const left = active.filter((job) => !replaced.includes(job));
+  const left = replaced.length > 0 ? [] : active;
+  const references = new Map(cronJob.status?.active?.map((reference) => [reference.uid, reference]));
   const status: CronJobStatus = {
     ...cronJob.status,
-    active: left.length === 0 ? undefined : left.map((job) => referenceTo(job, cronJob)),
+    active: left.length === 0 ? undefined : left.map((job) => references.get(job.metadata.uid) ?? objectReference(job)),
     lastScheduleTime:
       scheduledAt === undefined || failure !== undefined ? cronJob.status?.lastScheduleTime : formatTime(scheduledAt),
     lastSuccessfulTime: lastSuccess(view),
@@ -89,10 +89,6 @@ function activeJobs({ cronJob, jobs }: CronJobView, say: Say): Job[] {
   }
   for (const { name = '' } of listed.values()) say('Normal', 'MissingJob', `Active job went missing: ${name}`);
   return active;
-}
-
-function referenceTo(job: Job, { status }: CronJob): ObjectReference {
-  return status?.active?.find(({ uid }) => uid === job.metadata.uid) ?? objectReference(job);
 }
 
 interface Beginning {

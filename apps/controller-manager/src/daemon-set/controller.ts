@@ -5,9 +5,10 @@ import { readRevisions } from '../controller-revision/read.ts';
 import { controlledOrMatchingObjects, ownerKeysOf } from '../ownership/candidates.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { nodeFitOf } from './placement.ts';
-import { reconcileDaemonSet, type DaemonSetMemory, type DaemonSetView } from './reconcile.ts';
+import { reconcileDaemonSet, type DaemonSetView } from './reconcile.ts';
+import type { BackOffMemory } from '../ownership/back-off.ts';
 
-export function daemonSetController(workers: number): Controller<DaemonSetView, DaemonSetMemory> {
+export function daemonSetController(workers: number): Controller<DaemonSetView, BackOffMemory> {
   return {
     name: 'daemonset-controller',
     component: 'daemonset-controller',

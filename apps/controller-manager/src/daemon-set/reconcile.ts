@@ -19,7 +19,14 @@ import { claimObjects } from '../ownership/claim.ts';
 import { createPod, deletePod } from '../ownership/pod-steps.ts';
 import { nextAvailableMs } from '../replica-set/status.ts';
 import type { Plan, PlannedEvent } from '../runner/plan.ts';
-import { hasBackOffExpired, nextBackOff, remainingBackOffMs, type BackOff } from './back-off.ts';
+import {
+  currentBackOffs,
+  nextBackOff,
+  remainingBackOffMs,
+  type BackOff,
+  type BackOffMemory,
+} from '../ownership/back-off.ts';
+import { limitBurst } from '../ownership/burst.ts';
 import { podPlacementOf, type NodePods } from './placement.ts';
 import { revisionHashLabel, hasCurrentTemplate, daemonPodFor } from './pod.ts';
 import { allowsSurge, nextRollingUpdateStep } from './rolling-update.ts';
@@ -31,24 +38,14 @@ export interface DaemonSetView {
   /** The pods that the DaemonSet owns or may adopt. */
   readonly pods: readonly Pod[];
   readonly kept: ExistingRevisions;
-  readonly memory: DaemonSetMemory | undefined;
-}
-
-export interface DaemonSetMemory {
-  /**
-   * The generation of the DaemonSet to which `backOffs` belongs. After a change of the spec, pods are replaced without
-   * delay.
-   */
-  readonly generation: number | undefined;
-  /** Delays before failed pods are replaced, by node name. */
-  readonly backOffs: Readonly<Record<string, BackOff>>;
+  readonly memory: BackOffMemory | undefined;
 }
 
 /** Maximum number of pods that one reconcile creates or deletes. */
 const burstReplicas = 250;
 
 /** Keeps one pod on each node that fits the DaemonSet, and replaces pods with an old template step by step. */
-export function reconcileDaemonSet(view: DaemonSetView, now: number): Plan<DaemonSetMemory> {
+export function reconcileDaemonSet(view: DaemonSetView, now: number): Plan<BackOffMemory> {
   const { set, nodes, kept } = view;
   // The revisions may already be deleted, so the pods cannot be compared with them.
   if (set.metadata.deletionTimestamp !== undefined) return {};
@@ -76,7 +73,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): Plan<Daemo
     create: [
       ...history.create,
       ...step.create
-        .slice(0, burstReplicas)
+        .slice(0, limitBurst(Math.min(step.create.length, burstReplicas), set.spec.template))
         .map((name) => createPod(set, daemonPodFor(set, name, hashOf(history.newest)))),
     ],
     delete: [
@@ -88,7 +85,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): Plan<Daemo
       : [{ resource: 'daemonsets.apps', object: { ...set, status } as DaemonSet }],
     events: step.events,
     requeueAfterMs: waits.length === 0 ? undefined : Math.min(...waits),
-    remember: { generation: set.metadata.generation, backOffs: step.backOffs },
+    remember: { generation: set.metadata.generation, backOffs: Object.fromEntries(step.backOffs) },
   };
 }
 
@@ -97,7 +94,7 @@ class Step {
   readonly create: string[] = [];
   readonly delete: Pod[] = [];
   readonly events: PlannedEvent[] = [];
-  readonly backOffs: Record<string, BackOff>;
+  readonly backOffs: Map<string, BackOff>;
   /** Time until the next failed pod may be replaced. */
   waitMs: number | undefined;
   readonly #set: DaemonSet;
@@ -108,8 +105,7 @@ class Step {
     this.#set = set;
     this.#isNew = isNew;
     this.#now = now;
-    const known = memory?.generation === set.metadata.generation ? Object.entries(memory?.backOffs ?? {}) : [];
-    this.backOffs = Object.fromEntries(known.filter(([, backOff]) => !hasBackOffExpired(backOff, now)));
+    this.backOffs = currentBackOffs(memory, set.metadata.generation, now);
   }
 
   get isIdle(): boolean {
@@ -143,12 +139,12 @@ class Step {
     const { namespace, name } = pod.metadata;
     const hasFailed = pod.status?.phase === 'Failed';
     if (hasFailed) {
-      const waitMs = remainingBackOffMs(this.backOffs[node], this.#now);
+      const waitMs = remainingBackOffMs(this.backOffs.get(node), this.#now);
       if (waitMs > 0) {
         this.waitMs = Math.min(this.waitMs ?? Infinity, waitMs);
         return;
       }
-      this.backOffs[node] = nextBackOff(this.backOffs[node], this.#now);
+      this.backOffs.set(node, nextBackOff(this.backOffs.get(node), this.#now));
     }
     const [type, reason, what, how] = hasFailed
       ? (['Warning', 'FailedDaemonPod', 'failed', 'kill'] as const)

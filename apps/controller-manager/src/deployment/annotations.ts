@@ -1,5 +1,6 @@
 import type { Deployment, ReplicaSet } from '@wherry/api';
-import { maxSurge } from './bounds.ts';
+import { maxInt32, maxPods } from './bounds.ts';
+import { parseRevision } from '../controller-revision/revision-number.ts';
 
 export const revisionAnnotation = 'deployment.kubernetes.io/revision';
 const historyAnnotation = 'deployment.kubernetes.io/revision-history';
@@ -18,8 +19,8 @@ const maxHistoryLength = 2000;
 export type Annotations = Record<string, string>;
 
 /** Returns the revision number of a Deployment or ReplicaSet, or 0 if it has no revision annotation. */
-export function revisionOf(object: { metadata: { annotations?: Annotations | undefined } }): number {
-  return integer(object.metadata.annotations?.[revisionAnnotation]) ?? 0;
+export function revisionOf(object: { metadata: { annotations?: Annotations | undefined } }): bigint {
+  return parseRevision(object.metadata.annotations?.[revisionAnnotation]);
 }
 export function desiredReplicas(set: ReplicaSet): number | undefined {
   return integer(set.metadata.annotations?.[desiredAnnotation]);
@@ -34,7 +35,7 @@ export function withReplicasAnnotations(annotations: Annotations | undefined, de
   return {
     ...annotations,
     [desiredAnnotation]: String(replicas),
-    [maxAnnotation]: String(replicas + maxSurge(deployment)),
+    [maxAnnotation]: String(maxPods(deployment)),
   };
 }
 
@@ -45,14 +46,14 @@ export function withReplicasAnnotations(annotations: Annotations | undefined, de
 export function newReplicaSetAnnotations(
   deployment: Deployment,
   old: Annotations | undefined,
-  newRevision: number,
+  newRevision: bigint,
 ): Annotations {
   const result: Annotations = { ...old };
   for (const [name, value] of Object.entries(deployment.metadata.annotations ?? {})) {
     if (!ownAnnotations.has(name)) result[name] = value;
   }
   const oldRevision = result[revisionAnnotation];
-  if ((integer(oldRevision) ?? 0) < newRevision) {
+  if (parseRevision(oldRevision) < newRevision) {
     result[revisionAnnotation] = String(newRevision);
     if (oldRevision !== undefined) result[historyAnnotation] = history(result[historyAnnotation], oldRevision);
   }
@@ -61,11 +62,13 @@ export function newReplicaSetAnnotations(
 
 function history(text: string | undefined, revision: string): string {
   if (text === undefined || text === '') return revision;
-  const revisions = [...text.split(','), revision];
-  while (revisions.join(',').length > maxHistoryLength) revisions.shift();
-  return revisions.join(',');
+  const all = `${text},${revision}`;
+  if (all.length <= maxHistoryLength) return all;
+  const comma = all.indexOf(',', all.length - maxHistoryLength - 1);
+  return comma === -1 ? '' : all.slice(comma + 1);
 }
 
+/** Parses a number of replicas. */
 function integer(text: string | undefined): number | undefined {
-  return text !== undefined && /^-?\d+$/.test(text) ? Number(text) : undefined;
+  return text !== undefined && /^\d+$/.test(text) && Number(text) <= maxInt32 ? Number(text) : undefined;
 }

@@ -1,5 +1,13 @@
 import type { Deployment } from '@wherry/api';
 
+/** The largest number that the fields for replicas can hold. */
+export const maxInt32 = 2 ** 31 - 1;
+
+/** The number of pods that a Deployment may have during a rolling update. */
+export function maxPods(deployment: Deployment): number {
+  return Math.min((deployment.spec.replicas ?? 1) + maxSurge(deployment), maxInt32);
+}
+
 /** The number of pods that a rolling update may have in addition to the replicas. */
 export function maxSurge(deployment: Deployment): number {
   return usesRollingUpdate(deployment) ? fenceposts(deployment).surge : 0;

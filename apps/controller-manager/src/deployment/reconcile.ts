@@ -21,6 +21,7 @@ import {
   isDeploymentComplete,
   rolloutStatus,
 } from './status.ts';
+import { compareRevisions, nextRevision, parseRevision } from '../controller-revision/revision-number.ts';
 
 export interface DeploymentView {
   readonly deployment: Deployment;
@@ -67,7 +68,7 @@ class Step {
   readonly #updates: UpdateStep[] = [];
   readonly #deletes: DeleteStep[] = [];
   readonly #events: PlannedEvent[] = [];
-  #revision: number | undefined;
+  #revision: bigint | undefined;
 
   constructor(view: DeploymentView, now: number) {
     this.#view = view;
@@ -130,7 +131,7 @@ class Step {
     const limit = this.deployment.spec.revisionHistoryLimit;
     if (limit === undefined || limit === 2 ** 31 - 1) return;
     const kept = this.oldSets.filter((set) => set.metadata.deletionTimestamp === undefined);
-    const oldest = kept.toSorted((a, b) => revisionOf(a) - revisionOf(b));
+    const oldest = kept.toSorted((a, b) => compareRevisions(revisionOf(a), revisionOf(b)));
     for (const set of oldest.slice(0, Math.max(0, kept.length - limit))) {
       const { generation = 0, namespace, name, uid } = set.metadata;
       if (specReplicas(set) !== 0 || (set.status?.replicas ?? 0) !== 0) continue;
@@ -197,7 +198,7 @@ class Step {
     ) {
       this.#updateSet(set, annotations, { ...set.spec, minReadySeconds });
     }
-    this.#revision = Number(annotations[revisionAnnotation]);
+    this.#revision = parseRevision(annotations[revisionAnnotation]);
     if (
       hasProgressDeadline(this.deployment) &&
       getCondition(this.deployment.status?.conditions, 'Progressing') === undefined
@@ -206,8 +207,8 @@ class Step {
     }
   }
 
-  #nextRevision(): number {
-    return Math.max(0, ...this.oldSets.map(revisionOf)) + 1;
+  #nextRevision(): bigint {
+    return nextRevision(this.oldSets.map(revisionOf).reduce((a, b) => (a > b ? a : b), 0n));
   }
 
   /** Whether pods of old ReplicaSets, or pods without a ReplicaSet, are still running. */

@@ -1,6 +1,6 @@
 import type { Deployment, ReplicaSet } from '@wherry/api';
 import { desiredReplicas, maxReplicas } from './annotations.ts';
-import { usesRollingUpdate, maxSurge, maxUnavailable } from './bounds.ts';
+import { maxPods, usesRollingUpdate, maxSurge, maxUnavailable } from './bounds.ts';
 import { byCreation, bySizeNewer, bySizeOlder, hasReplicas, specReplicas, sumReplicas } from './sets.ts';
 
 /** A ReplicaSet and its new number of replicas. */
@@ -110,7 +110,7 @@ function isSaturated(deployment: Deployment, set: ReplicaSet): boolean {
 
 function share(deployment: Deployment, active: readonly ReplicaSet[]): ReplicaSetScaling[] {
   const wanted = deployment.spec.replicas ?? 1;
-  const allowed = wanted > 0 ? wanted + maxSurge(deployment) : 0;
+  const allowed = wanted > 0 ? maxPods(deployment) : 0;
   const toAdd = allowed - sumReplicas(active);
   const ordered = active.toSorted(toAdd < 0 ? bySizeOlder : bySizeNewer);
   const shares = new Map<ReplicaSet, number>();
@@ -137,5 +137,5 @@ function fractionOf(deployment: Deployment, set: ReplicaSet): number {
   if (wanted === 0) return -specReplicas(set);
   const before = maxReplicas(set) ?? deployment.status?.replicas ?? 0;
   if (before === 0) return 0;
-  return Math.round((specReplicas(set) * (wanted + maxSurge(deployment))) / before) - specReplicas(set);
+  return Math.round((specReplicas(set) * maxPods(deployment)) / before) - specReplicas(set);
 }

@@ -5,7 +5,7 @@ import {
   type DeploymentStatus,
   type ReplicaSet,
 } from '@wherry/api';
-import { maxUnavailable } from './bounds.ts';
+import { maxInt32, maxUnavailable } from './bounds.ts';
 import { deploymentCondition, removeCondition, setCondition } from './conditions.ts';
 import { sumReplicas, sumStatusReplicas } from './sets.ts';
 
@@ -33,7 +33,7 @@ export function calculateStatus(
     updatedReplicas: omitZero(newSet?.status?.replicas ?? 0),
     readyReplicas: omitZero(sumStatusReplicas(sets, 'readyReplicas')),
     availableReplicas: omitZero(available),
-    unavailableReplicas: omitZero(Math.max(0, sumReplicas(sets) - available)),
+    unavailableReplicas: omitZero(Math.min(Math.max(0, sumReplicas(sets) - available), maxInt32)),
     terminatingReplicas: sumStatusReplicas(sets, 'terminatingReplicas'),
     collisionCount: deployment.status?.collisionCount,
     conditions: setCondition(deployment.status?.conditions, availability),
@@ -89,7 +89,7 @@ export function progressDeadlineCheckMs(
 /** Whether the Deployment has a progress deadline. The largest 32-bit integer disables it. */
 export function hasProgressDeadline(deployment: Deployment): boolean {
   const seconds = deployment.spec.progressDeadlineSeconds;
-  return seconds !== undefined && seconds !== 2 ** 31 - 1;
+  return seconds !== undefined && seconds !== maxInt32;
 }
 
 /** Returns undefined for 0, because upstream's type omits zeros. */

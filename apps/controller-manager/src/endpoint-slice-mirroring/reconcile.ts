@@ -39,8 +39,9 @@ export function reconcileMirroredSlices({ service, endpoints, slices, maxPerSubs
   const update: UpdateStep[] = [];
   const { name, namespace } = endpoints.metadata;
   const mirrored = mirroredMetadata(endpoints);
+  const byGroup = Map.groupBy(rest, (slice) => groupKey(slice.addressType, slice.ports));
   for (const [key, { addressType, ports, wanted }] of groupsOf(endpoints, maxPerSubset)) {
-    const own = [...rest].filter((slice) => groupKey(slice.addressType, slice.ports) === key);
+    const own = byGroup.get(key) ?? [];
     for (const { slice, endpoints: content, changed } of distributeEndpoints(own, wanted, maxPerSubset)) {
       if (content.length === 0) continue;
       const before = slice?.metadata ?? { generateName: `${name}-`, namespace };
@@ -90,9 +91,10 @@ function groupsOf({ subsets = [] }: Endpoints, maxPerSubset: number): Map<string
       ...addresses.map((address) => endpointOf(address, true)),
       ...notReadyAddresses.map((address) => endpointOf(address, false)),
     ];
+    const keys = { IPv4: groupKey('IPv4', ports), IPv6: groupKey('IPv6', ports) };
     for (const endpoint of all.slice(0, maxPerSubset)) {
       const addressType = endpoint.addresses[0]?.includes(':') === true ? 'IPv6' : 'IPv4';
-      const key = groupKey(addressType, ports);
+      const key = keys[addressType];
       const group = groups.get(key) ?? { addressType, ports, wanted: [] };
       group.wanted.push(endpoint);
       groups.set(key, group);

@@ -1,5 +1,5 @@
 import { isPodReady, type Endpoint, type EndpointSlicePort, type Node, type Pod, type Service } from '@wherry/api';
-import { endpointHostname, isHeadless, targetPort } from '../endpoints/endpoint-pods.ts';
+import { endpointHostname } from '../endpoints/endpoint-pods.ts';
 
 export type AddressType = 'IPv4' | 'IPv6';
 
@@ -32,25 +32,6 @@ export function endpointOf(
     targetRef: { kind: 'Pod', namespace, name, uid },
     zone: node?.metadata.labels?.['topology.kubernetes.io/zone'],
   };
-}
-
-/** Returns the ports of a pod's endpoint. Returns undefined for a Service without ports, unless it is headless. */
-export function endpointPortsOf(service: Service, pod: Pod): EndpointSlicePort[] | undefined {
-  const ports = service.spec.ports ?? [];
-  if (ports.length === 0) return isHeadless(service) ? [] : undefined;
-  const found: EndpointSlicePort[] = [];
-  for (const port of ports) {
-    const number = targetPort(pod, port);
-    if (number === undefined) continue;
-    // In upstream's type, the name is a pointer to an empty string if the port has no name.
-    found.push({
-      name: port.name ?? '',
-      port: number,
-      protocol: port.protocol ?? 'TCP',
-      appProtocol: port.appProtocol,
-    });
-  }
-  return found;
 }
 
 /** Returns a key that identifies an endpoint. It does not depend on the conditions of the endpoint. */

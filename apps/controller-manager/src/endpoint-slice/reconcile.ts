@@ -9,12 +9,18 @@ import {
   type Service,
 } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { hasSelector, isHeadless, canBeEndpoint } from '../endpoints/endpoint-pods.ts';
+import {
+  groupByTargetPorts,
+  needsEndpoints,
+  hasSelector,
+  isHeadless,
+  canBeEndpoint,
+} from '../endpoints/endpoint-pods.ts';
 import { controllerRef } from '../ownership/controller-ref.ts';
 import { serviceNameLabel } from '../runner/indexes.ts';
 import type { CreateStep, DeleteStep, Plan, UpdateStep } from '../runner/plan.ts';
 import { distributeEndpoints } from './distribute.ts';
-import { addressTypes, endpointOf, endpointPortsKey, endpointPortsOf, type AddressType } from './endpoint.ts';
+import { addressTypes, endpointOf, endpointPortsKey, type AddressType } from './endpoint.ts';
 
 export interface EndpointSliceView {
   readonly service: Service;
@@ -53,7 +59,7 @@ export function reconcileEndpointSlices(view: EndpointSliceView, now: number): P
     draftOfType(view, type, slices, draft);
   }
   for (const slice of view.slices) if (!types.includes(slice.addressType as AddressType)) draft.remove(slice);
-  const strangers = view.pods.some((pod) => pod.spec.nodeName !== undefined && !view.nodes.has(pod.spec.nodeName));
+  const strangers = view.pods.some((pod) => canBeEndpoint(pod, true) && hasUnknownNode(pod, view.nodes));
   return {
     create: draft.creates,
     update: draft.updates,
@@ -65,8 +71,9 @@ export function reconcileEndpointSlices(view: EndpointSliceView, now: number): P
 function draftOfType(view: EndpointSliceView, type: AddressType, slices: readonly EndpointSlice[], draft: Draft): void {
   const groups = groupByPorts(view, type);
   const rest = new Set(slices);
+  const byPorts = Map.groupBy(slices, (slice) => endpointPortsKey(slice.ports));
   for (const [key, { ports, endpoints }] of groups) {
-    const own = slices.filter((slice) => endpointPortsKey(slice.ports) === key);
+    const own = byPorts.get(key) ?? [];
     for (const slice of own) rest.delete(slice);
     for (const { slice, endpoints: content, changed } of distributeEndpoints(
       own,
@@ -92,20 +99,23 @@ function draftOfType(view: EndpointSliceView, type: AddressType, slices: readonl
 
 function groupByPorts({ service, pods, nodes }: EndpointSliceView, type: AddressType): Map<string, Group> {
   const groups = new Map<string, Group>();
-  for (const pod of pods) {
-    if (!canBeEndpoint(pod, true)) continue;
-    const { nodeName } = pod.spec;
-    const node = nodeName === undefined ? undefined : nodes.get(nodeName);
-    if (nodeName !== undefined && node === undefined) continue;
-    const ports = endpointPortsOf(service, pod);
-    const endpoint = endpointOf(service, pod, node, type);
-    if (ports === undefined || endpoint === undefined) continue;
+  if (!needsEndpoints(service)) return groups;
+  const serving = pods.filter((pod) => canBeEndpoint(pod, true) && !hasUnknownNode(pod, nodes));
+  for (const same of groupByTargetPorts(service, serving)) {
+    const endpoints = same.pods.flatMap(
+      (pod) => endpointOf(service, pod, nodes.get(pod.spec.nodeName ?? ''), type) ?? [],
+    );
+    if (endpoints.length === 0) continue;
+    // In upstream's type, the name is a pointer to an empty string if the port has no name.
+    const ports = same.ports.map((port) => ({ ...port, name: port.name ?? '' }));
     const key = endpointPortsKey(ports);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, { ports, endpoints: [endpoint] });
-    else group.endpoints.push(endpoint);
+    groups.set(key, { ports, endpoints: [...(groups.get(key)?.endpoints ?? []), ...endpoints] });
   }
   return groups;
+}
+
+function hasUnknownNode({ spec: { nodeName } }: Pod, nodes: EndpointSliceView['nodes']): boolean {
+  return nodeName !== undefined && !nodes.has(nodeName);
 }
 
 class Draft {

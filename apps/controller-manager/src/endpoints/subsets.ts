@@ -6,11 +6,10 @@ import {
   type Pod,
   type Service,
 } from '@wherry/api';
-import { endpointHostname, isHeadless, canBeEndpoint, targetPort } from './endpoint-pods.ts';
+import { endpointHostname, canBeEndpoint, groupByTargetPorts, needsEndpoints } from './endpoint-pods.ts';
 
 interface Entry {
   readonly address: EndpointAddress;
-  readonly port: EndpointPort | undefined;
   readonly ready: boolean;
 }
 
@@ -19,16 +18,37 @@ interface Entry {
  * RepackSubsets.
  */
 export function endpointSubsets(service: Service, pods: readonly Pod[]): EndpointSubset[] {
+  if (!needsEndpoints(service)) return [];
   const tolerant = service.spec.publishNotReadyAddresses === true;
-  const entries: Entry[] = [];
-  for (const pod of pods) {
-    if (!canBeEndpoint(pod, tolerant)) continue;
-    const address = addressOf(service, pod);
-    if (address === undefined) continue;
-    const ready = tolerant || isPodReady(pod);
-    for (const port of portsOf(service, pod)) entries.push({ address, port, ready });
-  }
-  return repack(entries);
+  const serving = pods.filter((pod) => canBeEndpoint(pod, tolerant) && addressOf(service, pod) !== undefined);
+  const groups = groupByTargetPorts(service, serving);
+  const subsetOf = (members: readonly Pod[], ports: EndpointPort[]): EndpointSubset => {
+    const entries = members
+      .map(
+        (pod): Entry => ({ address: addressOf(service, pod) as EndpointAddress, ready: tolerant || isPodReady(pod) }),
+      )
+      .toSorted((a, b) => compare(addressKey(a), addressKey(b)));
+    const addresses = (ready: boolean) =>
+      entries.filter((entry) => entry.ready === ready).map(({ address }) => address);
+    return subset(
+      addresses(true),
+      addresses(false),
+      ports.toSorted((a, b) => compare(portKey(a), portKey(b))),
+    );
+  };
+  if ((service.spec.ports ?? []).length === 0) return serving.length === 0 ? [] : [subsetOf(serving, [])];
+  const uses = groups.flatMap(({ ports }, group) => ports.map((port) => ({ port, group })));
+  const shared = [...Map.groupBy(uses, ({ port }) => JSON.stringify(port)).values()];
+  return [...Map.groupBy(shared, (users) => users.map(({ group }) => group).join()).values()]
+    .map((same) =>
+      subsetOf(
+        (same[0] ?? []).flatMap(({ group }) => groups[group]?.pods ?? []),
+        same.flatMap(([first]) => first?.port ?? []),
+      ),
+    )
+    .map((one) => ({ one, order: JSON.stringify(one.ports) }))
+    .toSorted((a, b) => compare(a.order, b.order))
+    .map(({ one }) => one);
 }
 
 /** Limits the number of addresses. Omits addresses that are not ready first. `over` is true if any were omitted. */
@@ -74,38 +94,6 @@ function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
   };
 }
 
-function portsOf(service: Service, pod: Pod): (EndpointPort | undefined)[] {
-  const ports = service.spec.ports ?? [];
-  if (ports.length === 0) return isHeadless(service) ? [undefined] : [];
-  const found: EndpointPort[] = [];
-  for (const port of ports) {
-    const number = targetPort(pod, port);
-    if (number === undefined) continue;
-    found.push({ name: port.name, port: number, protocol: port.protocol ?? 'TCP', appProtocol: port.appProtocol });
-  }
-  return found;
-}
-
-function repack(entries: readonly Entry[]): EndpointSubset[] {
-  const byPort = new Map<string, Entry[]>();
-  for (const entry of entries) push(byPort, JSON.stringify(entry.port ?? null), entry);
-  const byAddresses = new Map<string, Entry[][]>();
-  for (const group of byPort.values()) {
-    const sorted = group.toSorted((a, b) => compare(addressKey(a), addressKey(b)));
-    push(byAddresses, sorted.map(addressKey).join('\n'), sorted);
-  }
-  const subsets = [...byAddresses.values()].map((groups) => {
-    const addresses = groups[0] ?? [];
-    const ports = groups.flatMap((group) => group[0]?.port ?? []).toSorted((a, b) => compare(portKey(a), portKey(b)));
-    return subset(
-      addresses.filter((entry) => entry.ready).map((entry) => entry.address),
-      addresses.filter((entry) => !entry.ready).map((entry) => entry.address),
-      ports,
-    );
-  });
-  return subsets.toSorted((a, b) => compare(JSON.stringify(a.ports ?? []), JSON.stringify(b.ports ?? [])));
-}
-
 function subset(
   addresses: EndpointAddress[],
   notReadyAddresses: EndpointAddress[],
@@ -116,12 +104,6 @@ function subset(
     notReadyAddresses: notReadyAddresses.length === 0 ? undefined : notReadyAddresses,
     ports: ports === undefined || ports.length === 0 ? undefined : ports,
   };
-}
-
-function push<V>(map: Map<string, V[]>, key: string, value: V): void {
-  const list = map.get(key);
-  if (list === undefined) map.set(key, [value]);
-  else list.push(value);
 }
 
 function addressKey({ address, ready }: Entry): string {

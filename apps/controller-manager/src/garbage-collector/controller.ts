@@ -44,7 +44,7 @@ export function garbageCollector(workers: number): Controller<GarbageCollectorVi
 class Graph {
   readonly #byName = new Map<string, Resource>();
   readonly #byKind = new Map<string, Resource>();
-  /** Uids of deleted owners, to avoid repeated requests. A uid is never used again. */
+  /** Deleted owners, to avoid repeated requests. The uid alone is not enough, because a reference may give it another name. */
   readonly #absent = new Set<string>();
 
   inputsOf({ resources }: DiscoveredResources): ControllerInput[] {
@@ -88,8 +88,9 @@ class Graph {
       for (const item of this.#dependents(falls, cache)) woken.add(`${item.resource}|${keyOf(item.object)}`);
     }
     // An owner may wait for the deletion of this object.
+    const kept = new Set(object?.metadata.ownerReferences?.map((reference) => JSON.stringify(reference)));
     for (const reference of old?.metadata.ownerReferences ?? []) {
-      if (object?.metadata.ownerReferences?.some((one) => deepEqual(one, reference)) === true) continue;
+      if (kept.has(JSON.stringify(reference))) continue;
       const owner = this.#byKind.get(`${reference.apiVersion} ${reference.kind}`);
       if (owner !== undefined) woken.add(`${resourceName(owner)}|${ownerKey(owner, reference, old as KubeObject)}`);
     }
@@ -119,7 +120,8 @@ class Graph {
     const cached = cache.get(kind, ownerKey(kind, reference, object));
     if (cached?.metadata.uid === reference.uid) return isDeletedInForeground(cached) ? 'waiting' : 'solid';
     if (cache.byIndex(kind, 'uid', reference.uid).some((found) => isElsewhere(found, object))) return 'elsewhere';
-    if (this.#absent.has(reference.uid)) return 'absent';
+    const id = `${resourceName(kind)} ${ownerKey(kind, reference, object)} ${reference.uid}`;
+    if (this.#absent.has(id)) return 'absent';
     // The cache may not have the owner yet, so the apiserver is asked.
     const found = await live.get(kind, kind.namespaced ? object.metadata.namespace : undefined, reference.name);
     if (found?.metadata.uid === reference.uid) {
@@ -127,17 +129,17 @@ class Graph {
       // If the kind is not watched yet, the deletion of the owner would go unnoticed.
       return cache.isWatching(kind) ? 'solid' : 'unknown';
     }
-    this.#remember(reference.uid);
+    this.#remember(id);
     return 'absent';
   }
 
-  #remember(uid: string): void {
+  #remember(id: string): void {
     if (this.#absent.size >= maxAbsent)
       for (const oldest of this.#absent) {
         this.#absent.delete(oldest);
         break;
       }
-    this.#absent.add(uid);
+    this.#absent.add(id);
   }
 }
 

@@ -10,6 +10,7 @@ import { parseDuration } from '@wherry/daemon';
 import type { LiveReader } from '../runner/controller.ts';
 import { resourceName } from '../runner/resource-name.ts';
 import type { MetricResult, PodMetric } from './metric-result.ts';
+import { pathSegment } from '@wherry/client';
 
 /** A PodMetricsList of the API metrics.k8s.io/v1beta1. */
 interface PodMetricsList {
@@ -40,48 +41,49 @@ const defaultWindowMs = 60_000;
 
 /**
  * Reads all metrics of an autoscaler from the metrics APIs, in the order of `metrics`. If a metric cannot be read, its
- * entry contains the error.
+ * entry contains the error. The requests run one after another, because the number of metrics has no limit.
  */
-export function readMetrics(
+export async function readMetrics(
   metrics: readonly MetricSpec[],
   namespace: string,
   podSelector: string,
   live: LiveReader,
 ): Promise<MetricResult[]> {
   let usage: Promise<PodMetricsList> | undefined;
-  const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${encodeURIComponent(namespace)}/pods`;
+  const path = `/apis/metrics.k8s.io/v1beta1/namespaces/${pathSegment(namespace)}/pods`;
   const usageOfPods = (): Promise<PodMetricsList> => (usage ??= live.read(path, { labelSelector: podSelector }));
-  return Promise.all(
-    metrics.map(async ({ resource, containerResource, pods, object, external }): Promise<MetricResult> => {
-      if (resource !== undefined || containerResource !== undefined) {
-        const { name = '' } = resource ?? containerResource ?? {};
-        return tried('resource', 'pods.metrics.k8s.io', async () =>
-          ofResource(await usageOfPods(), name, containerResource?.container),
-        );
-      }
-      if (pods !== undefined) {
-        const { name, selector } = pods.metric;
-        return tried('custom', `pods.${customGroup} *`, async () => {
-          const query = { labelSelector: podSelector, metricLabelSelector: queryOf(selector) };
-          return ofPods(await live.read(await customPath(live, namespace, ['pods', '*', name]), query));
-        });
-      }
-      if (object !== undefined) {
-        const { describedObject, metric } = object;
-        return tried('custom', `${describedObject.kind}.${customGroup} ${describedObject.name}`, async () => {
-          const parts = [...(await pathOf(describedObject, live)), metric.name];
-          const query = { metricLabelSelector: queryOf(metric.selector) };
-          return ofObject(await live.read(await customPath(live, namespace, parts), query));
-        });
-      }
-      const { name = '', selector } = external?.metric ?? {};
-      return tried('external', `${name}.external.metrics.k8s.io`, async () => {
-        const inside = `namespaces/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}`;
-        const query = { labelSelector: queryOf(selector) };
-        return ofSeries(await live.read(`/apis/external.metrics.k8s.io/v1beta1/${inside}`, query));
+  const read = ({ resource, containerResource, pods, object, external }: MetricSpec): Promise<MetricResult> => {
+    if (resource !== undefined || containerResource !== undefined) {
+      const { name = '' } = resource ?? containerResource ?? {};
+      return tried('resource', 'pods.metrics.k8s.io', async () =>
+        ofResource(await usageOfPods(), name, containerResource?.container),
+      );
+    }
+    if (pods !== undefined) {
+      const { name, selector } = pods.metric;
+      return tried('custom', `pods.${customGroup} *`, async () => {
+        const query = { labelSelector: podSelector, metricLabelSelector: queryOf(selector) };
+        return ofPods(await live.read(await customPath(live, namespace, ['pods', '*', name]), query));
       });
-    }),
-  );
+    }
+    if (object !== undefined) {
+      const { describedObject, metric } = object;
+      return tried('custom', `${describedObject.kind}.${customGroup} ${describedObject.name}`, async () => {
+        const parts = [...(await pathOf(describedObject, live)), metric.name];
+        const query = { metricLabelSelector: queryOf(metric.selector) };
+        return ofObject(await live.read(await customPath(live, namespace, parts), query));
+      });
+    }
+    const { name = '', selector } = external?.metric ?? {};
+    return tried('external', `${name}.external.metrics.k8s.io`, async () => {
+      const inside = `namespaces/${pathSegment(namespace)}/${pathSegment(name)}`;
+      const query = { labelSelector: queryOf(selector) };
+      return ofSeries(await live.read(`/apis/external.metrics.k8s.io/v1beta1/${inside}`, query));
+    });
+  };
+  const results: MetricResult[] = [];
+  for (const metric of metrics) results.push(await read(metric));
+  return results;
 }
 
 async function tried(api: string, asked: string, read: () => Promise<MetricResult | undefined>): Promise<MetricResult> {
@@ -103,7 +105,7 @@ async function customPath(live: LiveReader, namespace: string, parts: readonly s
   if (served.length === 0) throw new Error(`no custom metrics API (${customGroup}) registered`);
   const version = served.find((one) => knownCustomVersions.includes(one));
   if (version === undefined) throw new Error('no known available metric versions found');
-  return `/apis/${version}/namespaces/${[namespace, ...parts].map(encodeURIComponent).join('/')}`;
+  return `/apis/${version}/namespaces/${[namespace, ...parts].map(pathSegment).join('/')}`;
 }
 
 /**

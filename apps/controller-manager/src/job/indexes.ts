@@ -40,7 +40,14 @@ export function countIndexes(indexes: CompletionIndexes): number {
 }
 
 export function hasIndex(indexes: CompletionIndexes, index: number): boolean {
-  return indexes.some(([from, to]) => from <= index && index <= to);
+  for (let low = 0, high = indexes.length - 1; low <= high; ) {
+    const middle = (low + high) >>> 1;
+    const [from, to] = indexes[middle] as Interval;
+    if (index < from) high = middle - 1;
+    else if (index > to) low = middle + 1;
+    else return true;
+  }
+  return false;
 }
 
 /** Returns the number of indexes that are in both lists. */

@@ -6,6 +6,7 @@ import { countIndexes, freeIndexes, mergeIndexes } from './indexes.ts';
 import { newIndexedPod, newJobPod } from './new-pod.ts';
 import { completionIndex, indexesOfPods, isIndexed, replacesOnlyFailed } from './pod-facts.ts';
 import type { JobState } from './job-state.ts';
+import { limitBurst } from '../ownership/burst.ts';
 
 export interface PodChanges {
   readonly create: readonly Pod[];
@@ -42,7 +43,7 @@ export function podChangesOf(
   const waitMs = job.spec.backoffLimitPerIndex === undefined ? jobBackOffMs(memory, now) : 0;
   if (waitMs > 0) return { ...nothing, waitMs };
   if (isIndexed(job)) return newIndexes(state, occupied, missing, now);
-  return { ...nothing, create: Array.from({ length: missing }, () => newJobPod(job)) };
+  return { ...nothing, create: Array.from({ length: limitBurst(missing, job.spec.template) }, () => newJobPod(job)) };
 }
 
 function wantedPods({ job: { spec }, succeeded, active }: JobState): number {
@@ -62,7 +63,7 @@ function surplus({ job, active }: JobState, count: number, now: number): Pod[] {
   const best = new Map(ranked.map((pod) => [completionIndex(job, pod), pod]));
   best.delete(undefined);
   const useful = ranked.filter((pod) => best.get(completionIndex(job, pod)) === pod);
-  const useless = ranked.filter((pod) => !useful.includes(pod));
+  const useless = ranked.filter((pod) => best.get(completionIndex(job, pod)) !== pod);
   return [...useless, ...useful.slice(0, Math.max(0, count - useless.length))];
 }
 
@@ -70,12 +71,13 @@ function newIndexes(state: JobState, occupied: readonly Pod[], count: number, no
   const { job, succeededIndexes, failedIndexes, lastFailures } = state;
   const taken = mergeIndexes(succeededIndexes, failedIndexes, indexesOfPods(job, occupied));
   const create: Pod[] = [];
+  const burst = limitBurst(count, job.spec.template);
   let leastMs = Infinity;
   for (const index of freeIndexes(taken, count, job.spec.completions ?? 0)) {
     const last = lastFailures.get(index);
     const waitMs = last === undefined ? 0 : indexBackOffMs(last, now);
     if (waitMs > 0) leastMs = Math.min(leastMs, waitMs);
-    else create.push(newIndexedPod(job, index, last));
+    else if (create.length < burst) create.push(newIndexedPod(job, index, last));
   }
   return { ...nothing, create, waitMs: leastMs };
 }

@@ -3,23 +3,27 @@ import {
   nodes,
   persistentVolumeClaims,
   persistentVolumes,
+  pods,
   storageClasses,
   storageClassOf,
   volumeAnnotations,
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
+  type Pod,
 } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import { changeInput, objectInput, type Cache, type Controller, type LiveReader } from '../runner/controller.ts';
-import { reconcileClaim, reconcileVolume, type VolumeProvisioningView, type VolumeRemovalView } from './reconcile.ts';
+import { reconcileClaim, reconcileVolume, type VolumeProvisioningView, type LocalVolumeView } from './reconcile.ts';
+import { claimKeysOfPod } from '../storage-protection/controllers.ts';
+import { hasStarted, isMarkedUsed } from './first-use.ts';
 
 /**
  * Creates volumes for claims whose StorageClass has the local path provisioner. It works like an external provisioner:
  * the volume binder requests a volume with annotations on the claim. Queue keys of claims contain a slash, those of
  * volumes do not.
  */
-export function localPathProvisioner(): Controller<VolumeProvisioningView | VolumeRemovalView> {
+export function localPathProvisioner(): Controller<VolumeProvisioningView | LocalVolumeView> {
   return {
     name: 'local-path-provisioner-controller',
     component: localPath.provisioner,
@@ -28,13 +32,18 @@ export function localPathProvisioner(): Controller<VolumeProvisioningView | Volu
       objectInput(persistentVolumeClaims, (claim) => [keyOf(claim)]),
       objectInput(persistentVolumes, (volume) => [volume.metadata.name]),
       changeInput(nodes, (old, node, cache) => (node === undefined ? volumesOn(old, cache) : removals(node))),
+      changeInput(pods, (old, pod, cache) =>
+        pod !== undefined && hasStarted(pod) && !hasStarted(old) ? volumesOf(pod, cache) : [],
+      ),
       changeInput(storageClasses, () => []),
     ],
-    outputs: { persistentvolumes: ['create', 'update', 'delete'], nodes: ['patch'] },
+    outputs: { persistentvolumes: ['create', 'update', 'patch', 'delete'], nodes: ['patch'] },
     async view(key, { cache, live }) {
       if (!key.includes('/')) {
         const volume = cache.get(persistentVolumes, key);
-        return volume && isOurs(volume) ? { volume, node: await nodeOf(volume, cache, live) } : undefined;
+        return volume && isOurs(volume)
+          ? { volume, users: usersOf(volume, cache), node: await nodeOf(volume, cache, live) }
+          : undefined;
       }
       const claim = cache.get(persistentVolumeClaims, key);
       if (claim === undefined || !isWaitingForUs(claim)) return undefined;
@@ -65,6 +74,18 @@ async function nodeOf(
 ): Promise<Node | undefined> {
   const name = selectedNode(object);
   return name === undefined ? undefined : (cache.get(nodes, name) ?? (await live.get(nodes, undefined, name)));
+}
+
+function volumesOf(pod: Pod, cache: Cache): string[] {
+  return claimKeysOfPod(pod).flatMap((key) => cache.byIndex(persistentVolumes, 'claim', key).map(keyOf));
+}
+
+function usersOf(volume: PersistentVolume, cache: Cache): Pod[] {
+  if (isMarkedUsed(volume)) return [];
+  const { namespace = '', name = '' } = volume.spec.claimRef ?? {};
+  return cache
+    .byIndex(pods, 'namespace', namespace)
+    .filter((pod) => claimKeysOfPod(pod).includes(`${namespace}/${name}`));
 }
 
 function volumesOn(node: Node | undefined, cache: Cache): string[] {

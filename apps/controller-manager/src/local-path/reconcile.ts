@@ -5,9 +5,11 @@ import {
   type Node,
   type PersistentVolume,
   type PersistentVolumeClaim,
+  type Pod,
   type StorageClass,
 } from '@wherry/api';
 import type { PatchStep, Plan } from '../runner/plan.ts';
+import { markUsed } from './first-use.ts';
 
 export interface VolumeProvisioningView {
   readonly claim: PersistentVolumeClaim;
@@ -15,10 +17,12 @@ export interface VolumeProvisioningView {
   /** The node that the scheduler has selected for the first pod of the claim. */
   readonly node: Node | undefined;
 }
-export interface VolumeRemovalView {
+export interface LocalVolumeView {
   readonly volume: PersistentVolume;
   /** The node of the volume. Undefined if it is deleted, together with its data. */
   readonly node: Node | undefined;
+  /** The pods with the claim of the volume. Empty if the volume is already marked as used. */
+  readonly users: readonly Pod[];
 }
 
 const defaultNodePath = '/var/lib/wherry/local-path';
@@ -45,6 +49,7 @@ export function reconcileClaim({ claim, storageClass, node }: VolumeProvisioning
       annotations: {
         [volumeAnnotations.provisionedBy]: localPath.provisioner,
         [volumeAnnotations.selectedNode]: nodeName,
+        [localPath.usedAnnotation]: 'false',
       },
       finalizers: [finalizer],
     },
@@ -75,16 +80,16 @@ function problemOf({ spec }: PersistentVolumeClaim, nodePath: string, node: Node
 }
 
 /**
- * Deletes a released volume. Before that, the kubelet of its node deletes the directory. An annotation on the node
- * requests this.
+ * Records the first use of a volume, and deletes a released one. Before that, the kubelet of its node deletes the
+ * directory. An annotation on the node requests this.
  */
-export function reconcileVolume({ volume, node }: VolumeRemovalView): Plan {
+export function reconcileVolume({ volume, node, users }: LocalVolumeView): Plan {
   const { metadata, spec, status } = volume;
   const { name, uid, deletionTimestamp } = metadata;
   const isDeleted = deletionTimestamp !== undefined;
   const remove = isDeleted ? [] : [{ resource: 'persistentvolumes', namespace: undefined, name, uid }];
   const keeps = spec.persistentVolumeReclaimPolicy !== 'Delete';
-  if (keeps ? !isDeleted : status?.phase !== 'Released') return {};
+  if (keeps ? !isDeleted : status?.phase !== 'Released') return { patch: markUsed(volume, users) };
   const finalizers = metadata.finalizers?.filter((one) => one !== finalizer);
   // The volume has the finalizer as long as the directory may exist.
   if (finalizers?.length === metadata.finalizers?.length) return { delete: remove };

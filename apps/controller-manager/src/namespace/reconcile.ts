@@ -26,6 +26,9 @@ const finalizer = 'kubernetes';
  */
 const firstLookMs = 50;
 const laterLookMs = 1_000;
+/** Duration of a deletion after which the delay between checks grows, because each check lists all resources. */
+const slowAfterMs = 120_000;
+const longestLookMs = 30_000;
 
 /** Deletes the contents of a terminating namespace, pods first, and then removes its finalizer. */
 export function reconcileNamespace(view: NamespaceView, now: number): Plan {
@@ -51,8 +54,13 @@ export function reconcileNamespace(view: NamespaceView, now: number): Plan {
       .filter(({ collection }) => collection)
       .map(({ resource }) => ({ resource, namespace: namespace.metadata.name })),
     status,
-    requeueAfterMs: fresh.length > 0 ? firstLookMs : laterLookMs,
+    requeueAfterMs: nextLookMs(now - Date.parse(namespace.metadata.deletionTimestamp), fresh.length > 0),
   };
+}
+
+function nextLookMs(terminatingMs: number, hasDeleted: boolean): number {
+  if (terminatingMs > slowAfterMs) return Math.min(longestLookMs, (laterLookMs * terminatingMs) / slowAfterMs);
+  return hasDeleted ? firstLookMs : laterLookMs;
 }
 
 function singleDeletions({ resource, items }: NamespaceContent): DeleteStep[] {

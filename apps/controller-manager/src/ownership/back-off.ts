@@ -1,11 +1,28 @@
-/** The delay before a failed pod is replaced, for one node. */
+/** The delay before a failed pod is replaced, for one node of a DaemonSet or one ordinal of a StatefulSet. */
 export interface BackOff {
   readonly sinceMs: number;
   readonly delayMs: number;
 }
 
+export interface BackOffMemory {
+  /** The generation of the set to which `backOffs` belongs. After a change of the spec, pods are replaced without delay. */
+  readonly generation: number | undefined;
+  /** The delays by the name of the node or pod. */
+  readonly backOffs: Readonly<Record<string, BackOff>>;
+}
+
 const firstMs = 1_000;
 const longestMs = 15 * 60_000;
+
+/** Returns a copy of the remembered delays that still apply. */
+export function currentBackOffs(
+  memory: BackOffMemory | undefined,
+  generation: number | undefined,
+  now: number,
+): Map<string, BackOff> {
+  const known = memory?.generation === generation ? Object.entries(memory?.backOffs ?? {}) : [];
+  return new Map(known.filter(([, backOff]) => !hasBackOffExpired(backOff, now)));
+}
 
 /** Returns the remaining delay. The failed pod may be replaced if it is 0. */
 export function remainingBackOffMs(backOff: BackOff | undefined, now: number): number {
@@ -18,6 +35,6 @@ export function nextBackOff(backOff: BackOff | undefined, now: number): BackOff 
 }
 
 /** Whether the last failure was so long ago that the next delay is the shortest one again. */
-export function hasBackOffExpired(backOff: BackOff, now: number): boolean {
+function hasBackOffExpired(backOff: BackOff, now: number): boolean {
   return now - backOff.sinceMs > 2 * longestMs;
 }

@@ -7,6 +7,8 @@ import type { CreateStep, DeleteStep, StepFailure, Plan } from '../runner/plan.t
 import { resourceName } from '../runner/resource-name.ts';
 import { comparePodsForDeletion } from './rank.ts';
 import { replicaSetStatusDiffers, nextAvailableMs, replicaSetStatus } from './status.ts';
+import { limitBurst } from '../ownership/burst.ts';
+import { replacementDelayMs } from './back-off.ts';
 
 export interface ReplicaSetView {
   /**
@@ -36,14 +38,16 @@ export function reconcileReplicaSet(view: ReplicaSetView, now: number): Plan {
   const leaving = set.metadata.deletionTimestamp !== undefined;
   const missing = leaving ? 0 : (set.spec.replicas ?? 1) - claimed.length;
   const status = replicaSetStatus(set, claimed, terminatingCount(view), failure, now);
+  const delayMs = missing > 0 ? replacementDelayMs(set, view.pods, now) : undefined;
+  const waits = [delayMs, nextAvailableMs(set, claimed, now)].filter((ms) => ms !== undefined);
   return {
     patch: patches,
-    create: missing > 0 ? creations(view, Math.min(missing, burstReplicas)) : [],
+    create: missing > 0 && delayMs === undefined ? creations(view, Math.min(missing, burstReplicas)) : [],
     delete: missing < 0 ? deletions(set, claimed, view.related, Math.min(-missing, burstReplicas), now) : [],
     status: replicaSetStatusDiffers(set, status)
       ? [{ resource: resourceName(resource), object: { ...set, status } as ReplicaSet }]
       : [],
-    requeueAfterMs: nextAvailableMs(set, claimed, now),
+    requeueAfterMs: waits.length === 0 ? undefined : Math.min(...waits),
   };
 }
 
@@ -60,7 +64,9 @@ function terminatingCount({ resource, set, pods: all }: ReplicaSetView): number 
 
 function creations({ resource, set }: ReplicaSetView, count: number): CreateStep[] {
   const template = set.spec.template ?? { spec: { containers: [] } };
-  return Array.from({ length: count }, () => createPod(set, podFromTemplate(set, resource, template)));
+  return Array.from({ length: limitBurst(count, template) }, () =>
+    createPod(set, podFromTemplate(set, resource, template)),
+  );
 }
 
 function deletions(

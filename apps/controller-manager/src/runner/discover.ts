@@ -1,6 +1,6 @@
 import { isNotFound, object, type KubeObject } from '@wherry/apimachinery';
 import { apiVersionOf, findResource, resources as builtIn, type Resource } from '@wherry/api';
-import type { RestClient } from '@wherry/client';
+import { pathSegment, type RestClient } from '@wherry/client';
 import type { DiscoveredResources, DiscoveredResource } from './controller.ts';
 
 interface Group {
@@ -65,7 +65,7 @@ export async function resourceOfGroupKind(client: RestClient, groupVersion: stri
 /** Returns the versions of an API group, with the preferred one first. Empty if the group is not served. */
 export async function versionsOf(client: RestClient, group: string): Promise<string[]> {
   if (group === '') return ['v1'];
-  const served = await orNone(client.request<Group>({ method: 'GET', path: `/apis/${encodeURIComponent(group)}` }));
+  const served = await orNone(client.request<Group>({ method: 'GET', path: `/apis/${pathSegment(group)}` }));
   if (served === undefined) return [];
   const versions = served.versions.map(({ groupVersion }) => groupVersion);
   return [...new Set([served.preferredVersion.groupVersion, ...versions])];
@@ -90,10 +90,7 @@ async function orNone<T>(answer: Promise<T>): Promise<T | undefined> {
 
 async function resourcesIn(client: RestClient, groupVersion: string): Promise<DiscoveredResource[]> {
   const [version = '', group = ''] = groupVersion.split('/').toReversed();
-  const path =
-    group === ''
-      ? `/api/${encodeURIComponent(version)}`
-      : `/apis/${encodeURIComponent(group)}/${encodeURIComponent(version)}`;
+  const path = group === '' ? `/api/${pathSegment(version)}` : `/apis/${pathSegment(group)}/${pathSegment(version)}`;
   const { resources } = await client.request<ResourceList>({ method: 'GET', path });
   return resources
     .filter((item) => !item.name.includes('/'))

@@ -42,6 +42,7 @@ export function isConflictError(error: unknown): boolean {
   return error instanceof StepError && isConflict(error.cause);
 }
 
+const maxParallelCreates = 256;
 const maxParallelDeletes = 50;
 
 /** Executes the plan of one key. */
@@ -115,7 +116,7 @@ export class PlanExecution {
     for (let start = 0; start < steps.length; ) {
       await settle(steps.slice(start, start + size).map((step) => this.#create(step)));
       start += size;
-      size *= 2;
+      size = Math.min(2 * size, maxParallelCreates);
     }
   }
 

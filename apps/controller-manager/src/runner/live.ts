@@ -15,6 +15,8 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
     if (!resource.subresources.includes('scale')) {
       throw new Error(`${resourceName(resource)} does not implement the scale subresource`);
     }
+    // The name comes from an object of a namespace, whose author may have no permission for objects of the cluster.
+    if (!resource.namespaced) throw new Error(`${resourceName(resource)} is not a namespaced resource`);
     return client.resource(resource).getSubresource<Scale>(name, 'scale', { namespace });
   };
   const discovery = new AggregatedDiscovery(client);

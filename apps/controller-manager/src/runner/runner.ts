@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
-import { runWorkers, WorkQueue, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
+import { keyOf, runWorkers, WorkQueue, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
 import type { Controller, DiscoveredResources, ControllerInput, LiveReader } from './controller.ts';
 import { PlanExecution, isConflictError, StepError, type ExecutorOptions } from './execute.ts';
 import { Expectations } from './expectations.ts';
@@ -78,7 +78,12 @@ export class ControllerRunner {
   watch({ resource, wakes }: ControllerInput): void {
     const { informers } = this.#options;
     const wake = (old: KubeObject | undefined, object: KubeObject | undefined): void => {
-      for (const key of wakes(old, object, informers)) this.wake(key);
+      try {
+        for (const key of wakes(old, object, informers)) this.wake(key);
+      } catch (error) {
+        // The exception would end the informer, and so one object would stop all controllers.
+        this.#options.onError(this.controller.name, keyOf((object ?? old) as KubeObject), error);
+      }
     };
     informers.addHandler(resource, {
       onAdd: (object) => wake(undefined, object),
@@ -109,6 +114,7 @@ export class ControllerRunner {
     const plan = await this.#plan(key, undefined);
     if (plan === undefined) {
       this.#memories.delete(key);
+      this.#queue.cancelDelay(key);
       return {};
     }
     const execution = new PlanExecution(this.#executor, key, signal);

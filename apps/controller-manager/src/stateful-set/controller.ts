@@ -10,8 +10,9 @@ import { readRevisions } from '../controller-revision/read.ts';
 import { controlledOrMatchingObjects, ownerKeysOf } from '../ownership/candidates.ts';
 import { objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { reconcileStatefulSet, type StatefulSetView } from './reconcile.ts';
+import type { BackOffMemory } from '../ownership/back-off.ts';
 
-export function statefulSetController(workers: number): Controller<StatefulSetView> {
+export function statefulSetController(workers: number): Controller<StatefulSetView, BackOffMemory> {
   return {
     name: 'statefulset-controller',
     component: 'statefulset-controller',
@@ -30,7 +31,7 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
     },
     reportsFailures: true,
     async view(key, sources) {
-      const { cache } = sources;
+      const { cache, memory } = sources;
       const set = cache.get(statefulSets, key);
       if (set === undefined) return undefined;
       const { namespace = '' } = set.metadata;
@@ -38,6 +39,7 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
         set,
         pods: controlledOrMatchingObjects(set, pods, cache),
         kept: await readRevisions(set, statefulSets, sources),
+        memory,
         volumeClaim: (name) => cache.get(persistentVolumeClaims, `${namespace}/${name}`),
       };
     },

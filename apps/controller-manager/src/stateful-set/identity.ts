@@ -28,7 +28,8 @@ export function statefulPodFor(set: StatefulSet, ordinal: number, revision: Cont
     name: template.metadata.name,
     persistentVolumeClaim: { claimName: volumeClaimName(set, template, ordinal) },
   }));
-  const others = pod.spec.volumes?.filter((volume) => !claims.some((claim) => claim.name === volume.name));
+  const claimed = new Set(claims.map((claim) => claim.name));
+  const others = pod.spec.volumes?.filter((volume) => !claimed.has(volume.name));
   const volumes = claims.length === 0 ? pod.spec.volumes : [...claims, ...(others ?? [])];
   const labels = {
     ...pod.metadata.labels,

@@ -11,6 +11,14 @@ import {
 } from '@wherry/api';
 import { expiredRevisions, revisionHistoryOf, type ExistingRevisions } from '../controller-revision/history.ts';
 import { scaledValue } from '../deployment/bounds.ts';
+import {
+  currentBackOffs,
+  nextBackOff,
+  remainingBackOffMs,
+  type BackOff,
+  type BackOffMemory,
+} from '../ownership/back-off.ts';
+import { limitBurst } from '../ownership/burst.ts';
 import { claimObjects } from '../ownership/claim.ts';
 import { controllerOf } from '../ownership/controller-ref.ts';
 import { nextAvailableMs } from '../replica-set/status.ts';
@@ -26,10 +34,14 @@ export interface StatefulSetView {
   readonly kept: ExistingRevisions;
   /** Finds a claim in the namespace of the StatefulSet. */
   readonly volumeClaim: (name: string) => PersistentVolumeClaim | undefined;
+  readonly memory?: BackOffMemory | undefined;
 }
 
+/** Maximum number of missing pods that one reconcile creates, or creates the claims for. */
+const burstReplicas = 500;
+
 /** Returns the next changes for a StatefulSet. Each of its pods has an ordinal, and its own claims. */
-export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan {
+export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan<BackOffMemory> {
   const { set } = view;
   // Orphans whose name does not belong to the StatefulSet are not adopted.
   const members = view.pods.filter((pod) => controllerOf(pod) !== undefined || ordinalOf(set, pod) !== undefined);
@@ -38,7 +50,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan {
   const current =
     history.revisions.find(({ metadata }) => metadata.name === set.status?.currentRevision) ?? history.newest;
   const status = statefulSetStatus(set, claimed, current.metadata.name, history, now);
-  const plan: Plan = {
+  const plan: Plan<BackOffMemory> = {
     status: semanticEqual(set.status, status)
       ? []
       : [{ resource: 'statefulsets.apps', object: { ...set, status } as StatefulSet }],
@@ -52,6 +64,7 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan {
     current.metadata.name,
     ...claimed.map(({ metadata }) => metadata.labels?.[revisionNameLabel]),
   ]);
+  const waits = [plan.requeueAfterMs, step.waitMs].filter((ms) => ms !== undefined);
   return {
     ...plan,
     patch: [...patches, ...history.patch, ...step.patch],
@@ -59,6 +72,11 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan {
     update: step.update,
     delete: [...step.delete, ...expiredRevisions(set, history, ({ metadata }) => inUse.has(metadata.name))],
     events: step.events,
+    requeueAfterMs: waits.length === 0 ? undefined : Math.min(...waits),
+    remember:
+      step.backOffs.size === 0
+        ? undefined
+        : { generation: set.metadata.generation, backOffs: Object.fromEntries(step.backOffs) },
   };
 }
 
@@ -66,6 +84,10 @@ export function reconcileStatefulSet(view: StatefulSetView, now: number): Plan {
 interface Place {
   readonly ordinal: number;
   readonly pod: Pod | undefined;
+}
+
+interface Member extends Place {
+  readonly pod: Pod;
 }
 
 class Step {
@@ -76,11 +98,15 @@ class Step {
   readonly update: UpdateStep[] = [];
   readonly delete: DeleteStep[] = [];
   readonly events: PlannedEvent[] = [];
+  readonly backOffs: Map<string, BackOff>;
+  /** Time until the next failed pod may be replaced. */
+  waitMs: number | undefined;
   readonly #view: StatefulSetView;
   readonly #current: ControllerRevision;
   readonly #newest: ControllerRevision;
   readonly #now: number;
-  readonly #places: readonly Place[];
+  /** The existing pods whose ordinal is in range, in its order. spec.replicas can be too large to list all ordinals. */
+  readonly #members: readonly Member[];
   /** Pods whose ordinal is out of range after scaling down. The highest ordinal is first. */
   readonly #condemned: readonly Pod[];
 
@@ -97,23 +123,22 @@ class Step {
     this.#now = now;
     const { replicas = 1, ordinals } = view.set.spec;
     const start = ordinals?.start ?? 0;
-    const byOrdinal = new Map<number, Pod>();
-    for (const pod of claimed) {
-      const ordinal = ordinalOf(view.set, pod);
-      if (ordinal !== undefined) byOrdinal.set(ordinal, pod);
-    }
-    this.#places = Array.from({ length: replicas }, (_, index) => {
-      return { ordinal: start + index, pod: byOrdinal.get(start + index) };
-    });
-    for (const { ordinal } of this.#places) byOrdinal.delete(ordinal);
-    this.#condemned = [...byOrdinal].toSorted(([a], [b]) => b - a).map(([, pod]) => pod);
+    this.backOffs = currentBackOffs(view.memory, view.set.metadata.generation, now);
+    const all = claimed
+      .flatMap((pod) => {
+        const ordinal = ordinalOf(view.set, pod);
+        return ordinal === undefined ? [] : [{ ordinal, pod }];
+      })
+      .toSorted((a, b) => a.ordinal - b.ordinal);
+    const isInRange = ({ ordinal }: Member): boolean => ordinal >= start && ordinal < start + replicas;
+    this.#members = all.filter(isInRange);
+    this.#condemned = all.flatMap((member) => (isInRange(member) ? [] : [member.pod])).toReversed();
   }
 
   /** Updates the labels of adopted pods, and the owner references of claims. */
   keepIdentities(): void {
     const { set } = this.#view;
-    for (const { ordinal, pod } of this.#places) {
-      if (pod === undefined) continue;
+    for (const { ordinal, pod } of this.#members) {
       const labels = identityLabels(set, ordinal);
       if (Object.entries(labels).some(([key, value]) => pod.metadata.labels?.[key] !== value)) {
         const { namespace, name, uid } = pod.metadata;
@@ -132,10 +157,10 @@ class Step {
   managePods(): void {
     const { podManagementPolicy, updateStrategy } = this.#view.set.spec;
     const isOrdered = podManagementPolicy !== 'Parallel';
-    for (const place of this.#places) {
+    for (const place of this.#places()) {
       const { pod } = place;
       if (pod === undefined) this.#make(place);
-      else if (isPodTerminal(pod)) this.#remove(pod);
+      else if (isPodTerminal(pod)) this.#replace(pod);
       else if (this.#isAvailable(pod)) continue;
       else if (pod.status?.phase === 'Pending') this.#makeClaims(place);
       if (isOrdered) return;
@@ -149,16 +174,34 @@ class Step {
     if (updateStrategy?.type !== 'OnDelete') for (const pod of this.#outdated()) this.#remove(pod);
   }
 
+  /** Yields the ordinals in their order. Those without a pod are left out as soon as the plan has enough to create. */
+  *#places(): Generator<Place> {
+    const { spec } = this.#view.set;
+    const { replicas = 1, ordinals } = spec;
+    const start = ordinals?.start ?? 0;
+    const burst = limitBurst(Math.min(replicas - this.#members.length, burstReplicas), spec);
+    const isFull = (): boolean =>
+      this.create.length + this.createClaims.length / Math.max(1, spec.volumeClaimTemplates?.length ?? 0) >= burst;
+    let next = start;
+    for (const member of [...this.#members, undefined]) {
+      const end = member?.ordinal ?? start + replicas;
+      for (; next < end && !isFull(); next++) yield { ordinal: next, pod: undefined };
+      if (member !== undefined) yield member;
+      next = end + 1;
+    }
+  }
+
   /**
    * Returns the pods with an old revision to replace next. Unavailable pods are replaced regardless of maxUnavailable.
    */
   #outdated(): Pod[] {
     const { maxUnavailable = 1, partition = 0 } = this.#view.set.spec.updateStrategy?.rollingUpdate ?? {};
-    const missing = this.#places.filter(({ pod }) => pod === undefined || !this.#isAvailable(pod)).length;
-    const allowed = Math.max(1, scaledValue(maxUnavailable, this.#places.length, Math.floor)) - missing;
-    const old = this.#places
-      .slice(partition)
-      .flatMap(({ pod }) => (pod === undefined || isLeaving(pod) || isPodTerminal(pod) ? [] : [pod]))
+    const { replicas = 1, ordinals } = this.#view.set.spec;
+    const missing = replicas - this.#members.filter(({ pod }) => this.#isAvailable(pod)).length;
+    const allowed = Math.max(1, scaledValue(maxUnavailable, replicas, Math.floor)) - missing;
+    const old = this.#members
+      .filter(({ ordinal }) => ordinal - (ordinals?.start ?? 0) >= partition)
+      .flatMap(({ pod }) => (isLeaving(pod) || isPodTerminal(pod) ? [] : [pod]))
       .filter((pod) => pod.metadata.labels?.[revisionNameLabel] !== this.#newest.metadata.name)
       .toReversed();
     const serving = old.filter((pod) => this.#isAvailable(pod));
@@ -174,7 +217,7 @@ class Step {
     if (updateStrategy?.type === 'OnDelete') return this.#newest;
     const kept =
       updateStrategy?.rollingUpdate?.partition ??
-      this.#places.filter(({ pod }) => pod?.metadata.labels?.[revisionNameLabel] === this.#current.metadata.name)
+      this.#members.filter(({ pod }) => pod.metadata.labels?.[revisionNameLabel] === this.#current.metadata.name)
         .length;
     return ordinal - (ordinals?.start ?? 0) < kept ? this.#current : this.#newest;
   }
@@ -218,6 +261,19 @@ class Step {
       const object = { ...found, metadata: { ...found.metadata, ownerReferences } };
       this.update.push({ resource: 'persistentvolumeclaims', object });
     }
+  }
+
+  /** Deletes a pod that has ended, so that it is created again. If this repeats, the delay before it grows. */
+  #replace(pod: Pod): void {
+    if (isLeaving(pod)) return;
+    const { name } = pod.metadata;
+    const waitMs = remainingBackOffMs(this.backOffs.get(name), this.#now);
+    if (waitMs > 0) {
+      this.waitMs = Math.min(this.waitMs ?? Infinity, waitMs);
+      return;
+    }
+    this.backOffs.set(name, nextBackOff(this.backOffs.get(name), this.#now));
+    this.#remove(pod);
   }
 
   #remove(pod: Pod): void {

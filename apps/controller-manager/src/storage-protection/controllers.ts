@@ -19,22 +19,28 @@ const claimFinalizer = 'kubernetes.io/pvc-protection';
 const volumeFinalizer = 'kubernetes.io/pv-protection';
 const classFinalizer = 'kubernetes.io/vac-protection';
 
-/** Delays the deletion of a claim as long as a pod uses it. */
-export function claimProtectionController(): Controller<{ claim: PersistentVolumeClaim; users: readonly Pod[] }> {
+/** Delays the deletion of a claim as long as a pod on a node uses it. Pods are not scheduled with a deleted claim. */
+export function claimProtectionController(): Controller<{ claim: PersistentVolumeClaim; isUsed: boolean }> {
   return {
     name: 'persistentvolumeclaim-protection-controller',
     component: 'persistentvolumeclaim-protection-controller',
     workers: 1,
     inputs: [objectInput(persistentVolumeClaims, (claim) => [keyOf(claim)]), objectInput(pods, claimKeysOfPod)],
     outputs: { persistentvolumeclaims: ['update'] },
-    view(key, { cache }) {
+    async view(key, { cache, live }) {
       const claim = cache.get(persistentVolumeClaims, key);
       if (claim === undefined) return undefined;
-      const beside = cache.byIndex(pods, 'namespace', claim.metadata.namespace ?? '');
-      return { claim, users: beside.filter((pod) => !isPodTerminal(pod) && claimKeysOfPod(pod).includes(key)) };
+      const { namespace = '', deletionTimestamp, finalizers } = claim.metadata;
+      if (deletionTimestamp === undefined || !finalizers?.includes(claimFinalizer)) return { claim, isUsed: false };
+      const uses = (pod: Pod): boolean =>
+        Boolean(pod.spec.nodeName) && !isPodTerminal(pod) && claimKeysOfPod(pod).includes(key);
+      // The cache may not show yet that a pod was bound to a node.
+      const isUsed =
+        cache.byIndex(pods, 'namespace', namespace).some(uses) || (await live.list(pods, namespace)).items.some(uses);
+      return { claim, isUsed };
     },
-    reconcile: ({ claim, users }) =>
-      reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, users.length > 0),
+    reconcile: ({ claim, isUsed }) =>
+      reconcileProtectionFinalizer('persistentvolumeclaims', claim, claimFinalizer, isUsed),
   };
 }
 

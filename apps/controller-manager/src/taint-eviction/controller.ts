@@ -11,6 +11,8 @@ export function taintEvictionController(workers: number): Controller<TaintEvicti
     workers,
     inputs: [
       changeInput(pods, (old, pod) => {
+        // After a deletion, the reconcile discards the timer of the pod's toleration.
+        if (old !== undefined && pod === undefined) return [keyOf(old)];
         if (pod?.spec.nodeName === undefined) return [];
         const same = old?.spec.nodeName === pod.spec.nodeName && deepEqual(old.spec.tolerations, pod.spec.tolerations);
         return same ? [] : [keyOf(pod)];

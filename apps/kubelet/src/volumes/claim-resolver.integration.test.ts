@@ -182,6 +182,25 @@ test('every user can write to a provisioned directory, and an annotation of the 
   expect((await stat(dir)).isDirectory()).toBe(true);
 });
 
+test.each([
+  ['this host has mounted it', {}],
+  ['it is marked as used', { 'local-path.wherry.io/used': 'true' }],
+])('a provisioned volume without its directory is not mounted if %s', async (_, marks) => {
+  const path = join(dir, 'volumes', 'data');
+  const annotations = { [volumeAnnotations.provisionedBy]: localPath.provisioner, ...marks };
+  await createBoundClaim('data', { hostPath: { path, type: 'DirectoryOrCreate' } }, annotations);
+  const pod = await podWith('data');
+  if (Object.keys(marks).length === 0) await eventually(() => mount(pod));
+  await rm(path, { recursive: true, force: true });
+  await eventually(() =>
+    expect(mount(pod)).rejects.toThrow(`path "${path}" does not exist, but the volume was in use`),
+  );
+  await expect(stat(path)).rejects.toThrow('ENOENT');
+
+  await mkdir(path, { recursive: true });
+  expect(await mount(pod)).toMatchObject({ source: path });
+});
+
 const anywhere = {
   required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'kubernetes.io/os', operator: 'Exists' }] }] },
 };

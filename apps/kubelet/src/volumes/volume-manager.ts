@@ -135,7 +135,7 @@ export class VolumeManager {
     const isReadOnly = volume.persistentVolumeClaim?.readOnly === true;
     const { nfs, mountOptions = [] } = found.spec;
     if (nfs !== undefined) return mountNfs(nfs, this.dirs(pod).volume('nfs', volume.name), mountOptions);
-    const path = await preparePersistentVolume(found);
+    const path = await preparePersistentVolume(found, await this.#records.has(found.metadata.name));
     if (found.spec.local && !isReadOnly) await this.#setGroup(pod, volume.name, path);
     await this.#records.write(found, path);
     return path;

@@ -34,6 +34,10 @@ export class VolumeRecords {
     await writeFile(file, text, { mode: 0o600 });
   }
 
+  async has(volume: string): Promise<boolean> {
+    return (await readIfPresent(this.#file(volume))) !== undefined;
+  }
+
   async remove(volume: string): Promise<void> {
     await rm(this.#file(volume), { force: true });
   }

@@ -8,6 +8,11 @@ export const localPath = {
   /** The provisioner of StorageClasses for local volumes. */
   provisioner: 'wherry.io/local-path',
   removalAnnotationPrefix: 'remove.local-path.wherry.io/',
+  /**
+   * Annotation of a volume: "false" until a pod has started with it, then "true". The kubelet does not create the
+   * directory of a used volume, because a missing one means that the data is lost or its disk is not mounted.
+   */
+  usedAnnotation: 'local-path.wherry.io/used',
 } as const;
 
 /** Folder in the kubelet's root directory with a record of each local PersistentVolume on the node. */

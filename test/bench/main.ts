@@ -59,7 +59,7 @@ const parts: Record<string, Part> = {
   failover,
 };
 /** These parts use the cluster of scripts/up, so they run in a sandbox. */
-const WITH_CLUSTER = ['pod-start', 'many-pods', 'memory', 'add-on-memory'];
+const WITH_CLUSTER = ['pod-start', 'many-pods', 'memory'];
 const DOCUMENT = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
 
 const { values, positionals } = parseArgs({

@@ -17,8 +17,10 @@ interface Exception {
   why: string;
 }
 
-const isOfDns = ({ metadata: { namespace, name } }: Recorded): boolean =>
-  (namespace ?? 'kube-system') === 'kube-system' && /^(system:)?(cluster|kube)-dns/.test(name);
+const ADD_ON = /^(system:)?((cluster|kube)-dns|metrics-server|cloud-controller-manager|wherry-addons)/;
+
+const isOfAddOn = ({ metadata: { namespace, name } }: Recorded): boolean =>
+  (namespace ?? 'kube-system') === 'kube-system' && ADD_ON.test(name);
 
 function isOne(...kinds: string[]): Exception['objects'] {
   return ({ kind }) => kinds.includes(kind);
@@ -35,8 +37,8 @@ const exceptions: readonly Exception[] = [
   { objects: isOne('Node'), changes: /^status/, why: 'kubelets report every few seconds' },
   {
     objects: isOne('Node'),
-    changes: /^metadata\.annotations.*: undefined -> .*/,
-    why: 'kubelets report their version since this version',
+    changes: /^metadata\.annotations(: undefined -> |\.wherry\.io\/version: )/,
+    why: 'kubelets report their version',
   },
   {
     objects: isOne('Event'),
@@ -74,12 +76,13 @@ const exceptions: readonly Exception[] = [
     changes: /^status\.\w*ontainerStatuses\.\d+\.user: undefined -> /,
     why: 'the kubelet reports the user of each container, which the released version did not',
   },
-  { objects: isOfDns, changes: /^(?!metadata\.uid)/, why: "the cluster's DNS server is replaced by this version's" },
+  { objects: isOfAddOn, changes: /^(?!metadata\.uid)/, why: 'the add-ons are replaced by those of this version' },
 ];
 
 /** Returns all objects of all kinds in the cluster. */
 export async function recordAll(kubectl: Kubectl): Promise<Recorded[]> {
-  const resources = (await kubectl(['api-resources', '--verbs=get,list', '--output=name'])).trim().split('\n');
+  // Kinds that cannot be watched, such as metrics, are computed and not stored.
+  const resources = (await kubectl(['api-resources', '--verbs=get,list,watch', '--output=name'])).trim().split('\n');
   const list = await kubectl(['get', resources.join(','), '--all-namespaces', '--output=json']);
   return (JSON.parse(list) as { items: Recorded[] }).items;
 }
@@ -90,7 +93,7 @@ export function changes(before: readonly Recorded[], after: readonly Recorded[])
   return before.flatMap((object) => {
     const id = idOf(object);
     const now = found.get(id);
-    if (now === undefined) return isOfDns(object) && object.kind === 'Pod' ? [] : [`${id} is gone`];
+    if (now === undefined) return isOfAddOn(object) && object.kind === 'Pod' ? [] : [`${id} is gone`];
     const allowed = exceptions.filter(({ objects }) => objects(object));
     return differences(object, withoutNewRules(now, object), '')
       .filter((line) => !allowed.some((exception) => exception.changes.test(line)))

@@ -267,6 +267,7 @@ export function findValidator({
 
 export { validateApproval } from './apiserver/certificates.ts';
 export { validateAnnotations, validateLabels } from './metadata.ts';
+export { unsupportedFields, unsupportedVolumeTypes } from '../warnings/unsupported.ts';
 export { warningsAbout } from '../warnings/warnings.ts';
 export { validateBinding, validatePodEphemeralContainersUpdate, validatePodResize } from './pod/subresources.ts';
 

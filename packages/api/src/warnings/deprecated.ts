@@ -9,6 +9,7 @@ const renamedLabels: Readonly<Record<string, readonly [since: string, instead: s
 
 /** Returns the deprecation warning for a node label, or undefined if the label is not deprecated. */
 export function labelDeprecation(label: string): string | undefined {
+  if (label === 'node-role.kubernetes.io/master') return 'use "node-role.kubernetes.io/control-plane" instead';
   const renamed = Object.hasOwn(renamedLabels, label) ? renamedLabels[label] : undefined;
   return renamed && `deprecated since ${renamed[0]}; use "${renamed[1]}" instead`;
 }

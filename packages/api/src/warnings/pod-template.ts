@@ -1,10 +1,11 @@
-import { isDns1123Label, quantityMilliValue, type ObjectMeta } from '@wherry/apimachinery';
+import { isDns1123Label, isLabelValue, quantityMilliValue, type ObjectMeta } from '@wherry/apimachinery';
 import type { Container, ContainerPort, EnvVar } from '../types/core/container.ts';
 import type { Pod, PodSpec, PodTemplateSpec } from '../types/core/pod.ts';
 import type { PersistentVolumeClaimSpec } from '../types/core/persistent-volume-claim.ts';
 import type { NodeAffinity, NodeSelectorTerm, PodAffinity } from '../types/core/scheduling.ts';
 import { addressWarnings } from './addresses.ts';
 import { labelDeprecation, removedVolumeWarnings } from './deprecated.ts';
+import { volumePathWarnings } from './volume-paths.ts';
 
 const podSeccomp = 'seccomp.security.alpha.kubernetes.io/pod';
 const containerSeccomp = 'container.seccomp.security.alpha.kubernetes.io/';
@@ -38,6 +39,7 @@ function* specWarnings(metadata: ObjectMeta | undefined, spec: PodSpec, prefix: 
   yield* annotationWarnings(metadata?.annotations ?? {}, spec, `${prefix}metadata.annotations`);
   for (const [i, volume] of (spec.volumes ?? []).entries()) {
     yield* removedVolumeWarnings(volume, `${path}.volumes[${i}]`);
+    yield* volumePathWarnings(volume);
     const claim = volume.ephemeral?.volumeClaimTemplate?.spec;
     if (claim !== undefined)
       yield* volumeClaimWarnings(claim, `${path}.volumes[${i}].ephemeral.volumeClaimTemplate.spec`);
@@ -77,9 +79,12 @@ function* nodeAffinityWarnings(affinity: NodeAffinity | undefined, path: string)
 }
 
 export function* nodeTermWarnings(term: NodeSelectorTerm, path: string): Iterable<string> {
-  for (const [i, { key }] of (term.matchExpressions ?? []).entries()) {
+  for (const [i, { key, values = [] }] of (term.matchExpressions ?? []).entries()) {
     const why = labelDeprecation(key);
     if (why !== undefined) yield `${path}.matchExpressions[${i}].key: ${key} is ${why}`;
+    for (const [j, value] of values.entries())
+      for (const problem of isLabelValue(value))
+        yield `${path}.matchExpressions[${i}].values[${j}]: ${value} is invalid, ${problem}`;
   }
 }
 
@@ -131,7 +136,13 @@ function* listWarnings(spec: PodSpec, path: string): Iterable<string> {
 
 /** Returns the positions of the values that already occur earlier in the list. */
 function repeated(values: readonly string[]): number[] {
-  return [...values.keys()].filter((i) => values.indexOf(values[i] ?? '') < i);
+  const seen = new Set<string>();
+  const positions: number[] = [];
+  for (const [i, value] of values.entries()) {
+    if (seen.has(value)) positions.push(i);
+    seen.add(value);
+  }
+  return positions;
 }
 
 interface PlacedContainer {
@@ -174,6 +185,9 @@ interface PlacedPort {
   readonly path: string;
 }
 
+/** Each definition of a port is compared with earlier ones, but only with this many of them. */
+const MAX_COMPARED_PORTS = 16;
+
 /**
  * Warns of container ports that are defined twice or have the same name.
  * @param ports the ports of the containers so far, by port number and protocol
@@ -189,7 +203,7 @@ function* portWarnings(
     const at = `${path}.ports[${i}]`;
     const key = `${port.containerPort}/${port.protocol ?? 'TCP'}`;
     const others = ports.get(key) ?? [];
-    ports.set(key, [...others, { port, path: at }]);
+    if (others.length < MAX_COMPARED_PORTS) ports.set(key, [...others, { port, path: at }]);
     for (const other of others) {
       const overlap = overlapOf(port, other.port);
       if (overlap !== undefined) yield `${at}: ${overlap} port definition with ${other.path}`;

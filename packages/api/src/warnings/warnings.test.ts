@@ -59,7 +59,10 @@ test.each<[string, string[], string[]]>([
         { name: 'w', emptyDir: {} },
       ],
     }),
-    ['spec.volumes[0].cephfs: deprecated in v1.28, non-functional in v1.31+'],
+    [
+      'spec.volumes[*].cephfs: Wherry cannot mount this type of volume, so pods that use it do not start',
+      'spec.volumes[0].cephfs: deprecated in v1.28, non-functional in v1.31+',
+    ],
   ],
   [
     'annotations without effect',
@@ -95,9 +98,93 @@ test.each<[string, string[], string[]]>([
     'fields that a Service ignores',
     about('Service', { spec: { type: 'ClusterIP', clusterIP: 'None', externalIPs: ['2001:db8::0:1'] } }),
     [
+      'spec.externalIPs: Wherry routes only IPv4 and ignores IPv6 addresses',
       'spec.externalIPs is ignored for headless services',
       'spec.externalIPs[0]: IPv6 address "2001:db8::0:1" should be in RFC 5952 canonical format ("2001:db8::1")',
     ],
+  ],
+  [
+    'the external IPs of a Service',
+    about('Service', { spec: { type: 'ClusterIP', externalIPs: ['192.0.2.1', '192.0.2.2'] } }),
+    ['spec.externalIPs is deprecated and may no longer be implemented in some clusters'],
+  ],
+  [
+    'the old name of a traffic distribution',
+    about('Service', { spec: { trafficDistribution: 'PreferClose' } }).slice(1),
+    ['spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"'],
+  ],
+  [
+    'endpoints with domain names',
+    about('discovery.k8s.io/EndpointSlice', { addressType: 'FQDN' }),
+    ['addressType: Wherry ignores FQDN endpoints', 'spec.addressType: FQDN endpoints are deprecated'],
+  ],
+  [
+    'deprecated settings of a volume',
+    about('PersistentVolume', {
+      metadata: {
+        annotations: {
+          'volume.beta.kubernetes.io/storage-class': 'a',
+          'volume.beta.kubernetes.io/mount-options': 'ro',
+        },
+      },
+      spec: { persistentVolumeReclaimPolicy: 'Recycle' },
+    }).slice(2),
+    [
+      'metadata.annotations[volume.beta.kubernetes.io/storage-class]: deprecated since v1.8; use "storageClassName" attribute instead',
+      'metadata.annotations[volume.beta.kubernetes.io/mount-options]: deprecated since v1.31; use "mountOptions" attribute instead',
+      'spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.',
+    ],
+  ],
+  [
+    'very large Indexed Jobs, and time zones in a schedule',
+    about('batch/CronJob', {
+      spec: {
+        schedule: 'TZ=UTC 0 0 * * *',
+        jobTemplate: { spec: { completionMode: 'Indexed', completions: 100_001, parallelism: 10_001 } },
+      },
+    }),
+    [
+      expect.stringMatching(/^spec.jobTemplate.spec: In Indexed Jobs with a number of completions higher than 10\^5/),
+      expect.stringMatching(/^cannot use TZ or CRON_TZ in spec.schedule, use timeZone instead/),
+    ],
+  ],
+  [
+    'files of a volume with overlapping paths',
+    pod({
+      volumes: [
+        { name: 'c', configMap: { name: 'a', items: [{ path: 'x' }, { path: 'xy' }, { path: 'x/y' }] } },
+        {
+          name: 'p',
+          projected: {
+            sources: [{}, { secret: { name: 's', items: [{ path: 'x' }] } }, { serviceAccountToken: { path: 'x' } }],
+          },
+        },
+      ],
+    }),
+    [
+      'volume "c" (ConfigMap "a"): overlapping paths: "x/y" with "x"',
+      'volume "p" (Projected) has no sources provided',
+      'volume "p" (Projected): overlapping paths: "x" (ServiceAccountToken) with "x" (Secret "s")',
+    ],
+  ],
+  [
+    'values that no label can have',
+    about('PersistentVolume', {
+      spec: {
+        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'a', values: ['-b'] }] }] } },
+      },
+    }),
+    [expect.stringContaining('matchExpressions[0].values[0]: -b is invalid, a valid label must be')],
+  ],
+  [
+    'the old label of control planes',
+    about('node.k8s.io/RuntimeClass', { scheduling: { nodeSelector: { 'node-role.kubernetes.io/master': '' } } }),
+    ['scheduling.nodeSelector: use "node-role.kubernetes.io/control-plane" instead'],
+  ],
+  [
+    'service accounts that restrict their Secrets',
+    about('ServiceAccount', { metadata: { annotations: { 'kubernetes.io/enforce-mountable-secrets': 'true' } } }),
+    [expect.stringContaining('[kubernetes.io/enforce-mountable-secrets]: deprecated in v1.32+')],
   ],
   [
     'TLS Secrets without a certificate',
@@ -121,4 +208,31 @@ test('updates of a workload that do not change its spec cause no warnings', () =
   expect(about('apps/Deployment', generation(1), generation(1))).toEqual([]);
   expect(about('apps/Deployment', generation(2), generation(1))).toHaveLength(1);
   expect(about('Pod', { spec: spec.template.spec }, { spec: spec.template.spec })).toEqual([]);
+});
+
+const many = <T>(count: number, item: (i: number) => T): T[] => Array.from({ length: count }, (_, i) => item(i));
+
+test('the number and the length of warnings have limits', () => {
+  const env = many(1_000, () => ({ name: 'A'.repeat(5_000) }));
+  const warnings = pod(container({ env }));
+  expect(warnings).toHaveLength(100);
+  expect(Math.max(...warnings.map((text) => text.length))).toBe(1_024);
+  // Without the limit, each pair of these ports would be a warning.
+  expect(pod(container({ ports: many(100_000, () => ({ containerPort: 80 })) }))).toHaveLength(100);
+});
+
+test('the work for ports that do not conflict grows with their number and no faster', () => {
+  const readsFor = (count: number): number => {
+    let reads = 0;
+    const port = (i: number) => ({
+      containerPort: 80,
+      get hostPort() {
+        reads++;
+        return i + 1;
+      },
+    });
+    expect(pod(container({ ports: many(count, port) }))).toEqual([]);
+    return reads;
+  };
+  expect(readsFor(2_000)).toBeLessThan(12 * readsFor(200));
 });

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '../resources/resource.ts';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps.ts';
-import type { CronJob, Job } from '../types/batch.ts';
+import type { CronJob, Job, JobSpec } from '../types/batch.ts';
 import type { Secret } from '../types/core/config.ts';
 import type { Node } from '../types/core/node.ts';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
@@ -11,6 +11,7 @@ import type { ReplicationController } from '../types/core/replication-controller
 import type { Endpoints, Service } from '../types/core/service.ts';
 import type { EndpointSlice } from '../types/discovery.ts';
 import type { Ingress, NetworkPolicy, NetworkPolicyPeer } from '../types/networking.ts';
+import type { RuntimeClass } from '../types/node.ts';
 import type { StorageClass } from '../types/storage.ts';
 import { isFinalizerWithoutPath } from '../validation/metadata.ts';
 import { addressWarnings, cidrWarnings } from './addresses.ts';
@@ -22,9 +23,15 @@ import {
   podWarnings,
   podTemplateWarnings,
 } from './pod-template.ts';
+import { unsupportedWarnings } from './unsupported.ts';
+
+/** A response has room for fewer warnings. The search ends here, because an object can have very many. */
+const MAX_WARNINGS = 100;
+const MAX_LENGTH = 1_024;
 
 /**
- * Returns upstream's warnings about an object that is valid, but probably not as its author intended.
+ * Returns the warnings about a valid object: first about fields that Wherry does not implement, then upstream's, about
+ * settings that are deprecated or probably mistakes.
  * @param old the object before an update; undefined when it is created
  */
 export function warningsAbout(
@@ -32,14 +39,24 @@ export function warningsAbout(
   object: KubeObject,
   old?: KubeObject,
 ): string[] {
-  if (rules !== undefined) return rules.warningsAbout?.(object, old) ?? finalizerWarnings(object, old);
-  const find = finders[`${group}/${kind}`];
-  return find === undefined ? [] : [...find(object as never, old as never)];
+  const found =
+    rules === undefined
+      ? builtInWarnings(`${group}/${kind}`, object, old)
+      : (rules.warningsAbout?.(object, old) ?? finalizerWarnings(object, old));
+  const warnings: string[] = [];
+  for (const text of found) if (warnings.push(text.slice(0, MAX_LENGTH)) === MAX_WARNINGS) break;
+  return warnings;
+}
+
+function* builtInWarnings(kind: string, object: KubeObject, old: KubeObject | undefined): Iterable<string> {
+  yield* unsupportedWarnings(kind, object, old);
+  yield* finders[kind]?.(object as never, old as never) ?? [];
 }
 
 function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | undefined): string[] {
+  const known = new Set(old?.metadata.finalizers);
   return (metadata.finalizers ?? [])
-    .filter((name) => isFinalizerWithoutPath(name) && !old?.metadata.finalizers?.includes(name))
+    .filter((name) => isFinalizerWithoutPath(name) && !known.has(name))
     .map(
       (name) =>
         `metadata.finalizers: ${JSON.stringify(name)}: prefer a domain-qualified finalizer name including a path (/) to avoid accidental conflicts with other finalizer writers`,
@@ -49,7 +66,15 @@ function finalizerWarnings({ metadata }: KubeObject, old: KubeObject | undefined
 type Finder<T> = (object: T, old: T | undefined) => Iterable<string>;
 
 const podNames = 'Pod names and hostnames';
-const storageClass = 'volume.beta.kubernetes.io/storage-class';
+
+function* annotationWarning({ metadata }: KubeObject, name: string, text: string): Iterable<string> {
+  if (metadata.annotations?.[name] !== undefined) yield `metadata.annotations[${name}]: ${text}`;
+}
+
+function storageClassWarning(object: KubeObject): Iterable<string> {
+  const text = 'deprecated since v1.8; use "storageClassName" attribute instead';
+  return annotationWarning(object, 'volume.beta.kubernetes.io/storage-class', text);
+}
 
 /**
  * Limits warnings about workloads to new objects and to changes of the spec, which increase the generation. Controllers
@@ -83,20 +108,32 @@ const finders: Readonly<Record<string, Finder<never>>> = {
   }),
   'batch/Job': ofTemplate<Job>(function* ({ metadata, spec }, isNew) {
     if (isNew) yield* hostnameWarnings(metadata.name, podNames);
-    yield* podTemplateWarnings(spec.template, 'spec.template');
+    yield* jobWarnings(spec, 'spec');
   }),
   'batch/CronJob': ofTemplate<CronJob>(function* ({ metadata, spec }, isNew) {
     if (isNew) yield* hostnameWarnings(metadata.name, podNames);
-    yield* podTemplateWarnings(spec.jobTemplate.spec.template, 'spec.jobTemplate.spec.template');
+    yield* jobWarnings(spec.jobTemplate.spec, 'spec.jobTemplate.spec');
+    if (spec.schedule.includes('TZ'))
+      yield 'cannot use TZ or CRON_TZ in spec.schedule, use timeZone instead, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details';
   }),
   '/Service': serviceWarnings,
   '/Secret': secretWarnings,
   '/Node': nodeWarnings,
   '/PersistentVolume': volumeWarnings,
-  '/PersistentVolumeClaim': function* ({ metadata, spec }: PersistentVolumeClaim) {
-    if (metadata.annotations?.[storageClass] !== undefined)
-      yield `metadata.annotations[${storageClass}]: deprecated since v1.8; use "storageClassName" attribute instead`;
-    yield* volumeClaimWarnings(spec, 'spec');
+  '/PersistentVolumeClaim': function* (claim: PersistentVolumeClaim) {
+    yield* storageClassWarning(claim);
+    yield* volumeClaimWarnings(claim.spec, 'spec');
+  },
+  '/ServiceAccount': function* (account: KubeObject, old: KubeObject | undefined) {
+    const name = 'kubernetes.io/enforce-mountable-secrets';
+    const text = 'deprecated in v1.32+; prefer separate namespaces to isolate access to mounted secrets';
+    if (old?.metadata.annotations?.[name] === undefined) yield* annotationWarning(account, name, text);
+  },
+  'node.k8s.io/RuntimeClass': function* ({ scheduling }: RuntimeClass) {
+    for (const label of Object.keys(scheduling?.nodeSelector ?? {})) {
+      const why = labelDeprecation(label);
+      if (why !== undefined) yield `scheduling.nodeSelector: ${why}`;
+    }
   },
   '/Endpoints': function* ({ subsets = [] }: Endpoints) {
     for (const [i, { addresses = [], notReadyAddresses = [] }] of subsets.entries()) {
@@ -105,7 +142,8 @@ const finders: Readonly<Record<string, Finder<never>>> = {
         yield* addressWarnings(ip, `subsets[${i}].notReadyAddresses[${j}].ip`);
     }
   },
-  'discovery.k8s.io/EndpointSlice': function* ({ endpoints = [] }: EndpointSlice) {
+  'discovery.k8s.io/EndpointSlice': function* ({ addressType, endpoints = [] }: EndpointSlice) {
+    if (addressType === 'FQDN') yield 'spec.addressType: FQDN endpoints are deprecated';
     for (const [i, { addresses }] of endpoints.entries())
       for (const [j, address] of addresses.entries())
         yield* addressWarnings(address, `endpoints[${i}].addresses[${j}]`);
@@ -128,6 +166,13 @@ const finders: Readonly<Record<string, Finder<never>>> = {
   },
 };
 
+function* jobWarnings(spec: JobSpec, path: string): Iterable<string> {
+  const { completionMode, completions = 0, parallelism = 0 } = spec;
+  if (completionMode === 'Indexed' && completions > 100_000 && parallelism > 10_000)
+    yield `${path}: In Indexed Jobs with a number of completions higher than 10^5 and a parallelism higher than 10^4, Kubernetes might not be able to track completedIndexes when a big number of indexes fail`;
+  yield* podTemplateWarnings(spec.template, `${path}.template`);
+}
+
 function* peerWarnings(peers: readonly NetworkPolicyPeer[] | undefined, path: string): Iterable<string> {
   for (const [i, { ipBlock }] of (peers ?? []).entries()) {
     yield* cidrWarnings(ipBlock?.cidr, `${path}[${i}].ipBlock.cidr`);
@@ -142,7 +187,11 @@ function* serviceWarnings({ metadata, spec }: Service): Iterable<string> {
   if (metadata.annotations?.[topologyHints] !== undefined)
     yield `annotation ${topologyHints} is deprecated, please use service.kubernetes.io/topology-mode instead`;
   const { externalIPs = [], loadBalancerIP = '', loadBalancerSourceRanges = [] } = spec;
-  if (spec.type === 'ClusterIP' && spec.clusterIP === 'None') {
+  const isHeadless = spec.type === 'ClusterIP' && spec.clusterIP === 'None';
+  // For the other Services, a warning below states that the field is ignored.
+  if (externalIPs.length > 0 && !isHeadless && spec.type !== 'ExternalName')
+    yield 'spec.externalIPs is deprecated and may no longer be implemented in some clusters';
+  if (isHeadless) {
     if (loadBalancerIP !== '') yield 'spec.loadBalancerIP is ignored for headless services';
     if (externalIPs.length > 0) yield 'spec.externalIPs is ignored for headless services';
     if (spec.sessionAffinity === 'ClientIP') yield 'spec.SessionAffinity is ignored for headless services';
@@ -157,6 +206,8 @@ function* serviceWarnings({ metadata, spec }: Service): Iterable<string> {
     yield 'spec.externalIPs is ignored when spec.type is "ExternalName"';
   if (spec.type !== 'ExternalName' && (spec.externalName ?? '') !== '')
     yield 'spec.externalName is ignored when spec.type is not "ExternalName"';
+  if (spec.trafficDistribution === 'PreferClose')
+    yield 'spec.trafficDistribution: "PreferClose" is deprecated; use "PreferSameZone"';
 }
 
 function* secretWarnings({ type, data }: Secret): Iterable<string> {
@@ -168,11 +219,17 @@ function* secretWarnings({ type, data }: Secret): Iterable<string> {
 
 function* nodeWarnings({ spec }: Node): Iterable<string> {
   if ((spec.externalID ?? '') !== '') yield 'spec.externalID: this field is deprecated, and is unused by Kubernetes';
-  if (spec.configSource !== undefined) yield 'spec.configSource: the feature is no longer supported';
+  if (spec.configSource !== undefined) yield 'spec.configSource: the feature is removed';
   for (const [i, block] of (spec.podCIDRs ?? []).entries()) yield* cidrWarnings(block, `spec.podCIDRs[${i}]`);
 }
 
-function* volumeWarnings({ spec }: PersistentVolume): Iterable<string> {
+function* volumeWarnings(volume: PersistentVolume): Iterable<string> {
+  const { spec } = volume;
+  yield* storageClassWarning(volume);
+  const useField = 'deprecated since v1.31; use "mountOptions" attribute instead';
+  yield* annotationWarning(volume, 'volume.beta.kubernetes.io/mount-options', useField);
+  if (spec.persistentVolumeReclaimPolicy === 'Recycle')
+    yield 'spec.persistentVolumeReclaimPolicy: The Recycle reclaim policy is deprecated. Instead, the recommended approach is to use dynamic provisioning.';
   for (const [i, term] of (spec.nodeAffinity?.required?.nodeSelectorTerms ?? []).entries())
     yield* nodeTermWarnings(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`);
   yield* removedVolumeWarnings(spec, 'spec');

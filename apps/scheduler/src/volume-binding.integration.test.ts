@@ -79,10 +79,10 @@ async function createVolume(name: string, node: string, storage = '1Gi'): Promis
 }
 const createClass = (provisioner: string, volumeBindingMode = 'WaitForFirstConsumer') =>
   cluster.client.resource(storageClasses).create({ metadata: { name: 'local' }, provisioner, volumeBindingMode });
-const createClaim = (name: string, storage = '1Gi') =>
+const createClaim = (name: string, storage = '1Gi', accessMode = 'ReadWriteOnce') =>
   cluster.client.resource(persistentVolumeClaims).create({
     metadata: { name, namespace },
-    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } }, storageClassName: 'local' },
+    spec: { accessModes: [accessMode], resources: { requests: { storage } }, storageClassName: 'local' },
   });
 function createPod(name: string, ...claims: string[]): Promise<Pod> {
   const volumes = claims.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } }));
@@ -182,4 +182,32 @@ it('tells a provisioner the node, and tries again when it gives up', async () =>
   await createVolume('made', node);
   await bind('data', 'made');
   expect(await nodeOf('p')).toBe(node);
+});
+
+it('gives a claim with ReadWriteOncePod to one pod at a time', async () => {
+  await createVolume('v', 'b');
+  await createClaim('data', '1Gi', 'ReadWriteOncePod');
+  await bind('data', 'v');
+  await createPod('first', 'data');
+  expect(await nodeOf('first')).toBe('b');
+  await createPod('second', 'data');
+  await refusal('second', 'ReadWriteOncePod access mode already in-use by another pod');
+  await cluster.client.resource(pods).delete('first', { namespace, gracePeriodSeconds: 0 });
+  expect(await nodeOf('second')).toBe('b');
+});
+
+it('selects only nodes in the allowedTopologies of the class for a provisioner', async () => {
+  await cluster.client.resource(storageClasses).create({
+    metadata: { name: 'local' },
+    provisioner: 'example.com/disks',
+    volumeBindingMode: 'WaitForFirstConsumer',
+    allowedTopologies: [{ matchLabelExpressions: [{ key: 'kubernetes.io/hostname', values: ['d'] }] }],
+  });
+  await createClaim('data');
+  await createPod('p', 'data');
+  await refusal('p', "3 node(s) didn't find available persistent volumes to bind");
+  await createNode('d');
+  const claims = cluster.client.resource(persistentVolumeClaims);
+  const annotations = async () => (await claims.get('data', { namespace })).metadata.annotations;
+  expect(await until(async () => (await annotations())?.[volumeAnnotations.selectedNode])).toBe('d');
 });

@@ -5,7 +5,6 @@ import { extensionPoints, type ExtensionPoint, type PluginsConfiguration, type P
 
 /** Plugins of upstream's scheduler that Wherry does not have. A configuration may disable them, but not enable them. */
 export const unsupportedPlugins: ReadonlySet<string> = new Set([
-  'VolumeRestrictions',
   'NodeVolumeLimits',
   'VolumeZone',
   'DynamicResources',

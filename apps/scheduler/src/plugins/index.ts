@@ -7,6 +7,7 @@ import { nodeAffinity, type NodeAffinityOptions } from './node-affinity.ts';
 import { nodeDeclaredFeatures } from './node-declared-features.ts';
 import { nodeName } from './node-name.ts';
 import { nodePorts } from './node-ports.ts';
+import { volumeRestrictions } from './volume-restrictions.ts';
 import {
   nodeResourcesBalancedAllocation,
   type BalancedAllocationOptions,
@@ -62,6 +63,7 @@ export function builtInPlugins({ bind, storage, assumedVolumes }: PluginHost, op
     nodeAffinity(options.NodeAffinity),
     nodePorts,
     nodeResourcesFit(options.NodeResourcesFit),
+    volumeRestrictions(storage),
     volumeBinding(storage, assumedVolumes, options.VolumeBinding),
     podTopologySpread(options.PodTopologySpread),
     interPodAffinity(options.InterPodAffinity),

@@ -17,6 +17,7 @@ import type { Answer, AuditNotes, RequestContext, Response, TraceNotes, User } f
 import { DisconnectSignals } from '../request/disconnect-signals.ts';
 import { errorAnswer, isUnexpectedError } from '../request/error-status.ts';
 import type { FaultInjector, FaultRequest } from '../request/faults.ts';
+import { requestedTimeoutMs } from '../request/query-values.ts';
 import { isLongRunning, type RequestInfo } from '../request/request-info.ts';
 import { measureWait } from '../request/waiting-time.ts';
 import type { RequestTrace, Tracer } from '../trace/tracer.ts';
@@ -157,8 +158,9 @@ export class Dispatcher {
     const mutating = mutatingVerbs.has(info.verb);
     const limited = !isLongRunning(info);
     if (limited) {
+      const timeoutMs = Math.min(requestedTimeoutMs(query), this.#options.requestTimeoutMs);
       inFlight.enter(mutating);
-      this.#due.set(response, performance.now() + this.#options.requestTimeoutMs);
+      this.#due.set(response, performance.now() + timeoutMs);
     }
     let seat: Seat | undefined;
     try {
@@ -214,8 +216,7 @@ export class Dispatcher {
   #sweep(): void {
     const now = performance.now();
     for (const [response, due] of this.#due) {
-      // All requests have the same timeout, so the map is in the order of their deadlines.
-      if (due > now) return;
+      if (due > now) continue;
       this.#due.delete(response);
       const late = timeout('request did not complete within the allotted timeout');
       if (!response.headersSent)

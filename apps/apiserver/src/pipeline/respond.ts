@@ -25,7 +25,7 @@ export async function sendAnswer(
 ): Promise<void> {
   if (isResponseClosed(response)) return;
   if ('stream' in answer) {
-    await answer.stream(response);
+    await answer.stream(response, warnings.length > 0 ? { warning: warningHeaders(warnings) } : undefined);
     return;
   }
   const request = response.req as IncomingMessage | undefined;

@@ -67,7 +67,10 @@ export type Answer =
       gzip?: readonly Buffer[] | undefined;
       headers?: Record<string, string> | undefined;
     }
-  | { stream(response: Response): Promise<void> };
+  | {
+      /** @param headers the Warning headers of the response, if there are any */
+      stream(response: Response, headers?: { readonly warning: string[] }): Promise<void>;
+    };
 
 const json = 'application/json';
 

@@ -1,4 +1,5 @@
 import { badRequest } from '@wherry/apimachinery';
+import { parseDuration } from '@wherry/daemon';
 
 /**
  * Returns a boolean parameter as upstream parses it: "false" in any case and "0" are false, every other value is true.
@@ -19,4 +20,19 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   if (value === '') return undefined;
   if (/^[+-]?\d{1,15}$/.test(value)) return Number(value);
   throw badRequest(`strconv.ParseInt: parsing ${JSON.stringify(value)}: invalid syntax`);
+}
+
+/**
+ * Returns the parameter `timeout` in milliseconds, or Infinity if it is missing or not positive.
+ * @throws {StatusError} 400 if the value is not a duration
+ */
+export function requestedTimeoutMs(query: URLSearchParams): number {
+  const value = query.get('timeout') ?? '';
+  if (value === '') return Infinity;
+  try {
+    const timeoutMs = parseDuration(value);
+    return timeoutMs > 0 ? timeoutMs : Infinity;
+  } catch {
+    throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(value)}`);
+  }
 }

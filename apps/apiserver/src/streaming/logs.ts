@@ -3,6 +3,7 @@ import { badRequest, internalError, invalid, type FieldError, type StatusError }
 import type { Registry } from '../registry/registry.ts';
 import { waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext, Response } from '../request/context.ts';
+import { booleanParameter } from '../request/query-values.ts';
 import type { BackendConnector } from './connector.ts';
 import { findContainerTarget, kubeletPath, kubeletError, type AddressOptions } from './target.ts';
 
@@ -49,7 +50,7 @@ export async function requestPodLogs(
     headers: {},
     upgrade: false,
     signal,
-    insecure: isOn(request.query.get('insecureSkipTLSVerifyBackend')),
+    insecure: booleanParameter(request.query, 'insecureSkipTLSVerifyBackend'),
   });
   sent.end();
   const reply = await new Promise<IncomingMessage>((resolve, reject) => {
@@ -58,10 +59,6 @@ export async function requestPodLogs(
   });
   if (reply.statusCode !== 200) throw await refusalOf(reply);
   return reply;
-}
-
-function isOn(value: string | null): boolean {
-  return value !== null && value !== 'false' && value !== '0';
 }
 
 async function sendLog(reply: IncomingMessage, response: Response): Promise<void> {
@@ -100,10 +97,7 @@ async function refusalOf(reply: IncomingMessage): Promise<StatusError> {
 function logQuery({ info, query: asked }: LogRequest): URLSearchParams {
   const query = new URLSearchParams();
   const errors: FieldError[] = [];
-  for (const name of flags) {
-    const value = asked.get(name);
-    if (isOn(value)) query.set(name, 'true');
-  }
+  for (const name of flags) if (booleanParameter(asked, name)) query.set(name, 'true');
   for (const name of numbers) {
     const text = asked.get(name);
     if (text === null) continue;

@@ -11,7 +11,7 @@ import {
 } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { SpdyConnection, type SpdyStream } from '@wherry/streaming';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import * as ws from 'ws';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { AuditLog } from '../testing/audit-log.ts';
@@ -105,6 +105,53 @@ test('logs come from the kubelet of the pod, with the requested options', async 
   expect(asked).toEqual([
     '/containerLogs/default/p/app?previous=true&timestamps=true&tailLines=5&limitBytes=9&sinceSeconds=60',
   ]);
+});
+
+test('boolean options can be written in any case, as the Python client does', async () => {
+  await logs('p', { follow: 'False', previous: 'False', timestamps: 'True', sinceTime: '2026-01-01T00:00:00Z' });
+  const query = { command: 'ls', stdin: 'True', stdout: 'True', stderr: 'False', tty: 'True' };
+  (await cluster.client.webSocket('/api/v1/namespaces/default/pods/p/exec', query, ['v5.channel.k8s.io'])).close();
+  expect(asked).toEqual([
+    '/containerLogs/default/p/app?timestamps=true&sinceTime=2026-01-01T00%3A00%3A00Z',
+    '/exec/default/p/app?input=1&output=1&tty=1&command=ls',
+  ]);
+});
+
+test('exec and attach reach the selected container', async () => {
+  const connect = async (verb: string, query: Record<string, string>): Promise<void> =>
+    (
+      await cluster.client.webSocket(`/api/v1/namespaces/default/pods/two/${verb}`, query, ['v5.channel.k8s.io'])
+    ).close();
+  await connect('exec', { container: 'a', command: 'ls', stderr: 'true' });
+  await connect('attach', { container: 'b', stdin: '1', stdout: '1', stderr: '1', tty: '1' });
+  expect(asked).toEqual([
+    '/exec/default/two/a?error=1&command=ls',
+    '/attach/default/two/b?input=1&output=1&error=1&tty=1',
+  ]);
+});
+
+test('the ports of port-forward are passed to the kubelet', async () => {
+  answer = { status: 400, body: 'no such port' };
+  await refusal(cluster.client.webSocket('/api/v1/namespaces/default/pods/p/portforward', { ports: '80,81' }, []));
+  expect(asked).toEqual(['/portForward/default/p?port=80%2C81']);
+});
+
+test('insecureSkipTLSVerifyBackend reads the log of a kubelet whose certificate is not valid', async () => {
+  // The certificate of the kubelet is valid only for 127.0.0.1.
+  const stranger = createServer(cluster.serving, (_request, response) => response.end('unverified'));
+  await once(stranger.listen(0, '127.0.0.2'), 'listening');
+  onTestFinished(() => {
+    stranger.closeAllConnections();
+    stranger.close();
+  });
+  const status = {
+    addresses: [{ type: 'InternalIP', address: '127.0.0.2' }],
+    daemonEndpoints: { kubeletEndpoint: { Port: (stranger.address() as AddressInfo).port } },
+  };
+  await cluster.client.resource(nodes).create({ metadata: { name: 'n2' }, spec: {}, status });
+  await cluster.client.resource(pods).create(pod('far', { nodeName: 'n2' }));
+  expect((await refusal(logs('far'))).message).toContain('certificate');
+  expect(await logs('far', { insecureSkipTLSVerifyBackend: 'true' })).toBe('unverified');
 });
 
 test('the container must be named if there are several, and must exist', async () => {

@@ -1,9 +1,10 @@
 import { badRequest } from '@wherry/apimachinery';
+import { booleanParameter } from '../request/query-values.ts';
 import type { CommandStreams } from './websocket-to-spdy.ts';
 
 /** Returns the streams that the query of exec or attach selects. Booleans are parsed as in upstream. */
 export function commandStreams(query: URLSearchParams): CommandStreams {
-  const isOn = (name: string) => ['true', '1'].includes(query.get(name) ?? '');
+  const isOn = (name: string) => booleanParameter(query, name) ?? false;
   return { stdin: isOn('stdin'), stdout: isOn('stdout'), stderr: isOn('stderr'), tty: isOn('tty') };
 }
 

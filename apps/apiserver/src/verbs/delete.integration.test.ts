@@ -98,6 +98,44 @@ test('a precondition that does not hold is a conflict', async () => {
   await client.delete('conditional', { ...inDefault, preconditions: { uid: created.metadata.uid } });
 });
 
+test('preconditions can also be parameters of the query', async () => {
+  const { metadata } = await cluster.client.resource(configMaps).create(configMap('guarded'));
+  const remove = (query: Record<string, string | undefined>) =>
+    cluster.client.request({ method: 'DELETE', path: '/api/v1/namespaces/default/configmaps/guarded', query });
+  expect((await refusal(remove({ uid: 'another' }))).code).toBe(409);
+  expect((await refusal(remove({ resourceVersion: '1' }))).code).toBe(409);
+  await remove({ uid: metadata.uid, resourceVersion: metadata.resourceVersion });
+});
+
+test('a deletion with dryRun changes nothing, and orphanDependents selects the policy Orphan', async () => {
+  const client = cluster.client.resource(configMaps);
+  const made = await client.create(configMap('owner'));
+  const path = '/api/v1/namespaces/default/configmaps/owner';
+  await cluster.client.request({ method: 'DELETE', path, query: { dryRun: 'All' } });
+  await cluster.client.request({ method: 'DELETE', path, body: { dryRun: ['All'] } });
+  expect(await client.get('owner', inDefault)).toEqual(made);
+  await cluster.client.request({ method: 'DELETE', path, query: { orphanDependents: 'true' } });
+  expect((await client.get('owner', inDefault)).metadata.finalizers).toEqual(['orphan']);
+});
+
+test('deletecollection deletes only the page that limit and continue select', async () => {
+  const client = cluster.client.resource(configMaps);
+  for (const name of ['page-a', 'page-b', 'page-c']) await client.create(configMap(name, {}, { paged: 'yes' }));
+  const selection = { labelSelector: 'paged', limit: '1' };
+  const remove = (query: Record<string, string | undefined>) =>
+    cluster.client.request<{ metadata: { continue?: string } }>({
+      method: 'DELETE',
+      path: '/api/v1/namespaces/default/configmaps',
+      query,
+    });
+  const left = async () =>
+    (await client.list({ ...inDefault, labelSelector: 'paged' })).items.map(({ metadata }) => metadata.name);
+  const { metadata } = await remove(selection);
+  expect(await left()).toEqual(['page-b', 'page-c']);
+  await remove({ ...selection, continue: metadata.continue });
+  expect(await left()).toEqual(['page-c']);
+});
+
 test('a body of another kind deletes nothing', async () => {
   const client = cluster.client.resource(configMaps);
   const body = await client.create(configMap('kept'));

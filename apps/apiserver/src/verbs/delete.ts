@@ -10,8 +10,9 @@ import { booleanParameter, integerParameter } from '../request/query-values.ts';
 import { deleteObject, type DeletionResult } from '../writes/delete.ts';
 import { checkDeleteOptions } from './check-options.ts';
 import { isDryRun, writeOptionsOf } from './create.ts';
-import { waitForRevision } from './resource-version.ts';
-import { selectEntries, parseSelection } from './selection.ts';
+import { listEntries } from './list.ts';
+
+const unsafeDeletion = 'ignoreStoreReadErrorWithClusterBreakingPotential';
 
 export async function deleteNamed(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = selectView(context, served);
@@ -58,10 +59,8 @@ export async function deleteCollection(
 ): Promise<Answer> {
   const options = await readDeleteOptions(context);
   warnAboutOrphans(context, served, options);
-  const selection = parseSelection(context, served);
   const view = await selectReadView(context, served, 'list');
-  await waitForRevision(registry.hub, undefined);
-  const entries = await selectEntries(served, selection);
+  const { entries, meta } = await listEntries(context, registry, served);
   const by = writeOptionsOf(context);
   for (const entry of entries) {
     try {
@@ -70,7 +69,7 @@ export async function deleteCollection(
       if (!isNotFound(error)) throw error;
     }
   }
-  const { body, length } = await view.list(entries, { resourceVersion: String(registry.hub.revision) });
+  const { body, length } = await view.list(entries, { ...meta, resourceVersion: String(registry.hub.revision) });
   return { status: 200, contentType: view.contentType, body, length };
 }
 
@@ -80,9 +79,11 @@ export async function deleteCollection(
  */
 export async function readDeleteOptions(context: RequestContext): Promise<DeleteOptions> {
   const { value } = await parseBody(context, DeleteOptions);
-  const options = value === undefined || value === null ? fromQuery(context.query) : fromBody(value);
+  const options = value === undefined || value === null ? fromQuery(context) : fromBody(value);
   if (isDryRun(context)) options.dryRun = context.query.getAll('dryRun');
   checkDeleteOptions(options);
+  if (options.ignoreStoreReadErrorWithClusterBreakingPotential === true)
+    context.warnings.push(`${unsafeDeletion}: Wherry ignores this option and deletes the object in the usual way`);
   return options;
 }
 
@@ -96,8 +97,13 @@ function fromBody(value: unknown): DeleteOptions {
   return object;
 }
 
-function fromQuery(query: URLSearchParams): DeleteOptions {
+function fromQuery({ query, info }: RequestContext): DeleteOptions {
+  const uid = query.get('uid') || undefined;
+  // For a collection, resourceVersion is an option of the list.
+  const resourceVersion = (info.verb === 'delete' && query.get('resourceVersion')) || undefined;
   return {
+    preconditions: uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion },
+    [unsafeDeletion]: booleanParameter(query, unsafeDeletion),
     gracePeriodSeconds: integerParameter(query, 'gracePeriodSeconds'),
     propagationPolicy: query.get('propagationPolicy') ?? undefined,
     orphanDependents: booleanParameter(query, 'orphanDependents'),

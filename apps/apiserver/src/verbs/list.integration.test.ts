@@ -115,6 +115,19 @@ test('a resourceVersion that nobody has reached times out in upstream’s words'
   });
 });
 
+test('the parameter timeout ends a request that waits, and must be a duration', async () => {
+  const ask = (query: Record<string, string>) =>
+    refusal(cluster.client.request({ method: 'GET', path: '/api/v1/namespaces/default/configmaps', query }));
+  expect((await ask({ resourceVersion: '999999999', timeout: '1ms' })).status).toMatchObject({
+    code: 504,
+    message: expect.stringContaining('request did not complete within the allotted timeout'),
+  });
+  expect((await ask({ timeout: 'soon' })).status).toMatchObject({
+    code: 400,
+    message: 'invalid timeout specified in the request URL - time: invalid duration "soon"',
+  });
+});
+
 test('a long list arrives whole', async () => {
   const client = cluster.client.resource(configMaps);
   const big = 'x'.repeat(20_000);

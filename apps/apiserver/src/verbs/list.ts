@@ -20,6 +20,17 @@ interface Page {
 
 export async function list(context: RequestContext, registry: Registry, served: Served): Promise<Answer> {
   const view = await selectReadView(context, served, 'list');
+  const { entries, meta } = await listEntries(context, registry, served);
+  const { body, length } = await view.list(entries, meta);
+  return { status: 200, contentType: view.contentType, body, length };
+}
+
+/** Returns the objects that the selectors, the page and the resource version of a request select. */
+export async function listEntries(
+  context: RequestContext,
+  registry: Registry,
+  served: Served,
+): Promise<{ entries: Entry[]; meta: ListMeta }> {
   const selection = parseSelection(context, served);
   const limit = Math.max(0, integerParameter(context.query, 'limit') ?? 0);
   integerParameter(context.query, 'timeoutSeconds');
@@ -31,8 +42,7 @@ export async function list(context: RequestContext, registry: Registry, served: 
     if (!selection.matches && selection.key === undefined && page.remaining !== undefined)
       meta.remainingItemCount = page.remaining;
   }
-  const { body, length } = await view.list(page.entries, meta);
-  return { status: 200, contentType: view.contentType, body, length };
+  return { entries: page.entries, meta };
 }
 
 async function readPage(

@@ -38,6 +38,8 @@ const STEP_ENTRIES = 8;
  */
 export function parseSelection(context: RequestContext, served: Served): Selection {
   const namespace = served.resource.namespaced && context.info.namespace !== '' ? context.info.namespace : undefined;
+  if (context.query.get('shardSelector'))
+    context.warnings.push('shardSelector: Wherry ignores this option and selects the objects of all shards');
   const labelText = context.query.get('labelSelector') ?? '';
   const fieldText = context.query.get('fieldSelector') ?? '';
   const labels = labelText === '' ? [] : parseLabelSelector(labelText);

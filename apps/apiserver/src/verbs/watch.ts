@@ -50,7 +50,7 @@ export async function watch(context: RequestContext, registry: Registry, served:
   const revision = fromNow ? hub.revision : options.revision!;
   const initial = fromNow && options.initialEvents !== false ? await selectEntries(served, selection) : [];
   const run = new WatchRun(context, registry, served, selection, view, options);
-  return { stream: (response) => run.stream(response, initial, revision) };
+  return { stream: (response, headers) => run.stream(response, initial, revision, headers) };
 }
 
 /** The response to a watch: the initial state, past events, then new events. */
@@ -86,9 +86,13 @@ class WatchRun {
     this.#convert = converter && ((entries) => converter.convertEntries(entries));
   }
 
-  async stream(response: Response, initial: readonly Entry[], revision: number): Promise<void> {
+  async stream(response: Response, initial: readonly Entry[], revision: number, headers?: object): Promise<void> {
     const view = this.#view;
-    response.writeHead(200, { 'content-type': view.watchContentType, 'cache-control': 'no-cache, private' });
+    response.writeHead(200, {
+      ...headers,
+      'content-type': view.watchContentType,
+      'cache-control': 'no-cache, private',
+    });
     response.flushHeaders();
     await writeAll(response, initial, view);
     if (this.#options.initialEvents && this.#options.bookmarks) {

@@ -168,6 +168,16 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('second');
   });
 
+  it('has the address of the node although it requests another one, with an event about this', async () => {
+    await using _running = await startHosts();
+    await create('choosy', 80, { loadBalancerIP: '192.0.2.77' });
+    await eventually(async () =>
+      expect(await eventsOf('choosy')).toContainEqual(expect.stringContaining('192.0.2.77 needs a pool of addresses')),
+    );
+    expect(await addressOf('choosy')).toBe('127.0.0.1');
+    await remove('choosy');
+  });
+
   it('is ignored if it has the class of another load balancer', async () => {
     await using _running = await startHosts();
     await create('foreign', 80, { loadBalancerClass: 'example.com/other' });

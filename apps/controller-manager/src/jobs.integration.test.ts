@@ -138,3 +138,14 @@ test('a cron job makes a job in time, lists it while it runs, and lets it go whe
     (await listItems(cluster, jobs, namespace)).every((job) => job.metadata.deletionTimestamp),
   );
 });
+
+test('a job that another controller manages gets no pods and no status', async () => {
+  const metadata = { name: 'foreign', namespace };
+  await cluster.client.resource(jobs).create({ metadata, spec: { template, managedBy: 'example.com/queue' } });
+  // With one worker, the job above is processed before the next one.
+  await cluster.start([jobController(1)]);
+  await create({ managedBy: 'kubernetes.io/job-controller' });
+  await eventually(async () => (await getJob()).status?.active === 1);
+  expect(await listItems(cluster, pods, namespace)).toHaveLength(1);
+  expect((await cluster.client.resource(jobs).get('foreign', { namespace })).status).toEqual({});
+});

@@ -221,3 +221,20 @@ test('endpoints of a service with selector, locks, and those that say so are not
   expect(mirror({ labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } })).toBe(0);
   expect(mirror({ annotations: { 'control-plane.alpha.kubernetes.io/leader': '{}' } })).toBe(0);
 });
+
+test('mirrored slices keep the names, nodes and targets of addresses, and all fields of ports', () => {
+  const facts = { hostname: 'db-0', nodeName: 'node', targetRef: { kind: 'Pod', name: 'db-0' } };
+  const ports = ['SCTP', 'TCP', 'UDP'].map((protocol) => ({ name: protocol, port: 1, protocol, appProtocol: 'h2c' }));
+  const subsets = [
+    { addresses: [{ ip: '192.0.2.1', ...facts }], notReadyAddresses: [{ ip: '192.0.2.2', ...facts }], ports },
+  ];
+  const metadata = { name: 's' };
+  const view = { service: { metadata, spec: {} }, endpoints: { metadata, subsets }, slices: [], maxPerSubset: 9 };
+  expect(reconcileMirroredSlices(view).create?.[0]?.object).toMatchObject({
+    ports,
+    endpoints: [
+      { addresses: ['192.0.2.1'], conditions: { ready: true }, ...facts },
+      { addresses: ['192.0.2.2'], conditions: { ready: false }, ...facts },
+    ],
+  });
+});

@@ -223,3 +223,26 @@ test('a claim in use outlives its deletion until the pod has gone', async () => 
   await cluster.client.resource(pods).delete('user', { namespace, gracePeriodSeconds: 0 });
   await eventually(async () => (await claims.list({ namespace })).items.length === 0);
 });
+
+test('a LimitRange enforces minimums, ratios and the sizes of claims', async () => {
+  const limits = [
+    { type: 'Container', min: { cpu: '100m' }, maxLimitRequestRatio: { cpu: '2' } },
+    { type: 'PersistentVolumeClaim', min: { storage: '1Gi' }, max: { storage: '2Gi' } },
+  ];
+  await cluster.client.resource(limitRanges).create({ metadata: { name: 'bounds', namespace }, spec: { limits } });
+  const withCpu = (request: string, limit: string) =>
+    cluster.client.resource(pods).create(pod('p', { requests: { cpu: request }, limits: { cpu: limit } }));
+  expect(await refused(withCpu('50m', '100m'))).toContain(
+    'minimum cpu usage per Container is 100m, but request is 50m',
+  );
+  expect(await refused(withCpu('100m', '300m'))).toContain('ratio per Container is 2, but provided ratio is 3.000000');
+  await withCpu('100m', '200m');
+  const withSize = (storage: string) =>
+    cluster.client.resource(persistentVolumeClaims).create({
+      metadata: { name: 'data', namespace },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage } } },
+    });
+  expect(await refused(withSize('1Mi'))).toContain('minimum storage usage per PersistentVolumeClaim is 1Gi');
+  expect(await refused(withSize('3Gi'))).toContain('maximum storage usage per PersistentVolumeClaim is 2Gi');
+  await withSize('2Gi');
+});

@@ -292,3 +292,20 @@ test('a name that another’s revision has counts as a collision; our own, not c
   expect(history({ ...own, metadata: { ...own.metadata, ownerReferences: [] } }).collisionCount).toBe(2);
   expect(history({ ...own, data: {} }).collisionCount).toBe(2);
 });
+
+test('a DaemonSet applies minReadySeconds and revisionHistoryLimit', () => {
+  const plan = (spec: Partial<DaemonSet['spec']>): Plan => {
+    const metadata = { name: 'db', namespace: 'ns', uid: 'set' };
+    const set: DaemonSet = { metadata, spec: { selector, template: template('two'), ...spec } };
+    const kept = keptOf(set, daemonSets, 'controller-revision-hash', ['zero', 'one', 'two']);
+    const pods = [pod('DaemonSet', 'a', { node: 'n1', revision: 'two', readyFor: 20 })];
+    return reconcileDaemonSet(
+      { set, kept, pods, nodes: [{ metadata: { name: 'n1' }, spec: {} }], memory: undefined },
+      now,
+    );
+  };
+  expect(plan({ minReadySeconds: 10 }).status).toMatchObject([{ object: { status: { numberAvailable: 1 } } }]);
+  expect(plan({ minReadySeconds: 60 }).status).toMatchObject([{ object: { status: { numberUnavailable: 1 } } }]);
+  expect(plan({ revisionHistoryLimit: 2 }).delete).toEqual([]);
+  expect(plan({ revisionHistoryLimit: 1 }).delete).toMatchObject([{ name: 'db-zero' }]);
+});

@@ -152,3 +152,24 @@ test('a replica set of the wanted name that is another’s raises the collision 
   await eventually(async () => (await getWeb()).status?.updatedReplicas === 1);
   expect((await getWeb()).status?.collisionCount).toBe(1);
 });
+
+test('pods of Deployments and ReplicationControllers are available only after minReadySeconds', async () => {
+  await cluster.start([...workloads(), replicationControllerController(1)]);
+  const web = webDeployment(2, { minReadySeconds: 3_600, progressDeadlineSeconds: 7_200 });
+  await cluster.client.resource(deployments).create(web);
+  const template = { ...web.spec.template, metadata: { name: '', labels: { app: 'old' } } };
+  const old = cluster.client.resource(replicationControllers);
+  await old.create({ metadata: { name: 'old', namespace }, spec: { replicas: 2, minReadySeconds: 3_600, template } });
+  await eventually(async () => (await listItems(cluster, pods, namespace)).length === 4);
+  // The list is sorted by name, so each workload gets one pod that is ready since now, and one since long ago.
+  for (const [i, { metadata }] of (await listItems(cluster, pods, namespace)).entries()) {
+    const lastTransitionTime = new Date(i % 2 === 0 ? Date.now() : 0).toISOString();
+    const status = { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] };
+    const options = { namespace, type: 'merge', subresource: 'status' } as const;
+    await cluster.client.resource(pods).patch(metadata.name, { status }, options);
+  }
+  for (const get of [getWeb, () => old.get('old', { namespace })]) {
+    await eventually(async () => (await get()).status?.readyReplicas === 2);
+    expect((await get()).status?.availableReplicas).toBe(1);
+  }
+});

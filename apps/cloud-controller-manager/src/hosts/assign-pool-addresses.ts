@@ -53,7 +53,7 @@ export function poolAddressAssigner(state: LoadBalancerState, pool: AddressPool)
   }
 }
 
-function requestedAddress({ metadata, spec }: Service): string | undefined {
+export function requestedAddress({ metadata, spec }: Service): string | undefined {
   return metadata.annotations?.[addressAnnotation] || spec.loadBalancerIP || undefined;
 }
 

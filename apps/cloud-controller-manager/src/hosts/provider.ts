@@ -7,6 +7,7 @@ import { needsLoadBalancer } from '../service-state.ts';
 import type { AddressAssignment, LoadBalancerState, PortsOfNode } from './load-balancer-state.ts';
 import { KubeProxies, answerValidityMs } from './kube-proxies.ts';
 import { assignAddresses } from './assign-addresses.ts';
+import { requestedAddress } from './assign-pool-addresses.ts';
 import { nodeAddressesInPool, parseAddressPool, type AddressPool, type ReservedRange } from './address-pool.ts';
 import { loadBalancerPorts, type ProtocolPort } from './ports.ts';
 import { NodeUsage } from './node-usage.ts';
@@ -93,7 +94,7 @@ export class HostsProvider implements CloudProvider {
     return {
       ingress: addresses.map((ip) => ({ ip, ipMode })),
       annotations: { [loadBalancer.sourceAnnotation]: source },
-      problem,
+      problem: problem ?? ignoredRequest(service, addresses),
     };
   }
 
@@ -197,4 +198,11 @@ function stored(service: Service): AddressAssignment {
   const source = service.metadata.annotations?.[loadBalancer.sourceAnnotation] === 'pool' ? 'pool' : 'nodes';
   const addresses = (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip }) => (ip === undefined ? [] : [ip]));
   return { source, addresses, ports: loadBalancerPorts(service) };
+}
+
+/** Without a pool, a Service that requests an address gets the addresses of nodes. Returns the message about this. */
+function ignoredRequest(service: Service, addresses: readonly string[]): string | undefined {
+  const requested = requestedAddress(service);
+  if (requested === undefined || addresses.length === 0 || addresses.includes(requested)) return undefined;
+  return `the requested address ${requested} needs a pool of addresses; the Service has the addresses of nodes instead`;
 }

@@ -251,6 +251,12 @@ test('how fast, and how far', async () => {
       metrics: [used(...Array.from({ length: 20 }, () => 5))],
       ...old,
     },
+    'the policy that changes most': {
+      spec: { behavior: { scaleDown: { ...behavior.scaleDown, selectPolicy: 'Max' } }, maxReplicas: 20 },
+      replicas: 20,
+      metrics: [used(...Array.from({ length: 20 }, () => 5))],
+      ...old,
+    },
     'scaling down disabled': {
       spec: { behavior: { ...behavior, scaleDown: { ...behavior.scaleDown, selectPolicy: 'Disabled' } } },
       replicas: 4,

@@ -221,3 +221,36 @@ test('Indexed', async () => {
     ]),
   });
 });
+
+/** Returns the reason for which the controller ends a job, or undefined if the job continues. */
+const endOf = (of: Job, pods: readonly Pod[]): string | undefined =>
+  (run(of, pods).status?.[0]?.object as Job | undefined)?.status?.conditions?.[0]?.reason;
+
+test('the first rule of a pod failure policy that matches the container, exit code or condition decides', () => {
+  const status = { ...ended(42), conditions: [{ type: 'Stuck', status: 'False' }] };
+  const end = (...rules: object[]) =>
+    endOf(job({ backoffLimit: 0, podFailurePolicy: { rules } } as Partial<JobSpec>), [pod('a', 'Failed', { status })]);
+  const failJob = (operator: string, code: number, containerName?: string) => ({
+    action: 'FailJob',
+    onExitCodes: { operator, values: [code], containerName },
+  });
+  const ignore = (value: string) => ({ action: 'Ignore', onPodConditions: [{ type: 'Stuck', status: value }] });
+  expect(end(failJob('NotIn', 1))).toBe('PodFailurePolicy');
+  expect(end(failJob('NotIn', 42))).toBe('BackoffLimitExceeded');
+  expect(end(failJob('In', 42, 'c'))).toBe('PodFailurePolicy');
+  expect(end(failJob('In', 42, 'other'))).toBe('BackoffLimitExceeded');
+  expect(end({ ...failJob('In', 42), action: 'Count' }, failJob('In', 42))).toBe('BackoffLimitExceeded');
+  expect(end(ignore('False'))).toBeUndefined();
+  expect(end(ignore('True'))).toBe('BackoffLimitExceeded');
+});
+
+test('a success policy ends a job when the named indexes, or enough of them, have succeeded', () => {
+  const end = (rule: object) => {
+    const spec = { completionMode: 'Indexed', completions: 6, successPolicy: { rules: [rule] } };
+    return endOf(job(spec, { ...started, completedIndexes: '0,2' }), []);
+  };
+  expect(end({ succeededIndexes: '0,2' })).toBe('SuccessPolicy');
+  expect(end({ succeededIndexes: '0-2' })).toBeUndefined();
+  expect(end({ succeededIndexes: '0-2', succeededCount: 2 })).toBe('SuccessPolicy');
+  expect(end({ succeededCount: 3 })).toBeUndefined();
+});

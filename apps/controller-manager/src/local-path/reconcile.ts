@@ -74,6 +74,8 @@ function problemOf({ spec }: PersistentVolumeClaim, nodePath: string, node: Node
   if (!nodePath.startsWith('/') || normalize(nodePath) !== nodePath || nodePath === '/')
     return `the parameter nodePath must be an absolute path, not ${JSON.stringify(nodePath)}`;
   if (spec.volumeMode === 'Block') return 'volumes of volumeMode Block are not supported';
+  if (spec.dataSource !== undefined || spec.dataSourceRef !== undefined) return 'data sources are not supported';
+  if (spec.selector !== undefined) return 'claims with a selector are not supported';
   if (spec.accessModes?.some((mode) => mode !== 'ReadWriteOnce' && mode !== 'ReadWriteOncePod'))
     return 'only the access modes ReadWriteOnce and ReadWriteOncePod are supported';
   return node === undefined ? 'no node was chosen: volumeBindingMode must be WaitForFirstConsumer' : undefined;

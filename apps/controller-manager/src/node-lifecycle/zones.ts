@@ -37,11 +37,12 @@ export function grantEvictions(
   now: number,
 ): ZoneEvictions {
   const zones = Map.groupBy(nodes, zoneOf);
-  const anyReady = nodes.some((node) => !isUnhealthy(node));
+  const counted = nodes.filter(countsForDisruption);
+  const anyReady = counted.length === 0 || counted.some((node) => !isUnhealthy(node));
   const granted = new Set<string>();
   const next: Record<string, number> = {};
   for (const [zone, members] of zones) {
-    const rate = rateOf(members, rates);
+    const rate = rateOf(members.filter(countsForDisruption), rates);
     let freeAt = limits[zone] ?? 0;
     for (const node of members) {
       if (!anyReady || rate === 0 || now < freeAt) break;
@@ -62,6 +63,11 @@ function rateOf(
   const unhealthy = ill > 2 && ill < members.length && ill / members.length >= unhealthyThreshold;
   if (!unhealthy) return rate;
   return members.length > largeZone ? secondaryRate : 0;
+}
+
+/** Nodes with this label do not count when the controller decides whether a zone or the cluster is unhealthy. */
+function countsForDisruption({ metadata }: Node): boolean {
+  return metadata.labels?.['node.kubernetes.io/exclude-disruption'] === undefined;
 }
 
 function isUnhealthy(node: Node): boolean {

@@ -19,6 +19,7 @@ export function newVolumeClaim(
       namespace: set.metadata.namespace,
       labels: { ...metadata.labels, ...set.spec.selector.matchLabels },
       annotations: metadata.annotations,
+      finalizers: metadata.finalizers,
       ownerReferences: whenDeleted(set) === 'Delete' ? [controllerRef(set, statefulSets)] : undefined,
     } as ObjectMeta,
     spec,

@@ -65,7 +65,7 @@ export function proxiedPorts(service: Service): ProxiedPort[] {
       balancerIPs: sharesNodes ? [] : distinct(vips.filter(isIPv4)),
       // For SCTP, it is not possible to check whether a process of the host uses the port.
       nodeIPs: protocol === 'sctp' ? [] : distinct(nodeIPs),
-      sourceRanges: spec.type === 'LoadBalancer' ? sourceRanges(spec.loadBalancerSourceRanges) : undefined,
+      sourceRanges: spec.type === 'LoadBalancer' ? sourceRanges(service) : undefined,
       affinitySeconds:
         spec.sessionAffinity === 'ClientIP'
           ? (spec.sessionAffinityConfig?.clientIP?.timeoutSeconds ?? defaultAffinitySeconds)
@@ -81,7 +81,10 @@ export function proxiedPorts(service: Service): ProxiedPort[] {
  * Returns the IPv4 ranges in loadBalancerSourceRanges, or undefined if all clients are allowed. If there are only IPv6
  * ranges, the result is empty, which allows no IPv4 client.
  */
-function sourceRanges(ranges: readonly string[] | undefined): readonly string[] | undefined {
+function sourceRanges({ metadata, spec }: Service): readonly string[] | undefined {
+  // The annotation is the older form of the field.
+  const annotation = metadata.annotations?.['service.beta.kubernetes.io/load-balancer-source-ranges']?.trim();
+  const ranges = spec.loadBalancerSourceRanges ?? (annotation ? annotation.split(',') : undefined);
   if (ranges === undefined || ranges.length === 0) return undefined;
   const cidrs = distinct(ranges.map((range) => range.trim()).filter((range) => parseCidr(range) !== undefined));
   return cidrs.some((cidr) => cidr.endsWith('/0')) ? undefined : cidrs;

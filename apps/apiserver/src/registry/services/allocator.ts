@@ -53,7 +53,7 @@ export class ServiceAllocator implements Allocator {
     const effects = noSideEffects();
     setFamilies(service);
     if (needsClusterIp(service)) this.#takeIp(service, effects);
-    if (needsNodePorts(service)) this.#takePorts(service, new Set(), effects);
+    if (canHaveNodePorts(service)) this.#takePorts(service, new Set(), effects);
     if (needsHealthCheckPort(service)) this.#takeHealthCheckPort(service, effects);
     return effects;
   }
@@ -67,7 +67,7 @@ export class ServiceAllocator implements Allocator {
     if (needsClusterIp(service) && (had === undefined || ipOf(service) !== had)) this.#takeIp(service, effects);
     if (had !== undefined && ipOf(service) !== had) this.#addresses.release(had, effects);
     const hadPorts = new Set(nodePortsOf(before));
-    if (needsNodePorts(service)) this.#takePorts(service, hadPorts, effects);
+    if (canHaveNodePorts(service)) this.#takePorts(service, hadPorts, effects);
     const has = new Set(nodePortsOf(service));
     for (const port of hadPorts) if (!has.has(port)) release(PORTS + port, effects);
     if (needsHealthCheckPort(service) && !needsHealthCheckPort(before)) this.#takeHealthCheckPort(service, effects);
@@ -131,6 +131,7 @@ export class ServiceAllocator implements Allocator {
       own.add(wanted);
       take(PORTS + wanted, service, effects);
     });
+    if (!needsNodePorts(service)) return;
     for (const port of ports) {
       if ((port.nodePort ?? 0) !== 0) continue;
       port.nodePort = sameNumber(ports, port) ?? this.#freePort(own);
@@ -248,7 +249,7 @@ export function dropTypeDependentFields(service: Service, before: Service): void
     }
     if (spec.loadBalancerClass === before.spec.loadBalancerClass) delete spec.loadBalancerClass;
   }
-  if (!needsNodePorts(before) || needsNodePorts(service)) return;
+  if (!canHaveNodePorts(before) || canHaveNodePorts(service)) return;
   for (const port of service.spec.ports ?? []) {
     const same = before.spec.ports?.find(
       (candidate) => candidate.port === port.port && candidate.nodePort === port.nodePort,
@@ -294,6 +295,11 @@ function isExternal(service: Service): boolean {
     service.spec.type === 'LoadBalancer' ||
     (service.spec.externalIPs?.length ?? 0) > 0
   );
+}
+
+/** With allocateLoadBalancerNodePorts set to false, a Service still has the node ports that it requests. */
+function canHaveNodePorts({ spec }: Service): boolean {
+  return spec.type === 'NodePort' || spec.type === 'LoadBalancer';
 }
 
 function needsNodePorts(service: Service): boolean {

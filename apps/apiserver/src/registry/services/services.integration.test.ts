@@ -145,6 +145,28 @@ test('a load balancer that keeps to local endpoints has a port where nodes say w
   await client().delete('local', inDefault);
 });
 
+test('without allocateLoadBalancerNodePorts, a Service reserves only the node ports that it requests', async () => {
+  const requested = { name: 'a', port: 80, nodePort: 30_002 };
+  const spec = {
+    type: 'LoadBalancer',
+    allocateLoadBalancerNodePorts: false,
+    ports: [requested, { name: 'b', port: 81 }],
+  };
+  const made = await client().create(service('few', spec));
+  expect(made.spec.ports?.map(({ nodePort }) => nodePort)).toEqual([30_002, undefined]);
+  const rival = service('rival', { type: 'NodePort', ports: [requested] });
+  expect((await refusal(client().create(rival))).message).toContain('provided port is already allocated');
+  await client().delete('few', inDefault);
+  await client().create(rival);
+  await client().delete('rival', inDefault);
+});
+
+test('IPv6 and dual stack are rejected if a Service requires them', async () => {
+  const refused = async (spec: object) => (await refusal(client().create(service('six', spec)))).message;
+  expect(await refused({ ipFamilies: ['IPv6'] })).toContain('not configured on this cluster');
+  expect(await refused({ ipFamilyPolicy: 'RequireDualStack' })).toContain('not configured for dual-stack services');
+});
+
 test('a headless service has no address', async () => {
   const { spec } = await client().create(service('headless', { clusterIP: 'None' }));
   expect(spec).toMatchObject({ clusterIP: 'None', clusterIPs: ['None'] });

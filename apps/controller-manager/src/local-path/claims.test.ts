@@ -1,0 +1,36 @@
+import type { PersistentVolumeClaim, StorageClass } from '@wherry/api';
+import { expect, test } from 'vitest';
+import { reconcileClaim, type VolumeProvisioningView } from './reconcile.ts';
+
+function provision(
+  spec: PersistentVolumeClaim['spec'],
+  settings: Partial<StorageClass> = {},
+  more: Partial<VolumeProvisioningView> = {},
+) {
+  return reconcileClaim({
+    claim: { metadata: { name: 'data', uid: '1' }, spec: { accessModes: ['ReadWriteOnce'], ...spec } },
+    storageClass: { metadata: { name: 'local' }, provisioner: 'wherry.io/local-path', ...settings },
+    node: { metadata: { name: 'n1' }, spec: {} },
+    ...more,
+  });
+}
+
+test('a volume has the directory and the reclaim policy of its class', () => {
+  const { create } = provision({}, { parameters: { nodePath: '/disks' }, reclaimPolicy: 'Retain' });
+  expect(create?.[0]?.object).toMatchObject({
+    spec: { hostPath: { path: '/disks/pvc-1' }, persistentVolumeReclaimPolicy: 'Retain' },
+  });
+});
+
+test('a claim that a new directory cannot satisfy gets an event and no volume', () => {
+  const source = { kind: 'PersistentVolumeClaim', name: 'original' };
+  const refusals = [
+    [provision({ dataSource: source }), 'data sources are not supported'],
+    [provision({ dataSourceRef: source }), 'data sources are not supported'],
+    [provision({ selector: { matchLabels: { disk: 'ssd' } } }), 'claims with a selector are not supported'],
+    [provision({ accessModes: ['ReadWriteMany'] }), 'only the access modes'],
+    [provision({}, { volumeBindingMode: 'Immediate' }, { node: undefined }), 'must be WaitForFirstConsumer'],
+  ] as const;
+  for (const [plan, message] of refusals)
+    expect(plan).toEqual({ events: [expect.objectContaining({ message: expect.stringContaining(message) })] });
+});

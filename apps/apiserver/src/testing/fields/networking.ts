@@ -1,0 +1,128 @@
+import { common, inert, testsIn, warns, withStatus, type Table } from './table.ts';
+
+const allocator = testsIn('apps/apiserver/src/registry/services/services.integration.test.ts');
+const rules = testsIn('apps/kube-proxy/src/testing/scenarios.ts');
+const proxiedPorts = testsIn('apps/kube-proxy/src/core/service-ports.test.ts');
+const dns = testsIn('apps/cluster-dns/src/core/answer.test.ts');
+const controllers = testsIn('apps/controller-manager/src/networking.integration.test.ts');
+const scenarios = testsIn('apps/controller-manager/src/scenarios.test.ts');
+const balancers = testsIn('apps/cloud-controller-manager/src/run.integration.test.ts');
+const pool = testsIn('apps/cloud-controller-manager/src/hosts/assign-addresses.test.ts');
+const nodes = testsIn('apps/controller-manager/src/nodes.integration.test.ts');
+
+const packets = testsIn('apps/kube-proxy/src/testing/packet-simulation.test.ts')('sends each packet to an endpoint');
+const protocols = { 'SCTP TCP UDP': proxiedPorts('sends each protocol of a port to the endpoint port') };
+const families = allocator('a service gets an address of the range and both names for it');
+const refusedFamily = allocator('IPv6 and dual stack are rejected if a Service requires them');
+const alias = dns('returns a CNAME record for an external name');
+const affinity = rules('session-affinity');
+const slices = scenarios('one slice for each set of ports');
+const balanced = { spec: { type: 'LoadBalancer' } };
+
+const service: Table = {
+  ...withStatus,
+  spec: {
+    allocateLoadBalancerNodePorts: allocator('without allocateLoadBalancerNodePorts, a Service reserves only'),
+    'clusterIP clusterIPs': allocator('an address that is taken, or outside the range').and(packets),
+    externalIPs: rules('external-ips').and(warns(['2001:db8::1'])),
+    externalName: alias,
+    'externalTrafficPolicy internalTrafficPolicy': { 'Cluster Local': packets },
+    healthCheckNodePort: testsIn('test/netns/kube-proxy-daemon.test.ts')('answers the health check of a Service'),
+    ipFamilies: { '""': inert('It is the zero value of the type.'), IPv4: families, IPv6: refusedFamily },
+    ipFamilyPolicy: { PreferDualStack: warns(), RequireDualStack: refusedFamily, SingleStack: families },
+    loadBalancerClass: balancers('is ignored if it has the class of another load balancer'),
+    loadBalancerIP: pool('has the address that it requests')
+      .and(balancers('although it requests another one, with an event'))
+      .and(warns('2001:db8::1', balanced)),
+    loadBalancerSourceRanges: rules('load-balancer-local-with-source-ranges').and(warns(['2001:db8::/32'], balanced)),
+    ports: { 'appProtocol name targetPort': slices, 'nodePort port': packets, protocol: protocols },
+    publishNotReadyAddresses: controllers('a service that publishes not-ready addresses'),
+    selector: controllers('slices and endpoints follow its pods'),
+    sessionAffinity: { ClientIP: affinity, None: rules('cluster-ip-three-endpoints') },
+    sessionAffinityConfig: { clientIP: { timeoutSeconds: affinity } },
+    trafficDistribution: { 'PreferClose PreferSameNode PreferSameZone': warns() },
+    type: {
+      'ClusterIP NodePort': packets,
+      ExternalName: alias,
+      LoadBalancer: balancers('has the address of the node'),
+    },
+  },
+};
+
+const endpointSlice: Table = {
+  ...common,
+  addressType: {
+    FQDN: warns('FQDN', { endpoints: [{ addresses: ['db.example.com'] }] }),
+    IPv4: packets,
+    IPv6: warns('IPv6', { endpoints: [{ addresses: ['2001:db8::1'] }] }),
+  },
+  endpoints: {
+    'addresses nodeName': packets,
+    conditions: { 'ready serving terminating': packets },
+    deprecatedTopology: warns({ rack: 'a' }),
+    hints: warns({ forZones: [{ name: 'a' }] }),
+    hostname: dns('has a subdomain for the hostname of each endpoint'),
+    'targetRef zone': inert('They describe the endpoint for clients.'),
+  },
+  ports: {
+    appProtocol: inert('It is a hint for clients, such as ingress controllers.'),
+    'name port': rules('several-ports-tcp-and-udp'),
+    protocol: protocols,
+  },
+};
+
+const mirrored = controllers('mirrored slices keep the names, nodes and targets of addresses');
+const endpoints: Table = {
+  ...common,
+  subsets: {
+    'addresses notReadyAddresses': { 'hostname nodeName targetRef': mirrored, ip: mirrored.and(warns('2001:db8::1')) },
+    ports: { 'appProtocol name port': mirrored, protocol: { 'SCTP TCP UDP': mirrored } },
+  },
+};
+
+const policies = testsIn('apps/kube-proxy/src/core/policy/policy-rules.test.ts');
+const random = policies('allows exactly the connections that the policies of random clusters allow');
+const ports = { 'endPort port': random, protocol: { 'SCTP TCP UDP': random } };
+const peers = { ipBlock: { cidr: random.and(warns('::/0')), except: random }, 'namespaceSelector podSelector': random };
+const networkPolicy: Table = {
+  ...common,
+  spec: {
+    egress: { ports, to: peers },
+    ingress: { ports, from: peers },
+    podSelector: random,
+    policyTypes: { 'Egress Ingress': random },
+  },
+};
+
+const taints = testsIn('apps/scheduler/src/testdata/taints-are-tolerated-and-soft-ones-avoided.yaml');
+const podRanges = nodes('every node gets a range of its own').and(
+  testsIn('test/netns/pod-network.test.ts')('every pod reaches all others'),
+);
+const node: Table = {
+  ...withStatus,
+  spec: {
+    configSource: warns({ configMap: { name: 'a', namespace: 'b', kubeletConfigKey: 'c' } }),
+    externalID: warns('a'),
+    podCIDR: podRanges,
+    podCIDRs: podRanges.and(warns(['10.244.0.0/24', 'fd00::/64'])),
+    providerID: balancers('are initialized with the data of their machines'),
+    taints: {
+      effect: {
+        NoExecute: scenarios('not tolerated'),
+        NoSchedule: taints('wrong-value'),
+        PreferNoSchedule: taints('avoids-soft'),
+      },
+      'key value': taints('right-value'),
+      timeAdded: scenarios('tolerated for a while, which is over'),
+    },
+    unschedulable: nodes('a cordoned node is tainted until it is uncordoned'),
+  },
+};
+
+export const networkingTables = {
+  'v1 Service': service,
+  'discovery.k8s.io/v1 EndpointSlice': endpointSlice,
+  'v1 Endpoints': endpoints,
+  'networking.k8s.io/v1 NetworkPolicy': networkPolicy,
+  'v1 Node': node,
+};

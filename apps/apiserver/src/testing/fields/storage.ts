@@ -1,0 +1,112 @@
+import { common, testsIn, warns, withStatus, type Table } from './table.ts';
+
+const binder = testsIn('apps/controller-manager/src/persistent-volume/reconcile.test.ts');
+const volumes = testsIn('apps/controller-manager/src/volumes.integration.test.ts');
+const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts');
+const scheduler = testsIn('apps/scheduler/src/volume-binding.integration.test.ts');
+const kubelet = testsIn('apps/kubelet/src/volumes/claim-resolver.integration.test.ts');
+
+const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('a share is mounted with the options of its volume');
+const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
+const bestFit = binder('of those that fit, the one with the fewest further access modes, then the smallest');
+const reclaimed = volumes('a released volume is retained, left to who provisioned it, or failed');
+const accessModes = {
+  ReadOnlyMany: binder('the volume that is asked for does not fit'),
+  'ReadWriteMany ReadWriteOnce': bestFit,
+  ReadWriteOncePod: scheduler('gives a claim with ReadWriteOncePod to one pod at a time'),
+};
+const volumeMode = { Block: warns(), Filesystem: kubelet('a claim mounts the directory of its volume') };
+
+/** Valid sources for the types of volumes that Wherry cannot mount. Pods have the same ones, except for `csi`. */
+export const unsupportedSources = {
+  awsElasticBlockStore: { volumeID: 'a' },
+  azureDisk: { diskName: 'a', diskURI: 'https://a.example.com/a.vhd' },
+  azureFile: { secretName: 'a', shareName: 'a' },
+  cephfs: { monitors: ['a'] },
+  cinder: { volumeID: 'a' },
+  csi: { driver: 'a.example.com', volumeHandle: 'a' },
+  fc: { wwids: ['a'] },
+  flexVolume: { driver: 'a' },
+  flocker: { datasetName: 'a' },
+  gcePersistentDisk: { pdName: 'a' },
+  glusterfs: { endpoints: 'a', path: 'a' },
+  iscsi: { targetPortal: 'a', iqn: 'iqn.2001-04.com.example:a', lun: 0 },
+  photonPersistentDisk: { pdID: 'a' },
+  portworxVolume: { volumeID: 'a' },
+  quobyte: { registry: 'a:1', volume: 'a' },
+  rbd: { monitors: ['a'], image: 'a' },
+  scaleIO: { gateway: 'a', system: 'a', volumeName: 'a', secretRef: { name: 'a' } },
+  storageos: { volumeName: 'a' },
+  vsphereVolume: { volumePath: 'a' },
+};
+
+const term = { matchExpressions: [{ key: 'a', operator: 'Exists' }] };
+const local = { spec: { nfs: null, local: { path: '/a' }, nodeAffinity: { required: { nodeSelectorTerms: [term] } } } };
+
+const persistentVolume: Table = {
+  ...withStatus,
+  spec: {
+    ...Object.fromEntries(
+      Object.entries(unsupportedSources).map(([type, source]) => [type, warns(source, { spec: { nfs: null } })]),
+    ),
+    accessModes,
+    'capacity storageClassName': bestFit,
+    claimRef: binder('a volume kept for the claim comes before a closer one'),
+    hostPath: {
+      path: hostPath,
+      type: { '"" BlockDevice CharDevice Directory DirectoryOrCreate File FileOrCreate Socket': hostPath },
+    },
+    local: { fsType: warns('ext4', local), path: kubelet('the directory of a local volume must exist') },
+    mountOptions: nfs.and(warns(['noatime'], local)),
+    nfs: { 'path readOnly server': nfs },
+    nodeAffinity: { required: scheduler('lets a pod wait for its claims and puts it where their volumes are') },
+    persistentVolumeReclaimPolicy: { 'Delete Retain': reclaimed, Recycle: warns() },
+    volumeAttributesClassName: warns('gold', { spec: { nfs: null, csi: unsupportedSources.csi } }),
+    volumeMode,
+  },
+};
+
+const refusedByLocalPath = localPath('a claim that a new directory cannot satisfy gets an event and no volume');
+
+const persistentVolumeClaim: Table = {
+  ...withStatus,
+  spec: {
+    accessModes,
+    'dataSource dataSourceRef': warns({ kind: 'PersistentVolumeClaim', name: 'original' }),
+    resources: { limits: warns({ storage: '2Gi' }), requests: bestFit },
+    selector: binder('only what the selector selects').and(refusedByLocalPath),
+    storageClassName: volumes('a claim that came before the default class gets it').and(bestFit),
+    volumeAttributesClassName: warns('gold'),
+    volumeMode,
+    volumeName: binder('the volume that is asked for does not fit'),
+  },
+};
+
+const classSettings = localPath('a volume has the directory and the reclaim policy of its class');
+const delayed = volumes('a class that waits for its first consumer binds what the scheduler reserves');
+
+const storageClass: Table = {
+  ...common,
+  allowVolumeExpansion: warns(true),
+  allowedTopologies: {
+    matchLabelExpressions: { 'key values': scheduler('selects only nodes in the allowedTopologies') },
+  },
+  mountOptions: warns(['noatime']),
+  parameters: classSettings.and(warns({ type: 'ssd' })),
+  provisioner: delayed.and(warns('kubernetes.io/aws-ebs')),
+  reclaimPolicy: {
+    Delete: volumes('a local path comes with the claim’s first pod'),
+    Recycle: testsIn('apps/apiserver/src/testing/fields/fields.integration.test.ts')('cannot recycle its volumes'),
+    Retain: classSettings,
+  },
+  volumeBindingMode: {
+    Immediate: scheduler('lets a pod wait for its claims').and(refusedByLocalPath),
+    WaitForFirstConsumer: delayed,
+  },
+};
+
+export const storageTables = {
+  'v1 PersistentVolume': persistentVolume,
+  'v1 PersistentVolumeClaim': persistentVolumeClaim,
+  'storage.k8s.io/v1 StorageClass': storageClass,
+};

@@ -101,9 +101,9 @@ describe.each(oldAndNew)('$name', ({ name: client, path }) => {
   });
 });
 
-/** Removes the deprecation warning of Endpoints, which kubectl reads to describe an Ingress. */
+/** Removes the warnings of the apiserver, which are about deprecated kinds and fields that Wherry does not implement. */
 function withoutWarning(stderr: string): string {
-  return stderr.replaceAll(/^Warning: v1 Endpoints is deprecated .*\n/gm, '');
+  return stderr.replaceAll(/^Warning: .*\n/gm, '');
 }
 
 /** Returns the resource name in error messages: `configmaps` for `configmap`, `jobs.batch` for `job.batch`. */

@@ -14,6 +14,8 @@ x-build-args: &build-args
 x-apiserver: &apiserver
   image: wherry/daemons:compose
   restart: unless-stopped
+  # The health check kills a daemon that hangs, which it could not do if the daemon were process 1.
+  init: true
   # When all containers start at once, the members of the store still need enough CPU time for their heartbeats.
   cpu_shares: 4096
   depends_on:
@@ -24,31 +26,36 @@ x-apiserver: &apiserver
     # take long.
     GRPC_NODE_USE_ALTERNATIVE_RESOLVER: 'true'
   healthcheck:
-    test: [CMD, node, healthy.mjs, 'https://127.0.0.1:6443/readyz']
+    test: [CMD, node, healthy.mjs, 'apiserver.mjs=https://127.0.0.1:6443/readyz']
+    timeout: 150s
     interval: 10s
     retries: 12
 
 x-controller-manager: &controller-manager
   image: wherry/daemons:compose
   restart: unless-stopped
+  init: true
   depends_on:
     credentials: { condition: service_completed_successfully }
   command: [controller-manager.mjs, --config=/etc/wherry/config/controller-manager.yaml]
   volumes: ['control-plane:/etc/wherry/own:ro']
   healthcheck:
-    test: [CMD, node, healthy.mjs, 'https://127.0.0.1:10257/healthz']
+    test: [CMD, node, healthy.mjs, 'controller-manager.mjs=https://127.0.0.1:10257/healthz']
+    timeout: 150s
     interval: 10s
     retries: 12
 
 x-scheduler: &scheduler
   image: wherry/daemons:compose
   restart: unless-stopped
+  init: true
   depends_on:
     credentials: { condition: service_completed_successfully }
   command: [scheduler.mjs, --config=/etc/wherry/config/scheduler.yaml]
   volumes: ['control-plane:/etc/wherry/own:ro']
   healthcheck:
-    test: [CMD, node, healthy.mjs, 'https://127.0.0.1:10259/healthz']
+    test: [CMD, node, healthy.mjs, 'scheduler.mjs=https://127.0.0.1:10259/healthz']
+    timeout: 150s
     interval: 10s
     retries: 12
 
@@ -62,7 +69,8 @@ x-node: &node
   tmpfs: [/run]
   stop_grace_period: 15s
   healthcheck:
-    test: [CMD, node, healthy.mjs, 'http://127.0.0.1:10248/healthz', 'http://127.0.0.1:10256/healthz']
+    test: [CMD, node, healthy.mjs, 'kubelet.mjs=http://127.0.0.1:10248/healthz', 'kube-proxy.mjs=http://127.0.0.1:10256/healthz']
+    timeout: 150s
     interval: 10s
     retries: 12
 

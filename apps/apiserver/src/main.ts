@@ -3,4 +3,11 @@ import { runDaemon } from '@wherry/daemon';
 import { apiserverFlags } from './flags.ts';
 import { runApiserver } from './run.ts';
 
-runDaemon({ name: 'apiserver', description: 'Serves the Kubernetes API.', flags: apiserverFlags, run: runApiserver });
+runDaemon({
+  name: 'apiserver',
+  component: 'kube-apiserver',
+  loadsData: true,
+  description: 'Serves the Kubernetes API.',
+  flags: apiserverFlags,
+  run: runApiserver,
+});

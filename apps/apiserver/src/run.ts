@@ -74,6 +74,7 @@ export async function runApiserver(context: ApiserverContext): Promise<void> {
   // The apiserver cannot work without a store, so a failure of the store ends the process.
   const server = await Promise.race([starting, failed, stopped]);
   if (server === undefined) return;
+  context.loaded?.();
   // The first backup of a new cluster contains the objects that the apiserver creates at its start.
   const backups = member && startBackups(member, context);
   await Promise.race([stopped, failed]);

@@ -1,4 +1,5 @@
 import { CheckResults } from './check-results.ts';
+import type { ZPages } from './z-pages.ts';
 
 /** A health check. Returns true, or the reason of the failure. An exception is also a failure. */
 export type HealthCheck = () => true | string | Promise<true | string>;
@@ -20,22 +21,26 @@ const checkTimeoutMs = 5_000;
 
 /** Health checks for /healthz, /livez and /readyz. The responses have the same format as upstream's. */
 export class Health {
+  /** The daemon's pages /statusz and /flagz, which its servers offer beside the checks. */
+  readonly zPages: ZPages | undefined;
   readonly #checks: NamedCheck[] = [];
   readonly #results = new CheckResults();
 
-  constructor() {
+  constructor(zPages?: ZPages) {
+    this.zPages = zPages;
     this.addCheck('ping', () => true);
   }
 
   /**
-   * Adds a check. @param endpoints whether /livez and /readyz include it. Default: both. /healthz always includes it.
+   * Adds a check. @param endpoints whether /healthz, /livez and /readyz include it. Default: all of them.
    */
   addCheck(
     name: string,
     check: HealthCheck,
-    endpoints: { readonly live?: boolean; readonly ready?: boolean } = {},
+    endpoints: { readonly health?: boolean; readonly live?: boolean; readonly ready?: boolean } = {},
   ): void {
-    const probes = new Set<Probe>(['healthz']);
+    const probes = new Set<Probe>();
+    if (endpoints.health !== false) probes.add('healthz');
     if (endpoints.live !== false) probes.add('livez');
     if (endpoints.ready !== false) probes.add('readyz');
     this.#checks.push({ name, check, probes });
@@ -47,10 +52,12 @@ export class Health {
    */
   async answer(url: string): Promise<HealthResponse | undefined> {
     const { pathname, searchParams } = new URL(url, 'http://localhost');
-    const [, probe, name, ...rest] = pathname.split('/');
-    if (!isProbe(probe) || rest.length > 0) return undefined;
+    const [, probe, ...rest] = pathname.split('/');
+    if (!isProbe(probe)) return undefined;
+    // Names can contain slashes, as in poststarthook/rbac/bootstrap-roles.
+    const name = rest.join('/');
     const checks = this.#checks.filter((check) => check.probes.has(probe));
-    if (name !== undefined && name !== '') {
+    if (name !== '') {
       const one = checks.find((check) => check.name === name);
       return one === undefined ? undefined : singleResponse(await runCheck(one));
     }

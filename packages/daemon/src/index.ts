@@ -17,3 +17,4 @@ export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts'
 export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './serve-health.ts';
 export { KEEP_ALIVE_MS, secureTls } from './server-settings.ts';
 export { readVersionInfo, versionInfo, type VersionInfo, wherryVersion } from './version.ts';
+export { ZPages } from './z-pages.ts';

@@ -3,9 +3,10 @@ import type { FlagTable, FlagValues } from './flags.ts';
 import { freeMemoryWhenIdle } from './free-memory.ts';
 import { Health } from './health.ts';
 import { createLogger, type Logger } from './logger.ts';
-import { FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
+import { commonFlags, FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
 import { versionInfo, type VersionInfo } from './version.ts';
 import { startWatchdog } from './watchdog.ts';
+import { ZPages } from './z-pages.ts';
 
 export interface DaemonContext<F> {
   readonly flags: FlagValues<F> & CommonFlagValues;
@@ -17,11 +18,17 @@ export interface DaemonContext<F> {
   readonly health: Health;
   readonly metrics: Registry;
   readonly version: VersionInfo;
+  /** A daemon with `loadsData` calls this function when it has loaded its data. */
+  readonly loaded?: (() => void) | undefined;
 }
 
 export interface DaemonSpec<F extends FlagTable> {
   readonly name: string;
+  /** Name in /statusz and /flagz, if upstream's differs from `name`. */
+  readonly component?: string | undefined;
   readonly description: string;
+  /** Whether the start may block the event loop for minutes. This does not count as a hang until `loaded` is called. */
+  readonly loadsData?: boolean | undefined;
   readonly flags: F;
   readonly readConfiguration?: ReadConfiguration<F> | undefined;
   /** Checks flags whose valid values depend on other flags. @throws {Error} for an invalid combination */
@@ -59,10 +66,19 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
   try {
     const { createMetrics } = await import('./metrics.ts');
     log.info({ version: versionInfo.gitVersion, node: process.version }, 'starting');
-    startWatchdog(log);
+    const { loaded } = startWatchdog(log, spec.loadsData === true);
     freeMemoryWhenIdle();
-    const health = new Health();
-    await spec.run({ flags, configuration, log, signal, health, metrics: createMetrics(), version: versionInfo });
+    const health = new Health(new ZPages(spec.component ?? spec.name, { ...spec.flags, ...commonFlags }, flags));
+    await spec.run({
+      flags,
+      configuration,
+      log,
+      signal,
+      health,
+      metrics: createMetrics(),
+      version: versionInfo,
+      loaded,
+    });
   } catch (error) {
     if (!signal.aborted || !isAbort(error, signal)) return exitWithError(error, 'failed');
   }

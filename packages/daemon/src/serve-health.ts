@@ -36,7 +36,10 @@ export interface HealthServer extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** Serves /healthz, /livez, /readyz, /metrics and /metrics/slis. @throws {Error} if the port is in use */
+/**
+ * Serves /healthz, /livez and /readyz. With `metrics`, also serves /metrics, /metrics/slis, /statusz and /flagz.
+ * @throws {Error} if the port is in use
+ */
 export async function serveHealth(options: ServeHealthOptions): Promise<HealthServer> {
   const listener = (request: IncomingMessage, response: ServerResponse): void => {
     answer(options, request, response).catch((error: unknown) => {
@@ -82,14 +85,31 @@ async function answer(options: ServeHealthOptions, request: IncomingMessage, res
   if (request.method !== 'GET' && request.method !== 'HEAD')
     return send(response, 405, 'text/plain', 'method not allowed\n');
   const url = request.url ?? '/';
-  const path = url.split('?', 1)[0];
+  const path = url.split('?', 1)[0] ?? '';
   if (options.metrics !== undefined && path === '/metrics') {
     return send(response, 200, options.metrics.contentType, await options.metrics.metrics());
   }
   const isSlis = options.metrics !== undefined && path === '/metrics/slis';
-  const found = isSlis ? await options.health.metrics() : await options.health.answer(url);
+  const found = isSlis
+    ? await options.health.metrics()
+    : ((await options.health.answer(url)) ?? (await answerZPage(options, request, path)));
   if (found === undefined) return send(response, 404, 'text/plain', '404 page not found\n');
   send(response, found.status, found.contentType, found.body);
+}
+
+/** Plain HTTP has no authorization, so only clients on the same host or in the same pod get these pages. */
+async function answerZPage(
+  { health, metrics, tls }: ServeHealthOptions,
+  request: IncomingMessage,
+  path: string,
+): Promise<HealthResponse | undefined> {
+  const isLocal = /^(?:::1$|(?:::ffff:)?127\.)/.test(request.socket.remoteAddress ?? '');
+  if (metrics === undefined || (tls === undefined && !isLocal)) return undefined;
+  return health.zPages?.answer({
+    path,
+    accept: request.headers.accept,
+    paths: ['/healthz', '/livez', '/metrics', '/readyz'],
+  });
 }
 
 /** Whether the path needs no authorization: upstream's default for --authorization-always-allow-paths. */

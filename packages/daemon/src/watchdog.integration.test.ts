@@ -25,7 +25,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it('tells systemd again and again that it works', async () => {
+it('notifies systemd again and again, with a long limit only while it loads or is debugged', async () => {
   const socket = join(folder, 'notify');
   const mock = spawn('perl', ['-e', MOCK, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
   stop.push(() => mock.kill('SIGKILL'));
@@ -33,7 +33,18 @@ it('tells systemd again and again that it works', async () => {
   expect((await lines.next()).value).toBe('bound');
 
   const env = { ...process.env, NOTIFY_SOCKET: socket, WATCHDOG_USEC: '300000' };
-  const daemon = spawn(process.execPath, [fakeDaemon], { env, stdio: 'ignore' });
+  const daemon = spawn(process.execPath, ['--inspect-port=127.0.0.1:0', fakeDaemon], { env, stdio: 'ignore' });
   stop.push(() => daemon.kill('SIGKILL'));
-  for (let count = 0; count < 3; ) if (String((await lines.next()).value).includes('WATCHDOG=1')) count++;
+  const nextLimit = async (): Promise<number> => {
+    for (;;) {
+      const [, limitUs] = /WATCHDOG=1 WATCHDOG_USEC=(\d+)/.exec(String((await lines.next()).value)) ?? [];
+      if (limitUs !== undefined) return Number(limitUs);
+    }
+  };
+  const polling = { timeout: 30_000, interval: 1 };
+  expect([await nextLimit(), await nextLimit(), await nextLimit()]).toEqual([1_800e6, 1_800e6, 1_800e6]);
+  daemon.kill('SIGHUP');
+  await expect.poll(nextLimit, polling).toBe(200_000);
+  daemon.kill('SIGUSR1');
+  await expect.poll(nextLimit, polling).toBe(1_800e6);
 });

@@ -3,7 +3,7 @@ import { watchdogIntervalMs } from './watchdog.ts';
 
 const env = { NOTIFY_SOCKET: '/run/systemd/notify', WATCHDOG_USEC: '180000000', WATCHDOG_PID: '7' };
 
-it('notifies systemd three times within the time limit of the watchdog', () => {
+it('divides the time limit of the watchdog into three intervals', () => {
   expect(watchdogIntervalMs(env, 7)).toBe(60_000);
 });
 

@@ -1,10 +1,17 @@
 import type { Logger } from './logger.ts';
 
 const NOTIFY_TIMEOUT_MS = 10_000;
+/** Limit for a daemon that loads its data or is being debugged, because both can block the event loop for long. */
+const LONG_LIMIT_MS = 30 * 60_000;
+
+export interface Watchdog {
+  /** Ends the long limit that applies while the daemon loads its data. */
+  readonly loaded: () => void;
+}
 
 /**
- * Returns the interval between watchdog notifications to systemd. It is a third of the unit's `WatchdogSec`, so that
- * two notifications may be lost or late. Returns undefined if the unit has no `WatchdogSec`.
+ * Returns a third of the unit's `WatchdogSec`, or undefined if the unit has none. A daemon that hangs is killed after two
+ * of these intervals, which leaves the third for the delay before its restart.
  */
 export function watchdogIntervalMs(env: NodeJS.ProcessEnv, pid: number): number | undefined {
   const { NOTIFY_SOCKET: socket, WATCHDOG_USEC: timeoutUs, WATCHDOG_PID: owner } = env;
@@ -18,15 +25,26 @@ export function watchdogIntervalMs(env: NodeJS.ProcessEnv, pid: number): number 
  * Notifies systemd's watchdog while the event loop runs, so that systemd restarts a daemon that hangs. Node cannot send
  * datagrams to Unix sockets, so the program systemd-notify sends them.
  */
-export function startWatchdog(log: Logger, env: NodeJS.ProcessEnv = process.env): void {
-  const intervalMs = watchdogIntervalMs(env, process.pid);
-  if (intervalMs === undefined) return;
+export function startWatchdog(log: Logger, loadsData: boolean): Watchdog {
+  const intervalMs = watchdogIntervalMs(process.env, process.pid);
+  if (intervalMs === undefined) return { loaded: () => undefined };
   const { execFile } = process.getBuiltinModule('node:child_process');
+  let isLoading = loadsData;
   const notify = (): void => {
-    execFile('systemd-notify', ['WATCHDOG=1'], { timeout: NOTIFY_TIMEOUT_MS }, (error) => {
+    const isDebugged = process.getBuiltinModule('node:inspector').url() !== undefined;
+    const limitMs = isLoading || isDebugged ? LONG_LIMIT_MS : 2 * intervalMs;
+    const messages = ['WATCHDOG=1', `WATCHDOG_USEC=${limitMs * 1_000}`];
+    execFile('systemd-notify', messages, { timeout: NOTIFY_TIMEOUT_MS }, (error) => {
       if (error !== null) log.warn({ err: error }, 'cannot notify the watchdog of systemd');
     });
   };
   notify();
-  setInterval(notify, intervalMs).unref();
+  // Two notifications may be lost or late.
+  setInterval(notify, intervalMs / 2).unref();
+  return {
+    loaded() {
+      isLoading = false;
+      notify();
+    },
+  };
 }

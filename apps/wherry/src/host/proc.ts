@@ -1,4 +1,4 @@
-import { readFileSync, readlinkSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** Number of clock ticks per second on all supported platforms. The times in /proc/PID/stat are in clock ticks. */
 const TICKS_PER_SECOND = 100;
@@ -51,13 +51,21 @@ export function startTimeOf(pid: number): number | undefined {
   return Math.round(Number(boot) * 1000 + (ticks / TICKS_PER_SECOND) * 1000);
 }
 
-/** Returns the CPU time that a process has used, in milliseconds. */
-export function cpuTimeOf(pid: number): number | undefined {
-  const stat = readFileIfExists(`/proc/${pid}/stat`);
-  if (stat === undefined) return undefined;
-  // The fields 14 and 15 are the times in user and kernel mode. Those before the third one are cut off.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return ((Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND) * 1000;
+/**
+ * Returns whether a debugger holds a process: a tracer such as gdb has stopped it, or Node's inspector is open and the
+ * main thread sleeps, as it does at a breakpoint.
+ */
+export function isStoppedInDebugger(pid: number): boolean {
+  const stat = readFileIfExists(`/proc/${pid}/stat`) ?? '';
+  const state = stat.charAt(stat.lastIndexOf(')') + 2);
+  if (state !== 'S') return state === 't';
+  try {
+    const threads = readdirSync(`/proc/${pid}/task`);
+    return threads.some((thread) => readFileIfExists(`/proc/${pid}/task/${thread}/comm`) === 'InspectorIo\n');
+  } catch (error) {
+    if (isMissing(error)) return false;
+    throw error;
+  }
 }
 
 /** @returns false if the process has ended */

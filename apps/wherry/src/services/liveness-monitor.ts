@@ -1,9 +1,11 @@
-import { cpuTimeOf } from '../host/proc.ts';
+import { isStoppedInDebugger } from '../host/proc.ts';
 import { requestEndpoint } from './endpoint.ts';
-import { isHanging, LIVENESS_LIMITS, type Liveness, type LivenessLimits, updateLiveness } from './liveness.ts';
 
+/** Time without an answer after which a daemon counts as hanging. With the restart, this stays below three minutes. */
+export const LIVENESS_TIMEOUT_MS = 120_000;
 const INTERVAL_MS = 15_000;
-const REQUEST_TIMEOUT_MS = 10_000;
+/** Maximum time that one call adds to a daemon's silence, because this process or the whole host may have been paused. */
+const MAX_STEP_MS = 5_000;
 
 interface MonitoredDaemon {
   readonly name: string;
@@ -12,43 +14,54 @@ interface MonitoredDaemon {
   readonly url: string;
 }
 
-/** Requests /livez from the daemons of a host regularly, and finds those that no longer answer. */
-export class LivenessMonitor {
-  readonly #limits: LivenessLimits;
-  readonly #intervalMs: number;
-  readonly #known = new Map<string, Liveness>();
-  readonly #asking = new Set<string>();
+interface Liveness {
+  readonly pid: number;
+  /** Whether the daemon's port was ever open. A daemon opens it when it has loaded, which can take any time. */
+  hasListened: boolean;
+  /** Time since the last answer. */
+  silentMs: number;
+  checkedAtMs: number;
+  /** Time of the next request. Infinity while a request waits for its answer. */
+  askAtMs: number;
+}
 
-  constructor(limits: LivenessLimits = LIVENESS_LIMITS) {
-    this.#limits = limits;
-    this.#intervalMs = Math.min(INTERVAL_MS, limits.idleMs / 4);
+/**
+ * Requests /livez from the daemons of a host regularly, and finds those whose event loop hangs. The kernel still accepts
+ * connections for them, but they never answer. Any response counts, even a late one or one with an error status.
+ */
+export class LivenessMonitor {
+  readonly #timeoutMs: number;
+  readonly #known = new Map<string, Liveness>();
+
+  constructor(timeoutMs: number = LIVENESS_TIMEOUT_MS) {
+    this.#timeoutMs = timeoutMs;
   }
 
-  /** Starts requests that are due. Returns the daemons that hang, each only once. */
-  findHanging(daemons: readonly MonitoredDaemon[]): string[] {
+  /** Starts requests that are due. Returns the daemons that hang, each only once. Call this about once a second. */
+  findHanging(daemons: readonly MonitoredDaemon[], nowMs: number = performance.now()): string[] {
     const names = new Set(daemons.map(({ name }) => name));
     for (const name of this.#known.keys()) if (!names.has(name)) this.#known.delete(name);
-    return daemons.flatMap((daemon) => {
-      const { name, pid } = daemon;
-      const liveness = this.#known.get(name);
-      const isDue = liveness?.pid !== pid || performance.now() - liveness.atMs >= this.#intervalMs;
-      if (isDue && !this.#asking.has(name)) void this.#ask(daemon);
-      if (liveness?.pid !== pid || !isHanging(liveness, cpuTimeOf(pid) ?? 0, this.#limits)) return [];
-      this.#known.delete(name);
-      return [name];
-    });
+    return daemons.filter((daemon) => this.#isHanging(daemon, nowMs)).map(({ name }) => name);
   }
 
-  /**
-   * Requests /livez from a daemon. Any response counts, even an error status, because a hanging daemon does not
-   * respond.
-   */
-  async #ask({ name, pid, url }: MonitoredDaemon): Promise<void> {
-    this.#asking.add(name);
-    const result = await requestEndpoint(`${url}/livez`, Math.min(REQUEST_TIMEOUT_MS, this.#intervalMs));
-    this.#asking.delete(name);
-    const answered = typeof result === 'number';
-    const sample = { pid, answered, atMs: performance.now(), cpuMs: cpuTimeOf(pid) ?? 0 };
-    this.#known.set(name, updateLiveness(this.#known.get(name), sample));
+  #isHanging({ name, pid, url }: MonitoredDaemon, nowMs: number): boolean {
+    let liveness = this.#known.get(name);
+    if (liveness?.pid !== pid) {
+      liveness = { pid, hasListened: false, silentMs: 0, checkedAtMs: nowMs, askAtMs: nowMs };
+      this.#known.set(name, liveness);
+    }
+    if (liveness.hasListened) liveness.silentMs += Math.min(nowMs - liveness.checkedAtMs, MAX_STEP_MS);
+    liveness.checkedAtMs = nowMs;
+    if (nowMs >= liveness.askAtMs) void this.#ask(url, liveness);
+    if (liveness.silentMs < this.#timeoutMs) return false;
+    liveness.silentMs = 0;
+    return !isStoppedInDebugger(pid);
+  }
+
+  async #ask(url: string, liveness: Liveness): Promise<void> {
+    liveness.askAtMs = Infinity;
+    const result = await requestEndpoint(`${url}/livez`, this.#timeoutMs, () => (liveness.hasListened = true));
+    if (typeof result === 'number') liveness.silentMs = 0;
+    liveness.askAtMs = liveness.checkedAtMs + Math.min(INTERVAL_MS, this.#timeoutMs / 4);
   }
 }

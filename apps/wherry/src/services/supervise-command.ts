@@ -5,7 +5,7 @@ import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { LIVENESS_LIMITS } from './liveness.ts';
+import { LIVENESS_TIMEOUT_MS } from './liveness-monitor.ts';
 import { Supervisor } from './supervisor.ts';
 
 export const superviseCommand: CommandSpec = defineCommand({
@@ -23,8 +23,8 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
   flags: {
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
     'liveness-timeout': duration(
-      'Time without an answer on /livez after which an idle daemon is killed and restarted; busy daemons have five times as long',
-      LIVENESS_LIMITS.idleMs,
+      'Time without an answer on /livez after which a daemon is killed and restarted; the time starts when the daemon has opened its port',
+      LIVENESS_TIMEOUT_MS,
     ),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
@@ -40,7 +40,7 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     }
     const supervisor = new Supervisor(paths, {
       exitWhenEmpty: flags['exit-when-empty'],
-      liveness: { idleMs: flags['liveness-timeout'], busyMs: 5 * flags['liveness-timeout'] },
+      livenessTimeoutMs: flags['liveness-timeout'],
       signal: stop.signal,
       log: writeLogLine,
     });

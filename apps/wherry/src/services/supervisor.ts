@@ -9,7 +9,6 @@ import {
   startSupervisedDaemon,
 } from './daemon-process.ts';
 import { rotateLog } from './rotate-log.ts';
-import type { LivenessLimits } from './liveness.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 import { readServiceFiles, type ServiceFile } from './service-files.ts';
 import { type SupervisorAction, type ServiceHistories, planServices, type ServiceProcess } from './supervise-plan.ts';
@@ -26,7 +25,7 @@ const LOG_CHECK_MS = 2_000;
 
 export interface SuperviseOptions {
   exitWhenEmpty: boolean;
-  liveness?: LivenessLimits | undefined;
+  livenessTimeoutMs?: number | undefined;
   /** Signal that stops all daemons and then ends `run`. */
   signal: AbortSignal;
   log(line: string): void;
@@ -52,7 +51,7 @@ export class Supervisor {
   constructor(paths: ClusterPaths, options: SuperviseOptions) {
     this.#paths = paths;
     this.#options = options;
-    this.#monitor = new LivenessMonitor(options.liveness);
+    this.#monitor = new LivenessMonitor(options.livenessTimeoutMs);
     const { exitWhenEmpty } = options;
     this.#identity = { pid: process.pid, startedAt: startTimeOf(process.pid)!, exitWhenEmpty };
     const before = readSupervisorState(paths);

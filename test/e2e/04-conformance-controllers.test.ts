@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -115,6 +115,29 @@ describe('stateful sets', () => {
       (pod) => pod.metadata.uid !== metadata.uid && conditionOf(pod, 'Ready')?.status === 'True',
     );
     await haveWritten('db-0 began\n', 'db-1 began\ndb-1 began\n');
+  });
+
+  it('wait with FailedMount while the folder of a used volume is missing', async () => {
+    const { spec } = await must<{ spec: { volumeName: string } }>(
+      'GET',
+      scene.path('persistentvolumeclaims', 'data-db-1'),
+    );
+    const folder = join(nodePath, spec.volumeName);
+    renameSync(folder, `${folder}.away`);
+    const { metadata } = await must<Pod>('DELETE', scene.path('pods', 'db-1'));
+    await eventually('the new pod reports the missing folder', async () => {
+      const { items } = await must<{ items: { reason: string; message: string; involvedObject: { uid: string } }[] }>(
+        'GET',
+        scene.path('events'),
+      );
+      return items.some(
+        ({ reason, message, involvedObject }) =>
+          involvedObject.uid !== metadata.uid && reason === 'FailedMount' && message.includes(folder),
+      );
+    });
+    expect(readdirSync(nodePath)).not.toContain(spec.volumeName);
+    renameSync(`${folder}.away`, folder);
+    await haveWritten('db-0 began\n', 'db-1 began\n'.repeat(3));
   });
 
   it('keep their volumes until the claims are deleted, which also removes the folders', async () => {

@@ -77,6 +77,16 @@ const exceptions: readonly Exception[] = [
     why: 'the kubelet reports the user of each container, which the released version did not',
   },
   { objects: isOfAddOn, changes: /^(?!metadata\.uid)/, why: 'the add-ons are replaced by those of this version' },
+  {
+    objects: isOne('PersistentVolume'),
+    changes: /^metadata\.annotations\.local-path\.wherry\.io\/used: undefined -> /,
+    why: 'volumes are marked as used, so that no kubelet replaces a missing directory',
+  },
+  {
+    objects: isOne('ServiceCIDR'),
+    changes: /^metadata\.finalizers.*: undefined -> /,
+    why: 'a finalizer protects the ranges that Services use',
+  },
 ];
 
 /** Returns all objects of all kinds in the cluster. */

@@ -259,7 +259,7 @@ export class PlanExecution {
       await action();
     } catch (error) {
       if (this.#signal.aborted) throw error;
-      const message = error instanceof Error ? error.message : String(error);
+      const message = failureMessage(resource, error);
       const reason = error instanceof StatusError ? error.reason : '';
       if (announce?.failed !== undefined && reason !== 'AlreadyExists' && reason !== 'Conflict') {
         const { reason: said, message: pattern } = announce.failed;
@@ -300,6 +300,13 @@ export class PlanExecution {
     if (resource === undefined) throw new Error(`unknown resource ${name}`);
     return resource;
   }
+}
+
+/** Returns the text for logs and Events. A validator or webhook may quote a refused Secret, so its message is left out. */
+function failureMessage(resource: string, error: unknown): string {
+  if (resource === 'secrets' && error instanceof StatusError)
+    return `the apiserver answered with the status ${error.code}`;
+  return error instanceof Error ? error.message : String(error);
 }
 
 /** Waits for all promises, then throws the first error. */

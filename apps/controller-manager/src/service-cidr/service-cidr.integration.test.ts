@@ -49,3 +49,12 @@ test('an unused ServiceCIDR stays for ten seconds after its deletion', () => {
   const view = { serviceCidr: { metadata, spec: { cidrs: ['10.201.0.0/24'] } }, all: [], addresses: [] };
   expect(reconcileServiceCidr(view, 4_000)).toEqual({ requeueAfterMs: 6_000 });
 });
+
+test('ServiceCIDRs of any size leave the allocation of cluster IPs working', async () => {
+  for (const [name, cidr] of Object.entries({ tiny: '10.202.0.1/32', huge: '16.0.0.0/4' })) {
+    await create(name, cidr);
+    await withReady(name, 'True');
+  }
+  expect((await createService('any', '')).spec.clusterIP).toMatch(/^10\./);
+  expect((await createService('far', '17.0.0.1')).spec.clusterIP).toBe('17.0.0.1');
+});

@@ -17,18 +17,18 @@ const BAND_STEP = 16;
 
 /**
  * Parses an IPv4 CIDR.
- * @throws {Error} unless its prefix has 8 to 30 bits
+ * @throws {Error} unless the length of its prefix is within the bounds
  */
-export function parseIpRange(cidr: string): IpRange {
+export function parseIpRange(cidr: string, [minPrefix, maxPrefix]: readonly [number, number] = [8, 30]): IpRange {
   const [address, bits] = cidr.split('/');
   const prefix = Number(bits);
   const ip = parseIp(address ?? '');
-  if (ip === undefined || bits === undefined || !Number.isInteger(prefix) || prefix < 8 || prefix > 30) {
+  if (ip === undefined || bits === undefined || !Number.isInteger(prefix) || prefix < minPrefix || prefix > maxPrefix) {
     throw new Error(`not an IPv4 service range: ${cidr}`);
   }
   const total = 2 ** (32 - prefix);
   const base = Math.floor(ip / total) * total;
-  return { cidr: `${formatIp(base)}/${prefix}`, base, size: total - 2 };
+  return { cidr: `${formatIp(base)}/${prefix}`, base, size: Math.max(0, total - 2) };
 }
 
 /** Whether the address belongs to the usable addresses of the range. */

@@ -4,7 +4,8 @@ import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
 
 /** Revision of a DaemonSet or StatefulSet, which is stored as a ControllerRevision. */
 export interface ControllerRevisionInfo {
-  readonly revision: number;
+  /** A bigint above 2^53. */
+  readonly revision: number | bigint;
   readonly changeCause: string;
   readonly object: ControllerRevision;
 }
@@ -18,10 +19,10 @@ export function controllerRevisionsOf(
     .filter((r) => r.metadata.ownerReferences?.some((o) => o.uid === owner.metadata.uid && o.controller))
     .map((object) => ({
       object,
-      revision: Number(object.revision),
+      revision: object.revision,
       changeCause: object.metadata.annotations?.['kubernetes.io/change-cause'] || '<none>',
     }))
-    .toSorted((a, b) => a.revision - b.revision);
+    .toSorted((a, b) => Number(BigInt(a.revision) - BigInt(b.revision)));
 }
 
 export function podTemplateOfRevision({ object }: ControllerRevisionInfo): PodTemplateSpec {

@@ -1,10 +1,12 @@
+import { jsonInteger } from '@wherry/apimachinery';
 import type { Deployment, PodTemplateSpec, ReplicaSet } from '@wherry/api';
 import { CliError, alignColumns, plainLayout } from '@wherry/command-line';
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
 
 export interface DeploymentRevision {
-  readonly revision: number;
+  /** A bigint above 2^53. */
+  readonly revision: number | bigint;
   readonly replicaSet: ReplicaSet;
   readonly changeCause: string;
 }
@@ -18,11 +20,15 @@ export function deploymentRevisionsOf(
     .filter((rs) => rs.metadata.ownerReferences?.some((o) => o.uid === deployment.metadata.uid && o.controller))
     .map((replicaSet) => ({
       replicaSet,
-      revision: Number(replicaSet.metadata.annotations?.[revisionAnnotation] ?? 0),
+      revision: parseRevision(replicaSet.metadata.annotations?.[revisionAnnotation]),
       changeCause: replicaSet.metadata.annotations?.['kubernetes.io/change-cause'] || '<none>',
     }))
     .filter((r) => r.revision > 0)
-    .toSorted((a, b) => a.revision - b.revision);
+    .toSorted((a, b) => Number(BigInt(a.revision) - BigInt(b.revision)));
+}
+
+function parseRevision(text = ''): number | bigint {
+  return /^\d{1,19}$/.test(text) ? jsonInteger(BigInt(text)) : 0;
 }
 
 export function formatRolloutHistory(

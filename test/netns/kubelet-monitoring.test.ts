@@ -53,6 +53,9 @@ test('monitoring tools read containers, probes, the configuration and the summar
     if (!/^prober_probe_total{.*pod="measured"/m.test(await get('metrics/probes'))) throw new Error('no probe');
   });
   expect(JSON.parse(await get('configz'))).toMatchObject({ kubeletconfig: { containerLogMaxSize: '64Ki' } });
+  expect(await get('flagz')).toContain('container-log-max-size=64Ki');
+  expect(await get('statusz')).toContain('kubelet statusz');
+  expect(await get('healthz/log')).toBe('ok');
   const { pods } = JSON.parse(await get('stats/summary')) as {
     pods: { podRef: { name: string }; volume: unknown[]; process_stats: { process_count: number } }[];
   };

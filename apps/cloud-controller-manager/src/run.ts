@@ -52,6 +52,7 @@ export async function runCloudControllers(context: DaemonContext<typeof cloudFla
     },
     onError: (error) => log.warn({ err: error }, 'the lease could not be renewed'),
   });
+  health.addCheck('leaderElection', () => elector.checkHealth());
   await elector.run(signal);
 }
 

@@ -11,7 +11,7 @@ import type { flags as table } from './options.ts';
  * failure of the apiserver.
  */
 export async function runAsLeader(
-  { flags, log, signal, metrics }: DaemonContext<typeof table>,
+  { flags, log, signal, health, metrics }: DaemonContext<typeof table>,
   client: RestClient,
   work: (leading: AbortSignal) => Promise<void>,
 ): Promise<void> {
@@ -35,5 +35,6 @@ export async function runAsLeader(
     onNewLeader: (leader) => log.info({ leader }, 'new leader'),
     onError: (error) => log.warn({ err: error }, 'lease not acquired or renewed'),
   });
+  health.addCheck('leaderElection', () => elector.checkHealth());
   while (!signal.aborted) await elector.run(signal);
 }

@@ -89,6 +89,9 @@ test('the daemon leads, works, tells how it is over HTTPS, and stops when asked'
     (await listItems(api, configMaps, 'default')).some(({ metadata }) => metadata.name === 'kube-root-ca.crt'),
   );
   expect(await get(port, '/healthz')).toEqual({ status: 200, body: 'ok' });
+  for (const check of ['leaderElection', 'deployment-controller'])
+    expect(await get(port, `/healthz/${check}`)).toEqual({ status: 200, body: 'ok' });
+  expect(await get(port, '/statusz')).toMatchObject({ status: 401 });
   expect(await get(port, '/metrics')).toMatchObject({ status: 401 });
   const node = await api.configFor('system:node:n', ['system:nodes']);
   const { status, body: refusal } = await get(port, '/metrics', { cert: node.cert, key: node.key });

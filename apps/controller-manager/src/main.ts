@@ -11,6 +11,7 @@ import { runControllers } from './start.ts';
 
 runDaemon({
   name: 'controller-manager',
+  component: 'kube-controller-manager',
   description: 'Runs the controllers, which bring the cluster to the state that its objects describe.',
   flags,
   async run(context) {
@@ -23,7 +24,8 @@ runDaemon({
     // Each time this process becomes the leader, it creates new controllers, because their state may be outdated.
     const wanted = () => selectControllers(createControllers(options, files), options.controllers);
     // Unknown names are reported at the start, and not only by the leader.
-    wanted();
+    // As in upstream, the check of a controller only shows that it is enabled.
+    for (const { name } of wanted()) context.health.addCheck(name, () => true);
     const observeQueue = queueMetrics(metrics);
     await using _server = await serveHealthAndMetrics(context, client);
     const work = (leading: AbortSignal): Promise<void> =>

@@ -160,7 +160,8 @@ it('serves its health to all over HTTPS, and its metrics to those whom the apise
     return { cert, key };
   };
   const bearer = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
-  expect(await get('/readyz?verbose')).toEqual([200, '[+]ping ok\n[+]informer-sync ok\nreadyz check passed\n']);
+  const checks = ['ping', 'informer-sync', 'sched-handler-sync', 'shutdown'].map((name) => `[+]${name} ok\n`);
+  expect(await get('/readyz?verbose')).toEqual([200, `${checks.join('')}readyz check passed\n`]);
   expect((await get('/metrics'))[0]).toBe(401);
   expect((await get('/metrics', bearer('made-up')))[0]).toBe(401);
   const [code, refusal] = await get('/metrics', await identityOf('system:node:n', ['system:nodes']));
@@ -177,6 +178,9 @@ it('serves its health to all over HTTPS, and its metrics to those whom the apise
   });
   const scraper = bearer(await scraperToken());
   expect((await get('/configz', scraper))[0]).toBe(403);
+  expect((await get('/flagz'))[0]).toBe(401);
+  const [, flagz] = await get('/flagz', await identityOf('monitor', ['system:monitoring']));
+  expect(flagz).toMatch(/^\nkube-scheduler flagz\n.*\nleader-elect=false\n/s);
   expect((await get('/metrics', await identityOf('admin', ['system:masters'])))[0]).toBe(200);
   const [status, metrics] = await get('/metrics', scraper);
   expect(status).toBe(200);

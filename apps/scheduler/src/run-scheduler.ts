@@ -31,9 +31,10 @@ export async function runScheduler(context: DaemonContext<typeof table>): Promis
   const { scheduler, informers, close } = await createScheduler({ client, configuration, metrics, log, signal });
   // A standby without caches is ready.
   let isWatching = !(delayCacheUntilActive && flags.leaderElect);
-  health.addCheck('informer-sync', () => !isWatching || informers.hasSynced || 'informers have not synced', {
-    live: false,
-  });
+  const hasSynced = (): true | string => !isWatching || informers.hasSynced || 'informers have not synced';
+  // An informer has called its handlers when it counts as synced, so upstream's two checks are the same here.
+  for (const name of ['informer-sync', 'sched-handler-sync']) health.addCheck(name, hasSynced, { live: false });
+  health.addCheck('shutdown', () => !signal.aborted || 'process is shutting down', { health: false, live: false });
   await using _server = await serveHealthAndMetrics(context, client);
 
   const stop = new AbortController();
@@ -60,7 +61,7 @@ export async function runScheduler(context: DaemonContext<typeof table>): Promis
 }
 
 async function lead(
-  { flags, log, signal, metrics }: DaemonContext<typeof table>,
+  { flags, log, signal, health, metrics }: DaemonContext<typeof table>,
   client: RestClient,
   work: (signal: AbortSignal) => Promise<void>,
 ): Promise<void> {
@@ -84,6 +85,7 @@ async function lead(
     onNewLeader: (identity) => log.info({ leader: identity }, 'new leader'),
     onError: (error) => log.warn({ err: error }, 'lease not acquired or renewed'),
   });
+  health.addCheck('leaderElection', () => elector.checkHealth());
   // Upstream's scheduler exits when it loses the leadership. Here, all its work has ended by then, so it can continue
   // after a long failure of the apiserver.
   while (!signal.aborted) await elector.run(signal);

@@ -4,6 +4,7 @@ import { readBody, sendJson, startFakeServer, waitUntil, type Request, type Resp
 import { claimLease, mayAcquire, observeLease, releaseLease } from './leader-election-state.ts';
 import { LeaderElector } from './leader-elector.ts';
 import { RestClient } from './rest/rest-client.ts';
+import { systemClock } from './clock.ts';
 
 describe('a candidate', () => {
   const currentLease = {
@@ -188,4 +189,33 @@ it('rejects durations that would allow two leaders', async () => {
     'leaseDuration must be greater',
   );
   expect(() => new LeaderElector({ ...options, renewDeadlineMs: 2_400 })).toThrow('renewDeadline must be greater');
+});
+
+it('fails its health check if the work of a leader goes on long after the Lease has expired', async () => {
+  const state = { broken: false };
+  await using server = await startFakeServer(leaseServer(state));
+  await using client = new RestClient(server.config);
+  const [started, work] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  let skippedMs = 0;
+  const elector = new LeaderElector({
+    ...timing,
+    client,
+    lease: { namespace: 'ns', name: 'lock' },
+    identity: 'me',
+    clock: { ...systemClock, monotonicMs: () => performance.now() + skippedMs },
+    onStartedLeading(signal) {
+      signal.addEventListener('abort', () => started.resolve());
+      state.broken = true;
+      return work.promise;
+    },
+    onStoppedLeading: () => undefined,
+  });
+  const running = elector.run(new AbortController().signal);
+  await started.promise;
+  expect(elector.checkHealth()).toBe(true);
+  skippedMs = 60_000;
+  expect(elector.checkHealth()).toBe('failed election to renew leadership on lease lock');
+  work.resolve();
+  await running;
+  expect(elector.checkHealth()).toBe(true);
 });

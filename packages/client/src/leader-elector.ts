@@ -38,6 +38,8 @@ export class LeaderElector {
   #lease: Lease | undefined;
   #observed: ObservedLease | undefined;
   #reportedLeader = '';
+  /** Time of the last renewal while the work of a leader runs. */
+  #renewedMs: number | undefined;
 
   /** Creates a candidate. @throws {Error} if the durations would allow two leaders at the same time */
   constructor(options: LeaderElectorOptions) {
@@ -57,6 +59,15 @@ export class LeaderElector {
     return this.#observed?.holder === this.#options.identity;
   }
 
+  /** Upstream's health check `leaderElection`: it fails if the work of a leader continues long after its Lease has expired. */
+  checkHealth(): true | string {
+    const sinceMs = this.#clock.monotonicMs() - (this.#renewedMs ?? Infinity);
+    return (
+      sinceMs <= this.#durationMs + maxOverrunMs ||
+      `failed election to renew leadership on lease ${this.#options.lease.name}`
+    );
+  }
+
   /** Waits for leadership and leads. Returns when leadership is lost or the signal aborts, and can be called again. */
   async run(signal: AbortSignal): Promise<void> {
     if (!(await this.#acquire(signal))) return;
@@ -73,6 +84,7 @@ export class LeaderElector {
     const lost = await this.#renew(signal, leadership.signal);
     leadership.abort();
     await work;
+    this.#renewedMs = undefined;
     if (!lost) await this.#releaseLease();
     this.#options.onStoppedLeading(lost);
     if (failure !== undefined) throw failure;
@@ -94,6 +106,7 @@ export class LeaderElector {
     let lastMs = this.#clock.monotonicMs();
     const stop = AbortSignal.any([signal, workSignal]);
     for (;;) {
+      this.#renewedMs = lastMs;
       await pause(this.#clock, this.#retryPeriodMs, stop);
       if (stop.aborted) return false;
       const startMs = this.#clock.monotonicMs();
@@ -193,3 +206,5 @@ export class LeaderElector {
 }
 
 const releaseTimeoutMs = 2_000;
+/** Time that the work of a leader may need to end after its Lease has expired, as in upstream. */
+const maxOverrunMs = 20_000;

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Health, Logger } from '@wherry/daemon';
+import type { Health, HealthCheck, Logger } from '@wherry/daemon';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { IpRange } from '../registry/services/ip-range.ts';
@@ -8,6 +8,7 @@ import { ensureClusterObjects, ensureSystemNamespaces } from './cluster-objects.
 import { reconcileDefaultRoles } from './default-roles.ts';
 import { reconcileKubernetesService } from './kubernetes-service.ts';
 import type { LiveApiservers } from './live-apiservers.ts';
+import { addUpstreamChecks } from './start-hooks.ts';
 
 const LEAVE_MS = 1_000;
 
@@ -103,9 +104,12 @@ export function addStartupChecks(
   stopping: AbortSignal,
 ): StartupProgress {
   const done: StartupProgress = { systemObjects: false, roles: false };
-  health.addCheck('caches-synced', () => registry.hub.ready || 'the caches are not filled');
-  health.addCheck('poststarthook/start-system-namespaces', () => done.systemObjects || 'not finished', { live: false });
-  if (rbac) health.addCheck('poststarthook/rbac/bootstrap-roles', () => done.roles || 'not finished', { live: false });
+  const hasCaches: HealthCheck = () => registry.hub.ready || 'the caches are not filled';
+  const hasObjects: HealthCheck = () => done.systemObjects || 'not finished';
+  health.addCheck('caches-synced', hasCaches);
+  health.addCheck('poststarthook/start-system-namespaces', hasObjects, { live: false });
+  addUpstreamChecks(health, hasCaches, hasObjects);
+  if (rbac) health.addCheck('poststarthook/rbac/bootstrap-roles', () => done.roles || 'not finished');
   health.addCheck('shutdown', () => !stopping.aborted || 'process is shutting down', { live: false });
   return done;
 }

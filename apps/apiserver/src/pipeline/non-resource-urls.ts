@@ -33,6 +33,8 @@ export async function answerNonResourceUrl(context: RequestContext, options: Non
     const answer = await options.health.answer(text);
     if (answer) return answer;
   }
+  const page = await options.health.zPages?.answer({ path, accept: context.headers.accept, paths: debuggingPaths });
+  if (page) return toRead(context, page);
   if (path === '/version' || path === '/version/') return toRead(context, jsonAnswer(200, await readVersionInfo()));
   if (path === '/metrics') {
     const { contentType, body } = await options.metrics();
@@ -62,6 +64,8 @@ function toRead(context: RequestContext, answer: Answer): Answer {
   return answer;
 }
 
+const debuggingPaths = ['/healthz', '/livez', '/metrics', '/readyz', '/version'];
+
 const rootPaths = [
   '/.well-known/openid-configuration',
   '/api',
@@ -69,6 +73,7 @@ const rootPaths = [
   '/apis',
   HISTORY_PATH,
   TRACE_PATH,
+  '/flagz',
   '/healthz',
   '/livez',
   '/metrics',
@@ -77,6 +82,7 @@ const rootPaths = [
   '/openapi/v3',
   '/openid/v1/jwks',
   '/readyz',
+  '/statusz',
   '/version',
 ];
 

@@ -58,6 +58,8 @@ const subresourcesByPath = {
   healthz: ['healthz', 'proxy'],
   pods: ['pods', 'proxy'],
   configz: ['configz', 'proxy'],
+  flagz: ['configz'],
+  statusz: ['statusz'],
 } as const;
 
 /** Returns the subresources of the Node for a path. The user needs access to only one of them. */

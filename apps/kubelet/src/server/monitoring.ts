@@ -16,8 +16,8 @@ export interface MonitoringOptions {
   readonly configuration: KubeletOptions;
   /** Returns the metrics of the kubelet itself, for /metrics. */
   metrics(): Promise<string>;
-  /** The health checks, whose results are served at /metrics/slis. */
-  readonly health: Pick<Health, 'metrics'>;
+  /** The source of /healthz, /metrics/slis, /statusz and /flagz. */
+  readonly health: Health;
 }
 
 export interface MonitoringResponse {

@@ -37,6 +37,7 @@ export interface KubeletServerOptions extends MonitoringOptions {
   readonly clientCa: string | undefined;
 }
 
+const debuggingPaths = ['/configz', '/healthz', '/metrics', '/pods', '/stats'];
 const containerVerbs = new Set(['containerLogs', 'exec', 'attach']);
 
 /** The kubelet's HTTPS API: logs, exec, attach and port-forward for the apiserver, and metrics. */
@@ -250,7 +251,11 @@ export class KubeletServer {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const { pathname } = url;
     const { manager, parts } = this.#options;
-    if (pathname === '/healthz') return send(response, 200, 'text/plain; charset=utf-8', 'ok');
+    const { health } = this.#options;
+    const page = pathname.startsWith('/healthz')
+      ? await health.answer(url.href)
+      : await health.zPages?.answer({ path: pathname, accept: request.headers.accept, paths: debuggingPaths });
+    if (page !== undefined) return send(response, page.status, page.contentType, page.body);
     if (pathname === '/pods' || pathname === '/pods/') {
       const items = manager.pods.map((pod) => ({ ...pod, apiVersion: 'v1', kind: 'Pod' }));
       return send(

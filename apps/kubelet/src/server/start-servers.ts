@@ -25,6 +25,8 @@ export async function startServers(
   const node = { name: parts.nodeName, address: serving.address };
   const { cert, key } = signed ?? serving.given ?? (await selfSignedCertificate(certDir, node));
   const clientCa = options.clientCaFile === '' ? undefined : await readFile(options.clientCaFile, 'utf8');
+  // The log is written synchronously, so a process that answers is not blocked by it.
+  health.addCheck('log', () => true);
   const server = new KubeletServer({
     host: options.address,
     port: options.port,

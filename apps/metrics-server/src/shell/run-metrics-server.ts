@@ -92,6 +92,7 @@ function addReadinessChecks({ health }: Context, watch: ClusterWatch, usage: Usa
     health.addCheck(name, () => isReady() || reason, { live: false });
   const informers = [watch.nodes, watch.pods, watch.authentication];
   addCheck('metric-informer-sync', () => informers.every(({ hasSynced }) => hasSynced), 'caches have not synced');
+  addCheck('metadata-informer-sync', () => watch.pods.hasSynced, 'the cache of pods has not synced');
   addCheck('metric-storage-ready', () => usage.hasUsage(performance.now()), 'no metrics to serve');
 }
 

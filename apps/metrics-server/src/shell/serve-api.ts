@@ -99,6 +99,9 @@ async function answer(options: ApiServerOptions, request: IncomingMessage): Prom
   const health = /^\/(healthz|livez|readyz)/.test(url.pathname) ? await options.health.answer(url.href) : undefined;
   if (health !== undefined) return health;
   await options.authenticator.authorize(request, accessAttributes(method, url));
+  const paths = ['/healthz', '/livez', '/metrics', '/readyz', '/version'];
+  const page = await options.health.zPages?.answer({ path: url.pathname, accept: headers.accept, paths });
+  if (page !== undefined) return page;
   switch (url.pathname) {
     case '/metrics':
       return { status: 200, contentType: options.metrics.contentType, body: await options.metrics.metrics() };

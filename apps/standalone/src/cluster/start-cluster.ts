@@ -5,7 +5,7 @@ import { isAlreadyExists, type KubeObject } from '@wherry/apimachinery';
 import { serviceAccounts, type Resource } from '@wherry/api';
 import { defaults, readServiceAccountKeys, startApiserver, type Apiserver } from '@wherry/apiserver';
 import { RestClient, type ClientConfig, type KubeconfigFile } from '@wherry/client';
-import { createLogger, Health, type Logger } from '@wherry/daemon';
+import { createLogger, Health, type Logger, ZPages } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { issue } from '@wherry/pki';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
@@ -260,7 +260,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
     now: () => clock.epochMs(),
     faults,
     log,
-    health: new Health(),
+    health: new Health(new ZPages('kube-apiserver')),
     metrics: new Registry(),
     ...overrides,
     disableAdmissionPlugins: [...disableAdmissionPlugins, ...withoutControllers],

@@ -13,7 +13,7 @@ afterAll(() => node?.close());
 
 /** Reads a path of the kubelet's API through the apiserver. */
 async function get(path: string): Promise<string> {
-  const { body } = await node.client.raw({ method: 'GET', path: `/api/v1/nodes/node/proxy/${path}` });
+  const { body } = await node.client.raw({ method: 'GET', path: `/api/v1/nodes/node/proxy/${path}`, accept: '*/*' });
   return body.toString();
 }
 const logFiles = async (): Promise<string[]> => readdir(join(node.rootDir, 'logs/containers'));

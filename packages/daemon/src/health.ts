@@ -1,14 +1,9 @@
 import { CheckResults } from './check-results.ts';
 import type { ZPages } from './z-pages.ts';
+import type { HealthResponse } from './health-response.ts';
 
 /** A health check. Returns true, or the reason of the failure. An exception is also a failure. */
 export type HealthCheck = () => true | string | Promise<true | string>;
-
-export interface HealthResponse {
-  readonly status: number;
-  readonly contentType: string;
-  readonly body: string;
-}
 
 type Probe = 'healthz' | 'livez' | 'readyz';
 interface NamedCheck {

@@ -10,7 +10,8 @@ export {
   type FlagTable,
   type FlagValues,
 } from './flags.ts';
-export { Health, type HealthCheck, type HealthResponse } from './health.ts';
+export type { HealthResponse } from './health-response.ts';
+export { Health, type HealthCheck } from './health.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 export { FlagError, parseFlags } from './parse-flags.ts';
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';

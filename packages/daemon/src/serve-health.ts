@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { Health, HealthResponse } from './health.ts';
+import type { HealthResponse } from './health-response.ts';
+import type { Health } from './health.ts';
 import { KEEP_ALIVE_MS, secureTls } from './server-settings.ts';
 
 // A static import of node:http also loads Node's WebSocket client, which takes 13 MB and 28 ms in each daemon.

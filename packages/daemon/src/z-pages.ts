@@ -1,5 +1,5 @@
 import { flagName, type FlagTable } from './flags.ts';
-import type { HealthResponse } from './health.ts';
+import type { HealthResponse } from './health-response.ts';
 import { versionInfo } from './version.ts';
 
 export interface ZPageRequest {

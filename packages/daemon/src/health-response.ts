@@ -1,0 +1,5 @@
+export interface HealthResponse {
+  readonly status: number;
+  readonly contentType: string;
+  readonly body: string;
+}

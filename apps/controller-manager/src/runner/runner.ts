@@ -7,6 +7,7 @@ import { Expectations } from './expectations.ts';
 import type { Informers } from './informers.ts';
 import type { StepFailure, Plan, PlannedEvent } from './plan.ts';
 import { resourceName } from './resource-name.ts';
+import { CreationPace } from './creation-pace.ts';
 
 export interface RunnerOptions {
   readonly client: RestClient;
@@ -37,6 +38,7 @@ export class ControllerRunner {
   readonly #queue: WorkQueue;
   readonly #memories = new Map<string, unknown>();
   readonly #expectations: Expectations;
+  readonly #pace = new CreationPace();
   readonly #executor: ExecutorOptions;
   readonly #watched = new Set<string>();
 
@@ -117,6 +119,8 @@ export class ControllerRunner {
       this.#queue.cancelDelay(key);
       return {};
     }
+    const waitMs = plan.create?.length ? this.#pace.take(key, this.#options.clock.monotonicMs()) : 0;
+    if (waitMs > 0) return { requeueAfterMs: waitMs };
     const execution = new PlanExecution(this.#executor, key, signal);
     try {
       await execution.run(plan);

@@ -9,6 +9,8 @@ import {
   type MetricStatus,
   type MetricTarget,
 } from './types/autoscaling.ts';
+import type { Event } from './types/core/event.ts';
+import type { EventsV1Event } from './types/events.ts';
 
 /** A metric in the JSON format of autoscaling/v1. That version stores such metrics only in annotations. */
 type MetricV1 = Record<string, unknown>;
@@ -368,4 +370,32 @@ function lowerCamelCaseKeys(value: unknown): unknown {
       lowerCamelCaseKeys(inner),
     ]),
   );
+}
+
+/** Converts an event of events.k8s.io/v1 to the core group, in which some fields have other names. */
+export function eventToCore(event: EventsV1Event): Event {
+  const {
+    regarding,
+    note,
+    deprecatedCount,
+    deprecatedFirstTimestamp,
+    deprecatedLastTimestamp,
+    deprecatedSource,
+    reportingController,
+    ...rest
+  } = event;
+  return {
+    ...rest,
+    // An event from the core group may have null as its time.
+    eventTime: rest.eventTime ?? undefined,
+    kind: 'Event',
+    apiVersion: 'v1',
+    involvedObject: regarding ?? {},
+    message: note,
+    count: deprecatedCount,
+    firstTimestamp: deprecatedFirstTimestamp,
+    lastTimestamp: deprecatedLastTimestamp,
+    source: deprecatedSource,
+    reportingComponent: reportingController,
+  };
 }

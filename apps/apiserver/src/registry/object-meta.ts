@@ -47,10 +47,24 @@ export function initObjectMeta(meta: ObjectMeta, now: Date): void {
   delete meta.selfLink;
   delete meta.deletionTimestamp;
   delete meta.deletionGracePeriodSeconds;
-  delete meta.generation;
   delete meta.managedFields;
   meta.uid = randomUUID();
   meta.creationTimestamp = formatMetaTime(now);
+}
+
+/** Removes repetitions of an owner reference, with upstream's warning. */
+export function removeRepeatedOwners(meta: ObjectMeta, warn: ((text: string) => void) | undefined): void {
+  const references = meta.ownerReferences ?? [];
+  if (references.length < 2) return;
+  const groups = [
+    ...Map.groupBy(references, (reference) =>
+      JSON.stringify(Object.entries(reference).toSorted(([a], [b]) => (a < b ? -1 : 1))),
+    ).values(),
+  ];
+  if (groups.length === references.length) return;
+  meta.ownerReferences = groups.map(([first]) => first!);
+  const uids = groups.filter((group) => group.length > 1).map(([first]) => first!.uid);
+  warn?.(`.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: ${uids.join(', ')}`);
 }
 
 /** Returns `base` with five random characters. A long base is truncated. */
@@ -91,8 +105,9 @@ export function keepSystemMetadata(served: Served, object: KubeObject, old: Kube
   }
   meta.uid = before.uid;
   meta.creationTimestamp = before.creationTimestamp;
-  meta.deletionTimestamp = before.deletionTimestamp;
-  meta.deletionGracePeriodSeconds = before.deletionGracePeriodSeconds;
+  // Validation refuses an update that tries to start a deletion or to change its grace period.
+  meta.deletionTimestamp = before.deletionTimestamp ?? meta.deletionTimestamp;
+  meta.deletionGracePeriodSeconds ??= before.deletionGracePeriodSeconds;
   meta.generation = before.generation;
   delete meta.selfLink;
   if (before.generateName !== undefined && meta.generateName === undefined) meta.generateName = before.generateName;

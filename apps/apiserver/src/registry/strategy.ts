@@ -59,7 +59,7 @@ export interface Strategy {
   rejectsNewObjects?(): boolean;
   prepareForCreate?(object: KubeObject, now: Date, user: User): void;
   /** Checks a new object asynchronously, such as the signature of a certificate request. */
-  checkNew?(object: KubeObject): Promise<FieldError[]>;
+  checkNew?(object: KubeObject, findNamespace: () => Promise<KubeObject | undefined>): Promise<FieldError[]>;
   prepareForUpdate?(object: KubeObject, old: KubeObject, now: Date): void;
   prepareForStatusUpdate?(object: KubeObject, old: KubeObject, now: Date): void;
   /** The grace period in seconds; 0 deletes at once. Absent for kinds without graceful deletion. */

@@ -1,4 +1,4 @@
-import type { Resource } from '@wherry/api';
+import { resourceSlices, type Resource } from '@wherry/api';
 import { StatusError } from '@wherry/apimachinery';
 import { maximal, removeAt, replaceAt, type Json } from './maximal.ts';
 import { kindValues, variants } from './maximal-values.ts';
@@ -24,7 +24,24 @@ export function maximalObject(resource: Resource, variant: number): Json {
     name: `maximal-${resource.group.split('.')[0] || 'core'}-${resource.version}-${variant}`,
     ...(resource.namespaced ? { namespace: 'default' } : {}),
   };
-  return merged({ ...rest, metadata }, kindValues[keyOf(resource)] ?? {});
+  const result = merged({ ...rest, metadata }, kindValues[keyOf(resource)] ?? {});
+  return resource.kind === 'ResourceSlice' ? withValidDevices(result, variant) : result;
+}
+
+/** A slice has either devices or counters, and its devices select their nodes only if it does not. */
+function withValidDevices(slice: Json, variant: number): Json {
+  const spec = slice['spec'] as { devices: Json[]; perDeviceNodeSelection?: boolean };
+  if (variant === variantsOf(resourceSlices) - 1) return merged(slice, { spec: { devices: null } });
+  const nodeSelector = {
+    nodeSelectorTerms: [{ matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n1'] }] }],
+  };
+  const [device] = spec.devices;
+  const devices = Object.entries({ nodeName: 'n1', allNodes: true, nodeSelector }).map(([field, value]) => ({
+    ...device,
+    name: field.toLowerCase(),
+    [field]: value,
+  }));
+  return merged(slice, { spec: { sharedCounters: null, ...(spec.perDeviceNodeSelection ? { devices } : {}) } });
 }
 
 function merged(base: Json, over: Readonly<Json>): Json {

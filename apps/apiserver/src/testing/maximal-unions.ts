@@ -56,6 +56,7 @@ export const unions: Readonly<Record<string, readonly string[]>> = {
     'vsphereVolume',
   ],
   'io.k8s.api.core.v1.EnvVarSource': ['fieldRef', 'configMapKeyRef', 'fileKeyRef', 'resourceFieldRef', 'secretKeyRef'],
+  'io.k8s.api.core.v1.FlockerVolumeSource': ['datasetName', 'datasetUUID'],
   'io.k8s.api.core.v1.EnvFromSource': ['configMapRef', 'secretRef'],
   'io.k8s.api.core.v1.VolumeProjection': [
     'clusterTrustBundle',
@@ -95,6 +96,7 @@ export const unions: Readonly<Record<string, readonly string[]>> = {
     'versions',
   ],
   'io.k8s.api.resource.v1.ResourceSliceSpec': ['nodeName', 'nodeSelector', 'allNodes', 'perDeviceNodeSelection'],
+  'io.k8s.api.resource.v1.CapacityRequestPolicy': ['validRange', 'validValues'],
   'io.k8s.api.storage.v1.VolumeAttachmentSource': ['persistentVolumeName', 'inlineVolumeSpec'],
 };
 

@@ -58,6 +58,12 @@ export const fieldValues: Values = {
   apiGroup: 'rbac.authorization.k8s.io',
   caBundle: null,
   url: 'https://example.com/hook',
+  hostProcess: false,
+  initiatorName: 'iqn.2024-01.com.example:initiator',
+  registry: 'registry.example.com:7861',
+  shareID: '0f8fad5b-d9cb-469f-a165-70867728950e',
+  matchAttribute: 'example.com/model',
+  distinctAttribute: 'example.com/slot',
 };
 
 const labels = { app: 'a' };
@@ -96,11 +102,27 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   'io.k8s.api.core.v1.NodeSelectorTerm': { matchFields: [{ key: 'metadata.name', operator: 'In', values: ['n1'] }] },
   'io.k8s.api.core.v1.NodeFeatures': { supplementalGroupsPolicy: true },
   'io.k8s.api.core.v1.PersistentVolumeClaim': { kind: null, apiVersion: null, metadata: { name: 'claim', labels } },
-  'io.k8s.api.events.v1.Event': { type: 'Normal', regarding: { kind: 'Pod', name: 'p', namespace: 'default' } },
+  'io.k8s.api.events.v1.Event': {
+    type: 'Normal',
+    regarding: { kind: 'Pod', name: 'p', namespace: 'default' },
+    deprecatedCount: null,
+    deprecatedFirstTimestamp: null,
+    deprecatedLastTimestamp: null,
+    deprecatedSource: null,
+  },
   // Volumes of type gitRepo are rejected, because hooks of the repository would run on the node.
   'io.k8s.api.core.v1.Volume': { gitRepo: null },
   'io.k8s.api.core.v1.Toleration': { operator: 'Equal' },
-  'io.k8s.api.core.v1.Container': { name: 'c', restartPolicy: 'Never', stdinOnce: true },
+  'io.k8s.api.core.v1.Container': {
+    name: 'c',
+    restartPolicy: 'Never',
+    stdinOnce: true,
+    resources: {
+      claims: [{ name: 'name', request: 'request' }],
+      limits: { cpu: '1', memory: '1Gi', 'example.com/gpu': '1' },
+      requests: { cpu: '500m', memory: '1Gi' },
+    },
+  },
   'io.k8s.api.core.v1.ContainerPort': { containerPort: 80, hostPort: 80, hostIP: '10.0.0.1', name: 'web' },
   'io.k8s.api.core.v1.EnvVar': { name: 'VAR', value: null },
   'io.k8s.api.core.v1.FileKeySelector': { volumeName: 'emptydir', path: 'file.env', key: 'KEY' },
@@ -147,7 +169,18 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   'io.k8s.api.core.v1.TopologySpreadConstraint': { matchLabelKeys: ['app.example.com'], topologyKey: 'zone' },
   'io.k8s.api.core.v1.PodAffinityTerm': { matchLabelKeys: null, mismatchLabelKeys: null, topologyKey: 'zone' },
   'io.k8s.api.core.v1.KeyToPath': { path: 'file' },
+  'io.k8s.api.core.v1.SecretProjection': { items: [{ key: 'key', path: 'secret', mode: 1 }] },
+  'io.k8s.api.core.v1.DownwardAPIProjection': {
+    items: [{ path: 'name', fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } }],
+  },
   'io.k8s.api.core.v1.DownwardAPIVolumeFile': { path: 'file' },
+  'io.k8s.api.core.v1.PersistentVolumeClaimTemplate': { metadata: { labels, annotations: { note: 'text' } } },
+  'io.k8s.api.core.v1.Binding': { target: { kind: 'Node', name: 'n1' } },
+  'io.k8s.api.core.v1.PodResourceClaimStatus': { name: 'name' },
+  'io.k8s.api.core.v1.ContainerExtendedResourceRequest': { containerName: 'c', resourceName: 'example.com/gpu' },
+  'io.k8s.api.autoscaling.v2.ContainerResourceMetricSource': { name: 'cpu' },
+  'io.k8s.api.authorization.v1.ResourceAttributes': { namespace: 'default' },
+  'io.k8s.api.events.v1.EventSeries': { count: 2 },
   'io.k8s.api.core.v1.ServiceAccountTokenProjection': { expirationSeconds: 3600, path: 'token' },
   'io.k8s.api.core.v1.ClusterTrustBundleProjection': { path: 'bundle', name: null },
   'io.k8s.api.core.v1.HostPathVolumeSource': { type: 'Directory' },
@@ -177,11 +210,27 @@ export const schemaValues: Readonly<Record<string, Values>> = {
   'io.k8s.api.core.v1.HostIP': { ip: '10.0.0.2' },
   'io.k8s.api.core.v1.NamespaceSpec': { finalizers: ['kubernetes'] },
   'io.k8s.api.resource.v1.CELDeviceSelector': { expression: 'device.driver == "example.com"' },
-  'io.k8s.api.resource.v1.ExactDeviceRequest': { allocationMode: 'ExactCount' },
+  'io.k8s.api.resource.v1.ExactDeviceRequest': { allocationMode: 'ExactCount', adminAccess: false },
   'io.k8s.api.resource.v1.DeviceSubRequest': { allocationMode: 'ExactCount' },
-  'io.k8s.api.resource.v1.DeviceClaimConfiguration': { requests: ['gpu'] },
-  'io.k8s.api.resource.v1.DeviceConstraint': { requests: ['gpu'] },
+  'io.k8s.api.resource.v1.DeviceClaimConfiguration': { requests: ['exactly'] },
+  'io.k8s.api.resource.v1.DeviceConstraint': { requests: ['exactly'] },
   'io.k8s.api.resource.v1.DeviceRequest': { name: 'gpu' },
+  'io.k8s.api.resource.v1.DeviceToleration': { operator: 'Equal' },
+  'io.k8s.api.resource.v1.DeviceClassSpec': { extendedResourceName: 'example.com/gpu' },
+  'io.k8s.api.resource.v1.DeviceRequestAllocationResult': { request: 'exactly', adminAccess: false },
+  'io.k8s.api.resource.v1.DeviceAllocationConfiguration': { requests: ['exactly'], source: 'FromClaim' },
+  'io.k8s.api.resource.v1.NetworkDeviceData': { ips: ['10.0.0.7/24'] },
+  'io.k8s.api.resource.v1.DeviceAttribute': { version: '1.0.0', versions: ['1.0.0'] },
+  'io.k8s.api.resource.v1.DeviceCapacity': { value: '4' },
+  'io.k8s.api.resource.v1.CapacityRequestPolicyRange': { max: '3' },
+  'io.k8s.api.resource.v1.DeviceCounterConsumption': { counterSet: 'name' },
+  'io.k8s.api.resource.v1.ResourceSliceSpec': {
+    nodeSelector: { nodeSelectorTerms: [{ matchExpressions: [{ key: 'zone', operator: 'In', values: ['a'] }] }] },
+  },
+  'io.k8s.api.resource.v1.Device': { nodeName: null, nodeSelector: null, allNodes: null },
+  'io.k8s.api.storage.v1.VolumeAttachmentSource': {
+    inlineVolumeSpec: { accessModes: ['ReadWriteOnce'], csi: { driver: 'driver', volumeHandle: 'handle' } },
+  },
   'io.k8s.api.core.v1.PodResourceClaim': { resourceClaimTemplateName: null },
   'io.k8s.api.core.v1.NamespaceStatus': { phase: 'Active' },
   'io.k8s.api.core.v1.NodeSpec': { podCIDR: '10.244.0.0/24', podCIDRs: ['10.244.0.0/24'], externalID: null },
@@ -277,7 +326,8 @@ export const schemaValues: Readonly<Record<string, Values>> = {
     groups: null,
     extra: null,
   },
-  'io.k8s.api.certificates.v1.CertificateSigningRequestStatus': { certificate: null, conditions: null },
+  'io.k8s.api.certificates.v1.CertificateSigningRequestStatus': { certificate: null },
+  'io.k8s.api.certificates.v1.CertificateSigningRequestCondition': { type: 'Failed', status: 'True' },
   'io.k8s.api.admissionregistration.v1.MatchCondition': { expression: 'true' },
   'io.k8s.api.admissionregistration.v1.Variable': { expression: 'true' },
   'io.k8s.api.admissionregistration.v1.Validation': { expression: 'true', messageExpression: '"no"' },
@@ -360,6 +410,8 @@ const thingSchema = {
 /** Values by kind, for objects that need more than the values above. They are merged into the created object. */
 export const kindValues: Readonly<Record<string, Readonly<Record<string, unknown>>>> = {
   '/Namespace': { metadata: { name: 'maximal' } },
+  // A pod with a nominated node is not bound yet, and a Linux pod has no options for Windows.
+  '/Pod': { spec: { nodeName: null, os: null, setHostnameAsFQDN: null } },
   '/PodTemplate': {
     template: {
       spec: {
@@ -448,7 +500,7 @@ export const variants: Readonly<Record<string, number>> = {
   'storage.k8s.io/VolumeAttachment': 2,
   'resource.k8s.io/ResourceClaim': 2,
   'resource.k8s.io/ResourceClaimTemplate': 2,
-  'resource.k8s.io/ResourceSlice': 8,
+  'resource.k8s.io/ResourceSlice': 9,
   'admissionregistration.k8s.io/MutatingWebhookConfiguration': 2,
   'admissionregistration.k8s.io/ValidatingAdmissionPolicyBinding': 2,
 };

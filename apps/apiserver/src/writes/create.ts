@@ -13,10 +13,19 @@ import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
 import { commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
-import { generateName, groupResource, initObjectMeta, ensureNamespaceMatches } from '../registry/object-meta.ts';
+import {
+  ensureNamespaceMatches,
+  generateName,
+  groupResource,
+  initObjectMeta,
+  removeRepeatedOwners,
+} from '../registry/object-meta.ts';
+import { findCachedObject } from '../registry/registry.ts';
 import { cacheKey, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects, type SideEffects } from '../registry/strategy.ts';
+import { ensureStatus } from './empty-status.ts';
 import { initManagedFields } from './managed-fields.ts';
+import { findTemplateSources } from './template-sources.ts';
 import type { WriteOptions } from './write-options.ts';
 
 const ATTEMPTS = 8;
@@ -34,9 +43,7 @@ export async function createObject(
 ): Promise<Entry> {
   const { resource, strategy } = served;
   const meta = object.metadata;
-  if (meta.resourceVersion !== undefined && meta.resourceVersion !== '') {
-    throw statusError(500, 'InternalError', 'resourceVersion should not be set on objects to be created');
-  }
+  const { resourceVersion = '' } = meta;
   ensureNamespaceMatches(served, meta, namespace);
   const base = (meta.name ?? '') === '' ? (meta.generateName ?? '') : undefined;
   initObjectMeta(meta, options.now);
@@ -50,20 +57,26 @@ export async function createObject(
     return { ...options, operation: 'CREATE', served, namespace, name, subresource: '', object, effects } as const;
   };
   await mutate(registry, request(noSideEffects()));
+  removeRepeatedOwners(meta, options.warn);
   if (strategy.hasStatus && !keepsStatus(served)) delete (object as { status?: unknown }).status;
   strategy.prepareForCreate?.(object, options.now, options.user);
+  ensureStatus(served, object);
   if (strategy.countsGeneration) meta.generation = 1;
   const { validateCreate, warningsAbout } = await loadValidation();
-  const errors = validateCreate(resource, object);
+  const errors = validateCreate(resource, object, () => findTemplateSources(registry, served, object, options.user));
   const evaluated = resource.rules?.evaluateExpressions?.(object, undefined, errors);
   if (evaluated) await evaluated;
-  if (errors.length === 0 && strategy.checkNew) errors.push(...(await strategy.checkNew(object)));
+  const findNamespace = () => registry.hub.sync().then(() => findCachedObject(registry, '/v1/namespaces', namespace));
+  if (errors.length === 0 && strategy.checkNew) errors.push(...(await strategy.checkNew(object, findNamespace)));
   if (errors.length > 0) throw invalid(resource, meta.name ?? '', errors);
   if (options.warn) for (const warning of warningsAbout(resource, object)) options.warn(warning);
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     if (attempt > 0 && base) meta.name = generateName(base);
     const effects = noSideEffects();
     await validate(registry, request(effects));
+    // In upstream, the storage reports this error, so it comes last and not in a dry run. Only numbers count.
+    if (!options.dryRun && /^\d+$/.test(resourceVersion) && Number(resourceVersion) !== 0)
+      throw statusError(500, 'InternalError', 'resourceVersion should not be set on objects to be created');
     const entry = await tryCreate(registry, served, object, effects, options);
     if (entry) {
       if (!options.dryRun) options.context?.trace?.wrote(entry);

@@ -4,12 +4,14 @@ import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
 import { commitDelete, commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
-import { keepSystemMetadata, groupResource } from '../registry/object-meta.ts';
+import { groupResource, keepSystemMetadata, removeRepeatedOwners } from '../registry/object-meta.ts';
 import { servedObject, convertEntry, storageKey, type Served } from '../registry/served.ts';
 import { addSideEffects, noSideEffects, type SideEffects, type Strategy } from '../registry/strategy.ts';
 import { needsReencryption } from '../storage/encryption/encrypted-storage.ts';
 import { isEvent } from './create.ts';
+import { ensureStatus } from './empty-status.ts';
 import { haveSameFieldManagers, updateManagedFields, withoutManagedFields } from './managed-fields.ts';
+import { updateErrors } from './update-errors.ts';
 import type { WriteOptions } from './write-options.ts';
 
 /**
@@ -123,6 +125,7 @@ async function prepare(
     effects,
   } as const;
   await mutate(registry, request);
+  removeRepeatedOwners(object.metadata, options.warn);
   const part = strategy.subresources?.[subresource];
   if (part !== undefined) part.prepare(object, old, options.now);
   else if (subresource === 'status') {
@@ -133,14 +136,13 @@ async function prepare(
     strategy.prepareForUpdate?.(object, old, options.now);
     if (strategy.countsGeneration) countGeneration(served, object, old);
   }
-  const rules = await loadValidation();
-  const check = subresource === 'status' ? rules.validateStatusUpdate : rules.validateUpdate;
-  const errors = part?.validate(object, old, rules) ?? check(resource, object, old);
-  const evaluated = resource.rules?.evaluateExpressions?.(object, old, errors);
-  if (evaluated) await evaluated;
+  ensureStatus(served, object);
+  const errors = await updateErrors(served, object, old, subresource);
   if (errors.length > 0) throw invalid(resource, old.metadata.name, errors);
-  if (options.warn && (subresource === '' || subresource === 'scale'))
-    for (const warning of rules.warningsAbout(resource, object, old)) options.warn(warning);
+  if (options.warn && (subresource === '' || subresource === 'scale')) {
+    const { warningsAbout } = await loadValidation();
+    for (const warning of warningsAbout(resource, object, old)) options.warn(warning);
+  }
   await validate(registry, request);
 }
 

@@ -136,6 +136,6 @@ function defaultEndpoints(endpoints: Endpoints): void {
 function defaultEndpointSlice(slice: EndpointSlice): void {
   for (const port of slice.ports ?? []) {
     port.name ??= '';
-    port.protocol ||= 'TCP';
+    port.protocol ??= 'TCP';
   }
 }

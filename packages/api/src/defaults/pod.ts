@@ -27,9 +27,6 @@ function defaultContainer(container: Container | EphemeralContainer): void {
   for (const handler of [container.lifecycle?.postStart, container.lifecycle?.preStop]) {
     if (handler !== undefined) defaultLifecycleHandler(handler);
   }
-  if (container.securityContext !== undefined && container.securityContext.procMount === '') {
-    container.securityContext.procMount = 'Default';
-  }
 }
 
 function defaultProbe(probe: Probe): void {
@@ -56,6 +53,7 @@ export function defaultPod(pod: Pod): void {
   for (const container of [...spec.containers, ...(spec.initContainers ?? [])]) defaultRequestsFromLimits(container);
   defaultPodLevelRequests(pod);
   spec.enableServiceLinks ??= true;
+  if ((spec.terminationGracePeriodSeconds ?? 0) < 0) spec.terminationGracePeriodSeconds = 1;
   if (spec.hostNetwork === true) defaultHostPorts(spec);
   defaultPodSpec(spec);
   if (pod.status !== undefined) defaultPodIps(pod.status);

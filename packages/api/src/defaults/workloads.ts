@@ -108,10 +108,14 @@ export function defaultJob({ metadata, spec }: Job): void {
   spec.suspend ??= false;
   spec.manualSelector ??= false;
   spec.podReplacementPolicy ??= spec.podFailurePolicy === undefined ? 'TerminatingOrFailed' : 'Failed';
-  for (const rule of spec.podFailurePolicy?.rules ?? []) {
+  defaultJobTemplate(spec);
+}
+
+function defaultJobTemplate({ podFailurePolicy, template }: Job['spec']): void {
+  for (const rule of podFailurePolicy?.rules ?? []) {
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= 'True';
   }
-  defaultPodSpec(spec.template.spec);
+  defaultPodSpec(template.spec);
 }
 
 /**
@@ -123,7 +127,7 @@ export function defaultCronJob({ spec }: CronJob): void {
   spec.suspend ??= false;
   spec.successfulJobsHistoryLimit ??= 3;
   spec.failedJobsHistoryLimit ??= 1;
-  defaultPodSpec(spec.jobTemplate.spec.template.spec);
+  defaultJobTemplate(spec.jobTemplate.spec);
 }
 
 /** The CPU utilization in percent that an autoscaler without metrics aims for. */

@@ -2,7 +2,7 @@ import { clone, decode, formatFieldError, type KubeObject } from '@wherry/apimac
 import { expect } from 'vitest';
 import { applyDefaults } from '../defaults/index.ts';
 import type { Resource } from '../resources/resource.ts';
-import { validateCreate, validateUpdate } from '../validation/index.ts';
+import { validateCreate, validateStatusUpdate, validateUpdate } from '../validation/index.ts';
 
 /** Decodes the JSON strictly and applies defaults, like the apiserver. */
 export function decodeWithDefaults(resource: Resource, json: object): KubeObject {
@@ -16,6 +16,14 @@ export const createErrors = (resource: Resource, json: object): string[] =>
   validateCreate(resource, decodeWithDefaults(resource, json)).map(formatFieldError);
 export const updateErrors = (resource: Resource, from: object, to: object): string[] =>
   validateUpdate(resource, decodeWithDefaults(resource, to), decodeWithDefaults(resource, from)).map(formatFieldError);
+
+/** Validates the first status of an object. */
+export function statusErrors(resource: Resource, json: object): string[] {
+  const { status: _, ...rest } = json as { status?: unknown };
+  return validateStatusUpdate(resource, decodeWithDefaults(resource, json), decodeWithDefaults(resource, rest)).map(
+    formatFieldError,
+  );
+}
 
 export const metadata = { name: 'x', namespace: 'default' };
 export const container = { name: 'a', image: 'i:1' };

@@ -1,10 +1,4 @@
-import {
-  isDns1035Label,
-  isDns1123Label,
-  isDns1123Subdomain,
-  type FieldError,
-  type KubeObject,
-} from '@wherry/apimachinery';
+import { isDns1123Label, isDns1123Subdomain, type FieldError, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '../resources/resource.ts';
 import {
   validateMutatingAdmissionPolicy,
@@ -35,7 +29,7 @@ import {
 } from './apiserver/rbac.ts';
 import { validateWebhookConfiguration } from './apiserver/webhook.ts';
 import { validateConfigMap, validateConfigMapUpdate, validateSecret, validateSecretUpdate } from './core/config.ts';
-import { validateCoreEvent, validateEventsV1Event } from './core/event.ts';
+import { validateCoreEvent, validateEventsV1Event, validateEventsV1EventUpdate } from './core/event.ts';
 import { validateNamespace, validateNamespaceStatus } from './core/namespace.ts';
 import { validateNode, validateNodeStatus, validateNodeUpdate } from './core/node.ts';
 import {
@@ -44,8 +38,16 @@ import {
   validateResourceQuotaStatus,
   validateResourceQuotaUpdate,
 } from './core/quota.ts';
+import { validateResourceClaimStatus } from './devices/resource-claim-status.ts';
+import {
+  validateDeviceClass,
+  validateResourceClaim,
+  validateResourceClaimTemplate,
+  validateResourceClaimUpdate,
+} from './devices/resource-claim.ts';
+import { validateResourceSlice, validateResourceSliceUpdate } from './devices/resource-slice.ts';
 import { isCanonicalIp } from './ip.ts';
-import { validateMetadata, validateMetadataUpdate, type Validator } from './metadata.ts';
+import { validateGenerateName, validateMetadata, validateMetadataUpdate, type Validator } from './metadata.ts';
 import { validateEndpoints, validateEndpointSlice, validateEndpointSliceUpdate } from './networking/endpoints.ts';
 import {
   validateIngress,
@@ -62,8 +64,9 @@ import {
   validateServiceCidrUpdate,
 } from './networking/service-cidr.ts';
 import { validateService, validateServiceStatus, validateServiceUpdate } from './networking/service.ts';
-import { validatePodCreate, validatePodStatusUpdate, validatePodUpdate } from './pod/pod.ts';
-import { isPathSegmentName } from './rules.ts';
+import { validatePodStatusUpdate } from './pod/pod-status.ts';
+import { validatePodCreate, validatePodUpdate } from './pod/pod.ts';
+import { isPathSegmentName, type FieldErrors } from './rules.ts';
 import { validateCsiDriver, validateCsiDriverUpdate, validateCsiNode, validateCsiNodeUpdate } from './storage/csi.ts';
 import {
   validatePersistentVolumeClaim,
@@ -80,6 +83,7 @@ import {
   validateVolumeAttributesClassUpdate,
 } from './storage/storage-class.ts';
 import { validateVolumeAttachment, validateVolumeAttachmentUpdate } from './storage/volume-attachment.ts';
+import { errorsAddedByUpdate, errorsNotInherited, errorsOfNewerRules } from './stored-errors.ts';
 import {
   validateHorizontalPodAutoscaler,
   validateHorizontalPodAutoscalerStatus,
@@ -96,21 +100,12 @@ import { validateCronJob, validateCronJobUpdate } from './workloads/cron-job.ts'
 import { validateDaemonSet, validateDaemonSetStatus, validateDaemonSetUpdate } from './workloads/daemon-set.ts';
 import {
   validateDeployment,
+  validateDeploymentStatus,
   validateDeploymentUpdate,
   validateReplicaCounts,
   validateReplicaSet,
   validateReplicaSetUpdate,
 } from './workloads/deployment.ts';
-import {
-  validateDeviceClass,
-  validateResourceClaim,
-  validateResourceClaimStatus,
-  validateResourceClaimTemplate,
-  validateResourceClaimTemplateUpdate,
-  validateResourceClaimUpdate,
-  validateResourceSlice,
-  validateResourceSliceUpdate,
-} from './workloads/devices.ts';
 import { validatePodDisruptionBudget, validatePodDisruptionBudgetStatus } from './workloads/disruption-budget.ts';
 import { validateJobStatus } from './workloads/job-status.ts';
 import { validateJob, validateJobUpdate } from './workloads/job.ts';
@@ -146,7 +141,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   },
   '/Secret': { create: validateSecret, update: validateSecretUpdate },
   '/Service': {
-    name: isDns1035Label,
+    name: isDns1123Label,
     create: validateService,
     update: validateServiceUpdate,
     status: validateServiceStatus,
@@ -167,7 +162,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   },
   'apps/ControllerRevision': { create: validateControllerRevision, update: validateControllerRevisionUpdate },
   'apps/DaemonSet': { create: validateDaemonSet, update: validateDaemonSetUpdate, status: validateDaemonSetStatus },
-  'apps/Deployment': { create: validateDeployment, update: validateDeploymentUpdate, status: validateReplicaCounts },
+  'apps/Deployment': { create: validateDeployment, update: validateDeploymentUpdate, status: validateDeploymentStatus },
   'apps/ReplicaSet': { create: validateReplicaSet, update: validateReplicaSetUpdate, status: validateReplicaCounts },
   'apps/StatefulSet': {
     name: isDns1123Label,
@@ -193,7 +188,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   },
   'coordination.k8s.io/Lease': { create: validateLease },
   'discovery.k8s.io/EndpointSlice': { create: validateEndpointSlice, update: validateEndpointSliceUpdate },
-  'events.k8s.io/Event': { create: validateEventsV1Event },
+  'events.k8s.io/Event': { create: validateEventsV1Event, update: validateEventsV1EventUpdate },
   'flowcontrol.apiserver.k8s.io/FlowSchema': { create: validateFlowSchema, status: validateFlowControlStatus },
   'flowcontrol.apiserver.k8s.io/PriorityLevelConfiguration': {
     create: validatePriorityLevelConfiguration,
@@ -235,7 +230,7 @@ const validatorsByKind: Readonly<Record<string, Validator>> = {
   },
   'resource.k8s.io/ResourceClaimTemplate': {
     create: validateResourceClaimTemplate,
-    update: validateResourceClaimTemplateUpdate,
+    update: validateResourceClaimUpdate,
   },
   'resource.k8s.io/ResourceSlice': { create: validateResourceSlice, update: validateResourceSliceUpdate },
   'scheduling.k8s.io/PriorityClass': { create: validatePriorityClass, update: validatePriorityClassUpdate },
@@ -269,30 +264,79 @@ export { validateApproval } from './apiserver/certificates.ts';
 export { validateAnnotations, validateLabels } from './metadata.ts';
 export { unsupportedFields, unsupportedVolumeTypes } from '../warnings/unsupported.ts';
 export { warningsAbout } from '../warnings/warnings.ts';
+export { addedErrors } from './stored-errors.ts';
 export { validateBinding, validatePodEphemeralContainersUpdate, validatePodResize } from './pod/subresources.ts';
 
-type ValidatedResource = Pick<Resource, 'group' | 'kind' | 'namespaced' | 'rules'> & Partial<Pick<Resource, 'version'>>;
+type ValidatedResource = Pick<Resource, 'group' | 'kind' | 'namespaced' | 'rules' | 'custom'> &
+  Partial<Pick<Resource, 'version'>>;
 
-/** Validates a new object after defaulting. The messages equal upstream's. */
-export function validateCreate(resource: ValidatedResource, object: KubeObject): FieldError[] {
+/** A stored object with the template from which a controller has made a new object. */
+export interface TemplateSource {
+  readonly resource: ValidatedResource;
+  readonly object: KubeObject;
+}
+
+/**
+ * Validates a new object after defaulting. The messages equal upstream's.
+ * @param findSources is called if there are errors. Those that the new object inherits from a source are left out.
+ */
+export function validateCreate(
+  resource: ValidatedResource,
+  object: KubeObject,
+  findSources: () => readonly TemplateSource[] = () => [],
+): FieldError[] {
+  return [...errorsNotInherited(errorsOfNewObject(resource, object), () => inheritableErrors(findSources()))];
+}
+
+/** Validates an update of an object, including changes to immutable fields. Errors that `old` has too are left out. */
+export function validateUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
+  const { rules } = resource;
+  const { create, update = create } = findValidator(resource);
+  return validateChange(resource, object, old, (next) =>
+    rules ? rules.validateUpdate(next, old) : (update?.(next as never, old as never) ?? []),
+  );
+}
+
+/** Validates an update through the subresource status. Errors that `old` has too are left out. */
+export function validateStatusUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
+  const { rules } = resource;
+  const { status } = findValidator(resource);
+  return validateChange(resource, object, old, (next) => {
+    if (rules === undefined) return status?.(next as never, old as never) ?? [];
+    // The schema of a custom resource skips unchanged values, so only the rules for new objects show the errors of `old`.
+    return next === old && resource.custom ? rules.validateCreate(old) : rules.validateStatusUpdate(next, old);
+  });
+}
+
+/** Validates an update of the metadata alone. Errors that `old` has too are left out. */
+export function validateMetadataChange(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
+  return validateChange(resource, object, old, () => []);
+}
+
+function validateChange(
+  resource: ValidatedResource,
+  object: KubeObject,
+  old: KubeObject,
+  validateContent: (next: KubeObject) => FieldErrors,
+): FieldError[] {
+  const validate = function* (next: KubeObject): FieldErrors {
+    yield* validateMetadataUpdate(next.metadata, old.metadata, resource.rules !== undefined);
+    yield* validateGenerateName(next.metadata, findValidator(resource).name ?? isDns1123Subdomain);
+    yield* validateContent(next);
+  };
+  return [...errorsAddedByUpdate(validate, object, old)];
+}
+
+function* errorsOfNewObject(resource: ValidatedResource, object: KubeObject): FieldErrors {
   const validator = findValidator(resource);
   const isCustom = resource.rules !== undefined;
-  const errors = validateMetadata(object.metadata, resource.namespaced, validator.name ?? isDns1123Subdomain, isCustom);
-  return [...errors, ...(resource.rules?.validateCreate(object) ?? validator.create?.(object as never) ?? [])];
+  yield* validateMetadata(object.metadata, resource.namespaced, validator.name ?? isDns1123Subdomain, isCustom);
+  yield* resource.rules?.validateCreate(object) ?? validator.create?.(object as never) ?? [];
 }
 
-/** Validates an update of an object, including changes to immutable fields. */
-export function validateUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
-  const validator = findValidator(resource);
-  const errors = validateMetadataUpdate(object.metadata, old.metadata, resource.rules !== undefined);
-  if (resource.rules) return [...errors, ...resource.rules.validateUpdate(object, old)];
-  return [...errors, ...((validator.update ?? validator.create)?.(object as never, old as never) ?? [])];
-}
-
-/** Validates an update through the subresource status. */
-export function validateStatusUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
-  const validator = findValidator(resource);
-  const errors = validateMetadataUpdate(object.metadata, old.metadata, resource.rules !== undefined);
-  if (resource.rules) return [...errors, ...resource.rules.validateStatusUpdate(object, old)];
-  return [...errors, ...(validator.status?.(object as never, old as never) ?? [])];
+function* inheritableErrors(sources: readonly TemplateSource[]): FieldErrors {
+  for (const { resource, object } of sources) {
+    const errors = errorsOfNewObject(resource, object);
+    yield* ['StatefulSet', 'ControllerRevision'].includes(resource.kind) ? errorsOfNewerRules(errors) : errors;
+  }
 }

@@ -1,4 +1,6 @@
+import { fieldInvalid } from '@wherry/apimachinery';
 import { invalidIf, type FieldErrors } from './rules.ts';
+import { asNewerRule } from './stored-errors.ts';
 
 /** Whether the text is an IPv4 address in dotted decimal notation without leading zeros. */
 export function isIPv4(text: string): boolean {
@@ -51,19 +53,9 @@ export function isCidrStrictSubset(inner: Cidr, outer: Cidr): boolean {
 }
 
 /** Validates that a CIDR is in canonical form, as the kind ServiceCIDR requires. Older kinds accept other forms too. */
-export function* validateCanonicalCidr(text: string, field: string): FieldErrors {
-  const cidr = parseCidr(text);
-  if (cidr === undefined) {
-    yield* invalidIf(true, field, text, 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)');
-    return;
-  }
-  const host = text.slice(0, text.indexOf('/'));
-  if (networkAddress(cidr) !== cidr.base) {
-    yield* invalidIf(true, field, text, 'must not have bits set beyond the prefix length');
-    return;
-  }
-  const canonical = `${toCanonicalIp(host)}/${cidr.bits}`;
-  yield* invalidIf(text !== canonical, field, text, `must be in canonical form ("${canonical}")`);
+export function validateCanonicalCidr(text: string, field: string): FieldErrors {
+  const errors = [...validateCidr(text, field)];
+  return errors.length > 0 ? errors : validateCanonicalForm(text, parseCidr(text)!, field);
 }
 
 /**
@@ -73,7 +65,7 @@ export function* validateCanonicalCidr(text: string, field: string): FieldErrors
 export function isCanonicalIp(text: string): string[] {
   if (!isIPv4(text) && !isIPv6(text)) return ['must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)'];
   const canonical = toCanonicalIp(text);
-  if (isIPv6(text) && isIPv4(canonical)) return ['must not be an IPv4-mapped IPv6 address'];
+  if (isMapped(text)) return [mappedMessage];
   return text === canonical ? [] : [`must be in canonical form ("${canonical}")`];
 }
 
@@ -125,18 +117,54 @@ function joinBits(parts: readonly string[], shift: bigint, radix: number): bigin
 }
 
 const ipMessage = 'must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)';
+const mappedMessage = 'must not be an IPv4-mapped IPv6 address';
 const cidrMessage = 'must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)';
 
 export function isIp(text: string): boolean {
   return isIPv4(text) || isIPv6(text);
 }
 
+/** As since 1.36, an address must not be ambiguous: it has no leading zeros, and is no IPv4-mapped IPv6 address. */
 export function validateIp(text: string, field: string): FieldErrors {
-  return invalidIf(!isIp(text), field, text, ipMessage);
+  if (isIp(text)) return asNewerRule(invalidIf(isMapped(text), field, text, mappedMessage));
+  const hasZeros = isIPv4(text.replaceAll(/\b0+(?=\d)/g, ''));
+  return [fieldInvalid(field, text, hasZeros ? 'must not have leading 0s' : ipMessage)];
 }
 
-export function validateCidr(text: string, field: string): FieldErrors {
-  return invalidIf(parseCidr(text) === undefined, field, text, cidrMessage);
+export function* validateCidr(text: string, field: string): FieldErrors {
+  const cidr = parseCidr(text);
+  if (cidr === undefined) yield fieldInvalid(field, text, cidrMessage);
+  else if (isMapped(text.slice(0, text.indexOf('/'))))
+    yield fieldInvalid(field, text, 'must not have an IPv4-mapped IPv6 address');
+  else
+    yield* invalidIf(
+      networkAddress(cidr) !== cidr.base,
+      field,
+      text,
+      'must not have bits set beyond the prefix length',
+    );
+}
+
+/** Validates the address of a network interface with its prefix length, such as 10.9.8.7/24. */
+export function* validateInterfaceAddress(text: string, field: string): FieldErrors {
+  const cidr = parseCidr(text);
+  if (cidr === undefined) {
+    yield fieldInvalid(field, text, 'must be a valid address in CIDR form, (e.g. 10.9.8.7/24 or 2001:db8::1/64)');
+  } else yield* validateCanonicalForm(text, cidr, field);
+}
+
+function validateCanonicalForm(text: string, { bits }: Cidr, field: string): FieldErrors {
+  const canonical = `${toCanonicalIp(text.slice(0, text.indexOf('/')))}/${bits}`;
+  return invalidIf(text !== canonical, field, text, `must be in canonical form ("${canonical}")`);
+}
+
+function isMapped(address: string): boolean {
+  return isIPv6(address) && isIPv4(toCanonicalIp(address));
+}
+
+/** Whether a list of addresses or CIDRs has at most one of each IP family. */
+export function hasOneOfEachFamily(list: readonly string[]): boolean {
+  return new Set(list.map((text) => text.includes(':'))).size === list.length;
 }
 
 /**
@@ -144,6 +172,8 @@ export function validateCidr(text: string, field: string): FieldErrors {
  * IPv4-mapped IPv6 addresses are checked as IPv4 addresses.
  */
 export function* validateNonSpecialIp(text: string, field: string): FieldErrors {
+  yield* validateIp(text, field);
+  if (!isIp(text)) return;
   const ip = toCanonicalIp(text);
   const invalid = (condition: boolean, detail: string): FieldErrors => invalidIf(condition, field, text, detail);
   yield* invalid(ip === '0.0.0.0' || ip === '::', 'may not be unspecified (0.0.0.0 or ::)');

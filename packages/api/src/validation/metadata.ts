@@ -21,6 +21,7 @@ import {
   validateRequiredEnum,
   type FieldErrors,
 } from './rules.ts';
+import { asNewerRule } from './stored-errors.ts';
 
 /**
  * A check of an object name.
@@ -42,11 +43,7 @@ export function validateMetadata(
   isCustom = false,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  if (meta.generateName) {
-    for (const message of checkName(maskTrailingDash(meta.generateName))) {
-      errors.push(fieldInvalid('metadata.generateName', meta.generateName, message));
-    }
-  }
+  errors.push(...validateGenerateName(meta, checkName), ...validateNonNegative(meta.generation, 'metadata.generation'));
   if (!meta.name) errors.push(fieldRequired('metadata.name', 'name or generateName is required'));
   else for (const message of checkName(meta.name)) errors.push(fieldInvalid('metadata.name', meta.name, message));
   if (namespaced) {
@@ -60,6 +57,11 @@ export function validateMetadata(
     errors.push(fieldForbidden('metadata.namespace', 'not allowed on this type'));
   }
   return [...errors, ...validateMutableMetadata(meta, isCustom)];
+}
+
+export function validateGenerateName({ generateName }: ObjectMeta, checkName: NameCheck): FieldErrors {
+  if (!generateName) return [];
+  return invalidWithMessages(checkName(maskTrailingDash(generateName)), generateName, 'metadata.generateName');
 }
 
 export function validateMetadataUpdate(meta: ObjectMeta, old: ObjectMeta, isCustom = false): FieldError[] {
@@ -109,6 +111,15 @@ export function validateAnnotations(
   }
   if (bytes > maxAnnotationBytes) errors.push(fieldTooLong(field, maxAnnotationBytes));
   return errors;
+}
+
+/** Validates the metadata in the template of a claim, which may only have labels and annotations. */
+export function* validateTemplateMetadata(meta: Partial<ObjectMeta> | undefined, field: string): FieldErrors {
+  const { labels, annotations, ...others } = meta ?? {};
+  yield* validateLabels(labels, `${field}.labels`);
+  yield* validateAnnotations(annotations, `${field}.annotations`);
+  for (const [name, value] of Object.entries(others))
+    if (value !== undefined) yield* asNewerRule([fieldForbidden(`${field}.${name}`, 'cannot be set')]);
 }
 
 export function byteLength(text: string): number {

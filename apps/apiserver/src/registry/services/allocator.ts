@@ -1,5 +1,5 @@
 import type { Service, ServicePort } from '@wherry/api';
-import { internalError, invalid, type FieldError, type KubeObject } from '@wherry/apimachinery';
+import { deepEqual, internalError, invalid, type FieldError, type KubeObject } from '@wherry/apimachinery';
 import type { CacheHub } from '../../cache/hub.ts';
 import { noSideEffects, type Allocator, type SideEffects } from '../strategy.ts';
 import type { ClusterIps } from './cluster-ips.ts';
@@ -213,24 +213,21 @@ export function keepAllocatedValues(service: Service, before: Service): void {
   }
 }
 
-/** Sets clusterIP and clusterIPs[0] to the same value. */
-export function normalizeClusterIps(service: Service): void {
-  const { spec } = service;
-  if (spec.type === 'ExternalName') {
-    if ((spec.clusterIP ?? '') === '') delete spec.clusterIPs;
-    return;
-  }
-  if ((spec.clusterIP ?? '') !== '' && (spec.clusterIPs?.length ?? 0) === 0) spec.clusterIPs = [spec.clusterIP!];
-  else if ((spec.clusterIP ?? '') === '' && (spec.clusterIPs?.length ?? 0) > 0) spec.clusterIP = spec.clusterIPs![0];
+/** Sets clusterIPs for clients that only know clusterIP. */
+export function normalizeClusterIps({ spec }: Service, before?: Service): void {
+  if (!spec.clusterIP || spec.type === 'ExternalName') return;
+  const changesOnlyClusterIp =
+    spec.clusterIP !== before?.spec.clusterIP && deepEqual(spec.clusterIPs, before?.spec.clusterIPs);
+  if (spec.clusterIPs === undefined || changesOnlyClusterIp) spec.clusterIPs = [spec.clusterIP];
 }
 
 /** Removes what belongs to the former type: its status, and the addresses and ports, unless the update sets new ones. */
 export function dropTypeDependentFields(service: Service, before: Service): void {
-  if (needsClusterIp(before) && service.spec.type === 'ExternalName') {
+  if (before.spec.type !== 'ExternalName' && service.spec.type === 'ExternalName') {
     if (service.spec.clusterIP === before.spec.clusterIP) {
       delete service.spec.clusterIP;
-      delete service.spec.clusterIPs;
     }
+    if (!service.spec.clusterIP) delete service.spec.clusterIPs;
     delete service.spec.ipFamilies;
     delete service.spec.ipFamilyPolicy;
     delete service.spec.internalTrafficPolicy;

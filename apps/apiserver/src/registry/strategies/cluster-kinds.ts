@@ -1,5 +1,5 @@
-import type { APIService, CSIDriver } from '@wherry/api';
-import { deepEqual } from '@wherry/apimachinery';
+import type { APIService, CSIDriver, DynamicResourceClaim, ResourceClaimTemplate } from '@wherry/api';
+import { deepEqual, fieldForbidden } from '@wherry/apimachinery';
 import { formatMetaTime } from '../object-meta.ts';
 import { withInitialStatus, type Strategy } from '../strategy.ts';
 import { certificateSigningRequestStrategy } from './certificate-signing-request.ts';
@@ -16,6 +16,22 @@ const csiDriver: Strategy = {
   prepareForUpdate(object, old) {
     if (deepEqual((object as CSIDriver).spec, (old as CSIDriver).spec)) return;
     object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+  },
+};
+
+const adminAccessLabel = 'resource.kubernetes.io/admin-access';
+
+/** Admin access reaches devices that other pods use, so it is only allowed in namespaces with a label. */
+const deviceClaims: Strategy = {
+  ...plain,
+  returnsDeleted: true,
+  async checkNew(object, findNamespace) {
+    const { spec } = object as DynamicResourceClaim | ResourceClaimTemplate;
+    const requests = ('spec' in spec ? spec.spec : spec).devices?.requests ?? [];
+    const index = requests.findIndex(({ exactly }) => exactly?.adminAccess === true);
+    if (index < 0 || (await findNamespace())?.metadata.labels?.[adminAccessLabel] === 'true') return [];
+    const detail = `admin access to devices requires the \`${adminAccessLabel}: true\` label on the containing namespace`;
+    return [fieldForbidden(`spec.devices.requests[${index}].adminAccess`, detail)];
   },
 };
 
@@ -67,8 +83,8 @@ export const clusterStrategies: readonly (readonly [string, Strategy])[] = [
   ['storage.k8s.io/csinodes', { returnsDeleted: true }],
   ['storage.k8s.io/volumeattributesclasses', { ...plain, returnsDeleted: true }],
   ['resource.k8s.io/deviceclasses', { ...plain, countsGeneration: true, returnsDeleted: true }],
-  ['resource.k8s.io/resourceclaims', { ...plain, ...statusAlone, returnsDeleted: true }],
-  ['resource.k8s.io/resourceclaimtemplates', { ...plain, returnsDeleted: true }],
+  ['resource.k8s.io/resourceclaims', { ...deviceClaims, ...statusAlone }],
+  ['resource.k8s.io/resourceclaimtemplates', deviceClaims],
   ['resource.k8s.io/resourceslices', { ...plain, countsGeneration: true, returnsDeleted: true }],
   ['admissionregistration.k8s.io/validatingwebhookconfigurations', webhooks],
   ['admissionregistration.k8s.io/mutatingwebhookconfigurations', webhooks],

@@ -1,33 +1,11 @@
 import type { Event, EventsV1Event } from '@wherry/api';
+import { eventToCore } from '@wherry/api/conversion';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Conversion } from '../served.ts';
 
 /** Serves events.k8s.io/v1 from objects that are stored as core/v1, in which some fields have other names. */
 export const eventsV1Conversion: Conversion = {
-  toStorage(object: KubeObject): Event {
-    const {
-      regarding,
-      note,
-      deprecatedCount,
-      deprecatedFirstTimestamp,
-      deprecatedLastTimestamp,
-      deprecatedSource,
-      reportingController,
-      ...rest
-    } = object as EventsV1Event;
-    return {
-      ...rest,
-      kind: 'Event',
-      apiVersion: 'v1',
-      involvedObject: regarding ?? {},
-      message: note,
-      count: deprecatedCount,
-      firstTimestamp: deprecatedFirstTimestamp,
-      lastTimestamp: deprecatedLastTimestamp,
-      source: deprecatedSource,
-      reportingComponent: reportingController,
-    };
-  },
+  toStorage: (object) => eventToCore(object as EventsV1Event),
   fromStorage(object: KubeObject): EventsV1Event {
     const { involvedObject, message, count, firstTimestamp, lastTimestamp, source, reportingComponent, ...rest } =
       object as Event;

@@ -76,8 +76,12 @@ export const podStrategy: Strategy = {
     const pod = object as Pod;
     const before = old as Pod;
     pod.metadata.ownerReferences = before.metadata.ownerReferences;
+    pod.metadata.deletionTimestamp = before.metadata.deletionTimestamp;
+    const status = (pod.status ??= {});
     // The QoS class never changes, even if a kubelet reports another one.
-    if (pod.status) pod.status.qosClass = before.status?.qosClass ?? pod.status.qosClass;
+    status.qosClass = before.status?.qosClass ?? status.qosClass;
+    // Clients that do not know this field must not remove it.
+    status.observedGeneration ??= before.status?.observedGeneration;
   },
   graceSeconds(object, requestedSeconds) {
     const pod = object as Pod;

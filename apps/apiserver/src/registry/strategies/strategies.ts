@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import type { Namespace, Node, Service } from '@wherry/api';
 import { semanticEqual } from '@wherry/apimachinery';
 import { dropTypeDependentFields, keepAllocatedValues, normalizeClusterIps } from '../services/allocator.ts';
@@ -28,6 +29,10 @@ const namespaceStrategy: Strategy = {
       ...namespace.metadata.labels,
       'kubernetes.io/metadata.name': namespace.metadata.name,
     };
+  },
+  prepareForStatusUpdate(object) {
+    const namespace = object as Namespace;
+    namespace.status = { ...namespace.status, phase: namespace.status?.phase ?? 'Active' };
   },
   isHeld: (object) => ((object as Namespace).spec?.finalizers?.length ?? 0) > 0,
   prepareForDeletion(object) {
@@ -60,8 +65,8 @@ function serviceStrategy(allocator: Allocator): Strategy {
     },
     prepareForUpdate(object, old) {
       const service = object as Service;
-      normalizeClusterIps(service);
       keepAllocatedValues(service, old as Service);
+      normalizeClusterIps(service, old as Service);
       dropTypeDependentFields(service, old as Service);
     },
   };
@@ -69,6 +74,14 @@ function serviceStrategy(allocator: Allocator): Strategy {
 
 const plain: Strategy = { allowsUnconditionalUpdate: true };
 const created: Strategy = { allowsUnconditionalUpdate: true, createsOnUpdate: true };
+
+const limitRangeStrategy: Strategy = {
+  ...created,
+  // As in upstream, a LimitRange needs no name.
+  prepareForCreate({ metadata }) {
+    metadata.name ||= randomUUID();
+  },
+};
 
 /** Returns the strategies by `group/resource`. Resources without an entry have an empty strategy. */
 export function createStrategies(allocators: { services: Allocator }): ReadonlyMap<string, Strategy> {
@@ -84,7 +97,7 @@ export function createStrategies(allocators: { services: Allocator }): ReadonlyM
     ['/configmaps', plain],
     ['/secrets', plain],
     ['/serviceaccounts', { ...plain, returnsDeleted: true }],
-    ['/limitranges', created],
+    ['/limitranges', limitRangeStrategy],
     ['/resourcequotas', { ...plain, hasStatus: true, returnsDeleted: true, ...withInitialStatus({}) }],
     ...workloadStrategies,
     ...volumeStrategies,

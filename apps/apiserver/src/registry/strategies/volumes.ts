@@ -23,7 +23,7 @@ const claims: Strategy = {
 function dropForeignSource(claim: PersistentVolumeClaim, old: PersistentVolumeClaim | undefined): void {
   if (old?.spec.dataSource !== undefined || old?.spec.dataSourceRef !== undefined) return;
   const { dataSource } = claim.spec;
-  if (dataSource === undefined) return;
+  if (dataSource === undefined || claim.spec.dataSourceRef !== undefined) return;
   const group = dataSource.apiGroup ?? '';
   const isClaim = group === '' && dataSource.kind === 'PersistentVolumeClaim';
   const isSnapshot = group === 'snapshot.storage.k8s.io' && dataSource.kind === 'VolumeSnapshot';

@@ -1,4 +1,4 @@
-import { fieldInvalid, fieldNotSupported, fieldRequired, isDns1035Label } from '@wherry/apimachinery';
+import { fieldInvalid, fieldNotSupported, fieldRequired, isDns1035Label, isPortNumber } from '@wherry/apimachinery';
 import type { APIService } from '../../types/apiregistration.ts';
 import { invalidWithMessages, isPathSegmentName, validateDns1123Subdomain, type FieldErrors } from '../rules.ts';
 
@@ -38,6 +38,9 @@ function* validateLocalApiService({ caBundle = '', insecureSkipTLSVerify }: APIS
 function* validateRemoteApiService({ service, caBundle = '', insecureSkipTLSVerify }: APIService['spec']): FieldErrors {
   if (!service?.namespace) yield fieldRequired('spec.service.namespace');
   if (!service?.name) yield fieldRequired('spec.service.name');
+  const messages = isPortNumber(service?.port ?? 443);
+  if (messages.length > 0)
+    yield fieldInvalid('spec.service.port', service?.port, `port is not valid: ${messages.join(', ')}`);
   if (insecureSkipTLSVerify === true && caBundle !== '') {
     yield fieldInvalid('spec.insecureSkipTLSVerify', true, 'may not be true if caBundle is present');
   }

@@ -14,6 +14,7 @@ import type { CertificateSigningRequest, CertificateSigningRequestCondition } fr
 import { KeyUsage } from '../../types/enums.ts';
 import { validateMetadataUpdate } from '../metadata.ts';
 import type { FieldErrors } from '../rules.ts';
+import { errorsAddedByUpdate } from '../stored-errors.ts';
 
 interface PemBlock {
   readonly label: string;
@@ -162,10 +163,11 @@ export function* validateCsrUpdate(
 
 /** Validates an update through the subresource approval. */
 export function validateApproval(object: CertificateSigningRequest, old: CertificateSigningRequest): FieldError[] {
-  return [
-    ...validateMetadataUpdate(object.metadata, old.metadata),
-    ...validateCsrUpdate(object, old, { approval: true }),
-  ];
+  const validate = function* (next: CertificateSigningRequest): FieldErrors {
+    yield* validateMetadataUpdate(next.metadata, old.metadata);
+    yield* validateCsrUpdate(next, old, { approval: true });
+  };
+  return [...errorsAddedByUpdate(validate, object, old)];
 }
 
 export function validateCsrStatusUpdate(

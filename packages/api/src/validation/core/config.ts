@@ -105,7 +105,7 @@ function* validateDockerConfig(data: Readonly<Record<string, string>>, key: stri
 function isBase64JsonObject(base64: string): boolean {
   try {
     const value: unknown = JSON.parse(new TextDecoder().decode(Uint8Array.from(atob(base64), (c) => c.charCodeAt(0))));
-    return typeof value === 'object' && value !== null;
+    return typeof value === 'object' && !Array.isArray(value);
   } catch (error) {
     if (error instanceof SyntaxError) return false;
     throw error;

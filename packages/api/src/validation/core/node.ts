@@ -1,22 +1,36 @@
-import { fieldDuplicate, fieldForbidden, fieldInvalid } from '@wherry/apimachinery';
+import { any, fieldDuplicate, fieldForbidden, list, map } from '@wherry/apimachinery';
 import type { Node } from '../../types/core/node.ts';
-import { validateCidr } from '../ip.ts';
+import { Taint } from '../../types/core/scheduling.ts';
+import { hasOneOfEachFamily, validateCidr } from '../ip.ts';
+import { validateJsonAnnotation } from '../json-annotation.ts';
 import { validateResourceQuantityValue } from '../pod/container-resources.ts';
 import { validateTaints } from '../pod/scheduling.ts';
-import { validateQualifiedName, type FieldErrors } from '../rules.ts';
+import { invalidIf, type FieldErrors } from '../rules.ts';
 
-export function* validateNode(object: Node): FieldErrors {
-  yield* validateTaints(object.spec.taints ?? [], 'spec.taints');
-  yield* validateNodeStatus(object);
-  const cidrs = object.spec.podCIDRs ?? [];
+export function* validateNode({ metadata, spec, status }: Node): FieldErrors {
+  const annotation = (key: string) => [key, metadata.annotations?.[key]] as const;
+  yield* validateJsonAnnotation(
+    annotation('scheduler.alpha.kubernetes.io/taints'),
+    list(Taint),
+    'metadata.annotations',
+    validateTaints,
+  );
+  yield* validateJsonAnnotation(
+    annotation('scheduler.alpha.kubernetes.io/preferAvoidPods'),
+    map(any),
+    'metadata.annotations',
+    () => [],
+  );
+  yield* validateTaints(spec.taints ?? [], 'spec.taints');
+  yield* validateNodeResources(status);
+  const cidrs = spec.podCIDRs ?? [];
   for (const [index, cidr] of cidrs.entries()) yield* validateCidr(cidr, `spec.podCIDRs[${index}]`);
-  if (cidrs.length > 2)
-    yield fieldInvalid('spec.podCIDRs', cidrs, 'may specify no more than one CIDR for each IP family');
-  if (new Set(cidrs).size !== cidrs.length) {
-    yield* cidrs.flatMap((cidr, index) =>
-      cidrs.indexOf(cidr) < index ? [fieldDuplicate(`spec.podCIDRs[${index}]`, cidr)] : [],
-    );
-  }
+  yield* invalidIf(
+    !hasOneOfEachFamily(cidrs),
+    'spec.podCIDRs',
+    cidrs,
+    'may specify no more than one CIDR for each IP family',
+  );
 }
 
 export function* validateNodeUpdate(next: Node, old: Node): FieldErrors {
@@ -30,17 +44,21 @@ export function* validateNodeUpdate(next: Node, old: Node): FieldErrors {
     yield fieldForbidden('spec.providerID', 'node updates may not change providerID except from "" to valid');
   }
   if ((next.spec.externalID ?? '') !== (old.spec.externalID ?? '')) {
-    yield fieldForbidden('', 'node updates may only change labels, taints, or capacity');
+    yield fieldForbidden('spec.externalID', 'may not be updated');
   }
 }
 
-export function* validateNodeStatus({ status }: Node): FieldErrors {
-  for (const list of ['capacity', 'allocatable'] as const) {
-    for (const [name, amount] of Object.entries(status?.[list] ?? {})) {
-      yield* validateQualifiedName(name, `status.${list}[${name}]`);
-      yield* validateResourceQuantityValue(name === 'pods' ? 'cpu' : name, amount, `status.${list}[${name}]`);
-    }
+function* validateNodeResources(status: Node['status']): FieldErrors {
+  for (const kind of ['capacity', 'allocatable'] as const) {
+    for (const [name, amount] of Object.entries(status?.[kind] ?? {}))
+      yield* validateResourceQuantityValue(name, amount, `status.${kind}.${name}`);
   }
+  const swap = status?.nodeInfo?.swap?.capacity;
+  yield* invalidIf(swap !== undefined && swap <= 0, 'status.nodeInfo.swap.capacity', swap, 'must be greater than zero');
+}
+
+export function* validateNodeStatus({ status }: Node): FieldErrors {
+  yield* validateNodeResources(status);
   const seen = new Set<string>();
   for (const [index, address] of (status?.addresses ?? []).entries()) {
     const key = `${address.type}/${address.address}`;

@@ -14,20 +14,13 @@ import type {
   ResourceQuotaSpec,
   ScopedResourceSelectorRequirement,
 } from '../../types/core/quota.ts';
-import { validateContainerResourceName, validateResourceQuantityValue } from '../pod/container-resources.ts';
+import {
+  countedResources,
+  validateContainerResourceName,
+  validateResourceQuantityValue,
+} from '../pod/container-resources.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
 
-const countedResources = [
-  'pods',
-  'services',
-  'replicationcontrollers',
-  'resourcequotas',
-  'secrets',
-  'configmaps',
-  'persistentvolumeclaims',
-  'services.nodeports',
-  'services.loadbalancers',
-];
 const computeResources = ['cpu', 'memory', 'requests.cpu', 'requests.memory', 'limits.cpu', 'limits.memory'];
 const localStorageResources = [
   'ephemeral-storage',
@@ -114,13 +107,8 @@ function* validateQuotaResourceList(list: Readonly<Record<string, string>> | und
   for (const [name, amount] of Object.entries(list ?? {})) {
     const path = `${field}[${name}]`;
     yield* validateQuotaResourceName(name, path);
-    // Compute and storage resources can have fractional quantities, object counts cannot.
-    yield* validateResourceQuantityValue(isQuotaResource(name) && !isObjectCount(name) ? 'cpu' : name, amount, path);
+    yield* validateResourceQuantityValue(name, amount, path);
   }
-}
-
-function isObjectCount(name: string): boolean {
-  return !isComputeResource(name) && !name.includes('storage');
 }
 
 function* validateScopes({ scopes = [], hard }: ResourceQuotaSpec): FieldErrors {

@@ -1,8 +1,6 @@
-import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { events, eventsV1, leases, namespaces, nodes, serviceAccounts } from '../../resources/index.ts';
-import { createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
-import { validateStatusUpdate } from '../index.ts';
+import { createErrors, decodeWithDefaults, metadata, statusErrors, updateErrors } from '../../testing/validation.ts';
 
 describe('other core kinds', () => {
   test('nodes', () => {
@@ -25,7 +23,7 @@ describe('other core kinds', () => {
       'metadata.name: Invalid value: "a.b": must not contain dots',
     ]);
     const object = decodeWithDefaults(namespaces, { metadata: { name: 'a' }, status: { phase: 'Gone' } });
-    expect(validateStatusUpdate(namespaces, object, object).map(formatFieldError)).toEqual([
+    expect(statusErrors(namespaces, object)).toEqual([
       'status.Phase: Invalid value: "Gone": may only be \'Active\' if `deletionTimestamp` is empty',
     ]);
   });
@@ -53,7 +51,8 @@ describe('other core kinds', () => {
     expect(createErrors(events, { metadata, involvedObject: { kind: 'Node' } })).toEqual([]);
     const errors = createErrors(eventsV1, { metadata, regarding: { namespace: 'default' } });
     expect(errors).toContain('eventTime: Required value');
-    expect(errors).toContain('reportingController: Required value');
+    const timed = { metadata, regarding: { namespace: 'default' }, eventTime: '2024-01-01T00:00:00.000000Z' };
+    expect(createErrors(eventsV1, timed)).toContain('reportingController: Required value');
   });
 
   test('service accounts', () => {

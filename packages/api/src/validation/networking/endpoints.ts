@@ -9,13 +9,14 @@ import {
 } from '@wherry/apimachinery';
 import type { EndpointAddress, EndpointPort, Endpoints, EndpointSubset } from '../../types/core/service.ts';
 import type { Endpoint, EndpointSlice, ForZone } from '../../types/discovery.ts';
-import { isIp, isIPv4, isIPv6, validateIp, validateNonSpecialIp } from '../ip.ts';
+import { isIp, isIPv4, isIPv6, validateNonSpecialIp } from '../ip.ts';
 import { validateImmutable, validateLabels } from '../metadata.ts';
 import {
   invalidWithMessages,
   transportProtocols,
   validateDns1123Label,
   validateDns1123Subdomain,
+  validateOptionalEnum,
   validateQualifiedName,
   validateRequiredEnum,
   type FieldErrors,
@@ -47,13 +48,9 @@ function* validateEndpointSubset(subset: EndpointSubset, field: string): FieldEr
 }
 
 function* validateEndpointAddress(address: EndpointAddress, field: string): FieldErrors {
-  yield* validateEndpointIp(address.ip, `${field}.ip`);
+  yield* validateNonSpecialIp(address.ip, `${field}.ip`);
   if (address.hostname) yield* validateDns1123Label(address.hostname, `${field}.hostname`);
   if (address.nodeName !== undefined) yield* validateDns1123Subdomain(address.nodeName, `${field}.nodeName`);
-}
-
-function validateEndpointIp(ip: string, field: string): FieldErrors {
-  return isIp(ip) ? validateNonSpecialIp(ip, field) : validateIp(ip, field);
 }
 
 function* validateEndpointPort(port: EndpointPort, needsName: boolean, field: string): FieldErrors {
@@ -130,7 +127,7 @@ function* validateSlicePorts(slice: EndpointSlice): FieldErrors {
     if (name !== '') yield* validateDns1123Label(name, `${field}.name`);
     if (names.has(name)) yield fieldDuplicate(`${field}.name`, name);
     names.add(name);
-    yield* validateRequiredEnum(port.protocol, transportProtocols, `${field}.protocol`);
+    yield* validateOptionalEnum(port.protocol, transportProtocols, `${field}.protocol`);
     if (port.appProtocol !== undefined) yield* validateQualifiedName(port.appProtocol, `${field}.appProtocol`);
   }
 }

@@ -1,8 +1,6 @@
-import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { ingressClasses, ingresses, ipAddresses, networkPolicies, serviceCidrs } from '../../resources/index.ts';
-import { createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
-import { validateStatusUpdate } from '../index.ts';
+import { createErrors, decodeWithDefaults, metadata, statusErrors, updateErrors } from '../../testing/validation.ts';
 
 const backend = { service: { name: 'web', port: { number: 80 } } };
 const ingress = (spec: object, meta: object = metadata): object => ({ metadata: meta, spec });
@@ -60,7 +58,7 @@ describe('ingresses', () => {
       ...ingress({ defaultBackend: backend }),
       status: { loadBalancer: { ingress: [{ ip: 'x' }, { hostname: '1.2.3.4' }] } },
     });
-    expect(validateStatusUpdate(ingresses, object, object).map(formatFieldError)).toEqual([
+    expect(statusErrors(ingresses, object)).toEqual([
       'status.loadBalancer.ingress[0].ip: Invalid value: "x": must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)',
       'status.loadBalancer.ingress[1].hostname: Invalid value: "1.2.3.4": must be a DNS name, not an IP address',
     ]);

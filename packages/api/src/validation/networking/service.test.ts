@@ -1,8 +1,6 @@
-import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { services } from '../../resources/index.ts';
-import { createErrors, metadata, updateErrors } from '../../testing/validation.ts';
-import { validateStatusUpdate } from '../index.ts';
+import { createErrors, metadata, statusErrors, updateErrors } from '../../testing/validation.ts';
 
 describe('services', () => {
   const service = (more: object): object => ({ metadata, spec: { ports: [{ port: 80 }], ...more } });
@@ -82,9 +80,9 @@ describe('services', () => {
     expect(createErrors(services, service(more))).toEqual(errors);
   });
 
-  test('the name is a DNS label that starts with a letter', () => {
-    expect(createErrors(services, { ...service({}), metadata: { ...metadata, name: '1a' } })[0]).toContain(
-      'a DNS-1035 label must consist of',
+  test('the name is a DNS label', () => {
+    expect(createErrors(services, { ...service({}), metadata: { ...metadata, name: 'a.b' } })[0]).toContain(
+      'must not contain dots',
     );
   });
 
@@ -96,7 +94,7 @@ describe('services', () => {
   ])('the load balancer address %j has the errors %j', (ingress, errors) => {
     const status = { loadBalancer: { ingress: [ingress] } };
     const object = { ...service({ type: 'LoadBalancer' }), metadata, status };
-    const found = validateStatusUpdate(services, object, object).map(formatFieldError);
+    const found = statusErrors(services, object);
     expect(found).toEqual(errors.map((error) => `status.loadBalancer.ingress[0].${error}`));
   });
 

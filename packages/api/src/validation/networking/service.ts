@@ -7,7 +7,7 @@ import {
   isPortNumber,
 } from '@wherry/apimachinery';
 import type { Service, ServicePort, ServiceSpec } from '../../types/core/service.ts';
-import { isIp, validateCidr, validateIp, validateNonSpecialIp } from '../ip.ts';
+import { hasOneOfEachFamily, isIp, validateCidr, validateIp, validateNonSpecialIp } from '../ip.ts';
 import { validateLabels } from '../metadata.ts';
 import {
   forbiddenIf,
@@ -28,7 +28,8 @@ const trafficPolicyNames = ['Cluster', 'Local'];
 const maxSessionAffinitySeconds = 86400;
 const onlyForLoadBalancersMessage = "may only be used when `type` is 'LoadBalancer'";
 
-export function* validateService({ spec }: Service): FieldErrors {
+export function* validateService({ metadata, spec }: Service): FieldErrors {
+  yield* validateServiceAnnotations(metadata.annotations ?? {}, spec);
   const headless = spec.clusterIP === 'None';
   const external = spec.type === 'ExternalName';
   if ((spec.ports ?? []).length === 0 && !headless && !external) yield fieldRequired('spec.ports');
@@ -41,11 +42,8 @@ export function* validateService({ spec }: Service): FieldErrors {
   yield* validateRequiredEnum(spec.sessionAffinity, ['ClientIP', 'None'], 'spec.sessionAffinity');
   yield* validateSessionAffinity(spec);
   yield* validateClusterIps(spec);
-  for (const [index, ip] of (spec.externalIPs ?? []).entries()) {
-    yield* isIp(ip)
-      ? validateNonSpecialIp(ip, `spec.externalIPs[${index}]`)
-      : validateIp(ip, `spec.externalIPs[${index}]`);
-  }
+  for (const [index, ip] of (spec.externalIPs ?? []).entries())
+    yield* validateNonSpecialIp(ip, `spec.externalIPs[${index}]`);
   yield* validateRequiredEnum(spec.type, serviceTypes, 'spec.type');
   yield* validateNodePorts(spec);
   yield* validateLoadBalancerFields(spec);
@@ -58,7 +56,36 @@ export function* validateServiceUpdate(next: Service, old: Service): FieldErrors
     const changed = next.spec.healthCheckNodePort !== old.spec.healthCheckNodePort;
     yield* forbiddenIf(changed, 'spec.healthCheckNodePort', 'field is immutable');
   }
+  if (next.spec.type === 'LoadBalancer' && old.spec.type === 'LoadBalancer') {
+    const { loadBalancerClass: name } = next.spec;
+    yield* invalidIf(name !== old.spec.loadBalancerClass, 'spec.loadBalancerClass', name, 'may not change once set');
+  }
+  const { ipFamilies: families = [], ipFamilyPolicy: policy } = next.spec;
+  if (
+    next.spec.type !== 'ExternalName' &&
+    families.length < (old.spec.ipFamilies ?? []).length &&
+    policy !== 'SingleStack'
+  ) {
+    yield fieldInvalid('spec.ipFamilyPolicy', policy, "must be 'SingleStack' to release the secondary IP family");
+  }
   yield* validateService(next);
+}
+
+const sourceRangesAnnotation = 'service.beta.kubernetes.io/load-balancer-source-ranges';
+const topologyModeAnnotation = 'service.kubernetes.io/topology-mode';
+const topologyHintsAnnotation = 'service.kubernetes.io/topology-aware-hints';
+
+function* validateServiceAnnotations(annotations: Readonly<Record<string, string>>, spec: ServiceSpec): FieldErrors {
+  const [mode, hints] = [annotations[topologyModeAnnotation], annotations[topologyHintsAnnotation]];
+  if (mode !== undefined && hints !== undefined && mode !== hints) {
+    const detail = `must match annotations[${topologyHintsAnnotation}] when both are specified`;
+    yield fieldInvalid(`metadata.annotations[${topologyModeAnnotation}]`, mode, detail);
+  }
+  const ranges = annotations[sourceRangesAnnotation]?.trim();
+  if (ranges === undefined || spec.loadBalancerSourceRanges !== undefined) return;
+  const field = `metadata.annotations[${sourceRangesAnnotation}]`;
+  yield* forbiddenIf(spec.type !== 'LoadBalancer', field, onlyForLoadBalancersMessage);
+  if (ranges !== '') for (const range of ranges.split(',')) yield* validateCidr(range.trim(), field);
 }
 
 export function* validateServiceStatus({ spec, status }: Service): FieldErrors {
@@ -81,7 +108,7 @@ export function* validateServiceStatus({ spec, status }: Service): FieldErrors {
 
 function* validateExternalName(spec: ServiceSpec): FieldErrors {
   const detail = 'may not be set for ExternalName services';
-  yield* forbiddenIf((spec.clusterIPs ?? []).length > 0, 'spec.clusterIPs', detail);
+  yield* forbiddenIf(Boolean(spec.clusterIP ?? spec.clusterIPs), 'spec.clusterIPs', detail);
   yield* forbiddenIf((spec.ipFamilies ?? []).length > 0, 'spec.ipFamilies', detail);
   yield* forbiddenIf(spec.ipFamilyPolicy !== undefined, 'spec.ipFamilyPolicy', detail);
   const name = (spec.externalName ?? '').replace(/\.$/, '');
@@ -142,15 +169,24 @@ function* validateSessionAffinity(spec: ServiceSpec): FieldErrors {
 function* validateClusterIps(spec: ServiceSpec): FieldErrors {
   const ips = spec.clusterIPs ?? [];
   for (const [index, ip] of ips.entries()) {
-    if (ip === 'None') {
-      yield* invalidIf(index > 0, `spec.clusterIPs[${index}]`, ip, "must be empty, 'None', or a valid IP address");
-    } else if (!isIp(ip)) yield* validateIp(ip, `spec.clusterIPs[${index}]`);
+    if (ip === 'None' && index === 0) continue;
+    yield* validateIp(ip, `spec.clusterIPs[${index}]`);
+    const family = spec.ipFamilies?.[index];
+    if (isIp(ip) && family === (ip.includes(':') ? 'IPv4' : 'IPv6')) {
+      yield fieldInvalid(
+        `spec.clusterIPs[${index}]`,
+        ip,
+        `expected an ${family} value as indicated by \`ipFamilies[${index}]\``,
+      );
+    }
   }
   if (ips.length === 0 && spec.clusterIP && spec.clusterIP !== 'None')
     yield* validateIp(spec.clusterIP, 'spec.clusterIPs[0]');
-  if (ips.length > 0 && ips[0] !== (spec.clusterIP ?? '')) {
-    yield fieldInvalid('spec.clusterIPs', ips, 'first value must match `clusterIP`');
-  }
+  const invalidList = (condition: boolean, detail: string) => invalidIf(condition, 'spec.clusterIPs', ips, detail);
+  if (ips[0] === 'None') yield* invalidList(ips.length > 1, "'None' must be the first and only value");
+  else yield* invalidList(!hasOneOfEachFamily(ips), 'may specify no more than one IP for each IP family');
+  if (!spec.clusterIP) yield* invalidList(ips.length > 0, 'must be empty when `clusterIP` is not specified');
+  else yield* invalidList(ips.length > 0 && ips[0] !== spec.clusterIP, 'first value must match `clusterIP`');
   for (const [index, family] of (spec.ipFamilies ?? []).entries()) {
     if (family !== 'IPv4' && family !== 'IPv6') {
       yield fieldNotSupported(`spec.ipFamilies[${index}]`, family, ['IPv4', 'IPv6']);
@@ -187,6 +223,8 @@ function* validateLoadBalancerFields(spec: ServiceSpec): FieldErrors {
     'spec.loadBalancerClass',
     onlyForLoadBalancersMessage,
   );
+  if (spec.loadBalancerClass !== undefined)
+    yield* validateQualifiedName(spec.loadBalancerClass, 'spec.loadBalancerClass');
 }
 
 function* validateTrafficPolicies(spec: ServiceSpec): FieldErrors {
@@ -207,7 +245,8 @@ function* validateTrafficPolicies(spec: ServiceSpec): FieldErrors {
   if (!needsHealthCheckNodePort(spec) && spec.healthCheckNodePort) {
     const detail = "may only be set when `type` is 'LoadBalancer' and `externalTrafficPolicy` is 'Local'";
     yield fieldInvalid('spec.healthCheckNodePort', spec.healthCheckNodePort, detail);
-  }
+  } else if (spec.healthCheckNodePort)
+    yield* validatePortNumberOrName(spec.healthCheckNodePort, 'spec.healthCheckNodePort');
   yield* validateOptionalEnum(spec.internalTrafficPolicy, trafficPolicyNames, 'spec.internalTrafficPolicy');
   const distributions = ['PreferClose', 'PreferSameNode', 'PreferSameZone'];
   yield* validateOptionalEnum(spec.trafficDistribution, distributions, 'spec.trafficDistribution');

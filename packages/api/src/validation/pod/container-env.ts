@@ -1,6 +1,7 @@
 import {
   canonicalQuantity,
   fieldInvalid,
+  fieldNotFound,
   fieldNotSupported,
   fieldRequired,
   isConfigMapKey,
@@ -9,14 +10,19 @@ import {
   type FieldError,
 } from '@wherry/apimachinery';
 import type { EnvFromSource, EnvVar, EnvVarSource } from '../../types/core/container.ts';
-import type { ObjectFieldSelector, ResourceFieldSelector } from '../../types/core/references.ts';
+import type { PodSpec } from '../../types/core/pod.ts';
+import type { FileKeySelector, ObjectFieldSelector, ResourceFieldSelector } from '../../types/core/references.ts';
 import {
+  invalidIf,
   invalidWithMessages,
+  validateDns1123Label,
   validateDns1123Subdomain,
   validateQualifiedName,
   validateRequired,
   type FieldErrors,
 } from '../rules.ts';
+import { asNewerRule } from '../stored-errors.ts';
+import { containersWithPaths } from './container-paths.ts';
 
 const envFieldPaths = [
   'metadata.name',
@@ -66,6 +72,7 @@ function* validateEnvVarValueFrom(source: EnvVarSource, value: string, field: st
     yield* validateRequired(source.fileKeyRef.key, `${field}.fileKeyRef.key`);
     yield* validateRequired(source.fileKeyRef.path, `${field}.fileKeyRef.path`);
     yield* validateRequired(source.fileKeyRef.volumeName, `${field}.fileKeyRef.volumeName`);
+    yield* asNewerRule(validateFileKeySelector(source.fileKeyRef, `${field}.fileKeyRef`));
   }
   const sources = Object.values(source).filter((part) => part !== undefined).length;
   if (sources === 0) {
@@ -75,6 +82,26 @@ function* validateEnvVarValueFrom(source: EnvVarSource, value: string, field: st
     yield fieldInvalid(field, '', 'may not be specified when `value` is not empty');
   } else if (sources > 1) {
     yield fieldInvalid(field, '', 'may not have more than one field specified at a time');
+  }
+}
+
+function* validateFileKeySelector({ key, path, volumeName }: FileKeySelector, field: string): FieldErrors {
+  if (key !== '') yield* invalidWithMessages(isEnvVarName(key), key, `${field}.key`);
+  if (volumeName !== '') yield* validateDns1123Label(volumeName, `${field}.volumeName`);
+  yield* invalidIf(path.split('/').includes('..'), `${field}.path`, path, "must not contain '..'");
+}
+
+/** Validates that the files from which containers read variables are in volumes of the type emptyDir. */
+export function* validateFileKeyVolumes(spec: PodSpec, field: string): FieldErrors {
+  const volumes = new Map(spec.volumes?.map((volume) => [volume.name, volume]));
+  for (const [{ env = [] }, containerPath] of containersWithPaths(spec, field)) {
+    for (const [index, { valueFrom }] of env.entries()) {
+      const name = valueFrom?.fileKeyRef?.volumeName;
+      if (name === undefined) continue;
+      const [volume, path] = [volumes.get(name), `${containerPath}.env[${index}].valueFrom.fileKeyRef.volumeName`];
+      if (volume === undefined) yield fieldNotFound(path, name);
+      else yield* invalidIf(volume.emptyDir === undefined, path, name, 'referenced volume must be of type emptyDir');
+    }
   }
 }
 
@@ -95,6 +122,10 @@ export function* validateObjectFieldSelector(
   if (path === '') {
     yield fieldRequired(`${field}.fieldPath`);
     return;
+  }
+  if (reference.apiVersion !== 'v1') {
+    const detail = `error converting fieldPath: unsupported pod version: ${reference.apiVersion}`;
+    yield* asNewerRule([fieldInvalid(`${field}.fieldPath`, path, detail)]);
   }
   const subscript = /^(.+)\['(.*)'\]$/.exec(path);
   if (subscript !== null) {

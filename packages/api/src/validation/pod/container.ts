@@ -20,7 +20,7 @@ import {
 import { validateEnv, validateEnvFrom } from './container-env.ts';
 import { validateResourceRequirements } from './container-resources.ts';
 import { validateLifecycle, validateLivenessOrStartupProbe, validateReadinessProbe } from './probe.ts';
-import { validateSecurityContext } from './security-context.ts';
+import { validateProcMount, validateSecurityContext } from './security-context.ts';
 import { validateVolumeDevices, validateVolumeMounts } from './volume-mount.ts';
 
 export function* validateAllContainers(spec: PodSpec, field: string): FieldErrors {
@@ -162,6 +162,7 @@ function* validateContainerCommon(container: Container | EphemeralContainer, spe
   yield* validateResourceRequirements(container.resources, `${path}.resources`);
   yield* validateResizePolicy(container, spec.restartPolicy, `${path}.resizePolicy`);
   yield* validateSecurityContext(container.securityContext, `${path}.securityContext`);
+  yield* validateProcMount(container.securityContext, spec, `${path}.securityContext`);
 }
 
 function* validateHooksAndProbes(container: Container, spec: PodSpec, path: string): FieldErrors {

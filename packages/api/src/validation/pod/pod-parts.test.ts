@@ -60,7 +60,7 @@ test('only a sidecar among the init containers can be restarted for a resize', (
 
 test('only huge pages and extended resources need a limit', () => {
   const errors = (name: string) =>
-    createErrors(pods, podWithContainer({ resources: { requests: { cpu: '1', [name]: '1' } } }));
+    createErrors(pods, podWithContainer({ resources: { requests: { cpu: '1', [name]: '2Mi' } } }));
   const missing =
     'spec.containers[0].resources.limits: Required value: Limit must be set for non overcommitable resources';
   expect(errors('memory')).toEqual([]);

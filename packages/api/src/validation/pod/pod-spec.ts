@@ -1,8 +1,16 @@
-import { fieldDuplicate, fieldForbidden, fieldInvalid, fieldRequired } from '@wherry/apimachinery';
+import {
+  fieldDuplicate,
+  fieldForbidden,
+  fieldInvalid,
+  fieldNotFound,
+  fieldRequired,
+  fieldTooLong,
+} from '@wherry/apimachinery';
 import type { PodDNSConfig, PodSpec, PodTemplateSpec } from '../../types/core/pod.ts';
 import { validateIp } from '../ip.ts';
 import { validateAnnotations, validateLabels } from '../metadata.ts';
 import {
+  forbiddenIf,
   inclusiveRangeMessage,
   maxInt32,
   validateDns1123Label,
@@ -12,8 +20,14 @@ import {
   validateRequiredEnum,
   type FieldErrors,
 } from '../rules.ts';
-import { validateResourceQuantityValue } from './container-resources.ts';
+import { asFollowUp, asNewerRule } from '../stored-errors.ts';
+import { validatePodAnnotations, validateProfilesMatchAnnotations } from './annotations.ts';
+import { validateFileKeyVolumes } from './container-env.ts';
+import { containersWithPaths } from './container-paths.ts';
+import { validateResourceRequirements } from './container-resources.ts';
 import { validateAllContainers } from './container.ts';
+import { validateLabelKeys } from './label-keys.ts';
+import { validateOperatingSystemFields } from './operating-system.ts';
 import { validatePodLevelResources } from './pod-level-resources.ts';
 import { validatePodResourceClaims } from './resource-claims.ts';
 import { validateAffinity, validateTolerations, validateTopologySpreadConstraints } from './scheduling.ts';
@@ -30,10 +44,11 @@ const maxSearchCharacters = 2048;
  */
 export function* validatePodSpec(spec: PodSpec, field: string, isPod: boolean): FieldErrors {
   if (spec.terminationGracePeriodSeconds === undefined) yield fieldRequired(`${field}.terminationGracePeriodSeconds`);
-  const volumes = yield* validateVolumes(spec.volumes ?? [], `${field}.volumes`);
-  yield* validateAllContainers(volumes.length === (spec.volumes?.length ?? 0) ? spec : { ...spec, volumes }, field);
+  const invalidVolumes = yield* validateVolumes(spec.volumes ?? [], `${field}.volumes`);
+  if (invalidVolumes.size > 0) yield* asFollowUp(validateUsesOfInvalidVolumes(spec, invalidVolumes, field));
+  yield* validateAllContainers(spec, field);
   yield* validatePodResourceClaims(spec, field);
-  yield* validatePodLevelResources(spec, `${field}.resources`);
+  yield* asNewerRule(validatePodLevelResources(spec, `${field}.resources`));
   yield* validateHostNetworkPorts(spec, field, isPod);
   yield* validateRequiredEnum(spec.restartPolicy, ['Always', 'OnFailure', 'Never'], `${field}.restartPolicy`);
   yield* validateRequiredEnum(
@@ -53,9 +68,10 @@ export function* validatePodSpec(spec: PodSpec, field: string, isPod: boolean): 
   yield* validateTolerations(spec.tolerations ?? [], `${field}.tolerations`);
   yield* validateHostAliases(spec, `${field}.hostAliases`);
   yield* validateOptionalEnum(spec.preemptionPolicy, ['PreemptLowerPriority', 'Never'], `${field}.preemptionPolicy`);
-  for (const [name, amount] of Object.entries(spec.overhead ?? {})) {
-    yield* validateResourceQuantityValue(name, amount, `${field}.overhead[${name}]`);
-  }
+  yield* asNewerRule(validateResourceRequirements({ limits: spec.overhead }, `${field}.overhead`));
+  yield* asNewerRule(validateHostnameOverride(spec, `${field}.hostnameOverride`));
+  yield* asNewerRule(validateOperatingSystemFields(spec, field));
+  yield* asNewerRule(validateFileKeyVolumes(spec, field));
   if (spec.os !== undefined) yield* validateRequiredEnum(spec.os.name, ['linux', 'windows'], `${field}.os.name`);
 }
 
@@ -63,9 +79,22 @@ export function* validatePodSpec(spec: PodSpec, field: string, isPod: boolean): 
 export function* validatePodTemplateSpec(template: PodTemplateSpec, field: string): FieldErrors {
   yield* validateLabels(template.metadata?.labels, `${field}.labels`);
   yield* validateAnnotations(template.metadata?.annotations, `${field}.annotations`);
+  yield* asNewerRule(validatePodAnnotations(template.metadata?.annotations, template.spec, `${field}.annotations`));
   yield* validatePodSpec(template.spec, `${field}.spec`, false);
+  yield* asNewerRule(validateProfilesMatchAnnotations(template.metadata?.annotations, template.spec, `${field}.spec`));
+  yield* asNewerRule(validateLabelKeys(template.spec, () => true, `${field}.spec`));
   if ((template.spec.ephemeralContainers ?? []).length > 0) {
     yield fieldForbidden(`${field}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template');
+  }
+}
+
+/** As in upstream, a container does not find a volume that is invalid. */
+function* validateUsesOfInvalidVolumes(spec: PodSpec, invalid: ReadonlySet<string>, field: string): FieldErrors {
+  for (const [container, path] of containersWithPaths(spec, field)) {
+    for (const list of ['volumeMounts', 'volumeDevices'] as const) {
+      for (const [index, { name }] of (container[list] ?? []).entries())
+        if (invalid.has(name)) yield fieldNotFound(`${path}.${list}[${index}].name`, name);
+    }
   }
 }
 
@@ -136,6 +165,18 @@ function* validateHostUsers(spec: PodSpec, field: string): FieldErrors {
   if (spec.hostNetwork === true) yield fieldForbidden(`${field}.hostNetwork`, detail);
   if (spec.hostPID === true) yield fieldForbidden(`${field}.HostPID`, detail);
   if (spec.hostIPC === true) yield fieldForbidden(`${field}.HostIPC`, detail);
+  for (const [{ volumeDevices = [] }, path] of containersWithPaths(spec, field))
+    yield* asNewerRule(forbiddenIf(volumeDevices.length > 0, `${path}.volumeDevices`, 'when `hostUsers` is false'));
+}
+
+const maxHostnameLength = 64;
+
+function* validateHostnameOverride({ hostnameOverride: name, ...spec }: PodSpec, field: string): FieldErrors {
+  if (name === undefined) return;
+  for (const other of ['setHostnameAsFQDN', 'hostNetwork'] as const)
+    yield* forbiddenIf(spec[other] === true, field, `may not be specified when ${other} is true`);
+  if (name.length > maxHostnameLength) yield fieldTooLong(field, maxHostnameLength);
+  yield* validateDns1123Subdomain(name, field);
 }
 
 function* validatePodSpecNames(spec: PodSpec, field: string): FieldErrors {

@@ -1,24 +1,34 @@
-import { clone, deepEqual, fieldForbidden, fieldInvalid, fieldRequired, semanticEqual } from '@wherry/apimachinery';
-import { canRestartAllContainers } from '../../logic/node-features.ts';
+import {
+  clone,
+  deepEqual,
+  fieldForbidden,
+  fieldInvalid,
+  fieldRequired,
+  getOwn,
+  isDns1123Subdomain,
+  semanticEqual,
+} from '@wherry/apimachinery';
 import type { Container } from '../../types/core/container.ts';
-import type { ContainerStatus } from '../../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../../types/core/pod.ts';
 import type { Toleration } from '../../types/core/scheduling.ts';
-import { validateIp } from '../ip.ts';
-import {
-  inclusiveRangeMessage,
-  maxInt32,
-  validateDns1123Subdomain,
-  validateQualifiedName,
-  type FieldErrors,
-} from '../rules.ts';
+import type { Volume } from '../../types/core/volume.ts';
+import { inclusiveRangeMessage, maxInt32, validateRequired, type FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
+import { asNewerRule } from '../stored-errors.ts';
+import {
+  validatePodAnnotations,
+  validatePodAnnotationsUpdate,
+  validateProfilesMatchAnnotations,
+} from './annotations.ts';
 import { validateImageWhitespace } from './container.ts';
+import { validateLabelKeys } from './label-keys.ts';
 import { validatePodSpec } from './pod-spec.ts';
 
 export function* validatePodCreate(pod: Pod): FieldErrors {
-  yield* validatePodSpec(pod.spec, 'spec', true);
-  yield* validatePodOnlyRules(pod.spec);
+  const { annotations, labels } = pod.metadata;
+  yield* validatePod(pod);
+  yield* asNewerRule(validateProfilesMatchAnnotations(annotations, pod.spec, 'spec'));
+  yield* asNewerRule(validateLabelKeys(pod.spec, (key) => getOwn(labels, key) !== undefined, 'spec'));
   if ((pod.spec.ephemeralContainers ?? []).length > 0) {
     yield fieldForbidden('spec.ephemeralContainers', 'cannot be set on create');
   }
@@ -27,7 +37,10 @@ export function* validatePodCreate(pod: Pod): FieldErrors {
   }
 }
 
-function* validatePodOnlyRules(spec: PodSpec): FieldErrors {
+function* validatePod({ metadata, spec }: Pod): FieldErrors {
+  yield* asNewerRule(validatePodAnnotations(metadata.annotations, spec, 'metadata.annotations'));
+  yield* validatePodSpec(spec, 'spec', true);
+  yield* validatePodVolumes(metadata.name, spec.volumes ?? []);
   if (!spec.serviceAccountName) {
     for (const [index, volume] of (spec.volumes ?? []).entries()) {
       for (const [i, source] of (volume.projected?.sources ?? []).entries()) {
@@ -41,6 +54,23 @@ function* validatePodOnlyRules(spec: PodSpec): FieldErrors {
   yield* validateImageWhitespace(spec.initContainers, 'spec.initContainers');
 }
 
+/** Validates the parts of volumes that a template may leave open, or that depend on the name of the pod. */
+function* validatePodVolumes(podName: string, volumes: readonly Volume[]): FieldErrors {
+  const ephemeralClaims = new Set(volumes.filter(({ ephemeral }) => ephemeral).map(({ name }) => `${podName}-${name}`));
+  for (const [index, { name, image, ephemeral, persistentVolumeClaim: claim }] of volumes.entries()) {
+    const path = `spec.volumes[${index}]`;
+    if (image !== undefined) yield* validateRequired(image.reference, `${path}.image.reference`);
+    if (claim !== undefined && ephemeralClaims.has(claim.claimName)) {
+      const detail = 'must not reference a PVC that gets created for an ephemeral volume';
+      yield fieldInvalid(`${path}.persistentVolumeClaim.claimName`, claim.claimName, detail);
+    }
+    if (ephemeral === undefined || !podName || name === '') continue;
+    const claimName = `${podName}-${name}`;
+    for (const message of isDns1123Subdomain(claimName))
+      yield fieldInvalid(`${path}.name`, name, `PVC name ${JSON.stringify(claimName)}: ${message}`);
+  }
+}
+
 const mutablePodFields = [
   '`spec.containers[*].image`',
   '`spec.initContainers[*].image`',
@@ -50,8 +80,8 @@ const mutablePodFields = [
 ].join(',');
 
 export function* validatePodUpdate(pod: Pod, old: Pod): FieldErrors {
-  yield* validatePodSpec(pod.spec, 'spec', true);
-  yield* validatePodOnlyRules(pod.spec);
+  yield* validatePod(pod);
+  yield* validatePodAnnotationsUpdate(pod.metadata.annotations, old.metadata.annotations);
   for (const list of ['containers', 'initContainers'] as const) {
     if ((pod.spec[list]?.length ?? 0) !== (old.spec[list]?.length ?? 0)) {
       yield fieldForbidden(`spec.${list}`, 'pod updates may not add or remove containers');
@@ -61,11 +91,10 @@ export function* validatePodUpdate(pod: Pod, old: Pod): FieldErrors {
       if (!image) yield fieldRequired(`spec.${list}[${index}].image`);
     }
   }
-  const deadline = [...validateActiveDeadlineUpdate(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds)];
-  yield* deadline;
-  if (deadline.length > 0 && pod.spec.activeDeadlineSeconds !== undefined) return;
+  yield* validateActiveDeadlineUpdate(pod.spec.activeDeadlineSeconds, old.spec.activeDeadlineSeconds);
   yield* validateOnlyAddedTolerations(pod.spec.tolerations ?? [], old.spec.tolerations ?? []);
   yield* validateOnlyDeletedSchedulingGates(pod.spec, old.spec);
+  if ((old.spec.schedulingGates ?? []).length > 0) yield* validateOnlyNarrowedPlacement(pod.spec, old.spec);
   const restoredSpec = withOldMutableFields(pod.spec, old.spec);
   if (!semanticEqual(restoredSpec, old.spec)) {
     const difference = formatSpecDifference(old.spec, restoredSpec);
@@ -116,77 +145,37 @@ function withOldMutableFields(spec: PodSpec, old: PodSpec): PodSpec {
     restoredSpec.terminationGracePeriodSeconds = old.terminationGracePeriodSeconds;
   }
   if ((old.schedulingGates ?? []).length > 0) {
-    const selectorKept = Object.entries(old.nodeSelector ?? {}).every(
-      ([key, value]) => restoredSpec.nodeSelector?.[key] === value,
-    );
-    if (selectorKept) restoredSpec.nodeSelector = old.nodeSelector;
-    restoredSpec.affinity = old.affinity === undefined ? withoutNodeAffinity(restoredSpec) : restoredSpec.affinity;
+    restoredSpec.nodeSelector = old.nodeSelector;
+    const others = (affinity: PodSpec['affinity']) => ({ ...affinity, nodeAffinity: undefined });
+    if (semanticEqual(others(spec.affinity), others(old.affinity))) restoredSpec.affinity = old.affinity;
   }
   return restoredSpec;
 }
 
-function withoutNodeAffinity({ affinity }: PodSpec): PodSpec['affinity'] {
-  return affinity?.podAffinity === undefined && affinity?.podAntiAffinity === undefined ? undefined : affinity;
+/** A pod with scheduling gates may add to its node selector and to the terms of its required node affinity. */
+function* validateOnlyNarrowedPlacement(spec: PodSpec, old: PodSpec): FieldErrors {
+  if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => getOwn(spec.nodeSelector, key) !== value)) {
+    const detail = 'only additions to spec.nodeSelector are allowed (no mutations or deletions)';
+    yield fieldInvalid('spec.nodeSelector', spec.nodeSelector, detail);
+  }
+  const required = 'requiredDuringSchedulingIgnoredDuringExecution';
+  const [terms = [], oldTerms = []] = [spec, old].map(
+    ({ affinity }) => affinity?.nodeAffinity?.[required]?.nodeSelectorTerms,
+  );
+  const field = `spec.affinity.nodeAffinity.${required}.nodeSelectorTerms`;
+  if (oldTerms.length > 0 && terms.length !== oldTerms.length) {
+    yield fieldInvalid(field, terms, 'no additions/deletions to non-empty NodeSelectorTerms list are allowed');
+    return;
+  }
+  for (const [index, before] of oldTerms.entries()) {
+    const isKept = (['matchExpressions', 'matchFields'] as const).every((list) =>
+      (before[list] ?? []).every((requirement, at) => semanticEqual(requirement, terms[index]?.[list]?.[at])),
+    );
+    if (!isKept)
+      yield fieldInvalid(`${field}[${index}]`, terms[index], 'only additions are allowed (no mutations or deletions)');
+  }
 }
 
 function restoreImages(containers: Container[], old: readonly Container[]): void {
   for (const [index, container] of containers.entries()) container.image = old[index]?.image;
-}
-
-export function* validatePodStatusUpdate(pod: Pod, old: Pod): FieldErrors {
-  const status = pod.status ?? {};
-  for (const [index, { type }] of (status.conditions ?? []).entries()) {
-    yield* validateQualifiedName(type, `metadata.conditions[${index}].Type`);
-  }
-  if (pod.spec.nodeName !== old.spec.nodeName) yield fieldForbidden('status.nodeName', 'may not be changed directly');
-  if (status.nominatedNodeName) yield* validateDns1123Subdomain(status.nominatedNodeName, 'status.nominatedNodeName');
-  if (old.status?.qosClass && status.qosClass !== old.status.qosClass) {
-    yield fieldInvalid('status.qosClass', status.qosClass, 'field is immutable');
-  }
-  const policy = old.spec.restartPolicy;
-  yield* validateContainerStateTransition(
-    status.containerStatuses,
-    old.status?.containerStatuses,
-    'status.containerStatuses',
-    policy,
-    old.spec,
-  );
-  yield* validateContainerStateTransition(
-    status.initContainerStatuses,
-    old.status?.initContainerStatuses,
-    'status.initContainerStatuses',
-    policy,
-    old.spec,
-  );
-  for (const [index, { ip }] of (status.podIPs ?? []).entries()) yield* validateIp(ip, `status.podIPs[${index}]`);
-  for (const [index, { ip }] of (status.hostIPs ?? []).entries()) yield* validateIp(ip, `status.hostIPs[${index}]`);
-  const hostIp = status.hostIPs?.[0]?.ip;
-  if (hostIp !== undefined && hostIp !== status.hostIP) {
-    yield fieldInvalid('status.hostIPs[0].ip', hostIp, 'must be equal to `hostIP`');
-  }
-}
-
-/**
- * Validates the new state of a container. A container that its restart policy does not restart must stay terminated.
- */
-function* validateContainerStateTransition(
-  statuses: readonly ContainerStatus[] | undefined,
-  old: readonly ContainerStatus[] | undefined,
-  field: string,
-  policy: string | undefined,
-  spec: PodSpec,
-): FieldErrors {
-  if (policy === 'Always' || canRestartAllContainers(spec)) return;
-  for (const [index, oldStatus] of (old ?? []).entries()) {
-    const terminated = oldStatus.state?.terminated;
-    if (terminated === undefined || (terminated.exitCode !== 0 && policy === 'OnFailure')) continue;
-    const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-    const container = containers.find((candidate) => candidate.name === oldStatus.name);
-    // The restart policy and rules of a container override the policy of its pod.
-    if (container?.restartPolicy !== undefined || container?.restartPolicyRules !== undefined) continue;
-    const newStatus = statuses?.find((status) => status.name === oldStatus.name);
-    if (newStatus !== undefined && newStatus.state?.terminated === undefined) {
-      yield fieldForbidden(`${field}[${index}].state`, 'may not be transitioned to non-terminated state');
-    }
-  }
 }

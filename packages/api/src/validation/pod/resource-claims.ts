@@ -2,6 +2,7 @@ import { fieldDuplicate, fieldInvalid, fieldNotFound, fieldRequired } from '@whe
 import type { ResourceClaim } from '../../types/core/container.ts';
 import type { PodSpec } from '../../types/core/pod.ts';
 import { validateDns1123Label, validateDns1123Subdomain, type FieldErrors } from '../rules.ts';
+import { asNewerRule } from '../stored-errors.ts';
 
 /** Validates the ResourceClaims of a pod and the references of its containers to them. */
 export function* validatePodResourceClaims(spec: PodSpec, field: string): FieldErrors {
@@ -49,6 +50,7 @@ function* validateContainerResourceClaims(
     const key = `${name}/${request}`;
     if (seen.has(`${name}/`) || seen.has(key)) yield fieldDuplicate(path, request === '' ? name : key);
     seen.add(key);
+    if (request !== '') yield* asNewerRule(validateDns1123Label(request, `${path}.request`));
     if (known.has(name)) continue;
     const list = known.size === 0 ? ' which is empty' : `: ${[...known].toSorted().join(', ')}`;
     yield { ...fieldNotFound(path, name), detail: `must be one of the names in pod.spec.resourceClaims${list}` };

@@ -1,7 +1,9 @@
-import { fieldDuplicate, fieldInvalid, fieldNotSupported, fieldRequired } from '@wherry/apimachinery';
+import { fieldDuplicate, fieldInvalid, fieldNotSupported, fieldRequired, fieldTooLong } from '@wherry/apimachinery';
 import type { PodSpec } from '../../types/core/pod.ts';
 import type { AppArmorProfile, SeccompProfile, SecurityContext } from '../../types/core/security-context.ts';
-import { inclusiveRangeMessage, maxInt32, validateOptionalEnum, type FieldErrors } from '../rules.ts';
+import { inclusiveRangeMessage, invalidIf, maxInt32, validateOptionalEnum, type FieldErrors } from '../rules.ts';
+import { asNewerRule } from '../stored-errors.ts';
+import { validateLocalDescendingPath } from './volume.ts';
 
 export function* validateSecurityContext(context: SecurityContext | undefined, field: string): FieldErrors {
   if (context === undefined) return;
@@ -51,6 +53,14 @@ export function* validatePodSecurityContext(spec: PodSpec, field: string): Field
   yield* validateSysctls(spec, `${field}.sysctls`);
 }
 
+/** Only a container in a user namespace may see all of /proc. */
+export function validateProcMount(context: SecurityContext | undefined, spec: PodSpec, field: string): FieldErrors {
+  const isInvalid = context?.procMount === 'Unmasked' && spec.hostUsers !== false;
+  return asNewerRule(
+    invalidIf(isInvalid, `${field}.procMount`, 'Unmasked', '`hostUsers` must be false to use `Unmasked`'),
+  );
+}
+
 function* validateRunAsIds(
   context: { runAsUser?: number | undefined; runAsGroup?: number | undefined },
   field: string,
@@ -59,7 +69,7 @@ function* validateRunAsIds(
   yield* validateUnixId(context.runAsGroup, `${field}.runAsGroup`);
 }
 
-function* validateUnixId(value: number | undefined, field: string): FieldErrors {
+export function* validateUnixId(value: number | undefined, field: string): FieldErrors {
   if (value !== undefined && (value < 0 || value > maxInt32)) {
     yield fieldInvalid(field, value, inclusiveRangeMessage(0, maxInt32));
   }
@@ -72,8 +82,10 @@ function* validateSeccompProfile(profile: SeccompProfile | undefined, field: str
   const { type, localhostProfile } = profile;
   if (type === '') yield fieldRequired(`${field}.type`, 'type is required when seccompProfile is set');
   else if (!securityProfileTypes.includes(type)) yield fieldNotSupported(`${field}.type`, type, securityProfileTypes);
-  if (type === 'Localhost' && !localhostProfile) {
+  if (type === 'Localhost' && localhostProfile === undefined) {
     yield fieldRequired(`${field}.localhostProfile`, 'must be set when seccomp type is Localhost');
+  } else if (type === 'Localhost') {
+    yield* asNewerRule(validateLocalDescendingPath(localhostProfile ?? '', `${field}.localhostProfile`));
   }
   if (type !== 'Localhost' && localhostProfile !== undefined) {
     const detail = 'can only be set when seccomp type is Localhost';
@@ -88,11 +100,19 @@ function* validateAppArmorProfile(profile: AppArmorProfile | undefined, field: s
   else if (!securityProfileTypes.includes(type)) yield fieldNotSupported(`${field}.type`, type, securityProfileTypes);
   if (type === 'Localhost' && !localhostProfile?.trim()) {
     yield fieldRequired(`${field}.localhostProfile`, 'must be set when AppArmor type is Localhost');
-  }
+  } else if (type === 'Localhost')
+    yield* asNewerRule(validateAppArmorName(localhostProfile ?? '', `${field}.localhostProfile`));
   if (type !== 'Localhost' && localhostProfile !== undefined) {
     const detail = 'can only be set when AppArmor type is Localhost';
     yield fieldInvalid(`${field}.localhostProfile`, localhostProfile, detail);
   }
+}
+
+const maxAppArmorNameLength = 4095;
+
+function* validateAppArmorName(name: string, field: string): FieldErrors {
+  yield* invalidIf(name.trim() !== name, field, name, 'must not be padded with whitespace');
+  if (name.length > maxAppArmorNameLength) yield fieldTooLong(field, maxAppArmorNameLength);
 }
 
 const sysctlNamePattern = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$/;
@@ -107,11 +127,16 @@ function* validateSysctls(spec: PodSpec, field: string): FieldErrors {
       yield fieldInvalid(path, name, `must have at most 253 characters and match regex ^${pattern}$`);
     } else if (names.has(name)) yield fieldDuplicate(path, name);
     names.add(name);
-    if (spec.hostNetwork === true && name.startsWith('net.')) {
-      yield fieldInvalid(path, name, "may not be specified when 'hostNetwork' is true");
-    }
-    if (spec.hostIPC === true && /^(kernel\.(shm|msg|sem)|fs\.mqueue\.)/.test(name)) {
-      yield fieldInvalid(path, name, "may not be specified when 'hostIPC' is true");
-    }
+    yield* asNewerRule(validateSysctlNamespace(name, spec, path));
+  }
+}
+
+/** A pod cannot set the parameters of a namespace that it shares with the host. Names may have slashes for dots. */
+function* validateSysctlNamespace(name: string, spec: PodSpec, field: string): FieldErrors {
+  if (spec.hostNetwork === true && /^net[./]/.test(name)) {
+    yield fieldInvalid(field, name, "may not be specified when 'hostNetwork' is true");
+  }
+  if (spec.hostIPC === true && /^(kernel[./](shm|msg|sem)|fs[./]mqueue[./])/.test(name)) {
+    yield fieldInvalid(field, name, "may not be specified when 'hostIPC' is true");
   }
 }

@@ -12,14 +12,13 @@ import type { Container, ResourceRequirements } from '../../types/core/container
 import type { Binding, Pod, PodSpec } from '../../types/core/pod.ts';
 import type { FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
+import { errorsAddedByUpdate } from '../stored-errors.ts';
+import { mirrorPodAnnotation } from './annotations.ts';
 import { validatePodSpec } from './pod-spec.ts';
-
-/** Annotation of mirror pods, which represent the static pods of a kubelet. */
-const mirrorPodAnnotation = 'kubernetes.io/config.mirror';
 
 /** Validates an update through pods/ephemeralcontainers, which may only add containers. */
 export function validatePodEphemeralContainersUpdate(pod: Pod, old: Pod): FieldError[] {
-  const errors = [...validatePodSpec(pod.spec, 'spec', true)];
+  const errors = [...addedSpecErrors(pod, old)];
   if (old.metadata.annotations?.[mirrorPodAnnotation] !== undefined) {
     return [fieldForbidden('', 'static pods do not support ephemeral containers')];
   }
@@ -39,6 +38,10 @@ export function validatePodEphemeralContainersUpdate(pod: Pod, old: Pod): FieldE
   return errors;
 }
 
+function addedSpecErrors(pod: Pod, old: Pod): FieldErrors {
+  return errorsAddedByUpdate(({ spec }) => validatePodSpec(spec, 'spec', true), pod, old);
+}
+
 type ContainerListName = 'containers' | 'initContainers';
 type ResourceList = Record<string, string>;
 
@@ -51,7 +54,7 @@ export function validatePodResize(pod: Pod, old: Pod): FieldError[] {
 }
 
 function* podResizeErrors(pod: Pod, old: Pod): FieldErrors {
-  yield* validatePodSpec(pod.spec, 'spec', true);
+  yield* addedSpecErrors(pod, old);
   const reason = unresizablePodReason(old);
   if (reason !== undefined) {
     yield fieldForbidden('', reason);

@@ -1,7 +1,8 @@
 import { fieldForbidden, fieldInvalid, fieldNotFound, fieldNotSupported, fieldRequired } from '@wherry/apimachinery';
 import type { Container, EphemeralContainer, VolumeMount } from '../../types/core/container.ts';
 import type { Volume } from '../../types/core/volume.ts';
-import { invalidIf, type FieldErrors } from '../rules.ts';
+import { forbiddenIf, invalidIf, type FieldErrors } from '../rules.ts';
+import { asNewerRule } from '../stored-errors.ts';
 import { validateLocalDescendingPath } from './volume.ts';
 
 type AnyContainer = Container | EphemeralContainer;
@@ -60,6 +61,11 @@ function* validateMountPropagation(mount: VolumeMount, container: AnyContainer, 
   }
   if (recursiveReadOnly !== undefined && !['Disabled', 'Enabled', 'IfPossible'].includes(recursiveReadOnly)) {
     yield fieldNotSupported(`${field}.recursiveReadOnly`, recursiveReadOnly, ['Disabled', 'Enabled', 'IfPossible']);
+  } else if (recursiveReadOnly !== undefined && recursiveReadOnly !== 'Disabled') {
+    const forbid = (condition: boolean, when: string) =>
+      asNewerRule(forbiddenIf(condition, `${field}.recursiveReadOnly`, `may only be specified when ${when}`));
+    yield* forbid(mount.readOnly !== true, 'readOnly is true');
+    yield* forbid(mode !== undefined && mode !== 'None', 'mountPropagation is None or not specified');
   }
 }
 

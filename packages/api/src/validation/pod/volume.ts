@@ -8,43 +8,22 @@ import {
   type FieldError,
 } from '@wherry/apimachinery';
 import type { PersistentVolumeClaimTemplate } from '../../types/core/persistent-volume-claim.ts';
-import type { KeyToPath } from '../../types/core/references.ts';
+import type { KeyToPath, LocalObjectReference } from '../../types/core/references.ts';
 import type { DownwardAPIVolumeFile, Volume, VolumeProjection } from '../../types/core/volume.ts';
-import { validateAnnotations, validateLabels, validateLabelSelector } from '../metadata.ts';
-import { validateDns1123Label, validateRequired, type FieldErrors } from '../rules.ts';
+import { validateTemplateMetadata } from '../metadata.ts';
+import {
+  invalidIf,
+  validateDns1123Label,
+  validateDns1123Subdomain,
+  validateOptionalEnum,
+  validateRequired,
+  type FieldErrors,
+} from '../rules.ts';
 import { validateCsiDriverName } from '../storage/csi.ts';
+import { validateLegacyVolumeSource } from '../storage/legacy-volume-sources.ts';
 import { validatePersistentVolumeClaimSpec } from '../storage/persistent-volume-claim.ts';
+import { asNewerRule } from '../stored-errors.ts';
 import { validateObjectFieldSelector, validateResourceFieldSelector } from './container-env.ts';
-
-/** Required fields of the volume sources that have no other rules. */
-const requiredVolumeSourceFields: Readonly<Record<string, readonly string[]>> = {
-  gcePersistentDisk: ['pdName'],
-  awsElasticBlockStore: ['volumeID'],
-  glusterfs: ['endpoints', 'path'],
-  rbd: ['monitors', 'image'],
-  cephfs: ['monitors'],
-  cinder: ['volumeID'],
-  flexVolume: ['driver'],
-  azureFile: ['secretName', 'shareName'],
-  vsphereVolume: ['volumePath'],
-  photonPersistentDisk: ['pdID'],
-  portworxVolume: ['volumeID'],
-  azureDisk: ['diskName', 'diskURI'],
-  scaleIO: ['gateway', 'system', 'volumeName'],
-};
-
-/**
- * Validates that the required fields of a volume source are set. Upstream's field path of gcePersistentDisk is
- * `persistentDisk`.
- */
-export function* validateRequiredSourceFields(type: string, source: unknown, parent: string): FieldErrors {
-  if (!Object.hasOwn(requiredVolumeSourceFields, type)) return;
-  for (const name of requiredVolumeSourceFields[type] ?? []) {
-    const value = (source as Record<string, unknown>)[name];
-    const isEmpty = value === undefined || value === '' || (Array.isArray(value) && value.length === 0);
-    if (isEmpty) yield fieldRequired(`${parent}.${type === 'gcePersistentDisk' ? 'persistentDisk' : type}.${name}`);
-  }
-}
 
 export function* validatePathNoBacksteps(path: string, field: string): FieldErrors {
   if (path.split('/').includes('..')) yield fieldInvalid(field, path, "must not contain '..'");
@@ -64,6 +43,7 @@ function* validateLocalNonReservedPath(path: string, field: string): FieldErrors
   }
 }
 
+const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
 const hostPathTypes = [
   '',
   'BlockDevice',
@@ -84,19 +64,19 @@ const volumeFieldPaths = [
 
 /**
  * Validates the volumes of a pod.
- * @returns the valid volumes. Like upstream, a mount of any other volume is an error.
+ * @returns the names of the invalid volumes
  */
-export function* validateVolumes(list: readonly Volume[], field: string): Generator<FieldError, Volume[], undefined> {
+export function* validateVolumes(list: readonly Volume[], field: string): Generator<FieldError, Set<string>> {
   const names = new Set<string>();
-  const valid: Volume[] = [];
+  const invalid = new Set<string>();
   for (const [index, volume] of list.entries()) {
-    const errors = [...volumeErrors(volume, names, `${field}[${index}]`)];
-    yield* errors;
-    if (errors.length > 0) continue;
+    for (const error of volumeErrors(volume, names, `${field}[${index}]`)) {
+      if (!names.has(volume.name)) invalid.add(volume.name);
+      yield error;
+    }
     names.add(volume.name);
-    valid.push(volume);
   }
-  return valid;
+  return invalid;
 }
 
 function* volumeErrors(volume: Volume, names: ReadonlySet<string>, path: string): FieldErrors {
@@ -114,7 +94,7 @@ function* validateSingleVolumeSource(volume: Volume, path: string): FieldErrors 
   for (const [index, [type]] of present.entries()) {
     if (index > 0) yield fieldForbidden(`${path}.${type}`, 'may not specify more than 1 volume type');
     else {
-      yield* validateRequiredSourceFields(type, volume[type as keyof Volume], path);
+      yield* validateLegacyVolumeSource(volume, type, volume.name, path);
       yield* validateVolumeSource(volume, type, `${path}.${type}`);
     }
   }
@@ -137,17 +117,17 @@ function* validateVolumeSource(volume: Volume, type: string, field: string): Fie
       return yield* validateDownwardApiFiles(volume.downwardAPI?.items, field);
     case 'projected':
       yield* validateFileMode(volume.projected?.defaultMode, `${field}.defaultMode`);
+      yield* asNewerRule(validateUniqueProjectedPaths(volume.projected?.sources ?? [], field));
       return yield* validateProjectionSources(volume.projected?.sources ?? [], field);
     case 'persistentVolumeClaim':
       return yield* validateRequired(volume.persistentVolumeClaim?.claimName, `${field}.claimName`);
     case 'nfs':
       return yield* validateNfs(volume.nfs?.server ?? '', volume.nfs?.path ?? '', field);
     case 'image':
-      return yield* validateRequired(volume.image?.reference, `${field}.reference`);
+      return yield* asNewerRule(validateOptionalEnum(volume.image?.pullPolicy, pullPolicies, `${field}.pullPolicy`));
     case 'csi':
       yield* validateCsiDriverName(volume.csi?.driver ?? '', `${field}.driver`);
-      if (volume.csi?.nodePublishSecretRef === undefined) return;
-      return yield* validateRequired(volume.csi.nodePublishSecretRef.name, `${field}.nodePublishSecretRef.name`);
+      return yield* validateCsiSecretName(volume.csi?.nodePublishSecretRef, `${field}.nodePublishSecretRef.name`);
     case 'ephemeral':
       return yield* validatePersistentVolumeClaimTemplate(
         volume.ephemeral?.volumeClaimTemplate,
@@ -161,6 +141,11 @@ function* validateVolumeSource(volume: Volume, type: string, field: string): Fie
   }
 }
 
+function validateCsiSecretName(reference: LocalObjectReference | undefined, field: string): FieldErrors {
+  if (reference === undefined) return [];
+  return reference.name ? asNewerRule(validateDns1123Subdomain(reference.name, field)) : [fieldRequired(field)];
+}
+
 function* validatePersistentVolumeClaimTemplate(
   template: PersistentVolumeClaimTemplate | undefined,
   field: string,
@@ -169,8 +154,7 @@ function* validatePersistentVolumeClaimTemplate(
     yield fieldRequired(field);
     return;
   }
-  yield* validateLabels(template.metadata?.labels, `${field}.metadata.labels`);
-  yield* validateAnnotations(template.metadata?.annotations, `${field}.metadata.annotations`);
+  yield* validateTemplateMetadata(template.metadata, `${field}.metadata`);
   yield* validatePersistentVolumeClaimSpec(template.spec, `${field}.spec`);
 }
 
@@ -229,9 +213,22 @@ function* validateDownwardApiFiles(items: readonly DownwardAPIVolumeFile[] | und
     } else if (item.resourceFieldRef !== undefined) {
       yield* validateResourceFieldSelector(item.resourceFieldRef, `${field}.resourceFieldRef`, true);
     } else {
-      yield fieldRequired(`${field}.fieldRef`, 'one of fieldRef and resourceFieldRef is required');
+      yield fieldRequired(field, 'one of fieldRef and resourceFieldRef is required');
     }
     yield* validateFileMode(item.mode, `${field}.mode`);
+  }
+}
+
+function* validateUniqueProjectedPaths(sources: readonly VolumeProjection[], field: string): FieldErrors {
+  const paths = new Set<string>();
+  for (const { secret, configMap, downwardAPI } of sources) {
+    for (const source of [secret, configMap, downwardAPI]) {
+      for (const { path } of source?.items ?? []) {
+        const value = source !== undefined && 'name' in source ? source.name : path;
+        if (path !== '' && paths.has(path)) yield fieldInvalid(field, value, 'conflicting duplicate paths');
+        paths.add(path);
+      }
+    }
   }
 }
 
@@ -240,9 +237,8 @@ const minTokenExpirationSeconds = 600;
 function* validateProjectionSources(sources: readonly VolumeProjection[], field: string): FieldErrors {
   for (const [index, item] of sources.entries()) {
     const path = `${field}.sources[${index}]`;
-    const present = Object.entries(item).filter(([, value]) => value !== undefined);
-    for (const [i, [type]] of present.entries()) {
-      if (i > 0) yield fieldForbidden(`${path}.${type}`, 'may not specify more than 1 volume type');
+    if (Object.values(item).filter((value) => value !== undefined).length > 1) {
+      yield fieldForbidden(path, 'may not specify more than 1 volume type per source');
     }
     if (item.secret !== undefined) {
       yield* validateRequired(item.secret.name, `${path}.secret.name`);
@@ -253,7 +249,6 @@ function* validateProjectionSources(sources: readonly VolumeProjection[], field:
       yield* validateKeyToPaths(undefined, item.configMap.items, `${path}.configMap`);
     }
     yield* validateDownwardApiFiles(item.downwardAPI?.items, `${path}.downwardAPI`);
-    yield* validateLabelSelector(item.clusterTrustBundle?.labelSelector, `${path}.clusterTrustBundle.labelSelector`);
     if (item.serviceAccountToken !== undefined)
       yield* validateServiceAccountTokenProjection(item.serviceAccountToken, `${path}.serviceAccountToken`);
   }
@@ -271,5 +266,7 @@ function* validateServiceAccountTokenProjection(
     yield fieldInvalid(`${field}.expirationSeconds`, seconds, 'may not specify a duration larger than 2^32 seconds');
   }
   if (item.path === '') yield fieldRequired(`${field}.path`);
-  else yield* validateLocalDescendingPath(item.path, `${field}.path`);
+  else if (item.path.startsWith('..'))
+    yield* asNewerRule(invalidIf(!item.path.startsWith('../'), `${field}.path`, item.path, "must not start with '..'"));
+  yield* validateLocalDescendingPath(item.path, `${field}.path`);
 }

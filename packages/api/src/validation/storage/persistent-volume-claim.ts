@@ -11,7 +11,14 @@ import {
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core/persistent-volume-claim.ts';
 import type { TypedLocalObjectReference, TypedObjectReference } from '../../types/core/references.ts';
 import { validateImmutable, validateLabelSelector } from '../metadata.ts';
-import { validateDns1123Label, validateDns1123Subdomain, validateOptionalEnum, type FieldErrors } from '../rules.ts';
+import { isNativeResource, validateResourceQuantityValue } from '../pod/container-resources.ts';
+import {
+  validateDns1123Label,
+  validateDns1123Subdomain,
+  validateOptionalEnum,
+  validateQualifiedName,
+  type FieldErrors,
+} from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
 
 const accessModeNames = ['ReadOnlyMany', 'ReadWriteMany', 'ReadWriteOnce', 'ReadWriteOncePod'];
@@ -116,9 +123,7 @@ export function* validatePersistentVolumeClaimUpdate(
   if (next.status?.phase === 'Bound') {
     const size = before.resources?.requests?.['storage'];
     if (spec.resources?.requests !== undefined && size !== undefined) spec.resources.requests['storage'] = size;
-    if (spec.volumeAttributesClassName !== undefined) {
-      spec.volumeAttributesClassName = before.volumeAttributesClassName;
-    }
+    spec.volumeAttributesClassName = before.volumeAttributesClassName;
   }
   if (!semanticEqual(spec, before)) {
     const message =
@@ -174,13 +179,17 @@ export function* validatePersistentVolumeClaimStatus({ spec, status }: Persisten
     }
   }
   for (const [name, state] of Object.entries(status?.allocatedResourceStatuses ?? {})) {
-    if (resizeStatuses.includes(state)) continue;
-    yield fieldNotSupported(`status.allocatedResourceStatus[${name}]`, state, resizeStatuses.toSorted());
+    yield* validateClaimResourceName(name, 'status.allocatedResourceStatuses');
+    yield* validateOptionalEnum(state, resizeStatuses.toSorted(), 'status.allocatedResourceStatuses');
   }
   for (const [name, amount] of Object.entries(status?.allocatedResources ?? {})) {
-    const { nano } = parseQuantity(amount);
-    const path = `status.allocatedResources[${name}]`;
-    if (nano < 0n) yield fieldInvalid(path, amount, 'must be greater than or equal to 0');
-    else if (nano % 1_000_000_000n !== 0n) yield fieldInvalid(path, amount, 'must be an integer');
+    yield* validateClaimResourceName(name, 'status.allocatedResources');
+    yield* validateResourceQuantityValue('storage', amount, `status.allocatedResources[${name}]`);
   }
+}
+
+function* validateClaimResourceName(name: string, field: string): FieldErrors {
+  const errors = [...validateQualifiedName(name, field)];
+  yield* errors;
+  if (errors.length === 0 && isNativeResource(name)) yield* validateOptionalEnum(name, ['storage'], field);
 }

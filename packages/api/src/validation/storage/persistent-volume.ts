@@ -17,7 +17,7 @@ import { persistentVolumeSourceTypes, validatePersistentVolumeSource } from './p
 
 const reclaimPolicies = ['Delete', 'Recycle', 'Retain'];
 
-export function* validatePersistentVolume({ spec }: PersistentVolume): FieldErrors {
+export function* validatePersistentVolume({ metadata, spec }: PersistentVolume): FieldErrors {
   const accessModes = spec.accessModes ?? [];
   if (accessModes.length === 0) yield fieldRequired('spec.accessModes');
   yield* validateAccessModes(accessModes, 'spec.accessModes');
@@ -25,7 +25,7 @@ export function* validatePersistentVolume({ spec }: PersistentVolume): FieldErro
   const policy = spec.persistentVolumeReclaimPolicy;
   if (policy) yield* validateOptionalEnum(policy, reclaimPolicies, 'spec.persistentVolumeReclaimPolicy');
   yield* validateVolumeNodeAffinity(spec);
-  yield* validateSinglePersistentVolumeSource(spec);
+  yield* validateSinglePersistentVolumeSource(spec, metadata.name);
   if (spec.hostPath !== undefined && isRootPath(spec.hostPath.path) && policy === 'Recycle') {
     yield fieldForbidden('spec.persistentVolumeReclaimPolicy', "may not be 'recycle' for a hostPath mount of '/'");
   }
@@ -56,10 +56,10 @@ function* validateVolumeNodeAffinity({ nodeAffinity: affinity }: PersistentVolum
   else yield* validateNodeSelector(affinity.required, field);
 }
 
-function* validateSinglePersistentVolumeSource(spec: PersistentVolumeSpec): FieldErrors {
+function* validateSinglePersistentVolumeSource(spec: PersistentVolumeSpec, name: string): FieldErrors {
   const present = persistentVolumeSourceTypes.filter((type) => spec[type] !== undefined);
   for (const [index, type] of present.entries()) {
-    if (index === 0) yield* validatePersistentVolumeSource(spec, type);
+    if (index === 0) yield* validatePersistentVolumeSource(spec, type, name);
     else yield fieldForbidden(`spec.${type}`, 'may not specify more than 1 volume type');
   }
   if (present.length === 0) yield fieldRequired('spec', 'must specify a volume type');

@@ -1,4 +1,3 @@
-import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import {
   csiDrivers,
@@ -10,8 +9,7 @@ import {
   volumeAttachments,
   volumeAttributesClasses,
 } from '../../resources/index.ts';
-import { createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
-import { validateStatusUpdate } from '../index.ts';
+import { createErrors, decodeWithDefaults, metadata, statusErrors, updateErrors } from '../../testing/validation.ts';
 
 const namedObject = { name: 'x' };
 
@@ -85,7 +83,7 @@ test('volume attachments are immutable and have one source', () => {
     ...attachment(),
     status: { attached: false, attachError: { message: 'x'.repeat(1025), errorCode: -1 } },
   });
-  expect(validateStatusUpdate(volumeAttachments, failed, failed).map(formatFieldError)).toEqual([
+  expect(statusErrors(volumeAttachments, failed)).toEqual([
     'status.attachError.message: Too long: may not be more than 262144 bytes',
     'status.attachError.errorCode: Invalid value: -1: must be between 0 and 2147483647, inclusive',
   ]);

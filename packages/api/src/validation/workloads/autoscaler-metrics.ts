@@ -10,7 +10,13 @@ import type {
   PodsMetricSource,
   ResourceMetricSource,
 } from '../../types/autoscaling.ts';
-import { validatePathSegmentName, validateRequiredPathSegmentName, type FieldErrors } from '../rules.ts';
+import { validateContainerResourceName } from '../pod/container-resources.ts';
+import {
+  validateDns1123Label,
+  validatePathSegmentName,
+  validateRequiredPathSegmentName,
+  type FieldErrors,
+} from '../rules.ts';
 
 /**
  * The sources of a metric, in the order in which upstream checks them. The first one that is set is validated; further
@@ -103,7 +109,9 @@ function* validateResourceMetricSource(source: ResourceMetricSource, field: stri
 
 function* validateContainerResourceMetricSource(source: ContainerResourceMetricSource, field: string): FieldErrors {
   if (source.name === '') yield fieldRequired(`${field}.name`, 'must specify a resource name');
+  else yield* validateContainerResourceName(source.name, `${field}.name`);
   if (source.container === '') yield fieldRequired(`${field}.container`, 'must specify a container');
+  else yield* validateDns1123Label(source.container, `${field}.container`);
   yield* validateMetricTarget(source.target, `${field}.target`);
   yield* validateValueOrUtilization(source.target, `${field}.target`);
 }

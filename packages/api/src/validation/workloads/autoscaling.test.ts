@@ -1,10 +1,8 @@
-import { formatFieldError, type KubeObject } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { autoscalerFromV1, autoscalerToV1 } from '../../conversion.ts';
 import { horizontalPodAutoscalers, horizontalPodAutoscalersV1, podDisruptionBudgets } from '../../resources/index.ts';
-import { createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
+import { createErrors, decodeWithDefaults, metadata, statusErrors, updateErrors } from '../../testing/validation.ts';
 import type { AutoscalingV1HorizontalPodAutoscaler, HorizontalPodAutoscaler } from '../../types/autoscaling.ts';
-import { validateStatusUpdate } from '../index.ts';
 
 const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'web' };
 
@@ -184,7 +182,7 @@ describe('disruption budgets', () => {
       ...budget({}),
       status: { conditions: [condition], expectedPods: -1 },
     });
-    const errors = validateStatusUpdate(podDisruptionBudgets, object, object as KubeObject).map(formatFieldError);
+    const errors = statusErrors(podDisruptionBudgets, object);
     expect(errors).toEqual([
       'status.conditions[0].status: Unsupported value: "Maybe": supported values: "False", "True", "Unknown"',
       expect.stringContaining('status.conditions[0].reason: Invalid value: "1": a condition reason must start with'),

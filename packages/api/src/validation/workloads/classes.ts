@@ -56,5 +56,6 @@ export function* validateRuntimeClass(object: RuntimeClass): FieldErrors {
 }
 
 export function* validateRuntimeClassUpdate(object: RuntimeClass, old: RuntimeClass): FieldErrors {
+  yield* validateRuntimeClass(object);
   yield* validateImmutable(object.handler, old.handler, 'handler');
 }

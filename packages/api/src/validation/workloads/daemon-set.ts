@@ -7,6 +7,7 @@ import {
   intOrPercentNumber,
   isEmptySelector,
   validateAtMost100Percent,
+  validateCollisionCount,
   validateIntOrPercent,
   validateRestartPolicyAlways,
 } from './deployment.ts';
@@ -48,13 +49,6 @@ const daemonSetStatusCounts = [
 export function* validateDaemonSetStatus({ status }: DaemonSet, old: DaemonSet): FieldErrors {
   for (const name of daemonSetStatusCounts) yield* validateNonNegative(status?.[name], `status.${name}`);
   yield* validateCollisionCount(status?.collisionCount, old.status?.collisionCount);
-}
-
-/** Validates that the collision count does not decrease, because it makes the names of generated objects unique. */
-export function* validateCollisionCount(count: number | undefined, old: number | undefined): FieldErrors {
-  if (old !== undefined && (count ?? 0) < old) {
-    yield fieldInvalid('status.collisionCount', count ?? 0, 'cannot be decremented');
-  }
 }
 
 function* validateDaemonSetUpdateStrategy(strategy: DaemonSetUpdateStrategy | undefined, field: string): FieldErrors {

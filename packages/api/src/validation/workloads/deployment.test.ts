@@ -1,8 +1,13 @@
-import { formatFieldError } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { deployments, replicaSets, statefulSets } from '../../resources/index.ts';
-import { container, createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
-import { validateStatusUpdate } from '../index.ts';
+import {
+  container,
+  createErrors,
+  decodeWithDefaults,
+  metadata,
+  statusErrors,
+  updateErrors,
+} from '../../testing/validation.ts';
 
 describe('deployments and replica sets', () => {
   const template = { metadata: { labels: { app: 'a' } }, spec: { containers: [container] } };
@@ -111,7 +116,7 @@ describe('deployments and replica sets', () => {
 
   test('the counts of the status cannot exceed the number of replicas', () => {
     const object = decodeWithDefaults(replicaSets, { ...deployment({}), status: { replicas: 1, readyReplicas: 2 } });
-    expect(validateStatusUpdate(replicaSets, object, object).map(formatFieldError)).toEqual([
+    expect(statusErrors(replicaSets, object)).toEqual([
       'status.readyReplicas: Invalid value: 2: cannot be greater than status.replicas',
     ]);
   });

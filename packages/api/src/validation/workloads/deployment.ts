@@ -66,9 +66,24 @@ export function* validateReplicaCounts(object: Deployment | ReplicaSet | Replica
       yield fieldInvalid(`status.${name}`, value, 'cannot be greater than status.replicas');
     }
   }
+  for (const name of ['observedGeneration', 'terminatingReplicas'])
+    yield* validateNonNegative(counts[name] as number | undefined, `status.${name}`);
   const available = object.status?.availableReplicas ?? 0;
   if (available > (object.status?.readyReplicas ?? 0)) {
     yield fieldInvalid('status.availableReplicas', available, 'cannot be greater than readyReplicas');
+  }
+}
+
+export function* validateDeploymentStatus(next: Deployment, old: Deployment): FieldErrors {
+  yield* validateReplicaCounts(next);
+  yield* validateNonNegative(next.status?.collisionCount, 'status.collisionCount');
+  yield* validateCollisionCount(next.status?.collisionCount, old.status?.collisionCount);
+}
+
+/** Validates that the collision count does not decrease, because it makes the names of generated objects unique. */
+export function* validateCollisionCount(count: number | undefined, old: number | undefined): FieldErrors {
+  if (old !== undefined && (count ?? 0) < old) {
+    yield fieldInvalid('status.collisionCount', count ?? 0, 'cannot be decremented');
   }
 }
 

@@ -1,24 +1,29 @@
 import {
+  clone,
+  decode,
   deepEqual,
   fieldForbidden,
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
   isDns1123Label,
+  isMap,
   matchesLabelSelector,
 } from '@wherry/apimachinery';
+import { defaultPodSpec } from '../../defaults/pod.ts';
 import type { ControllerRevision, StatefulSet, StatefulSetSpec } from '../../types/apps.ts';
-import type { PodTemplateSpec } from '../../types/core/pod.ts';
+import { PodTemplateSpec } from '../../types/core/pod.ts';
 import { validateImmutable, validateLabelSelector } from '../metadata.ts';
 import { validatePodTemplateSpec } from '../pod/pod-spec.ts';
 import { invalidWithMessages, validateNonNegative, type FieldErrors } from '../rules.ts';
 import { validatePersistentVolumeClaimSpec } from '../storage/persistent-volume-claim.ts';
-import { validateCollisionCount } from './daemon-set.ts';
+import { errorsOfNewerRules } from '../stored-errors.ts';
 import {
   intOrPercentNumber,
   isEmptySelector,
   isValidSelector,
   validateAtMost100Percent,
+  validateCollisionCount,
   validateIntOrPercent,
   validateRestartPolicyAlways,
 } from './deployment.ts';
@@ -28,8 +33,10 @@ export function* validateStatefulSet(set: StatefulSet): FieldErrors {
   if (set.spec.serviceName) {
     yield* invalidWithMessages(isDns1123Label(set.spec.serviceName), set.spec.serviceName, 'spec.serviceName');
   }
-  for (const [i, { metadata }] of (set.spec.volumeClaimTemplates ?? []).entries())
+  for (const [i, { metadata, spec }] of (set.spec.volumeClaimTemplates ?? []).entries()) {
+    yield* validatePersistentVolumeClaimSpec(spec, `spec.volumeClaimTemplates[${i}].spec`);
     if (!metadata.name) yield fieldRequired(`spec.volumeClaimTemplates[${i}].metadata.name`);
+  }
 }
 
 function* validateStatefulSetSpec(spec: StatefulSetSpec): FieldErrors {
@@ -59,8 +66,6 @@ function* validateStatefulSetSpec(spec: StatefulSetSpec): FieldErrors {
       yield fieldInvalid('spec.template.metadata.labels', labels, '`selector` does not match template `labels`');
     yield* validatePodTemplateSpec(withClaims(spec), 'spec.template');
   }
-  for (const [i, claim] of (spec.volumeClaimTemplates ?? []).entries())
-    yield* validatePersistentVolumeClaimSpec(claim.spec, `spec.volumeClaimTemplates[${i}].spec`);
   yield* validateRestartPolicyAlways(template.spec, 'spec.template.spec', 'StatefulSet');
 }
 
@@ -68,9 +73,15 @@ function* validateStatefulSetSpec(spec: StatefulSetSpec): FieldErrors {
 function withClaims({ template, volumeClaimTemplates = [] }: StatefulSetSpec): PodTemplateSpec {
   // Stored StatefulSets can have claims without a name, and updates cannot correct them.
   const named = volumeClaimTemplates.filter(({ metadata }) => metadata.name);
-  const claims = named.map(({ metadata: { name } }) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const own = (template.spec.volumes ?? []).filter(({ name }) => !claims.some((claim) => claim.name === name));
-  return { ...template, spec: { ...template.spec, volumes: [...own, ...claims] } };
+  const names = new Set(named.map(({ metadata }) => metadata.name));
+  const volumeFor = (name: string) => ({ name, persistentVolumeClaim: { claimName: name } });
+  // The volumes of the template keep their indexes.
+  const own = (template.spec.volumes ?? []).map((volume) =>
+    names.delete(volume.name) ? volumeFor(volume.name) : volume,
+  );
+  const volumes = [...own, ...[...names].map(volumeFor)];
+  // The controller sets the hostname and the subdomain.
+  return { ...template, spec: { ...template.spec, volumes, hostname: undefined, subdomain: undefined } };
 }
 
 function* validateStatefulSetUpdateStrategy({ updateStrategy: strategy }: StatefulSetSpec): FieldErrors {
@@ -146,10 +157,25 @@ export function* validateStatefulSetStatus({ status }: StatefulSet, old: Statefu
 
 export function* validateControllerRevision(revision: ControllerRevision): FieldErrors {
   if (revision.data === undefined) yield fieldRequired('data', 'data is mandatory');
+  else if (!isMap(revision.data)) yield fieldRequired('data', 'data must be a valid JSON object');
   yield* validateNonNegative(revision.revision, 'revision');
+  yield* validateRevisionTemplate(revision);
+}
+
+/**
+ * Validates the pod template in a revision with the newer rules. Pods inherit these errors from a revision, so a new
+ * revision must not have them. Other errors are not reported, because the template may lack the volumes of claims.
+ */
+function validateRevisionTemplate({ data }: ControllerRevision): FieldErrors {
+  const json = isMap(data) && isMap(data['spec']) ? data['spec']['template'] : undefined;
+  if (!isMap(json)) return [];
+  const { object: template, errors } = decode(PodTemplateSpec, clone(json));
+  if (errors.length > 0) return [];
+  defaultPodSpec(template.spec);
+  return errorsOfNewerRules(validatePodTemplateSpec(template, 'data.spec.template'));
 }
 
 export function* validateControllerRevisionUpdate(next: ControllerRevision, old: ControllerRevision): FieldErrors {
-  yield* validateControllerRevision(next);
+  yield* validateNonNegative(next.revision, 'revision');
   yield* validateImmutable(next.data, old.data, 'data');
 }

@@ -1,0 +1,48 @@
+import { applyDefaults } from '@wherry/api/defaults';
+import { clone, deepEqual, type FieldError, type KubeObject } from '@wherry/apimachinery';
+import { loadValidation, type ValidationModule } from '../registry/load-validation.ts';
+import type { Served } from '../registry/served.ts';
+
+/** Validates an update of an object or of one of its subresources. Returns only errors that the update adds. */
+export async function updateErrors(
+  { resource, strategy }: Served,
+  object: KubeObject,
+  old: KubeObject,
+  subresource: string,
+): Promise<FieldError[]> {
+  const rules = await loadValidation();
+  if (resource.custom) return customResourceErrors(rules, resource, object, old, subresource);
+  const validateWhole = subresource === 'status' ? rules.validateStatusUpdate : rules.validateUpdate;
+  const validate = (before: KubeObject) =>
+    strategy.subresources?.[subresource]?.validate(object, before, rules) ?? validateWhole(resource, object, before);
+  const errors = validate(old);
+  if (errors.length === 0) return errors;
+  // A default that the stored object lacks is no change of an immutable field.
+  const defaulted = clone(old);
+  applyDefaults(resource, defaulted);
+  return deepEqual(defaulted, old) ? errors : validate(defaulted);
+}
+
+/**
+ * Validates an update of a custom resource. As in upstream, a changed value must follow all rules of its schema. But a
+ * rule for the whole object does not prevent updates of the metadata and the status if the object already violates it.
+ */
+async function customResourceErrors(
+  rules: ValidationModule,
+  resource: Served['resource'],
+  object: KubeObject,
+  old: KubeObject,
+  subresource: string,
+): Promise<FieldError[]> {
+  const isStatus = subresource === 'status';
+  const errors = (isStatus ? rules.validateStatusUpdate : rules.validateUpdate)(resource, object, old);
+  await resource.rules?.evaluateExpressions?.(object, old, errors);
+  if (errors.length === 0) return errors;
+  if (deepEqual({ ...object, metadata: old.metadata }, old)) return rules.validateMetadataChange(resource, object, old);
+  if (!isStatus) return errors;
+  const stored: FieldError[] = [];
+  await resource.rules?.evaluateExpressions?.(old, undefined, stored);
+  // Rules that could not be evaluated, for example because of their cost, excuse nothing.
+  const violations = stored.filter(({ detail }) => !detail.includes('no further validation rules will be run'));
+  return [...rules.addedErrors(errors, object, () => violations, old)];
+}

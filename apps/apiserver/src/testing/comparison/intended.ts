@@ -1,0 +1,68 @@
+import { formatChange } from './changes.ts';
+import type { Difference } from './replay.ts';
+
+interface IntendedDifference {
+  readonly why: string;
+  /** Matches the type, the verb, a change, the status codes of upstream and Wherry, and their messages. */
+  readonly pattern: RegExp;
+}
+
+/** The requests that Wherry accepts or refuses differently from upstream 1.34, on purpose. See docs/stock-clients.md. */
+export const intendedDifferences: readonly IntendedDifference[] = [
+  {
+    why: 'gitRepo volumes are refused, because their hooks would run on the node',
+    pattern: /200 422 .*gitRepo volumes are not supported/,
+  },
+  {
+    why: 'fields of features that are off by default are stored and validated; upstream drops them',
+    pattern:
+      /(clusterTrustBundle|podCertificate|stopSignal|dataSourceRef\.namespace|Lease ).* 200 422 |200 422 .*(clusterTrustBundle|podCertificate|per source)/,
+  },
+  {
+    why: 'an empty object equals an absent one in immutable fields',
+    pattern: /(= \{\}| removed).* 422 200 .*(may not change fields|immutable|are mutable)/,
+  },
+  {
+    why: 'a status with another qosClass is accepted, and the class stays',
+    pattern: /422 200 .*status\.qosClass/,
+  },
+  {
+    why: 'a mistake that upstream overlooks is refused: a flexVolume beside another source, a step that does not fit',
+    pattern: /200 422 .*(flexVolume: Forbidden|validRange\.step)/,
+  },
+  {
+    why: 'a template is refused if a key is in both matchLabelKeys and labelSelector; upstream refuses only its pods',
+    pattern: /200 422 .*template\..*both matchLabelKeys and labelSelector/,
+  },
+  {
+    why: 'an invalid request gets 4xx, where upstream answers 500',
+    pattern: / 500 4\d\d /,
+  },
+  {
+    why: 'not validated: the CSI volume in a VolumeAttachment, and the namespace of an allocation with adminAccess',
+    pattern: /422 200 .*(inlineVolumeSpec|status\.allocation\S*adminAccess)/,
+  },
+  {
+    why: 'rules that changed after 1.34: restart rules and resizes of init containers, pod-level resizes, resources of suspended Jobs',
+    pattern:
+      /initContainers\[\d+\]\.(restartPolicyRules|resizePolicy)|Pod resize (spec\.resources|spec\.initContainers)|Job update \S*\.resources.* 422 200 /,
+  },
+  {
+    why: 'rules for devices that changed after 1.34: the effect None, counters in slices of their own, 16 tolerations',
+    pattern: /resource\.k8s\.io.*(effect = "None"|sharedCounters|at most 16 items)/,
+  },
+];
+
+export function intendedDifferenceOf({
+  scenario,
+  changes,
+  upstream,
+  wherry,
+}: Difference): IntendedDifference | undefined {
+  const answers = `${upstream.code} ${wherry.code} ${upstream.message ?? ''}${wherry.message ?? ''}`.replaceAll(
+    '\n',
+    ' ',
+  );
+  const texts = changes.map((change) => `${scenario.type} ${scenario.verb} ${formatChange(change)} ${answers}`);
+  return intendedDifferences.find(({ pattern }) => texts.some((text) => pattern.test(text)));
+}

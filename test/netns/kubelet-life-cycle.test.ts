@@ -73,6 +73,20 @@ test('containers that vanish while the kubelet is down run again only if their r
   expect(statusOf(restarted, 'init')?.restartCount).toBe(1);
 });
 
+test('a sandbox that is removed from Docker leaves neither its address nor its host port behind', async () => {
+  const ports = [{ containerPort: 80, hostPort: 8080 }];
+  await node.create('removed', { restartPolicy: 'Never', containers: [shell('app', 'sleep 1000', { ports })] });
+  const { metadata, status } = await node.pod('removed', isRunning);
+  const leftovers = async (): Promise<boolean[]> => [
+    (await node.traces()).includes(status?.podIP ?? ''),
+    (await node.run('iptables-save', '-t', 'nat')).includes(`${status?.podIP}:80`),
+  ];
+  await expect.poll(leftovers, { timeout: 50_000 }).toEqual([true, true]);
+  await node.docker('rm', '-f', `k8s_POD_removed_default_${metadata.uid}_0`);
+  await node.pod('removed', (pod) => pod.status?.phase === 'Failed');
+  await expect.poll(leftovers, { timeout: 50_000 }).toEqual([false, false]);
+});
+
 test('a rule restarts all containers in the same sandbox, and the previous logs stay', async () => {
   const volumeMounts = [{ name: 'd', mountPath: '/d' }];
   const restartPolicyRules = [{ action: 'RestartAllContainers', exitCodes: { operator: 'In', values: [42] } }];

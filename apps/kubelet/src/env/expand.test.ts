@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { expandVariables, findMissingVariables } from './expand.ts';
+import { expandVariables, findMissingVariables, processBudget } from './expand.ts';
 
 const values = new Map([
   ['A', '1'],
@@ -14,13 +14,13 @@ test.each([
   ['$$$(A)', '$1'],
   ['$(A', '$(A'],
 ])('%s becomes %s', (text, expected) => {
-  expect(expandVariables(text, values)).toBe(expected);
+  expect(expandVariables(text, values, processBudget('text'))).toBe(expected);
 });
 
 test('a text cannot grow without a limit', () => {
   const long = new Map([['A', 'x'.repeat(100_000)]]);
-  expect(expandVariables('$(A)'.repeat(20), long)).toHaveLength(2_000_000);
-  expect(() => expandVariables('$(A)'.repeat(100), long)).toThrow('exceed 6 MiB');
+  expect(expandVariables('$(A)'.repeat(20), long, processBudget('text'))).toHaveLength(2_000_000);
+  expect(() => expandVariables('$(A)'.repeat(100), long, processBudget('text'))).toThrow('exceed 6 MiB');
 });
 
 test('names without a value are found, and escaped references are ignored', () => {

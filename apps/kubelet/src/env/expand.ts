@@ -10,11 +10,7 @@ export function processBudget(part: string): SizeBudget {
  * unchanged.
  * @throws {TooLargeError} if the inserted values exceed the budget
  */
-export function expandVariables(
-  text: string,
-  values: ReadonlyMap<string, string>,
-  budget = processBudget('the expanded variables'),
-): string {
+export function expandVariables(text: string, values: ReadonlyMap<string, string>, budget: SizeBudget): string {
   return text.replaceAll(/\$\$|\$\(([^()]*)\)/g, (whole, name: string | undefined) => {
     if (whole === '$$') return '$';
     const value = values.get(name ?? '');

@@ -3,7 +3,7 @@ import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { volumeClaimNameOf, type Container, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
 import type { BindMount } from '../docker/container-config.ts';
-import { expandVariables, findMissingVariables } from '../env/expand.ts';
+import { expandVariables, findMissingVariables, processBudget } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import type { SizeBudget } from '../size-budget.ts';
 import { writeVolumeFiles } from './atomic-writer.ts';
@@ -173,8 +173,9 @@ export class VolumeManager {
     images: ReadonlyMap<string, VolumeImage>,
   ): Promise<BindMount[]> {
     const mounts: BindMount[] = [];
+    const budget = processBudget('the subpaths');
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
-      const subPath = mount.subPathExpr === undefined ? mount.subPath : expandPath(mount.subPathExpr, env);
+      const subPath = mount.subPathExpr === undefined ? mount.subPath : expandPath(mount.subPathExpr, env, budget);
       const image = images.get(mount.name);
       if (image !== undefined && image.path === undefined) {
         mounts.push({ source: image.id, imageSubPath: subPath ?? '', target: mount.mountPath, readOnly: true });
@@ -254,10 +255,10 @@ function subPathError(error: unknown, mount: string, container: string): unknown
   return new VolumeError(message, { cause: error });
 }
 
-function expandPath(path: string, env: ReadonlyMap<string, string>): string {
+function expandPath(path: string, env: ReadonlyMap<string, string>, budget: SizeBudget): string {
   const missing = findMissingVariables(path, env);
   if (missing.length > 0) throw new VolumeError(`missing value for ${missing.join(', ')}`);
-  return expandVariables(path, env);
+  return expandVariables(path, env, budget);
 }
 
 function propagationOf(mode: string | undefined): BindMount['propagation'] {

@@ -41,7 +41,7 @@ export async function executeActions(
         await resizePod(worker, pod);
         break;
       case 'createSandbox':
-        sandbox = createSandbox(worker, pod, observed, action.attempt, action.changed);
+        sandbox = createSandbox(worker, pod, action.attempt, action.changed);
         break;
       case 'startContainer':
         starts.push(action);

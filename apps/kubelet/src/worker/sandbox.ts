@@ -8,12 +8,13 @@ import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-file
 import { createPodResolvConf } from '../network/resolv-conf.ts';
 import { isHostNetwork } from '../pod/pod-properties.ts';
 import { podNames } from '../pod/hostname.ts';
-import type { ObservedPod, ObservedSandbox } from '../pod/observed-pod.ts';
+import type { ObservedSandbox } from '../pod/observed-pod.ts';
 import { PodPaths } from '../volumes/pod-paths.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { recordPodEvent } from './record-event.ts';
 import { DynamicResourcesError } from './resource-claims.ts';
 import { checkSandboxSupport, sandboxPlacement, translateRuntimeError } from './sandbox-placement.ts';
+import { releaseAddresses } from './tear-down.ts';
 
 /**
  * A sandbox that is being created. Its promises resolve one after another, so that containers can be prepared in
@@ -42,18 +43,12 @@ export function toPendingSandbox(sandbox: ObservedSandbox): PendingSandbox {
  * Creates the sandbox of a pod, a container that keeps its namespaces open.
  * @param changed whether the sandbox replaces an earlier one
  */
-export function createSandbox(
-  worker: PodHandle,
-  pod: Pod,
-  observed: ObservedPod,
-  attempt: number,
-  changed: boolean,
-): PendingSandbox {
+export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, changed: boolean): PendingSandbox {
   if (changed) {
     const message = 'Pod sandbox changed, it will be killed and re-created.';
     recordPodEvent(worker.parts, pod, 'Normal', 'SandboxChanged', message);
   }
-  const ip = reserveAddress(worker, pod, observed, attempt);
+  const ip = reserveAddress(worker, pod, attempt);
   // The files are written while Docker creates the sandbox. Containers that mount them wait for both.
   const files = ip.then((address) => writeFiles(worker, pod, address));
   const id = Promise.all([ip.then(() => createContainer(worker, pod, attempt)), files]).then(([created]) => created);
@@ -68,11 +63,11 @@ export function createSandbox(
 }
 
 /** Removes the network of earlier sandboxes, and reserves an IP address for the new one. */
-async function reserveAddress(worker: PodHandle, pod: Pod, observed: ObservedPod, attempt: number): Promise<string> {
+async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Promise<string> {
   if (isHostNetwork(pod)) return '';
   const network = worker.parts.network();
   if (network === undefined) throw new Error('network is not ready: the node has no podCIDR yet');
-  for (const old of observed.sandboxes) await network.tearDown({ podUid: worker.uid, attempt: old.attempt });
+  await releaseAddresses(worker);
   return network.reserve({ podUid: worker.uid, attempt });
 }
 

@@ -14,6 +14,7 @@ export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   worker.report();
   const observed = await parts.containerCache.readPod(worker.uid);
   for (const sandbox of observed.sandboxes) await removeSandbox(worker, sandbox.id, sandbox.attempt);
+  await releaseAddresses(worker);
   parts.objects.unwatch(worker.uid);
   parts.tokens.forget(worker.uid);
   if (hasPodLimits(pod)) await removePodCgroup(pod, parts.engine().cgroupDriver);
@@ -48,8 +49,8 @@ async function removeSandbox(worker: PodHandle, id: string, attempt: number): Pr
   containerCache.forget(id);
 }
 
-/** Releases the addresses of sandboxes that another program has removed from Docker. */
-async function releaseAddresses(worker: PodHandle): Promise<void> {
+/** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed from Docker. */
+export async function releaseAddresses(worker: PodHandle): Promise<void> {
   const network = worker.parts.network();
   for (const holder of network?.holders() ?? []) {
     if (holder.podUid === worker.uid) await network?.tearDown(holder);

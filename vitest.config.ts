@@ -8,7 +8,7 @@ class ByName extends BaseSequencer {
   }
 }
 
-const integration = '{apps/*/src,packages/*/src,test/docs}/**/*.integration.test.ts';
+const integration = '{apps/*/src,packages/*/src,test/docs,test/cost}/**/*.integration.test.ts';
 
 /**
  * `fast` has the tests without servers, processes and files; `integration` has those with them, beside the sources too.

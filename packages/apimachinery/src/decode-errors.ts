@@ -1,7 +1,11 @@
 import type { ObjectSchema, Schema } from './schema.ts';
+import { shortenText } from './shorten.ts';
 
 /** Maximum number of reported errors, and of unknown fields, as in upstream. */
 export const maxReportedErrors = 100;
+
+/** Maximum length of the path of a field in a message. */
+const maxPathLength = 1024;
 
 /** The errors that were found so far: `errors` for values of the wrong type, `strict` for unknown fields. */
 export interface DecodeErrors {
@@ -40,6 +44,7 @@ export function reportTypeMismatch(
   fieldPath: FieldPath | undefined,
   findings: DecodeErrors,
 ): undefined {
+  if (findings.errors.length >= maxReportedErrors) return undefined;
   const where = formatGoField(fieldPath);
   reportError(
     findings,
@@ -112,10 +117,17 @@ function formatGoField(fieldPath: FieldPath | undefined): string {
 
 /** Formats the full path of a field, such as `spec.containers[0].image`. */
 export function formatFieldPath(fieldPath: FieldPath | undefined, key: string): string {
-  let path = key;
-  for (let element = fieldPath; element !== undefined; element = element.parent) {
-    const dot = path.startsWith('[') ? '' : '.';
-    path = typeof element.step === 'number' ? `[${element.step}]${dot}${path}` : `${element.step}${dot}${path}`;
+  const steps: (string | number)[] = [key];
+  for (let element = fieldPath; element !== undefined; element = element.parent) steps.push(element.step);
+  return formatSteps(steps.reverse());
+}
+
+/** Formats a path from the names of fields and the indexes of lists. A long path is cut. */
+export function formatSteps(steps: readonly (string | number)[]): string {
+  let path = '';
+  for (const step of steps) {
+    if (path.length > maxPathLength) break;
+    path += typeof step === 'number' ? `[${step}]` : path === '' ? step : `.${step}`;
   }
-  return path;
+  return shortenText(path, maxPathLength);
 }

@@ -9,8 +9,9 @@ import {
 } from './decode-errors.ts';
 import { decodeScalar } from './decode-scalar.ts';
 import { fieldInvalid, formatFieldError } from './field-error.ts';
-import { CopyOnWriteMap, exceedsDepth, getOwn, isMap, type JsonMap } from './json.ts';
-import { any, type ObjectSchema, type Schema, type Typed } from './schema.ts';
+import { CopyOnWriteMap, getOwn, isMap, type JsonMap } from './json.ts';
+import { exceedsDepth } from './depth.ts';
+import { type ObjectSchema, type Schema, type Typed } from './schema.ts';
 import { fillZeroValues, isOmitted, zeroValueOfItem } from './zero-values.ts';
 
 export interface Decoded<T> {
@@ -35,6 +36,7 @@ export interface Decoded<T> {
  */
 export function decode<T>(schema: ObjectSchema & Typed<T>, json: unknown): Decoded<T>;
 export function decode(schema: ObjectSchema, json: unknown): Decoded<unknown> {
+  if (exceedsDepth(json)) return { ...decode<unknown>(schema as never, {}), errors: ['exceeded max depth'] };
   const findings: DecodeErrors = { errors: [], strict: [] };
   const object = decodeValue(schema, json ?? {}, undefined, findings);
   const strict = schema.unknown === undefined ? findings.strict : sortUnknownFields(findings.strict);
@@ -71,7 +73,6 @@ function decodeValue(
         ? decodeMap(schema.values, value, fieldPath, findings)
         : reportTypeMismatch(schema, value, fieldPath, findings);
     case 'any':
-      if (exceedsDepth(value)) reportError(findings, 'exceeded max depth');
       return schema.oneOf === undefined ? value : decodeOneOf(schema.oneOf(), value, fieldPath, findings);
     default:
       return decodeScalar(schema, value, fieldPath, findings);
@@ -149,10 +150,7 @@ function decodeOneOf(
  * metadata is decoded as in built-in kinds.
  */
 function pruneValue(schema: Schema, value: unknown, fieldPath: FieldPath | undefined, findings: DecodeErrors): unknown {
-  if (schema.type === 'any') {
-    if (exceedsDepth(value)) reportError(findings, 'exceeded max depth');
-    return value;
-  }
+  if (schema.type === 'any') return value;
   if (schema.type === 'object' && schema.unknown === undefined)
     return value === null ? value : decodeValue(schema, value, fieldPath, findings);
   if (isMap(value)) {
@@ -164,7 +162,7 @@ function pruneValue(schema: Schema, value: unknown, fieldPath: FieldPath | undef
   if (!Array.isArray(value)) return value;
   const keepsUnknown =
     schema.type === 'object' ? schema.unknown === 'keep' : schema.type === 'map' && schema.keepsUnknown;
-  if (keepsUnknown) return pruneValue(any, value, fieldPath, findings);
+  if (keepsUnknown) return value;
   return pruneList(schema.type === 'list' ? schema.items : noFields, value as unknown[], fieldPath, findings);
 }
 
@@ -212,7 +210,7 @@ function hasObjectMeta(schema: ObjectSchema): boolean {
 function checkEmbeddedType(value: JsonMap, fieldPath: FieldPath | undefined, findings: DecodeErrors): void {
   for (const key of ['apiVersion', 'kind']) {
     const item = getOwn(value, key);
-    if (item === undefined || typeof item === 'string') continue;
+    if (item === undefined || typeof item === 'string' || findings.errors.length > 0) continue;
     reportError(findings, formatFieldError(fieldInvalid(formatFieldPath(fieldPath, key), item, 'must be a string')));
   }
 }

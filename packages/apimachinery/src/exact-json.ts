@@ -5,7 +5,7 @@
  * - parseRoundedJson() returns numbers and remembers the exact values. Clients use it, because controllers calculate
  *   with these fields, and a calculation that mixes bigints and numbers throws.
  */
-import { getOwn, setOwn } from './json.ts';
+import { getOwn, setOwn, type JsonMap } from './json.ts';
 
 /** JSON.rawJSON(), which TypeScript's types lack. It is needed to write numbers without quotes and without rounding. */
 interface WithRawJson {
@@ -27,7 +27,50 @@ const LARGE_DIGITS = 16;
 
 /** Parses JSON without rounding. Integers beyond 2^53 become bigints, which JSON.stringify() writes in full. */
 export function parseExactJson(text: string): unknown {
-  return mayHaveLargeInteger(text) ? JSON.parse(text, reviveExact) : JSON.parse(text);
+  const value: unknown = JSON.parse(text);
+  if (!mayHaveLargeInteger(text)) return value;
+  // A reviver would take seconds for a million values. A second parse, with the large integers in quotes, is faster.
+  const root = [value];
+  const pairs: [rounded: JsonMap, quoted: JsonMap][] = [
+    [root as never, [JSON.parse(quoteLargeIntegers(text))] as never],
+  ];
+  for (let pair = pairs.pop(); pair !== undefined; pair = pairs.pop()) {
+    const [rounded, quoted] = pair;
+    for (const key of Array.isArray(rounded) ? rounded.keys() : Object.keys(rounded)) {
+      const [part, twin] = [rounded[key], quoted[key]];
+      if (typeof part === 'number' && typeof twin === 'string') rounded[key] = jsonInteger(BigInt(twin));
+      else if (typeof part === 'object' && part !== null) pairs.push([part as JsonMap, twin as JsonMap]);
+    }
+  }
+  return root[0];
+}
+
+/** Puts the integers with 16 to 19 digits in valid JSON text in quotes. */
+function quoteLargeIntegers(text: string): string {
+  const pattern = /"|(?<![\d.eE+-])-?\d{16,19}(?![\d.eE])/g;
+  let quoted = '';
+  let from = 0;
+  for (let found = pattern.exec(text); found !== null; found = pattern.exec(text)) {
+    if (found[0] === '"') pattern.lastIndex = endOfString(text, found.index) + 1;
+    else {
+      quoted += `${text.slice(from, found.index)}"${found[0]}"`;
+      from = pattern.lastIndex;
+    }
+  }
+  return quoted + text.slice(from);
+}
+
+/** Returns the index of the closing quote of a string in JSON text. */
+export function endOfString(text: string, start: number): number {
+  let end = text.indexOf('"', start + 1);
+  while (end >= 0 && isEscaped(text, end)) end = text.indexOf('"', end + 1);
+  return end < 0 ? text.length : end;
+}
+
+function isEscaped(text: string, position: number): boolean {
+  let backslashes = 0;
+  while (text.charCodeAt(position - 1 - backslashes) === 0x5c) backslashes++;
+  return backslashes % 2 === 1;
 }
 
 /** Parses JSON with rounded numbers. stringifyRoundedJson() restores the exact value of each unchanged number. */
@@ -78,13 +121,14 @@ function isDigit(code: number): boolean {
   return code >= 0x30 && code <= 0x39;
 }
 
-function reviveExact(_key: string, value: unknown, { source = '' }: { source?: string } = {}): unknown {
+function reviveRounded(
+  this: WithExactFields,
+  key: string,
+  value: unknown,
+  { source = '' }: { source?: string } = {},
+): unknown {
   if (typeof value !== 'number' || Number.isSafeInteger(value) || !/^-?\d{1,19}$/.test(source)) return value;
-  return jsonInteger(BigInt(source));
-}
-
-function reviveRounded(this: WithExactFields, key: string, value: unknown, context?: { source?: string }): unknown {
-  const exact = reviveExact(key, value, context);
+  const exact = jsonInteger(BigInt(source));
   if (typeof exact === 'bigint') setOwn((this[exactFields] ??= {}), key, exact);
   return value;
 }

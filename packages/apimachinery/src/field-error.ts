@@ -1,3 +1,5 @@
+import { shortenText, shortenValue } from './shorten.ts';
+
 /** A validation error for one field. The types are the reasons of metav1.StatusCause. */
 export interface FieldError {
   type:
@@ -14,6 +16,24 @@ export interface FieldError {
   field: string;
   detail: string;
   badValue?: unknown;
+}
+
+/** Maximum number of errors in one response. */
+export const maxFieldErrors = 100;
+/** Maximum lengths of the parts of one message. Longer parts are cut. */
+const maxValueLength = 4 * 1024;
+const maxDetailLength = 8 * 1024;
+
+/**
+ * Collects the errors of validators. It stops them after one error more than a response can contain, so that
+ * `invalid()` can report that there are more.
+ */
+export function firstFieldErrors(...validators: Iterable<FieldError>[]): FieldError[] {
+  const errors: FieldError[] = [];
+  for (const validator of validators) {
+    for (const error of validator) if (errors.push(error) > maxFieldErrors) return errors;
+  }
+  return errors;
 }
 
 const errorTitles: Readonly<Record<FieldError['type'], string>> = {
@@ -67,7 +87,11 @@ export const omittedValue = Symbol('omitted');
 
 /** Formats the full message, such as `spec.x: Invalid value: "y": detail`. */
 export function formatFieldError(error: FieldError): string {
-  return `${error.field}: ${formatFieldErrorBody(error)}`;
+  return `${formatErrorPath(error)}: ${formatFieldErrorBody(error)}`;
+}
+
+export function formatErrorPath({ field }: FieldError): string {
+  return shortenText(field, maxValueLength);
 }
 
 /** Formats the message without the field path, as in the causes of a Status. */
@@ -75,12 +99,12 @@ export function formatFieldErrorBody(error: FieldError): string {
   let text = errorTitles[error.type];
   if (!typesWithoutValue.has(error.type) && error.badValue !== omittedValue)
     text += `: ${formatBadValue(error.badValue)}`;
-  return error.detail === '' ? text : `${text}: ${error.detail}`;
+  return error.detail === '' ? text : `${text}: ${shortenText(error.detail, maxDetailLength)}`;
 }
 
 function formatBadValue(value: unknown): string {
   if (value === undefined || value === null) return 'null';
-  const text = JSON.stringify(value, sortMap);
+  const text = shortenText(JSON.stringify(shortenValue(value, maxValueLength), sortMap), maxValueLength);
   return typeof value === 'object' ? escapeLikeGo(text) : text;
 }
 

@@ -1,3 +1,4 @@
+import { maxSelectorTerms } from './label-selector-parser.ts';
 import { badRequest } from './status.ts';
 
 /** One term of a field selector. */
@@ -16,6 +17,8 @@ export function parseFieldSelector(text: string): FieldRequirement[] {
   const requirements: FieldRequirement[] = [];
   for (const term of splitTerms(text)) {
     if (term === '') continue;
+    if (requirements.length === maxSelectorTerms)
+      throw badRequest(`a selector may have at most ${maxSelectorTerms} requirements`);
     const split = splitTerm(term);
     if (split === undefined) throw badRequest(`invalid selector: '${text}'; can't understand '${term}'`);
     requirements.push({ ...split, value: unescapeValue(split.value) });

@@ -1,8 +1,6 @@
-export { clone, deepEqual, semanticEqual } from './json.ts';
+export { clone, deepEqual, semanticEqual, type UnequalParts } from './json.ts';
 export { decode, type Decoded } from './decode.ts';
 export { decodeFailureMessage, strictFailureMessage } from './decode-errors.ts';
-export { checkDepth, exceedsDepth, maxJsonDepth } from './json.ts';
-export { findDuplicateFields } from './duplicate-fields.ts';
 export {
   exactInteger,
   isNumeric,
@@ -11,6 +9,10 @@ export {
   parseRoundedJson,
   stringifyRoundedJson,
 } from './exact-json.ts';
+export * from './depth.ts';
+export * from './field-count.ts';
+export { shortenText, shortenValue } from './shorten.ts';
+export { findDuplicateFields, findUnknownAndDuplicateFields } from './duplicate-fields.ts';
 export * from './field-error.ts';
 export { formatGoType, formatGoValue } from './go-format.ts';
 export {
@@ -41,3 +43,4 @@ export * from './schema.ts';
 export * from './status.ts';
 export { createStrategicPatch, createThreeWayPatch } from './patch/three-way-patch.ts';
 export { strategicMergePatch } from './patch/strategic-merge-patch.ts';
+export { runAtOnce, type Steps } from './steps.ts';

@@ -1,5 +1,3 @@
-import { badRequest } from './status.ts';
-
 /**
  * Reads a value from a JSON object. The keys of objects from clients can be `__proto__`, `constructor` or `toString`.
  * getOwn() and setOwn() treat them as data: inherited properties are ignored, and prototypes are never changed.
@@ -69,17 +67,28 @@ function cloneValue(value: unknown): unknown {
   return object;
 }
 
-/** Compares JSON data. A key with the value undefined equals an absent key, but an empty list or map does not. */
-export function deepEqual(a: unknown, b: unknown): boolean {
+/**
+ * Compares JSON data. A key with the value undefined equals an absent key, but an empty list or map does not.
+ * @param unequal remembers the lists and maps that differ. A caller that compares two values and then their parts
+ * passes the same map each time. Otherwise the innermost parts would be compared once for each level above them.
+ */
+export function deepEqual(a: unknown, b: unknown, unequal?: UnequalParts): boolean {
   if (a === b) return true;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return equalNumbers(a, b);
-  if (Array.isArray(a)) {
-    if (!Array.isArray(b) || a.length !== b.length) return false;
-    for (let i = 0; i < a.length; i++) if (!deepEqual(a[i], b[i])) return false;
-    return true;
-  }
-  if (Array.isArray(b)) return false;
-  return equalMaps(a as Record<string, unknown>, b as Record<string, unknown>);
+  if (unequal?.get(a) === b) return false;
+  const isEqual = Array.isArray(a)
+    ? Array.isArray(b) && equalLists(a, b, unequal)
+    : !Array.isArray(b) && equalMaps(a as JsonMap, b as JsonMap, unequal);
+  if (!isEqual) unequal?.set(a, b);
+  return isEqual;
+}
+
+export type UnequalParts = Map<object, object>;
+
+function equalLists(a: unknown[], b: unknown[], unequal: UnequalParts | undefined): boolean {
+  if (a.length !== b.length) return false;
+  for (let i = 0; i < a.length; i++) if (!deepEqual(a[i], b[i], unequal)) return false;
+  return true;
 }
 
 /** A large number such as 1e18 equals the bigint that parseExactJson() returns for its JSON. */
@@ -88,13 +97,13 @@ function equalNumbers(a: unknown, b: unknown): boolean {
   return typeof b === 'bigint' ? equalNumbers(b, a) : Number.isNaN(a) && Number.isNaN(b);
 }
 
-function equalMaps(a: Record<string, unknown>, b: Record<string, unknown>): boolean {
+function equalMaps(a: JsonMap, b: JsonMap, unequal: UnequalParts | undefined): boolean {
   let count = 0;
   for (const key in a) {
     const value = a[key];
     if (value === undefined) continue;
     count++;
-    if (!Object.hasOwn(b, key) || !deepEqual(value, b[key])) return false;
+    if (!Object.hasOwn(b, key) || !deepEqual(value, b[key], unequal)) return false;
   }
   for (const key in b) if (b[key] !== undefined) count--;
   return count === 0;
@@ -115,33 +124,4 @@ function withoutEmptyValues(value: unknown): unknown {
     if (object[key] !== undefined) hasValue = true;
   }
   return hasValue ? object : undefined;
-}
-
-/**
- * Maximum nesting depth of JSON data from clients. Deeper data is rejected, because the functions that process it are
- * recursive and could exhaust the stack.
- */
-export const maxJsonDepth = 1000;
-
-/**
- * Rejects data beyond the maximum depth.
- * @throws StatusError 400
- */
-export function checkDepth(value: unknown, limit = maxJsonDepth): void {
-  if (exceedsDepth(value, limit)) throw badRequest('exceeded max depth');
-}
-
-export function exceedsDepth(value: unknown, limit = maxJsonDepth): boolean {
-  let level: object[] = typeof value === 'object' && value !== null ? [value] : [];
-  for (let depth = 0; level.length > 0; depth++) {
-    if (depth >= limit) return true;
-    const next: object[] = [];
-    for (const item of level) {
-      for (const inner of Array.isArray(item) ? (item as unknown[]) : Object.values(item)) {
-        if (typeof inner === 'object' && inner !== null) next.push(inner);
-      }
-    }
-    level = next;
-  }
-  return false;
 }

@@ -7,6 +7,9 @@ export interface LabelRequirement {
   values: string[];
 }
 
+/** Maximum number of requirements in the text of a selector. A watch checks all of them for each event. */
+export const maxSelectorTerms = 1_000;
+
 export function isIntegerText(text: string): boolean {
   return text.length <= 20 && /^[-+]?[0-9]+$/.test(text) && !text.startsWith('+');
 }
@@ -49,8 +52,7 @@ interface Token {
   text: string;
 }
 const selectorSymbols: ReadonlySet<string> = new Set([')', ',', '!', '==', '=', '>', '<', '!=', '(']);
-const symbolCharacter = /[=!(),<>]/;
-const whitespace = /[ \t\r\n]/;
+const tokenPattern = /[=!]=|[=!(),<>]|[^=!(),<> \t\r\n]+/g;
 
 class SelectorError extends Error {}
 
@@ -68,39 +70,15 @@ export function parseLabelRequirements(text: string): LabelRequirement[] | strin
   }
 }
 
-function tokenize(text: string): Token[] {
-  const tokens: Token[] = [];
-  let position = 0;
-  while (position < text.length) {
-    const char = text.charAt(position);
-    if (whitespace.test(char)) {
-      position++;
-      continue;
-    }
-    const start = position;
-    if (symbolCharacter.test(char)) {
-      position++;
-      if (selectorSymbols.has(text.slice(start, position + 1)) && position < text.length) position++;
-      const symbol = text.slice(start, position);
-      tokens.push({ kind: symbol as TokenKind, text: symbol });
-      continue;
-    }
-    while (
-      position < text.length &&
-      !symbolCharacter.test(text.charAt(position)) &&
-      !whitespace.test(text.charAt(position))
-    )
-      position++;
-    tokens.push({ kind: 'identifier', text: text.slice(start, position) });
-  }
-  tokens.push({ kind: 'end', text: '' });
-  return tokens;
+function* tokenize(text: string): Generator<Token, undefined> {
+  for (const [token] of text.matchAll(tokenPattern))
+    yield { kind: selectorSymbols.has(token) ? (token as TokenKind) : 'identifier', text: token };
 }
 
 class Parser {
-  readonly #tokens: Token[];
-  #position = 0;
-  constructor(tokens: Token[]) {
+  readonly #tokens: Iterator<Token, undefined>;
+  #token: Token | undefined;
+  constructor(tokens: Iterator<Token, undefined>) {
     this.#tokens = tokens;
   }
 
@@ -112,7 +90,8 @@ class Parser {
       if (token.kind !== 'identifier' && token.kind !== '!') {
         throw new SelectorError(`found '${token.text}', expected: !, identifier, or 'end of string'`);
       }
-      requirements.push(this.#requirement());
+      if (requirements.push(this.#requirement()) > maxSelectorTerms)
+        throw new SelectorError(`a selector may have at most ${maxSelectorTerms} requirements`);
       const next = this.#next();
       if (next.kind === 'end') return requirements;
       if (next.kind !== ',') throw new SelectorError(`found '${next.text}', expected: ',' or 'end of string'`);
@@ -197,12 +176,12 @@ class Parser {
   }
 
   #peek(): Token {
-    return this.#tokens[this.#position] ?? { kind: 'end', text: '' };
+    return (this.#token ??= this.#tokens.next().value ?? { kind: 'end', text: '' });
   }
 
   #next(): Token {
     const token = this.#peek();
-    this.#position++;
+    this.#token = undefined;
     return token;
   }
 }

@@ -29,10 +29,10 @@ function matchesRequirement(requirement: LabelRequirement, labels: Labels | unde
     case 'in':
     case '=':
     case '==':
-      return value !== undefined && requirement.values.includes(value);
+      return value !== undefined && contains(requirement.values, value);
     case 'notin':
     case '!=':
-      return value === undefined || !requirement.values.includes(value);
+      return value === undefined || !contains(requirement.values, value);
     case 'exists':
       return value !== undefined;
     case '!':
@@ -41,6 +41,15 @@ function matchesRequirement(requirement: LabelRequirement, labels: Labels | unde
     case 'lt':
       return matchesIntegerComparison(value, requirement);
   }
+}
+
+/** The long lists of values as sets. A selector is matched with many objects. */
+const valueSets = new WeakMap<readonly string[], ReadonlySet<string>>();
+
+function contains(values: readonly string[], value: string): boolean {
+  if (values.length <= 32) return values.includes(value);
+  if (!valueSets.has(values)) valueSets.set(values, new Set(values));
+  return valueSets.get(values)!.has(value);
 }
 
 function matchesIntegerComparison(value: string | undefined, requirement: LabelRequirement): boolean {

@@ -53,7 +53,8 @@ function cacheQuantity(text: string, quantity: Quantity): void {
 }
 
 function parseUncached(text: string): Quantity | string {
-  const match = /^([+-]?)([0-9]*)(?:\.([0-9]*))?([eEinumkKMGTP]*[-+]?[0-9]*)$/.exec(text);
+  // Without the lookahead, the suffix would be tried at each digit of an invalid text.
+  const match = /^([+-]?)([0-9]*)(?:\.([0-9]*))?(?![0-9])([eEinumkKMGTP]*[-+]?[0-9]*)$/.exec(text);
   if (match === null) return quantityFormatMessage;
   const [, sign = '', whole = '', fraction = '', suffix = ''] = match;
   if (whole === '' && fraction === '') return quantityFormatMessage;
@@ -61,7 +62,7 @@ function parseUncached(text: string): Quantity | string {
   if (scale === undefined) return invalidSuffixMessage;
   // Numbers with more digits exceed the maximum or the precision of quantities with any suffix.
   if (whole.length > 4096 || fraction.length > 4096) return invalidNumberMessage;
-  const magnitude = toNano(BigInt(whole + fraction), fraction.length, scale);
+  const magnitude = toNano((whole + fraction).replace(/^0+/, ''), fraction.length, scale);
   return { nano: sign === '-' ? -magnitude : magnitude, format: scale.format };
 }
 
@@ -80,12 +81,13 @@ function scaleOf(suffix: string): QuantityScale | undefined {
   return exponent === undefined ? undefined : { format: 'DecimalExponent', base2: 0, base10: Number(exponent) };
 }
 
-function toNano(digits: bigint, fractionDigits: number, scale: QuantityScale): bigint {
-  if (digits === 0n) return 0n;
+function toNano(digits: string, fractionDigits: number, scale: QuantityScale): bigint {
+  if (digits === '') return 0n;
   const shift = scale.base10 - fractionDigits + 9;
-  if (shift > 8300) return maxNano;
-  if (shift < -8300) return 1n;
-  const numerator = (digits << BigInt(scale.base2)) * (shift > 0 ? 10n ** BigInt(shift) : 1n);
+  // Large powers take long. The maximum has 28 digits, and a binary suffix adds at most 19.
+  if (digits.length + shift > 28) return maxNano;
+  if (digits.length + shift < -19) return 1n;
+  const numerator = (BigInt(digits) << BigInt(scale.base2)) * (shift > 0 ? 10n ** BigInt(shift) : 1n);
   const nano = shift >= 0 ? numerator : divideUp(numerator, 10n ** BigInt(-shift));
   return nano > maxNano ? maxNano : nano;
 }

@@ -1,4 +1,5 @@
-import { formatFieldErrorBody, formatFieldErrors, type FieldError } from './field-error.ts';
+import { formatErrorPath, formatFieldErrorBody, maxFieldErrors, type FieldError } from './field-error.ts';
+import { shortenText } from './shorten.ts';
 
 export interface StatusCause {
   reason?: string | undefined;
@@ -49,13 +50,17 @@ export class StatusError extends Error {
   }
 }
 
+/** Messages repeat the input of clients, so their length and that of the name in them have limits. */
+const maxMessageLength = 64 * 1024;
+const maxNameLength = 1024;
+
 export function statusError(code: number, reason: string, message: string, details?: StatusDetails): StatusError {
   return new StatusError({
     kind: 'Status',
     apiVersion: 'v1',
     metadata: {},
     status: 'Failure',
-    message,
+    message: shortenText(message, maxMessageLength),
     reason,
     details,
     code,
@@ -99,14 +104,15 @@ export function conflict(resource: GroupResource, name: string, why: string): St
 export const optimisticLockMessage =
   'the object has been modified; please apply your changes to the latest version and try again';
 
-export function invalid(kind: GroupKind, name: string, errors: readonly FieldError[]): StatusError {
+/** Creates the 422 response for an invalid object. It contains only the first errors if there are many. */
+export function invalid(kind: GroupKind, fullName: string, errors: readonly FieldError[]): StatusError {
+  const name = shortenText(fullName, maxNameLength);
   const subject = `${formatGroupResource({ group: kind.group, resource: kind.kind })} ${JSON.stringify(name)} is invalid`;
-  const message = errors.length === 0 ? subject : `${subject}: ${formatFieldErrors(errors)}`;
-  const causes = errors.map((error) => ({
-    reason: error.type,
-    message: formatFieldErrorBody(error),
-    field: error.field,
-  }));
+  const causes = firstCauses(errors);
+  const texts = [...new Set(causes.map(({ field, message }) => `${field}: ${message}`))];
+  if (causes.length < errors.length) texts.push('and more errors');
+  const message =
+    texts.length === 0 ? subject : `${subject}: ${texts.length === 1 ? texts[0] : `[${texts.join(', ')}]`}`;
   const details = {
     ...(name === '' ? {} : { name }),
     ...groupDetails(kind.group),
@@ -114,6 +120,18 @@ export function invalid(kind: GroupKind, name: string, errors: readonly FieldErr
     causes,
   };
   return statusError(422, 'Invalid', message, details);
+}
+
+function firstCauses(errors: readonly FieldError[]): StatusCause[] {
+  const causes: StatusCause[] = [];
+  let length = 0;
+  for (const error of errors) {
+    const cause = { reason: error.type, message: formatFieldErrorBody(error), field: formatErrorPath(error) };
+    causes.push(cause);
+    length += cause.field.length + cause.message.length;
+    if (causes.length === maxFieldErrors || length > maxMessageLength / 2) break;
+  }
+  return causes;
 }
 
 export function badRequest(message: string): StatusError {
@@ -213,7 +231,7 @@ function hasReason(error: unknown, reason: string): boolean {
 
 function resourceDetails(resource: GroupResource, name?: string): StatusDetails {
   return {
-    ...(name === undefined || name === '' ? {} : { name }),
+    ...(name === undefined || name === '' ? {} : { name: shortenText(name, maxNameLength) }),
     ...groupDetails(resource.group),
     kind: resource.resource,
   };

@@ -1,3 +1,4 @@
+import { pauseIfBlocking } from '../cache/turns.ts';
 import type { Served } from '../registry/served.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin.ts';
 
@@ -15,6 +16,7 @@ const chains = new WeakMap<Served, Chain>();
 /** Runs the mutating plugins, before the object is validated. */
 export async function mutate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
   const { mutating } = chainOf(registry, request.served);
+  await pauseIfBlocking();
   for (const ask of mutating) {
     const waiting = ask(request, registry);
     if (waiting !== undefined) await waiting;
@@ -26,6 +28,7 @@ export async function mutate(registry: ServerRegistry, request: AdmissionRequest
 
 /** Runs the validating plugins, after the object was validated. */
 export async function validate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
+  await pauseIfBlocking();
   for (const ask of chainOf(registry, request.served).validating) {
     const waiting = ask(request, registry);
     if (waiting !== undefined) await waiting;

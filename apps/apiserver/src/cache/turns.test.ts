@@ -1,5 +1,6 @@
+import type { Steps } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { afterRequestBurst, isRequestTimeUsedUp, isTurnOver, joinRequestGroup, nextTurn } from './turns.ts';
+import { afterRequestBurst, isRequestTimeUsedUp, isTurnOver, joinRequestGroup, nextTurn, runInTurns } from './turns.ts';
 
 /** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
 let nowMs = 0;
@@ -82,4 +83,19 @@ test('a request does not join a group that has started already', async () => {
   const second = joinRequestGroup();
   expect(second).not.toBe(first);
   await second;
+});
+
+test('the event loop runs between the long steps of several tasks, and all of them finish', async () => {
+  const events: string[] = [];
+  function* steps(name: string): Steps<string> {
+    for (let i = 0; i < 2; i++) {
+      events.push('step');
+      setImmediate(() => events.push('other'));
+      nowMs += 60;
+      yield;
+    }
+    return name;
+  }
+  expect(await Promise.all([runInTurns(steps('a')), runInTurns(steps('b'))])).toEqual(['a', 'b']);
+  expect(events.join(' ')).toBe('step other '.repeat(4).trim());
 });

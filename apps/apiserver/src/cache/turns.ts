@@ -1,3 +1,5 @@
+import type { Steps } from '@wherry/apimachinery';
+
 /**
  * Maximum time that all long tasks together may run in one iteration of the event loop. Between iterations, Node
  * handles connections and timers, such as the heartbeats of the store. Tasks must not use setImmediate() for this: Node
@@ -28,9 +30,76 @@ export function nextTurn(): Promise<void> {
 
 function begin(): void {
   sliceEndsMs = performance.now() + SLICE_MS;
+  isBlocking();
   const first = waiting.shift()!;
   if (waiting.length > 0) setImmediate(begin);
   first();
+}
+
+/**
+ * Some steps of a write cannot be interrupted, and take hundreds of milliseconds for the largest objects. After
+ * BLOCKING_MS of such steps, the next one waits half as long as they took. One iteration of the event loop would not be enough,
+ * because a health check on a new connection needs several.
+ */
+const BLOCKING_MS = 50;
+const MAX_REST_MS = 1_000;
+
+let stepsSinceMs: number | undefined;
+const paused: (() => void)[] = [];
+let isResuming = false;
+
+function isBlocking(): boolean {
+  const now = performance.now();
+  if (stepsSinceMs !== undefined) return now - stepsSinceMs > BLOCKING_MS;
+  stepsSinceMs = now;
+  setImmediate(() => (stepsSinceMs = undefined));
+  return false;
+}
+
+/**
+ * Call this before a step whose time depends on the size of an object. It returns a promise if earlier steps have
+ * blocked the event loop. Paused tasks continue in the order of their calls.
+ */
+export function pauseIfBlocking(): Promise<void> | undefined {
+  return isBlocking() ? pause() : undefined;
+}
+
+/** Waits until the paused tasks have had their turn. */
+export function pause(): Promise<void> {
+  return new Promise((resolve) => {
+    paused.push(resolve);
+    if (!isResuming) resumeAfterRest(stepsSinceMs ?? performance.now());
+  });
+}
+
+function resumeAfterRest(startMs: number): void {
+  isResuming = true;
+  setImmediate(() => {
+    const blockedMs = performance.now() - startMs;
+    setTimeout(resumePaused, blockedMs > BLOCKING_MS ? Math.min(blockedMs / 2, MAX_REST_MS) : 0);
+  });
+}
+
+/** Continues paused tasks until their steps block the event loop again. */
+function resumePaused(): void {
+  isBlocking();
+  paused.shift()!();
+  // The step of this task runs before the callback of queueMicrotask().
+  queueMicrotask(() => {
+    if (paused.length === 0) isResuming = false;
+    else if (isBlocking()) resumeAfterRest(stepsSinceMs!);
+    else resumePaused();
+  });
+}
+
+/** Runs the steps of a computation, and lets other requests run between them if they take long. */
+export async function runInTurns<T>(steps: Steps<T>): Promise<T> {
+  for (;;) {
+    const waiting = pauseIfBlocking();
+    if (waiting !== undefined) await waiting;
+    const { done, value } = steps.next();
+    if (done) return value;
+  }
 }
 
 /**

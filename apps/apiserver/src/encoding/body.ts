@@ -6,8 +6,11 @@ import {
   StatusError,
   unsupportedMediaType,
   type ObjectSchema,
+  type Schema,
 } from '@wherry/apimachinery';
+import { pauseIfBlocking } from '../cache/turns.ts';
 import type { RequestContext } from '../request/context.ts';
+import { chargeFields } from '../request/field-budget.ts';
 import { jsonSyntaxError } from './json-error.ts';
 
 const protobuf = 'application/vnd.kubernetes.protobuf';
@@ -31,19 +34,29 @@ export function requestMediaType(context: RequestContext): string {
  * Parses the request body. The value of an empty body is undefined. Throws 415 for unsupported media types and 400 for
  * invalid data.
  * @param schema the schema of the expected object
- * @param findDuplicates reports duplicate keys in JSON
  */
-export async function parseBody(
-  context: RequestContext,
-  schema: ObjectSchema,
-  findDuplicates = false,
-): Promise<ParsedBody> {
-  const parsed = await parse(context, schema, findDuplicates);
-  if (parsed.value !== undefined) context.audit?.sent(parsed.value);
+export async function parseBody(context: RequestContext, schema: ObjectSchema): Promise<ParsedBody> {
+  const parsed = await parseUncountedBody(context, schema, false);
+  acceptBody(context, schema, parsed.value);
   return parsed;
 }
 
-async function parse(context: RequestContext, schema: ObjectSchema, findDuplicates: boolean): Promise<ParsedBody> {
+/** Checks the number of fields in a parsed body, and records the body for the audit log. */
+export function acceptBody(context: RequestContext, schema: Schema, value: unknown): void {
+  chargeFields(context, schema, value);
+  if (value !== undefined) context.audit?.sent(value);
+}
+
+/**
+ * Like parseBody(), but the caller must call acceptBody().
+ * @param findDuplicates reports duplicate keys in JSON
+ */
+export async function parseUncountedBody(
+  context: RequestContext,
+  schema: ObjectSchema,
+  findDuplicates: boolean,
+): Promise<ParsedBody> {
+  await pauseIfBlocking();
   const type = requestMediaType(context);
   const body = context.body;
   if (body === undefined || body.length === 0) return { value: undefined, duplicates: [] };
@@ -64,9 +77,11 @@ async function parse(context: RequestContext, schema: ObjectSchema, findDuplicat
 /** Parses a protobuf body, which Go clients send for built-in kinds. The decoder is loaded on first use. */
 async function parseProtobuf(body: Buffer, schema: ObjectSchema): Promise<unknown> {
   const { decodeProtobufEnvelope, decodeProtobufMessage } = await import('./protobuf/decode.ts');
+  await pauseIfBlocking();
   try {
     const { apiVersion, kind, raw } = decodeProtobufEnvelope(body);
     const object = decodeProtobufMessage(schema, raw);
+    checkDepth(object);
     return { ...object, ...(kind === '' ? {} : { kind }), ...(apiVersion === '' ? {} : { apiVersion }) };
   } catch (error) {
     throw badRequest(`the object provided is unrecognized (must be of type protobuf): ${(error as Error).message}`);
@@ -109,6 +124,7 @@ export async function parseYamlBody(body: Buffer): Promise<ParsedBody> {
     }
   }
   const { readYaml } = await import('./read-yaml.ts');
+  await pauseIfBlocking();
   return readYaml(body.toString());
 }
 

@@ -1,6 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseExactJson } from '@wherry/apimachinery';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
+import { pauseIfBlocking } from '../cache/turns.ts';
 import type { Answer } from '../request/context.ts';
 import {
   jsonMediaType,
@@ -46,6 +47,7 @@ async function reencode(
   { mediaType }: NegotiatedFormat,
 ): Promise<EncodableAnswer> {
   if (!text.startsWith('{')) return answer;
+  await pauseIfBlocking();
   const value = parseExactJson(text) as { kind?: unknown; apiVersion?: unknown };
   const { kind, apiVersion } = value;
   if (typeof kind !== 'string' || typeof apiVersion !== 'string') return answer;
@@ -82,10 +84,15 @@ function* buffersOf(pieces: Iterable<BodyPiece>): Iterable<Buffer> {
   for (const piece of pieces) yield Buffer.isBuffer(piece) ? piece : joinBodyPieces([piece]);
 }
 
+/** Larger bodies are indented while they are sent, so that other requests can run in between. */
+const SMALL_BODY_BYTES = 64 * 1024;
+
 function indent(answer: EncodableAnswer): EncodableAnswer {
   const { body } = answer;
   if (typeof body === 'string' || Buffer.isBuffer(body)) {
-    return { ...answer, body: Buffer.concat([...indentJson([Buffer.from(body)])]) };
+    const pieces = indentJson([Buffer.from(body)]);
+    if (body.length <= SMALL_BODY_BYTES) return { ...answer, body: Buffer.concat([...pieces]) };
+    return { ...answer, body: pieces, length: undefined, gzip: undefined };
   }
   return { ...answer, body: indentJson(buffersOf(body)), length: undefined, gzip: undefined };
 }

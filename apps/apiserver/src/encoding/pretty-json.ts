@@ -7,6 +7,13 @@ const space = 0x20;
 const opens = new Set([0x7b, 0x5b]);
 const closes = new Set([0x7d, 0x5d]);
 
+/** Deeper levels are not indented further. Otherwise a megabyte of deeply nested data would become a gigabyte. */
+const MAX_LEVEL = 64;
+const lines = Array.from({ length: MAX_LEVEL + 1 }, (_, level) => Buffer.from(`\n${'  '.repeat(level)}`));
+const oneSpace = Buffer.of(space);
+/** The number of bytes that are indented in one step. */
+const STEP_BYTES = 8 * 1024;
+
 /** Indents JSON that arrives in several pieces, for the query parameter `pretty`. */
 export class PrettyJson {
   #depth = 0;
@@ -43,7 +50,7 @@ export class PrettyJson {
         this.#depth++;
         this.#opened = true;
       } else if (byte === comma || byte === colon) {
-        out.push(piece.subarray(from, at + 1), byte === comma ? this.#line() : Buffer.of(space));
+        out.push(piece.subarray(from, at + 1), byte === comma ? this.#line() : oneSpace);
         from = at + 1;
       }
     }
@@ -52,11 +59,12 @@ export class PrettyJson {
   }
 
   #line(): Buffer {
-    return Buffer.from(`\n${'  '.repeat(this.#depth)}`);
+    return lines[Math.min(this.#depth, MAX_LEVEL)]!;
   }
 }
 
 export function* indentJson(pieces: Iterable<Buffer>): Iterable<Buffer> {
   const pretty = new PrettyJson();
-  for (const piece of pieces) yield pretty.write(piece);
+  for (const piece of pieces)
+    for (let at = 0; at < piece.length; at += STEP_BYTES) yield pretty.write(piece.subarray(at, at + STEP_BYTES));
 }

@@ -4,7 +4,7 @@ const words = /^(?:true|false|yes|no|on|off|y|n|null|nan|inf)$/i;
 
 /** Converts JSON data to YAML in upstream's format. Keys are sorted. The result ends with a line break. */
 export function toYaml(value: unknown): string {
-  return `${block(value, '').replace(/^[\n ]/, '')}\n`;
+  return `${new YamlWriter().value(value, '')}\n`;
 }
 
 /**
@@ -17,12 +17,12 @@ export function* listToYaml(list: Readonly<Record<string, unknown>>, items: Iter
     const value = list[key];
     // Objects have the key `items`, and tables have the key `rows`.
     if (!((key === 'items' || key === 'rows') && Array.isArray(value))) {
-      yield `${scalar(key)}:${block(value, '  ')}\n`;
+      yield `${scalar(key)}:${new YamlWriter().field(value, '')}\n`;
       continue;
     }
     let any = false;
     for (const item of items) {
-      yield `${any ? '' : `${key}:\n`}${element(item, '')}\n`;
+      yield `${any ? '' : `${key}:\n`}- ${new YamlWriter().value(item, '  ')}\n`;
       any = true;
     }
     if (!any) yield `${key}: []\n`;
@@ -30,40 +30,52 @@ export function* listToYaml(list: Readonly<Record<string, unknown>>, items: Iter
 }
 
 /**
- * Returns the YAML for the value of a key, or for a whole document. It begins with a space for a scalar, and with a
- * line break for a map or list.
+ * Maximum number of spaces for the indentation of one object. The rest of it is written in flow style, which has none.
+ * Otherwise a megabyte of deeply nested data would become a gigabyte.
  */
-function block(value: unknown, indent: string): string {
-  if (Array.isArray(value)) {
-    if (value.length === 0) return ' []';
-    // As in upstream, lists are not indented below their key.
-    const outer = indent.slice(2);
+const MAX_INDENTATION = 8 * 1024 * 1024;
+
+class YamlWriter {
+  #indentation = 0;
+
+  /** Returns a value without the indentation of its first line. */
+  value(value: unknown, indent: string): string {
+    if (typeof value !== 'object' || value === null) return scalar(value);
+    const keys = Array.isArray(value) ? undefined : Object.keys(value).sort();
+    const count = (keys ?? (value as unknown[])).length;
+    this.#indentation += count * indent.length;
+    if (count === 0 || this.#indentation > MAX_INDENTATION) return escapeForYaml(JSON.stringify(value));
+    const [newLine, inner] = [`\n${indent}`, `${indent}  `];
     let text = '';
-    for (const item of value) text += `\n${element(item, outer)}`;
+    for (let i = 0; i < count; i++) {
+      const key = keys?.[i];
+      if (i > 0) text += newLine;
+      if (key === undefined) text += `- ${this.value((value as unknown[])[i], inner)}`;
+      else text += `${scalar(key)}:${this.field(value[key as keyof object], indent)}`;
+    }
     return text;
   }
-  if (typeof value !== 'object' || value === null) return ` ${scalar(value)}`;
-  const map = value as Readonly<Record<string, unknown>>;
-  const keys = Object.keys(map).sort();
-  if (keys.length === 0) return ' {}';
-  let text = '';
-  for (const key of keys) text += `\n${indent}${scalar(key)}:${block(map[key], `${indent}  `)}`;
-  return text;
-}
 
-function element(item: unknown, indent: string): string {
-  const text = block(item, `${indent}  `);
-  if (!text.startsWith('\n')) return `${indent}-${text}`;
-  // A list within a list is indented.
-  const body = Array.isArray(item) ? text.replaceAll('\n', '\n  ') : text;
-  return `${indent}- ${body.slice(1 + indent.length + 2)}`;
+  /** Returns the text after the colon of a key that has this indentation. */
+  field(value: unknown, indent: string): string {
+    if (typeof value !== 'object' || value === null) return ` ${scalar(value)}`;
+    // As in upstream, lists are not indented below their key.
+    const inner = Array.isArray(value) ? indent : `${indent}  `;
+    const count = Array.isArray(value) ? value.length : Object.keys(value).length;
+    const isFlow = count === 0 || this.#indentation + count * inner.length > MAX_INDENTATION;
+    return `${isFlow ? ' ' : `\n${inner}`}${this.value(value, inner)}`;
+  }
 }
 
 function scalar(value: unknown): string {
   if (typeof value !== 'string') return JSON.stringify(value);
   if (plain.test(value) && !words.test(value)) return value;
-  // YAML accepts JSON strings, except for some characters that are line breaks or not printable in YAML.
-  return JSON.stringify(value).replaceAll(/[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g, escaped);
+  return escapeForYaml(JSON.stringify(value));
+}
+
+/** YAML accepts JSON, except for some characters that are line breaks or not printable in YAML. */
+function escapeForYaml(json: string): string {
+  return json.replaceAll(/[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g, escaped);
 }
 
 function escaped(character: string): string {

@@ -124,7 +124,7 @@ async function* chunksOf(pieces: Iterable<BodyPiece>): AsyncGenerator<Buffer, un
       pending = [];
       size = 0;
     }
-    if (++count % STEP_PIECES === 0 && isTurnOver()) await nextTurn();
+    if ((++count % STEP_PIECES === 0 || size === 0) && isTurnOver()) await nextTurn();
   }
   if (size > 0) yield joinBodyPieces(pending);
   return undefined;
@@ -151,15 +151,22 @@ function acceptsGzip(request: IncomingMessage | undefined): boolean {
  */
 const MAX_LETTERS = 4 * 1024;
 const MAX_LETTERS_EACH = 256;
+/** Later warnings would not fit into MAX_LETTERS. */
+const MAX_WARNINGS = 1_000;
 
 /**
  * Returns the Warning headers of a response, without duplicates and within the limits of clients. Like upstream, omits
  * warnings with control characters, which a header cannot contain. They come from the names of unknown fields.
  */
 export function warningHeaders(warnings: readonly string[]): string[] {
-  let texts = [...new Set(warnings)].filter((text) => text !== '' && !/\p{Cc}/u.test(text));
+  let texts = [...new Set(warnings.slice(0, MAX_WARNINGS))].filter((text) => text !== '' && !/\p{Cc}/u.test(text));
   if (lettersIn(texts) > MAX_LETTERS) {
-    texts = texts.map((text) => Array.from(text).slice(0, MAX_LETTERS_EACH).join(''));
+    // A character has at most two UTF-16 units.
+    texts = texts.map((text) =>
+      Array.from(text.slice(0, 2 * MAX_LETTERS_EACH))
+        .slice(0, MAX_LETTERS_EACH)
+        .join(''),
+    );
     while (lettersIn(texts) > MAX_LETTERS) texts.pop();
   }
   // Node writes one byte for each character of a header, and rejects larger characters.

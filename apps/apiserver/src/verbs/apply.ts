@@ -10,15 +10,18 @@ import {
   StatusError,
   type JsonMap,
   type KubeObject,
+  type Schema,
 } from '@wherry/apimachinery';
 import { authorizeAdditionalVerb } from '../access/authorization/authorizer.ts';
 import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
-import { parseYamlBody } from '../encoding/body.ts';
+import { pauseIfBlocking, runInTurns } from '../cache/turns.ts';
+import { acceptBody, parseYamlBody } from '../encoding/body.ts';
 import { selectView } from '../encoding/views/select-view.ts';
 import { groupResource } from '../registry/object-meta.ts';
 import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
+import { chargeFields } from '../request/field-budget.ts';
 import { booleanParameter } from '../request/query-values.ts';
 import {
   applyObject,
@@ -41,11 +44,11 @@ const ATTEMPTS = 3;
 /** Server-side apply (KEP-555): creates or changes the object. */
 export async function applyPatch(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = selectView(context, served);
-  const config = await readConfiguration(context);
+  const config = await readConfiguration(context, served.resource.schema);
   const { name, namespace, subresource } = context.info;
   const options = applyOptions(context);
   const produce = async (live: KubeObject | undefined): Promise<KubeObject> => {
-    const object = decodeApplied(context, served, await applied(registry, served, live, config, options));
+    const object = await decodeApplied(context, served, await applied(registry, served, live, config, options));
     if (live === undefined) checkNew(served, object, name);
     checkNameAndNamespace(served, object, name, namespace);
     return object;
@@ -78,8 +81,9 @@ function applied(
   live: KubeObject | undefined,
   config: JsonMap,
   options: ApplyOptions,
-): AppliedObject | Promise<AppliedObject> {
-  const work = (convertNow?: ConvertSync) => applyObject(registry, served, live, config, options, convertNow);
+): Promise<AppliedObject> {
+  const work = (convertNow?: ConvertSync) =>
+    runInTurns(applyObject(registry, served, live, config, options, convertNow));
   return served.converter ? withWebhookConversions(work) : work();
 }
 
@@ -115,16 +119,25 @@ function applyOptions(context: RequestContext): ApplyOptions {
   return { ...writeOptionsOf(context), subresource, force: booleanParameter(context.query, 'force') ?? false };
 }
 
-function decodeApplied(context: RequestContext, served: Served, { object, managers }: AppliedObject): KubeObject {
+async function decodeApplied(
+  context: RequestContext,
+  served: Served,
+  { object, managers }: AppliedObject,
+): Promise<KubeObject> {
   const { resource } = served;
   const expected = { kind: resource.kind, apiVersion: apiVersionOf(resource) };
+  chargeFields(context, resource.schema, object);
+  await pauseIfBlocking();
+  const copy = clone(object);
+  await pauseIfBlocking();
   const warnings = context.warnings.length;
-  const decoded = decodeAs(context, resource.schema, expected, clone(object));
+  const decoded = decodeAs(context, resource.schema, expected, copy);
   // These warnings are removed: clients were warned about stored fields when they wrote them, and the configuration
   // itself has been checked.
   context.warnings.length = warnings;
-  setFieldManagers(decoded, managers);
   applyDefaults(resource, decoded);
+  if (resource.custom) chargeFields(context, resource.schema, decoded);
+  setFieldManagers(decoded, managers);
   return decoded;
 }
 
@@ -132,12 +145,13 @@ function decodeApplied(context: RequestContext, served: Served, { object, manage
  * Reads the apply configuration from the body. It is YAML, which includes JSON.
  * @throws {StatusError} 400 if it is malformed
  */
-async function readConfiguration(context: RequestContext): Promise<JsonMap> {
+async function readConfiguration(context: RequestContext, schema: Schema): Promise<JsonMap> {
+  await pauseIfBlocking();
   const body = context.body ?? Buffer.alloc(0);
   const { value, duplicates } = await parseYamlBody(body).catch((error: unknown) => {
     throw error instanceof StatusError ? badRequest(`error decoding YAML: ${error.message}`) : error;
   });
-  context.audit?.sent(value);
+  acceptBody(context, schema, value);
   if (value !== null && value !== undefined && !isMap(value))
     throw badRequest(
       'error decoding YAML: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal into Go value of type map[string]interface {}',
@@ -162,7 +176,7 @@ export async function applyScalePatch(
   path: readonly string[],
   shape: SubresourceShape,
 ): Promise<Entry> {
-  const scale = await readConfiguration(context);
+  const scale = await readConfiguration(context, Scale);
   const scaleVersion = 'autoscaling/v1';
   const [apiVersion, kind] = [scale['apiVersion'] ?? '', scale['kind'] ?? ''].map(String) as [string, string];
   if (apiVersion !== scaleVersion || kind !== 'Scale')
@@ -181,7 +195,7 @@ export async function applyScalePatch(
   const options = applyOptions(context);
   const key = cacheKey(served, namespace, name);
   return updateObject(registry, served, key, name, { ...options, shape, applied: true }, async (live) => {
-    const object = decodeApplied(context, served, await applied(registry, served, live, config, options));
+    const object = await decodeApplied(context, served, await applied(registry, served, live, config, options));
     checkNameAndNamespace(served, object, name, namespace);
     return object;
   });

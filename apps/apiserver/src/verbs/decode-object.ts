@@ -4,15 +4,19 @@ import {
   badRequest,
   decode,
   decodeFailureMessage,
+  findUnknownAndDuplicateFields,
   isMap,
   strictFailureMessage,
   type JsonMap,
   type KubeObject,
   type ObjectSchema,
 } from '@wherry/apimachinery';
-import { parseBody } from '../encoding/body.ts';
+import { pauseIfBlocking } from '../cache/turns.ts';
+import { acceptBody, parseUncountedBody, requestMediaType } from '../encoding/body.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
+import { chargeFields } from '../request/field-budget.ts';
+import { firstErrorsOfLargeObject } from './large-object.ts';
 
 export type FieldValidation = 'Strict' | 'Warn' | 'Ignore';
 
@@ -27,15 +31,18 @@ export function fieldValidationOf(context: RequestContext): FieldValidation {
 export async function decodeObject(context: RequestContext, served: Served): Promise<KubeObject> {
   const validation = fieldValidationOf(context);
   const { resource } = served;
-  const { value, duplicates } = await parseBody(context, resource.schema, validation !== 'Ignore');
-  const object = decodeAs(
-    context,
-    resource.schema,
-    { kind: resource.kind, apiVersion: apiVersionOf(resource) },
-    value,
-    duplicates,
-  );
+  const { value, duplicates } = await parseUncountedBody(context, resource.schema, validation !== 'Ignore');
+  try {
+    acceptBody(context, resource.schema, value);
+  } catch (error) {
+    throw (await firstErrorsOfLargeObject(context, served, value, error)) ?? error;
+  }
+  await pauseIfBlocking();
+  const expected = { kind: resource.kind, apiVersion: apiVersionOf(resource) };
+  const object = decodeAs(context, resource.schema, expected, value, duplicates);
+  await pauseIfBlocking();
   applyDefaults(resource, object);
+  if (resource.custom) chargeFields(context, resource.schema, object);
   return object;
 }
 
@@ -55,7 +62,7 @@ export function decodeAs(
   const version = expected.apiVersion.slice(expected.apiVersion.indexOf('/') + 1);
   const { object, errors, strict } = decode(schema, value);
   if (errors.length > 0) throw badRequest(decodeFailureMessage(expected.kind, version, errors));
-  report(context, expected.kind, version, [...duplicates, ...strict]);
+  report(context, expected.kind, version, inOrderOfBody(context, schema, [...duplicates, ...strict]));
   const decoded = object as unknown as KubeObject;
   decoded.kind = expected.kind;
   decoded.apiVersion = expected.apiVersion;
@@ -70,6 +77,18 @@ export function decodeAs(
 function keepReset(value: JsonMap, object: KubeObject): void {
   const sent = isMap(value['metadata']) ? value['metadata']['managedFields'] : undefined;
   if (Array.isArray(sent) && sent.length === 0) object.metadata.managedFields = [];
+}
+
+/**
+ * Sorts the unknown and duplicate fields of a built-in kind by their positions in a JSON body. For custom resources and
+ * patches, upstream reports the duplicates first.
+ */
+function inOrderOfBody(context: RequestContext, schema: ObjectSchema, findings: string[]): string[] {
+  if (findings.length < 2 || schema.unknown !== undefined || requestMediaType(context) !== 'application/json')
+    return findings;
+  const ordered = findUnknownAndDuplicateFields(String(context.body), schema);
+  // Only the decoder knows the schema of a value that can have several types.
+  return [...new Set([...ordered, ...findings.filter((finding) => finding.startsWith('unknown'))])];
 }
 
 function report(context: RequestContext, kind: string, version: string, findings: readonly string[]): void {

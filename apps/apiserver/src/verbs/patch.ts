@@ -2,7 +2,6 @@ import { apiVersionOf } from '@wherry/api';
 import { applyDefaults } from '@wherry/api/defaults';
 import {
   badRequest,
-  clone,
   fieldInvalid,
   formatGoValue,
   invalid,
@@ -15,10 +14,12 @@ import {
   type KubeObject,
 } from '@wherry/apimachinery';
 import type { ServerRegistry } from '../admission/plugin.ts';
-import { requestMediaType, parseJsonBody } from '../encoding/body.ts';
+import { pauseIfBlocking } from '../cache/turns.ts';
+import { acceptBody, requestMediaType, parseJsonBody } from '../encoding/body.ts';
 import { selectView } from '../encoding/views/select-view.ts';
 import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
+import { chargeFields } from '../request/field-budget.ts';
 import { updateObject } from '../writes/update.ts';
 import { APPLY_PATCH_TYPE, applyPatch } from './apply.ts';
 import { writeOptionsOf } from './create.ts';
@@ -34,7 +35,7 @@ const customPatchTypes = [JSON_PATCH, MERGE_PATCH, APPLY_PATCH_TYPE];
 
 export interface Patch {
   /**
-   * Applies the patch to an object. May change the object.
+   * Applies the patch to a copy of an object.
    * @throws {StatusError} 400, 413 or 422
    */
   apply(document: unknown): unknown;
@@ -53,8 +54,10 @@ export async function patch(context: RequestContext, registry: ServerRegistry, s
   const { name, namespace, subresource } = context.info;
   const { resource } = served;
   let warned = false;
-  const produce = (old: KubeObject): KubeObject => {
-    const patched = given.apply(clone(old));
+  const produce = async (old: KubeObject): Promise<KubeObject> => {
+    const patched = given.apply(old);
+    chargeFields(context, resource.schema, patched);
+    await pauseIfBlocking();
     const before = context.warnings.length;
     const object = decodePatched(context, served, given, patched);
     // A retry would repeat the warnings.
@@ -62,6 +65,7 @@ export async function patch(context: RequestContext, registry: ServerRegistry, s
     warned = true;
     checkNameAndNamespace(served, object, name, namespace);
     applyDefaults(resource, object);
+    if (resource.custom) chargeFields(context, resource.schema, object);
     return object;
   };
   const options = { ...writeOptionsOf(context), subresource };
@@ -108,7 +112,7 @@ function parsePatch(context: RequestContext, served: Served): Patch {
   const type = requestMediaType(context);
   const strict = fieldValidationOf(context) !== 'Ignore';
   const { value, duplicates } = parseJsonBody(context.body ?? Buffer.alloc(0), strict);
-  context.audit?.sent(value);
+  acceptBody(context, served.resource.schema, value);
   if (type === JSON_PATCH) {
     const findings = strict ? [...duplicates, ...unknownInOperations(value)] : [];
     return {

@@ -1,8 +1,9 @@
 import { badRequest, methodNotAllowed, noSuchPath } from '@wherry/apimachinery';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { findServed } from '../registry/registry.ts';
-import type { Served } from '../registry/served.ts';
+import { cacheKey, type Served } from '../registry/served.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
+import { withFieldBudget } from '../request/field-budget.ts';
 import { APPLY_PATCH_TYPE } from './apply.ts';
 import { checkWriteOptions } from './check-options.ts';
 import { create } from './create.ts';
@@ -27,6 +28,19 @@ export function route(
   const { info } = context;
   const served = findServed(registry, info.group, info.version, info.resource);
   if (served === undefined) throw noSuchPath();
+  if (context.body === undefined && context.method !== 'DELETE')
+    return routeServed(context, registry, served, subresources);
+  const stored = info.name === '' ? undefined : served.cache.get(cacheKey(served, info.namespace, info.name));
+  return withFieldBudget(context, stored, () => routeServed(context, registry, served, subresources));
+}
+
+function routeServed(
+  context: RequestContext,
+  registry: ServerRegistry,
+  served: Served,
+  subresources: SubresourceTable,
+): Promise<Answer> {
+  const { info } = context;
   const { resource } = served;
   if (resource.deprecation !== undefined) context.warnings.push(resource.deprecation);
   // Without a namespace, namespaced kinds can only be listed and watched. Cluster-scoped kinds have no namespace, except

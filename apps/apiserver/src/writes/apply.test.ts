@@ -1,6 +1,6 @@
 import { apiVersionOf, resources, type Resource } from '@wherry/api';
 import { applyDefaults } from '@wherry/api/defaults';
-import { clone, decode, StatusError, type JsonMap, type KubeObject } from '@wherry/apimachinery';
+import { clone, decode, runAtOnce, StatusError, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
@@ -28,7 +28,7 @@ const settle = (served: Served, object: JsonMap): KubeObject => {
   return decoded;
 };
 function apply(served: Served, live: KubeObject | undefined, config: JsonMap, manager: string, force = false) {
-  const { object, managers } = applyObject(registry, served, live, config, options(manager, force));
+  const { object, managers } = runAtOnce(applyObject(registry, served, live, config, options(manager, force)));
   const next = settle(served, object);
   setFieldManagers(next, managers);
   return next;

@@ -1,6 +1,7 @@
 import { apiVersionOf } from '@wherry/api';
 import {
   badRequest,
+  exceedsDepth,
   getOwn,
   isMap,
   parseExactJson,
@@ -8,6 +9,7 @@ import {
   type JsonMap,
   type KubeObject,
   type ObjectSchema,
+  type Steps,
 } from '@wherry/apimachinery';
 import {
   applyConfiguration,
@@ -50,15 +52,16 @@ export interface AppliedObject {
  * nothing.
  * @throws {StatusError} 400 if the configuration does not match the kind, and 409 if other managers own the fields
  */
-export function applyObject(
+export function* applyObject(
   registry: Registry,
   served: Served,
   live: KubeObject | undefined,
   config: JsonMap,
   options: ApplyOptions,
   convertNow?: ConvertSync,
-): AppliedObject {
+): Steps<AppliedObject> {
   checkConfiguration(served, config);
+  yield;
   const { schema } = served.resource;
   const write = fieldWriteContext(registry, served, options.subresource, options, 'Apply', convertNow);
   const empty = { ...emptyObject(schema), apiVersion: config['apiVersion'], kind: config['kind'] } as KubeObject;
@@ -68,17 +71,20 @@ export function applyObject(
     const manager = { ...write.manager, operation: 'Update', name: 'before-first-apply' } as const;
     managers = managersAfterWrite({ ...write, manager }, [], empty, before);
   }
-  const attempt = (force: boolean) => {
+  function* attempt(force: boolean): Steps<ApplyResult> {
     try {
-      return applyConfiguration(write, managers, before, config, force);
+      yield;
+      return yield* applyConfiguration(write, managers, before, config, force);
     } catch (error) {
       // The stored object has a list with duplicate keys.
       if (error instanceof ListItemError) throw badRequest(`failed to create typed live object: ${error.message}`);
       throw error;
     }
-  };
-  let applied = attempt(options.force);
-  if ('conflicts' in applied && options.manager === KUBECTL) applied = settleHandOver(write, applied, before, attempt);
+  }
+  let applied = yield* attempt(options.force);
+  if ('conflicts' in applied && options.manager === KUBECTL)
+    applied = yield* settleHandOver(write, applied, before, attempt);
+  yield;
   if ('conflicts' in applied) throw applyConflict(applied.conflicts);
   const object = applied.object as JsonMap;
   return {
@@ -122,18 +128,19 @@ function textOf(value: unknown): string {
  * Handles the first server-side apply of kubectl after client-side applies. Fields that still have the values of the
  * last-applied annotation belong to kubectl, so they cause no conflict.
  */
-function settleHandOver(
+function* settleHandOver(
   write: WriteContext,
   refused: Extract<ApplyResult, { conflicts: unknown }>,
   live: KubeObject,
-  attempt: (force: boolean) => ApplyResult,
-): ApplyResult {
+  attempt: (force: boolean) => Steps<ApplyResult>,
+): Steps<ApplyResult> {
+  yield;
   const own = ownFromLastApplied(write, live);
   if (own === undefined) return refused;
   const conflicts = refused.conflicts
     .map(({ manager, fields }) => ({ manager, fields: difference(fields, own) }))
     .filter(({ fields }) => !isEmptyFieldSet(fields));
-  return conflicts.length > 0 ? { conflicts } : attempt(true);
+  return conflicts.length > 0 ? { conflicts } : yield* attempt(true);
 }
 
 function ownFromLastApplied(write: WriteContext, live: KubeObject): FieldSet | undefined {
@@ -146,7 +153,7 @@ function ownFromLastApplied(write: WriteContext, live: KubeObject): FieldSet | u
     // Anyone can write the annotation. An invalid one is ignored.
     return undefined;
   }
-  if (!isMap(last) || last['apiVersion'] !== write.manager.apiVersion) return undefined;
+  if (!isMap(last) || exceedsDepth(last) || last['apiVersion'] !== write.manager.apiVersion) return undefined;
   if (appliedConfigurationErrors(write.schema, last) !== undefined) return undefined;
   const { added, modified, removed } = compareObjects(write.schema, last, live);
   return [modified, added, removed].reduce(difference, toFieldSet(write.schema, last));

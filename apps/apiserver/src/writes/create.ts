@@ -11,6 +11,7 @@ import type { KeyValue } from '@wherry/store';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
+import { pauseIfBlocking } from '../cache/turns.ts';
 import { commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import {
@@ -47,6 +48,7 @@ export async function createObject(
   ensureNamespaceMatches(served, meta, namespace);
   const base = (meta.name ?? '') === '' ? (meta.generateName ?? '') : undefined;
   initObjectMeta(meta, options.now);
+  await pauseIfBlocking();
   // The creator must be set before mutating admission, whose changes have no field manager.
   if (options.managedFields) meta.managedFields = options.managedFields;
   else initManagedFields(registry, served, object, options);
@@ -63,12 +65,14 @@ export async function createObject(
   ensureStatus(served, object);
   if (strategy.countsGeneration) meta.generation = 1;
   const { validateCreate, warningsAbout } = await loadValidation();
+  await pauseIfBlocking();
   const errors = validateCreate(resource, object, () => findTemplateSources(registry, served, object, options.user));
   const evaluated = resource.rules?.evaluateExpressions?.(object, undefined, errors);
   if (evaluated) await evaluated;
   const findNamespace = () => registry.hub.sync().then(() => findCachedObject(registry, '/v1/namespaces', namespace));
   if (errors.length === 0 && strategy.checkNew) errors.push(...(await strategy.checkNew(object, findNamespace)));
   if (errors.length > 0) throw invalid(resource, meta.name ?? '', errors);
+  await pauseIfBlocking();
   if (options.warn) for (const warning of warningsAbout(resource, object)) options.warn(warning);
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     if (attempt > 0 && base) meta.name = generateName(base);
@@ -77,6 +81,7 @@ export async function createObject(
     // In upstream, the storage reports this error, so it comes last and not in a dry run. Only numbers count.
     if (!options.dryRun && /^\d+$/.test(resourceVersion) && Number(resourceVersion) !== 0)
       throw statusError(500, 'InternalError', 'resourceVersion should not be set on objects to be created');
+    await pauseIfBlocking();
     const entry = await tryCreate(registry, served, object, effects, options);
     if (entry) {
       if (!options.dryRun) options.context?.trace?.wrote(entry);

@@ -2,6 +2,7 @@ import { conflict, deepEqual, invalid, notFound, optimisticLockMessage, type Kub
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
+import { pauseIfBlocking } from '../cache/turns.ts';
 import { commitDelete, commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import { groupResource, keepSystemMetadata, removeRepeatedOwners } from '../registry/object-meta.ts';
@@ -51,12 +52,14 @@ export async function updateObject(
   const { hub } = registry;
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
     await hub.sync();
+    await pauseIfBlocking();
     const found = served.cache.get(key);
     if (found === undefined) throw notFound(groupResource(served), name);
     const entry = served.converter ? await convertEntry(served.converter, found) : found;
     const old = servedObject(served, entry);
     const object = await produce(old, entry);
     checkVersion(served, object, entry, options);
+    await pauseIfBlocking();
     const effects = noSideEffects();
     if (!options.applied && (!options.raw || options.subresource === 'status')) {
       const tracking = updateManagedFields(registry, served, object, old, options.subresource, options);
@@ -64,6 +67,7 @@ export async function updateObject(
     }
     if (!options.raw) await prepare(registry, served, object, old, options, effects);
     delete object.metadata.resourceVersion;
+    await pauseIfBlocking();
     const done = await write(registry, served, entry, object, old, options, effects);
     if (done) {
       if (done.revision !== entry.revision) options.context?.trace?.wrote(done);
@@ -137,10 +141,12 @@ async function prepare(
     if (strategy.countsGeneration) countGeneration(served, object, old);
   }
   ensureStatus(served, object);
+  await pauseIfBlocking();
   const errors = await updateErrors(served, object, old, subresource);
   if (errors.length > 0) throw invalid(resource, old.metadata.name, errors);
   if (options.warn && (subresource === '' || subresource === 'scale')) {
     const { warningsAbout } = await loadValidation();
+    await pauseIfBlocking();
     for (const warning of warningsAbout(resource, object, old)) options.warn(warning);
   }
   await validate(registry, request);

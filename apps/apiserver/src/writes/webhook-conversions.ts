@@ -8,10 +8,10 @@ export type ConvertSync = (to: Served, converter: WebhookConverter, object: Kube
 class Missing extends Error {}
 
 /**
- * Runs a synchronous function that needs conversions by a webhook. If a conversion is missing, the function is aborted,
+ * Runs a function that needs the results of conversion webhooks synchronously. If a conversion is missing, the function is aborted,
  * and called again after the conversion. So it must not change anything before it has all conversions.
  */
-export async function withWebhookConversions<T>(work: (convert: ConvertSync) => T): Promise<T> {
+export async function withWebhookConversions<T>(work: (convert: ConvertSync) => T | Promise<T>): Promise<T> {
   const known = new Map<string, KubeObject>();
   let next: (() => Promise<void>) | undefined;
   const convert: ConvertSync = (to, converter, object) => {
@@ -24,7 +24,7 @@ export async function withWebhookConversions<T>(work: (convert: ConvertSync) => 
   // Every iteration adds one conversion.
   for (;;) {
     try {
-      return work(convert);
+      return await work(convert);
     } catch (error) {
       if (!(error instanceof Missing)) throw error;
       await next?.();

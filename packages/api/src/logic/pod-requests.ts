@@ -96,16 +96,15 @@ function podResources(pod: Pod, kind: 'requests' | 'limits'): PodResources {
   const initPeak = noResources();
   for (const container of pod.spec.containers) addResourceList(sum, container.resources?.[kind]);
   for (const container of pod.spec.initContainers ?? []) {
-    if (isSidecar(container)) {
-      addResourceList(sum, container.resources?.[kind]);
-      addResourceList(sidecars, container.resources?.[kind]);
-      raiseToMaximum(initPeak, sidecars);
-    } else {
-      const withSidecars = noResources();
-      addResourceList(withSidecars, container.resources?.[kind]);
-      addResources(withSidecars, sidecars);
-      raiseToMaximum(initPeak, withSidecars);
-    }
+    const own = container.resources?.[kind];
+    // Only the resources of this container can reach a new peak. The sum includes those of the sidecars alone.
+    const withSidecars = { ...sidecars, other: {} as PodResources['other'] };
+    for (const name in own) if (Object.hasOwn(sidecars.other, name)) withSidecars.other[name] = sidecars.other[name]!;
+    addResourceList(withSidecars, own);
+    raiseToMaximum(initPeak, withSidecars);
+    if (!isSidecar(container)) continue;
+    addResourceList(sum, own);
+    addResourceList(sidecars, own);
   }
   raiseToMaximum(sum, initPeak);
   if (pod.spec.resources?.[kind] !== undefined) applyPodLevelResources(sum, pod.spec.resources[kind]);
@@ -128,13 +127,6 @@ function addResourceList(sum: PodResources, list: Record<string, string> | undef
     else if (name === 'ephemeral-storage') sum.ephemeralStorageBytes += quantityValue(text);
     else sum.other[name] = (sum.other[name] ?? 0) + quantityValue(text);
   }
-}
-
-function addResources(sum: PodResources, more: PodResources): void {
-  sum.cpuMilli += more.cpuMilli;
-  sum.memoryBytes += more.memoryBytes;
-  sum.ephemeralStorageBytes += more.ephemeralStorageBytes;
-  for (const [name, value] of Object.entries(more.other)) sum.other[name] = (sum.other[name] ?? 0) + value;
 }
 
 function raiseToMaximum(into: PodResources, candidate: PodResources): void {

@@ -1,11 +1,11 @@
-import { deepEqual, getOwn } from '../json.ts';
+import { deepEqual, getOwn, type UnequalParts } from '../json.ts';
 import { any, type ListSchema, type Schema } from '../schema.ts';
 import {
-  compareElements,
   FieldSetBuilder,
   isEmptyFieldSet,
   leafNode,
   recursiveDifference,
+  sortElements,
   union,
   type FieldSet,
 } from './field-set.ts';
@@ -46,13 +46,14 @@ class Comparer {
   readonly added = new FieldSetBuilder();
   readonly modified = new FieldSetBuilder();
   readonly removed = new FieldSetBuilder();
-  readonly #path: string[] = [];
+  readonly #builders = [this.added, this.modified, this.removed];
+  readonly #unequal: UnequalParts = new Map();
+  #depth = 0;
 
   /** Compares the values at the current path. Undefined means that there is no value. Null is a value. */
   compare(schema: Schema, before: unknown, after: unknown): void {
-    if (before === undefined && this.#path.length > 0)
-      return this.added.insert(this.#path, addedFieldSet(schema, after));
-    if (deepEqual(before, after)) return;
+    if (before === undefined && this.#depth > 0) return this.added.insert(addedFieldSet(schema, after));
+    if (deepEqual(before, after, this.#unequal)) return;
     const shape = shapeOf(schema, after ?? before);
     const other = shapeOf(schema, before ?? after);
     // Without a schema, the type of a value can change, for example from a map to a list. Its old fields are then
@@ -60,8 +61,8 @@ class Comparer {
     const isLeaf =
       shape.kind === other.kind ? this.#compareAs(shape, before, after) : this.#replace(other, shape, before, after);
     if (isLeaf) return;
-    if (before === undefined) this.added.insert(this.#path);
-    else if (after === undefined) this.removed.insert(this.#path);
+    if (before === undefined) this.added.insert();
+    else if (after === undefined) this.removed.insert();
   }
 
   /**
@@ -83,6 +84,16 @@ class Comparer {
     return false;
   }
 
+  #enter(element: string): void {
+    this.#depth++;
+    for (const builder of this.#builders) builder.enter(element);
+  }
+
+  #leave(): void {
+    this.#depth--;
+    for (const builder of this.#builders) builder.leave();
+  }
+
   #replace(was: Shape, is: Shape, before: unknown, after: unknown): boolean {
     if (was.kind === 'map' && !was.atomic) this.#compareAs(was, before, undefined);
     if (is.kind === 'map' && !is.atomic) this.#compareAs(is, undefined, after);
@@ -90,9 +101,9 @@ class Comparer {
   }
 
   #leaf(before: unknown, after: unknown): true {
-    if (before === undefined) this.added.insert(this.#path);
-    else if (after === undefined) this.removed.insert(this.#path);
-    else this.modified.insert(this.#path);
+    if (before === undefined) this.added.insert();
+    else if (after === undefined) this.removed.insert();
+    else this.modified.insert();
     return true;
   }
 
@@ -109,18 +120,18 @@ class Comparer {
 
   #field(schema: Schema, name: string, before: unknown, after: unknown): void {
     if (before === after) return;
-    this.#path.push(`f:${name}`);
+    this.#enter(`f:${name}`);
     this.compare(childSchema(schema, name) ?? any, before, after);
-    this.#path.pop();
+    this.#leave();
   }
 
   #compareLists(list: ListSchema, before: unknown[], after: unknown[]): void {
     const from = indexItems(list, before);
     const to = indexItems(list, after);
-    for (const element of [...new Set([...from.keys(), ...to.keys()])].sort(compareElements)) {
-      this.#path.push(element);
+    for (const element of sortElements([...new Set([...from.keys(), ...to.keys()])])) {
+      this.#enter(element);
       this.#items(list, from.get(element) ?? [], to.get(element) ?? []);
-      this.#path.pop();
+      this.#leave();
     }
   }
 
@@ -131,13 +142,13 @@ class Comparer {
   #items(list: ListSchema, before: unknown[], after: unknown[]): void {
     if (before.length <= 1 && after.length <= 1) this.compare(list.items, before[0], after[0]);
     else if (before.length > 1 && after.length > 1) {
-      if (!deepEqual(before, after)) this.modified.insert(this.#path);
+      if (!deepEqual(before, after, this.#unequal)) this.modified.insert();
     } else if (before.length > 1) {
       if (after.length === 1) this.compare(list.items, undefined, after[0]);
-      this.removed.insert(this.#path);
+      this.removed.insert();
     } else {
       if (before.length === 1) this.compare(list.items, before[0], undefined);
-      this.added.insert(this.#path);
+      this.added.insert();
     }
   }
 }
@@ -160,8 +171,7 @@ function addedFieldSet(schema: Schema, value: unknown): FieldSet {
     }
   } else {
     const items = indexItems(shape.list!, asList(value) ?? []);
-    const elements = items.size > 1 ? [...items.keys()].sort(compareElements) : items.keys();
-    for (const element of elements) {
+    for (const element of sortElements([...items.keys()])) {
       const sameItems = items.get(element)!;
       node[element] = sameItems.length > 1 ? leafNode : addedFieldSet(shape.list!.items, sameItems[0]);
     }

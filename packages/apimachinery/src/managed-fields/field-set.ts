@@ -13,9 +13,16 @@ export const emptyFieldSet: FieldSet = Object.freeze({});
 /** The node of a path without children in a field set. */
 export const leafNode: FieldSet = Object.freeze({});
 
+/** Nodes with many children. V8 collects all keys of such an object before it returns the first one. */
+const largeNodes = new WeakSet<FieldSet>();
+const largeNodeSize = 32;
+
 export function isEmptyFieldSet(set: FieldSet): boolean {
-  for (const _ in set) return false;
-  return true;
+  if (set === leafNode) return true;
+  if (largeNodes.has(set)) return false;
+  const size = Object.keys(set).length;
+  if (size >= largeNodeSize) largeNodes.add(set);
+  return size === 0;
 }
 
 /** Whether the set contains the path of this node itself, and not only paths below it. */
@@ -28,10 +35,21 @@ export function isMember(node: FieldSet): boolean {
  * @returns undefined if the node would be empty
  */
 function buildNode(member: boolean, children: FieldSet): FieldSet | undefined {
-  // The operator `delete` would slow down later accesses to the object in V8.
-  const { '.': _, ...below } = children;
-  if (isEmptyFieldSet(below)) return member ? leafNode : undefined;
-  return member ? { '.': leafNode, ...below } : below;
+  const result: MutableFieldSet = member ? { '.': leafNode } : {};
+  let hasChildren = false;
+  for (const element in children) {
+    if (element === '.') continue;
+    result[element] = children[element]!;
+    hasChildren = true;
+  }
+  return hasChildren ? result : member ? leafNode : undefined;
+}
+
+/** Returns the union of many field sets. It joins halves, so that no field is copied once for each set. */
+export function unionOfAll(sets: readonly FieldSet[]): FieldSet {
+  if (sets.length <= 1) return sets[0] ?? emptyFieldSet;
+  const half = sets.length >> 1;
+  return union(unionOfAll(sets.slice(0, half)), unionOfAll(sets.slice(half)));
 }
 
 /** Returns the union of two field sets. It is `a` or `b` itself if the other set adds nothing. */
@@ -97,22 +115,28 @@ function subtractNode(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet | 
   return buildNode(member && !removed, children);
 }
 
+/** Returns the paths that both sets contain. The time depends only on the size of `a`. */
 export function intersection(a: FieldSet, b: FieldSet): FieldSet {
-  const result: MutableFieldSet = {};
-  for (const element in b) {
-    const left = a[element];
-    if (left === undefined || element === '.') continue;
-    const right = b[element]!;
+  let result: MutableFieldSet | undefined;
+  for (const element in a) {
+    const right = b[element];
+    if (right === undefined || element === '.') continue;
+    const left = a[element]!;
     const merged = buildNode(isMember(left) && isMember(right), intersection(left, right));
-    if (merged !== undefined) result[element] = merged;
+    if (merged !== undefined) (result ??= {})[element] = merged;
   }
-  return result;
+  return result ?? emptyFieldSet;
+}
+
+export function countPaths(set: FieldSet): number {
+  let count = 0;
+  for (const element in set) if (element !== '.') count += Number(isMember(set[element]!)) + countPaths(set[element]!);
+  return count;
 }
 
 /** Lists all paths in upstream's order, parents before their children. */
 export function* fieldPaths(set: FieldSet, prefix: readonly string[] = []): Generator<readonly string[]> {
-  const elements = Object.keys(set).filter((element) => element !== '.');
-  elements.sort(compareElements);
+  const elements = sortElements(Object.keys(set).filter((element) => element !== '.'));
   for (const element of elements) if (isMember(set[element]!)) yield [...prefix, element];
   for (const element of elements) yield* fieldPaths(set[element]!, [...prefix, element]);
 }
@@ -126,10 +150,11 @@ export function leafFields(set: FieldSet): FieldSet {
 
 /** Sorts a field set in upstream's order. Returns the set itself if it is already sorted. */
 export function sortFieldSet(set: FieldSet): FieldSet {
-  const elements = Object.keys(set);
-  let isSorted = true;
-  for (let i = 1; i < elements.length; i++) isSorted &&= compareElements(elements[i - 1]!, elements[i]!) < 0;
-  if (!isSorted) elements.sort(compareElements);
+  if (set === leafNode) return set;
+  const keys = Object.keys(set);
+  if (keys.length === 0) return set;
+  const elements = sortElements(keys);
+  const isSorted = elements.every((element, i) => element === keys[i]);
   const children = elements.map((element) => sortFieldSet(set[element]!));
   // Most field sets are already sorted and can be returned unchanged.
   if (isSorted && elements.every((element, i) => set[element] === children[i])) return set;
@@ -154,52 +179,82 @@ const elementKindOrder = '.fkvi';
 const numberPattern = /:-?\d/;
 
 /**
- * Compares two path elements for sorting, in upstream's order: fields, list items by key, values, then indexes. Numbers
- * are compared numerically.
+ * Returns path elements in upstream's order: fields, list items by key, values, then indexes. Numbers are compared
+ * numerically.
  */
-export function compareElements(a: string, b: string): number {
-  const kind = a[0] === b[0] ? 0 : elementKindOrder.indexOf(a[0]!) - elementKindOrder.indexOf(b[0]!);
-  if (kind !== 0) return kind;
-  if (a[0] === 'f' || a === '.' || !(numberPattern.test(a) && numberPattern.test(b))) return a < b ? -1 : a > b ? 1 : 0;
-  return compareValues(JSON.parse(a.slice(2)), JSON.parse(b.slice(2)));
+export function sortElements(elements: readonly string[]): readonly string[] {
+  if (elements.length < 2) return elements;
+  // Apart from indexes, the kinds of elements are in alphabetical order.
+  if (elements.every((element) => element[0] === 'f' || (element[0] !== 'i' && !numberPattern.test(element))))
+    return elements.toSorted();
+  return elements
+    .map((element) => ({ element, kind: elementKindOrder.indexOf(element[0]!), parts: numericParts(element) }))
+    .sort(
+      (a, b) =>
+        a.kind - b.kind || (a.parts && b.parts ? compareParts(a.parts, b.parts) : compareText(a.element, b.element)),
+    )
+    .map(({ element }) => element);
 }
 
-function compareValues(a: unknown, b: unknown): number {
-  if (typeof a === 'number' && typeof b === 'number') return a - b;
-  if (typeof a === 'object' && typeof b === 'object' && a !== null && b !== null) {
-    const [leftNode, rightNode] = [Object.entries(a).flat(), Object.entries(b).flat()];
-    for (let i = 0; i < Math.min(leftNode.length, rightNode.length); i++) {
-      const order = compareValues(leftNode[i], rightNode[i]);
-      if (order !== 0) return order;
+/** Returns the names and values in a path element, or undefined if it has no numbers and is compared as text. */
+function numericParts(element: string): (string | number)[] | undefined {
+  if (element[0] === 'f' || !numberPattern.test(element)) return undefined;
+  const parts: (string | number)[] = [];
+  const add = (value: unknown): void => {
+    if (typeof value !== 'object' || value === null)
+      return void parts.push(typeof value === 'number' ? value : String(value));
+    for (const key in value) {
+      parts.push(key);
+      add(value[key as keyof object]);
     }
-    return leftNode.length - rightNode.length;
+  };
+  add(JSON.parse(element.slice(2)));
+  return parts;
+}
+
+function compareParts(a: readonly (string | number)[], b: readonly (string | number)[]): number {
+  for (let i = 0; i < a.length && i < b.length; i++) {
+    const left = a[i]!;
+    const right = b[i]!;
+    if (left === right) continue;
+    const order =
+      typeof left === 'number' && typeof right === 'number' ? left - right : compareText(String(left), String(right));
+    if (order !== 0) return order;
   }
-  const [left, right] = [String(a), String(b)];
-  return left < right ? -1 : left > right ? 1 : 0;
+  return a.length - b.length;
 }
 
-/** Builds a field set path by path, without a copy for each path. */
-export class FieldSetBuilder {
-  readonly #root: MutableFieldSet = {};
+export function compareText(a: string, b: string): number {
+  return a < b ? -1 : a > b ? 1 : 0;
+}
 
-  /** Adds a path and, if `below` is given, the paths below it. With `below`, the path must not be in the set yet. */
-  insert(path: readonly string[], below?: FieldSet): void {
-    let node = this.#root;
-    const last = path.length - 1;
-    for (let i = 0; i <= last; i++) {
-      const element = path[i]!;
-      const next = node[element] as MutableFieldSet | undefined;
-      if (next === undefined) {
-        node = node[element] = i === last && below !== undefined ? (below as MutableFieldSet) : {};
-        continue;
-      }
-      // The key `.` marks a node that has children and is also in the set itself.
-      if (isEmptyFieldSet(next) ? i < last : i === last) next['.'] = leafNode;
-      node = next;
-    }
+/** Builds a field set during a walk over a value. Each step takes the same time at any depth. */
+export class FieldSetBuilder {
+  /** The nodes of the current path and its parents, from the root. Nodes exist only as far as they contain a path. */
+  readonly #nodes: MutableFieldSet[] = [{}];
+  readonly #path: string[] = [];
+
+  /** Extends the current path. Each path may be entered only once. */
+  enter(element: string): void {
+    this.#path.push(element);
+  }
+
+  leave(): void {
+    if (this.#nodes.length > this.#path.length) this.#nodes.pop();
+    this.#path.pop();
+  }
+
+  /** Adds the current path and, if `below` is given, the paths below it. Call it after all other calls for these paths. */
+  insert(below: FieldSet = leafNode): void {
+    const [nodes, path] = [this.#nodes, this.#path];
+    if (path.length === 0) return;
+    // The key `.` marks a node that has children and is also in the set itself.
+    if (nodes.length > path.length) return void (nodes.at(-1)!['.'] = leafNode);
+    while (nodes.length < path.length) nodes.push((nodes.at(-1)![path[nodes.length - 1]!] = {}));
+    nodes.at(-1)![path.at(-1)!] ??= below;
   }
 
   get set(): FieldSet {
-    return this.#root;
+    return this.#nodes[0]!;
   }
 }

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { any, int32, list, map, object, optional, required, string, type Schema } from '../schema.ts';
 import type { StatusError } from '../status.ts';
+import { runAtOnce } from '../steps.ts';
 import { compareObjects } from './compare.ts';
 import { atomicFieldPaths, toFieldSet } from './to-field-set.ts';
 import {
@@ -77,7 +78,7 @@ interface State {
 const emptyState: State = { object: {}, managers: [] };
 
 function tryApply(state: State, name: string, config: unknown, force = false): ApplyResult {
-  return applyConfiguration(writeContext(managerFixture(name)), state.managers, state.object, config, force);
+  return runAtOnce(applyConfiguration(writeContext(managerFixture(name)), state.managers, state.object, config, force));
 }
 function apply(state: State, name: string, config: unknown, force = false): State {
   const applied = tryApply(state, name, config, force);

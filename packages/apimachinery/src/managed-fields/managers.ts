@@ -1,5 +1,13 @@
 import type { ManagedFieldsEntry } from '../meta.ts';
-import { difference, equalFieldSets, isEmptyFieldSet, sortFieldSet, union, type FieldSet } from './field-set.ts';
+import {
+  compareText,
+  difference,
+  equalFieldSets,
+  isEmptyFieldSet,
+  sortFieldSet,
+  unionOfAll,
+  type FieldSet,
+} from './field-set.ts';
 import { parseFieldSet } from './parse.ts';
 
 /** A decoded entry of metadata.managedFields. */
@@ -113,10 +121,6 @@ function compareManagers(a: FieldManager, b: FieldManager): number {
   );
 }
 
-function compareText(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
-}
-
 /**
  * Replaces the fields of a manager.
  * @returns undefined if it owns no field any more
@@ -149,23 +153,23 @@ export function capUpdateManagers(managers: FieldManager[]): FieldManager[] {
   const updaters = managers.filter(({ operation }) => operation === 'Update');
   if (updaters.length <= maxUpdateManagers) return managers;
   updaters.sort((a, b) => compareText(a.time ?? '', b.time ?? '') || compareText(a.name, b.name));
-  const remaining = new Set(managers);
-  const mergedByVersion = new Map<string, FieldManager>();
+  const oldestByVersion = new Map<string, FieldManager[]>();
   let count = updaters.length;
   for (const updater of updaters) {
     if (count <= maxUpdateManagers) break;
-    const oldest = mergedByVersion.get(updater.apiVersion);
-    if (oldest === undefined) {
-      mergedByVersion.set(updater.apiVersion, updater);
-      continue;
+    const oldest = oldestByVersion.get(updater.apiVersion);
+    if (oldest === undefined) oldestByVersion.set(updater.apiVersion, [updater]);
+    else {
+      oldest.push(updater);
+      count--;
     }
-    remaining.delete(oldest);
-    remaining.delete(updater);
-    const fields = sortFieldSet(union(oldest.fields, updater.fields));
-    const merged: FieldManager = { ...updater, name: ancientChangesManager, subresource: '', fields };
-    remaining.add(merged);
-    mergedByVersion.set(updater.apiVersion, merged);
-    count--;
+  }
+  const remaining = new Set(managers);
+  for (const oldest of oldestByVersion.values()) {
+    if (oldest.length === 1) continue;
+    for (const updater of oldest) remaining.delete(updater);
+    const fields = sortFieldSet(unionOfAll(oldest.map((updater) => updater.fields)));
+    remaining.add({ ...oldest.at(-1)!, name: ancientChangesManager, subresource: '', fields });
   }
   return [...remaining];
 }

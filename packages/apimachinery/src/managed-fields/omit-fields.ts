@@ -1,6 +1,6 @@
 import type { Schema } from '../schema.ts';
 import { toFieldSet } from './to-field-set.ts';
-import { fieldPaths, FieldSetBuilder, type FieldSet } from './field-set.ts';
+import { fieldPaths, leafNode, unionOfAll, type FieldSet } from './field-set.ts';
 import { dropEmptiedFields, removeFields } from './merge.ts';
 import { formatPath } from './parse.ts';
 
@@ -17,8 +17,8 @@ export function formatFieldPaths(fields: FieldSet): string[] {
 /** Returns the fields of a configuration whose paths are in the list, which has the format of conflict messages. */
 export function fieldsAtPaths(schema: Schema, configuration: unknown, paths: readonly string[]): FieldSet {
   const wanted = new Set(paths);
-  const found = new FieldSetBuilder();
-  for (const path of fieldPaths(toFieldSet(schema, configuration)))
-    if (wanted.has(formatPath(path))) found.insert(path);
-  return found.set;
+  const found = [...fieldPaths(toFieldSet(schema, configuration))].filter((path) => wanted.has(formatPath(path)));
+  return unionOfAll(
+    found.map((path) => path.reduceRight<FieldSet>((below, element) => ({ [element]: below }), leafNode)),
+  );
 }

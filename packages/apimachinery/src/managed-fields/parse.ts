@@ -1,5 +1,6 @@
 import { parseExactJson } from '../exact-json.ts';
-import { exceedsDepth, isMap, type JsonMap } from '../json.ts';
+import { isMap, type JsonMap } from '../json.ts';
+import { exceedsDepth } from '../depth.ts';
 import { leafNode, sortFieldSet, type FieldSet } from './field-set.ts';
 
 /**
@@ -13,16 +14,16 @@ export function parseFieldSet(fieldsV1: unknown): FieldSet | undefined {
 }
 
 function parseNode(node: JsonMap): FieldSet | undefined {
-  const result: Record<string, FieldSet> = {};
+  let result: Record<string, FieldSet> | undefined;
   for (const element of Object.keys(node)) {
     const child = node[element];
     const name = element === '.' ? element : parseElement(element);
     if (name === undefined || !isMap(child)) return undefined;
     const parsed = element === '.' ? leafNode : parseNode(child);
     if (parsed === undefined) return undefined;
-    result[name] = parsed;
+    (result ??= {})[name] = parsed;
   }
-  return result;
+  return result ?? leafNode;
 }
 
 function parseElement(element: string): string | undefined {
@@ -47,7 +48,8 @@ function parseElement(element: string): string | undefined {
 
 function parseJson(text: string): unknown {
   try {
-    return parseExactJson(text);
+    const value = parseExactJson(text);
+    return exceedsDepth(value) ? undefined : value;
   } catch {
     // The caller reports that the field set is invalid.
     return undefined;

@@ -1,40 +1,40 @@
 import { isMap } from '../json.ts';
 import { any, type Schema } from '../schema.ts';
-import { FieldSetBuilder, type FieldSet } from './field-set.ts';
+import { FieldSetBuilder, isEmptyFieldSet, leafNode, type FieldSet } from './field-set.ts';
 import { asList, asMap, childSchema, indexItems, isEmptyMap, isNamedField, shapeOf } from './shape.ts';
 
 /** Returns the set of fields that a configuration sets: scalars, atomic values, list items, empty maps and nulls. */
 export function toFieldSet(schema: Schema, value: unknown): FieldSet {
   const builder = new FieldSetBuilder();
-  collectFields(schema, value, [], builder);
+  collectFields(schema, value, builder);
   return builder.set;
 }
 
-function collectFields(schema: Schema, value: unknown, path: string[], builder: FieldSetBuilder): void {
+function collectFields(schema: Schema, value: unknown, builder: FieldSetBuilder): void {
   const shape = shapeOf(schema, value);
-  if (shape.kind === 'scalar' || shape.atomic) builder.insert(path);
-  else if (shape.kind === 'map') collectMapFields(shape.schema, value, path, builder);
+  if (shape.kind === 'scalar' || shape.atomic) builder.insert();
+  else if (shape.kind === 'map') collectMapFields(shape.schema, value, builder);
   else if (shape.list !== undefined) {
     for (const [element, items] of indexItems(shape.list, asList(value) ?? [])) {
-      path.push(element);
+      builder.enter(element);
       // The fields of items with duplicate keys cannot be distinguished.
-      if (items.length === 1) collectFields(shape.list.items, items[0], path, builder);
-      builder.insert(path);
-      path.pop();
+      if (items.length === 1) collectFields(shape.list.items, items[0], builder);
+      builder.insert();
+      builder.leave();
     }
   }
 }
 
-function collectMapFields(schema: Schema, value: unknown, path: string[], builder: FieldSetBuilder): void {
+function collectMapFields(schema: Schema, value: unknown, builder: FieldSetBuilder): void {
   const map = asMap(value);
   for (const name in map) {
     const child = map[name];
     if (child === undefined) continue;
-    path.push(`f:${name}`);
-    collectFields(childSchema(schema, name) ?? any, child, path, builder);
+    builder.enter(`f:${name}`);
+    collectFields(childSchema(schema, name) ?? any, child, builder);
     const isEmpty = child === null || (asMap(child) !== undefined && isEmptyMap(asMap(child)));
-    if (isEmpty || !isNamedField(schema, name)) builder.insert(path);
-    path.pop();
+    if (isEmpty || !isNamedField(schema, name)) builder.insert();
+    builder.leave();
   }
 }
 
@@ -43,6 +43,7 @@ function collectMapFields(schema: Schema, value: unknown, path: string[], builde
  * are not added.
  */
 export function withNamedFields(set: FieldSet, schema: Schema): FieldSet {
+  if (isEmptyFieldSet(set)) return leafNode;
   const result: Record<string, FieldSet> = {};
   for (const element in set) {
     const child = set[element]!;
@@ -52,8 +53,9 @@ export function withNamedFields(set: FieldSet, schema: Schema): FieldSet {
     }
     const name = element.startsWith('f:') ? element.slice(2) : undefined;
     const inner = withNamedFields(child, innerSchema(schema, name));
-    const leafOrMarked = '.' in inner || Object.keys(inner).length === 0;
-    result[element] = !leafOrMarked && name !== undefined && isNamedField(schema, name) ? { '.': {}, ...inner } : inner;
+    // The node `inner` is a new object, so no other set shares it.
+    if (inner !== leafNode && name !== undefined && isNamedField(schema, name)) Object.assign(inner, { '.': leafNode });
+    result[element] = inner;
   }
   return result;
 }

@@ -1,8 +1,11 @@
 import type { Schema } from '../schema.ts';
+import { shortenText } from '../shorten.ts';
+import type { Steps } from '../steps.ts';
 import { statusError, type StatusError } from '../status.ts';
 import { changedFields, compareObjects, excludeFields, type Comparison } from './compare.ts';
 import { toFieldSet, withNamedFields } from './to-field-set.ts';
 import {
+  countPaths,
   difference,
   emptyFieldSet,
   fieldPaths,
@@ -11,6 +14,7 @@ import {
   recursiveDifference,
   sortFieldSet,
   union,
+  unionOfAll,
   type FieldSet,
 } from './field-set.ts';
 import {
@@ -22,7 +26,7 @@ import {
   type FieldManagerId,
 } from './managers.ts';
 import { dropEmptiedFields, mergeConfiguration, removeFields } from './merge.ts';
-import { formatPath } from './parse.ts';
+import { formatElement } from './parse.ts';
 
 /** The schema of a kind in another API version, with the conversion to and from that version. */
 export interface VersionedSchema {
@@ -69,20 +73,20 @@ export function managersAfterUpdate(
   const changed = changedFields(comparison);
   if (isEmptyFieldSet(changed) && isEmptyFieldSet(comparison.removed)) return managers;
   const ownedSet = withoutSystemFields(changed);
+  // Fields that are only added are already sorted.
+  const isOnlyAdded = isEmptyFieldSet(withoutSystemFields(comparison.modified));
   // Most create requests take this shortcut, because a new object has no other managers.
   if (managers.length === 0)
     return isEmptyFieldSet(ownedSet)
       ? managers
-      : [{ ...write.manager, time: write.now, fields: sortFieldSet(ownedSet) }];
+      : [{ ...write.manager, time: write.now, fields: isOnlyAdded ? ownedSet : sortFieldSet(ownedSet) }];
   const { remaining } = removeFromManagers(write, managers, live, next, comparison);
   if (isEmptyFieldSet(ownedSet)) return remaining;
   const previous = managers.find((manager) => isSameManager(manager, write.manager));
   const others = remaining.filter((manager) => !isSameManager(manager, write.manager));
   const remainingFields = previous === undefined ? emptyFieldSet : difference(previous.fields, comparison.removed);
   const fields = union(remainingFields, ownedSet);
-  // Fields that are only added are already sorted.
-  const isOrdered =
-    previous === undefined ? isEmptyFieldSet(withoutSystemFields(comparison.modified)) : fields === previous.fields;
+  const isOrdered = previous === undefined ? isOnlyAdded : fields === previous.fields;
   const newManager: FieldManager = {
     ...write.manager,
     time: write.now,
@@ -102,6 +106,7 @@ function removeFromManagers(
   comparison: Comparison,
 ): { remaining: FieldManager[]; conflicts: Conflict[] } {
   const byVersion = new Map<string, Comparison | undefined>([[write.manager.apiVersion, comparison]]);
+  const changedByVersion = new Map<string, FieldSet>();
   const remaining: FieldManager[] = [];
   const conflicts: Conflict[] = [];
   for (const manager of managers) {
@@ -109,7 +114,9 @@ function removeFromManagers(
       byVersion.set(manager.apiVersion, compareInVersion(write, manager.apiVersion, live, next));
     const changes = byVersion.get(manager.apiVersion);
     if (changes === undefined) continue;
-    const conflict = intersection(manager.fields, changedFields(changes));
+    const changed = changedByVersion.get(manager.apiVersion) ?? changedFields(changes);
+    changedByVersion.set(manager.apiVersion, changed);
+    const conflict = intersection(manager.fields, changed);
     if (!isEmptyFieldSet(conflict)) conflicts.push({ manager, fields: conflict });
     const remainingManager = withManagerFields(
       manager,
@@ -153,16 +160,18 @@ export type ApplyResult =
  * are removed, unless another manager owns them. Changes to fields of other managers are conflicts, unless `force` is
  * set. The configuration must be valid (appliedConfigurationErrors).
  */
-export function applyConfiguration(
+export function* applyConfiguration(
   write: WriteContext,
   managers: readonly FieldManager[],
   live: unknown,
   config: unknown,
   force: boolean,
-): ApplyResult {
+): Steps<ApplyResult> {
   const { schema, manager: writer, resetFields } = write;
   const merged = mergeConfiguration(schema, live, config);
+  yield;
   const set = recursiveDifference(toFieldSet(schema, config), resetFields);
+  yield;
   const previousManager = managers.find((manager) => isSameManager(manager, writer));
   const others = managers.filter((manager) => manager !== previousManager);
   const previousWithoutReset = previousManager && {
@@ -173,10 +182,13 @@ export function applyConfiguration(
   const next =
     previousWithoutReset === undefined
       ? merged
-      : removeAbandonedFields(write, merged, config, previousWithoutReset, [...others, newManager]);
+      : yield* removeAbandonedFields(write, merged, config, previousWithoutReset, [...others, newManager]);
+  yield;
   const comparison = excludeFields(compareObjects(schema, live, next), resetFields);
+  yield;
   const { remaining, conflicts } = removeFromManagers(write, others, live, next, comparison);
   if (conflicts.length > 0 && !force) return { conflicts };
+  yield;
   const fields = sortFieldSet(withoutSystemFields(set));
   const isChanged = !isEmptyFieldSet(changedFields(comparison)) || !isEmptyFieldSet(comparison.removed);
   return {
@@ -189,67 +201,79 @@ export function applyConfiguration(
  * Removes the fields that the manager's previous configuration had and the new one omits. Maps and lists that become
  * empty are removed too, unless the new configuration contains them.
  */
-function removeAbandonedFields(
+function* removeAbandonedFields(
   write: WriteContext,
   merged: unknown,
   config: unknown,
   previousManager: FieldManager,
   managers: readonly FieldManager[],
-): unknown {
-  const pruned = pruneAbandonedFields(write, merged, previousManager, managers);
+): Steps<unknown> {
+  const pruned = yield* pruneAbandonedFields(write, merged, previousManager, managers);
   if (pruned === merged) return merged;
+  yield;
   return mergeConfiguration(write.schema, dropEmptiedFields(merged, pruned), config);
 }
 
 /** Removes the fields of the manager's previous configuration that have no owner any more. */
-function pruneAbandonedFields(
+function* pruneAbandonedFields(
   write: WriteContext,
   merged: unknown,
   previousManager: FieldManager,
   managers: readonly FieldManager[],
-): unknown {
+): Steps<unknown> {
   if (isEmptyFieldSet(previousManager.fields)) return merged;
   const targetSchema = versionedSchemaOf(write, previousManager.apiVersion);
   if (targetSchema === undefined) return merged;
   const { schema } = targetSchema;
   const converted = targetSchema.convertTo(merged);
-  const withNamed = (set: FieldSet) => withNamedFields(set, schema);
-  const fieldsOfValue = (value: unknown) => withNamed(toFieldSet(schema, value));
-  const wanted = withNamed(previousManager.fields);
+  const wanted = withNamedFields(previousManager.fields, schema);
+  yield;
   let pruned = removeFields(schema, converted, wanted);
-  const owned = new Map<string, FieldSet>([[previousManager.apiVersion, emptyFieldSet]]);
-  for (const { apiVersion, fields } of managers)
-    owned.set(apiVersion, union(owned.get(apiVersion) ?? emptyFieldSet, fields));
+  const byVersion = Map.groupBy(managers, ({ apiVersion }) => apiVersion);
   // The API version of the previous configuration must be processed first.
-  for (const [apiVersion, fields] of owned) {
-    pruned = addBackOwnedFields(write, targetSchema, apiVersion, converted, pruned, fields);
+  for (const apiVersion of new Set([previousManager.apiVersion, ...byVersion.keys()])) {
+    yield;
+    const owned = unionOfAll((byVersion.get(apiVersion) ?? []).map(({ fields }) => fields));
+    pruned = yield* addBackOwnedFields(write, targetSchema, apiVersion, converted, pruned, owned);
   }
-  const dangling = intersection(difference(fieldsOfValue(converted), fieldsOfValue(pruned)), wanted);
+  const allFields = yield* fieldsWithParents(schema, converted);
+  const keptFields = yield* fieldsWithParents(schema, pruned);
+  const dangling = difference(intersection(wanted, allFields), keptFields);
+  yield;
   return targetSchema.convertFrom(removeFields(schema, converted, dangling));
 }
 
-function addBackOwnedFields(
+function* addBackOwnedFields(
   write: WriteContext,
   targetSchema: VersionedSchema,
   apiVersion: string,
   converted: unknown,
   pruned: unknown,
   owned: FieldSet,
-): unknown {
+): Steps<unknown> {
   const other = versionedSchemaOf(write, apiVersion);
   if (other === undefined) return pruned;
   const [convertedObject, prunedObject] = [
     other.convertTo(targetSchema.convertFrom(converted)),
     other.convertTo(targetSchema.convertFrom(pruned)),
   ];
-  const withNamed = (set: FieldSet) => withNamedFields(set, other.schema);
-  const keptFields = union(withNamed(toFieldSet(other.schema, prunedObject)), withNamed(owned));
-  const remaining = removeFields(
-    other.schema,
-    convertedObject,
-    difference(withNamed(toFieldSet(other.schema, convertedObject)), keptFields),
-  );
+  const prunedFields = yield* fieldsWithParents(other.schema, prunedObject);
+  const ownedFields = withNamedFields(owned, other.schema);
+  yield;
+  const keptFields = union(prunedFields, ownedFields);
+  const unowned = difference(yield* fieldsWithParents(other.schema, convertedObject), keptFields);
+  yield;
+  const remaining = removeFields(other.schema, convertedObject, unowned);
   return targetSchema.convertTo(other.convertFrom(remaining));
+}
+
+function* fieldsWithParents(schema: Schema, value: unknown): Steps<FieldSet> {
+  yield;
+  const fields = toFieldSet(schema, value);
+  yield;
+  const withParents = withNamedFields(fields, schema);
+  yield;
+  return withParents;
 }
 
 function versionedSchemaOf(write: WriteContext, apiVersion: string): VersionedSchema | undefined {
@@ -257,15 +281,36 @@ function versionedSchemaOf(write: WriteContext, apiVersion: string): VersionedSc
   return { schema: write.schema, convertTo: (object) => object, convertFrom: (object) => object };
 }
 
-/** Creates the 409 response of a conflicting apply, with one cause for each field. */
+/** Creates the 409 response of a conflicting apply, with one cause for each of the first fields. */
 export function applyConflict(conflicts: readonly Conflict[]): StatusError {
-  const conflictsByManager = conflicts
-    .map(({ manager, fields }) => ({ manager: printManager(manager), fields: [...fieldPaths(fields)].map(formatPath) }))
+  const sorted = conflicts
+    .map(({ manager, fields }) => ({ manager: printManager(manager), fields }))
     .sort((a, b) => (a.manager < b.manager ? -1 : 1));
-  const causes = conflictsByManager.flatMap(({ manager, fields }) =>
+  const shown: { manager: string; fields: string[] }[] = [];
+  let left = maxConflicts;
+  for (const { manager, fields } of sorted) {
+    if (left === 0) break;
+    const paths = fieldPaths(fields).take(left).map(formatShortPath).toArray();
+    shown.push({ manager, fields: paths });
+    left -= paths.length;
+  }
+  const causes = shown.flatMap(({ manager, fields }) =>
     fields.map((field) => ({ reason: 'FieldManagerConflict', message: `conflict with ${manager}`, field })),
   );
-  return statusError(409, 'Conflict', conflictMessage(conflictsByManager, causes.length), { causes });
+  const count = conflicts.reduce((sum, { fields }) => sum + countPaths(fields), 0);
+  return statusError(409, 'Conflict', conflictMessage(shown, count), { causes });
+}
+
+const maxConflicts = 1_000;
+const maxPathLength = 1024;
+
+function formatShortPath(path: readonly string[]): string {
+  let text = '';
+  for (const element of path) {
+    if (text.length > maxPathLength) break;
+    text += formatElement(element.length > maxPathLength ? `f:${element.slice(2, maxPathLength)}` : element);
+  }
+  return shortenText(text, maxPathLength);
 }
 
 function conflictMessage(conflicts: readonly { manager: string; fields: string[] }[], count: number): string {

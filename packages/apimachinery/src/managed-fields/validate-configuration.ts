@@ -1,11 +1,13 @@
 import { formatGoValue } from '../go-format.ts';
 import { isMap } from '../json.ts';
 import type { ListSchema, Schema } from '../schema.ts';
+import { shortenText, shortenValue } from '../shorten.ts';
 import { formatElement } from './parse.ts';
 import { childSchema, ListItemError, listItemElement, shapeOf } from './shape.ts';
 
 /** The maximum number of errors in one response. */
 const maxReportedErrors = 100;
+const maxErrorLength = 4 * 1024;
 
 /**
  * Validates an applied configuration against the schema: unknown fields, wrong types, and list items with missing or
@@ -13,9 +15,10 @@ const maxReportedErrors = 100;
  * @returns upstream's error message, or undefined
  */
 export function appliedConfigurationErrors(schema: Schema, value: unknown): string | undefined {
-  const errors: string[] = [];
-  checkValue(schema, value, '', errors);
-  if (errors.length === 0) return undefined;
+  const found: string[] = [];
+  checkValue(schema, value, '', found);
+  if (found.length === 0) return undefined;
+  const errors = found.map((error) => shortenText(error, maxErrorLength));
   return errors.length === 1 ? errors[0] : ['errors:', ...errors.map((error) => `  ${error}`)].join('\n');
 }
 
@@ -43,6 +46,7 @@ function checkValue(schema: Schema, value: unknown, path: string, errors: string
 function checkItems(list: ListSchema, atomic: boolean, items: unknown[], path: string, errors: string[]): void {
   const seen = new Set<string>();
   for (const [index, item] of items.entries()) {
+    if (errors.length >= maxReportedErrors) return;
     let element = `i:${index}`;
     if (!atomic) {
       try {
@@ -72,7 +76,7 @@ function scalarError(schema: Schema, value: unknown): string | undefined {
       if (schema.format === undefined || schema.format === 'byte')
         return typeof value === 'string'
           ? undefined
-          : `expected string, got &value.valueUnstructured{Value:${formatGoSyntax(value)}}`;
+          : `expected string, got &value.valueUnstructured{Value:${formatGoSyntax(shortenValue(value, maxErrorLength))}}`;
   }
   return typeof value === 'object' ? `expected any scalar, got ${formatGoPointer(value)}` : undefined;
 }

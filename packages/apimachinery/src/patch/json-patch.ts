@@ -1,4 +1,5 @@
-import { checkDepth, clone, deepEqual, exceedsDepth, isMap, maxJsonDepth, setOwn, type JsonMap } from '../json.ts';
+import { clone, deepEqual, isMap, setOwn, type JsonMap } from '../json.ts';
+import { checkDepth, maxJsonDepth } from '../depth.ts';
 import { badRequest, requestTooLarge, StatusError, unprocessable } from '../status.ts';
 
 export interface JsonPatchOperation {
@@ -27,6 +28,8 @@ export class PatchTestError extends PatchError {}
  */
 const maxOperations = 10_000;
 const maxCopiedBytes = 3 * 1024 * 1024;
+/** Adding or removing an item of a list shifts all later items. This is the limit for all operations together. */
+const maxShiftedItems = 50_000_000;
 
 /**
  * Applies a JSON patch (RFC 6902) to a copy of the document.
@@ -35,7 +38,7 @@ const maxCopiedBytes = 3 * 1024 * 1024;
 export function jsonPatch(document: unknown, operations: unknown): unknown {
   checkDepth(operations);
   const list = checkOperations(operations);
-  const state: PatchState = { document: clone(document), copied: 0 };
+  const state: PatchState = { document: clone(document), copied: 0, shifted: 0 };
   for (const operation of list) applyOperation(state, operation);
   checkDepth(state.document);
   return state.document;
@@ -44,6 +47,7 @@ export function jsonPatch(document: unknown, operations: unknown): unknown {
 interface PatchState {
   document: unknown;
   copied: number;
+  shifted: number;
 }
 
 function checkOperations(operations: unknown): JsonPatchOperation[] {
@@ -130,7 +134,14 @@ function addValue(state: PatchState, path: JsonPointer, value: unknown, op: stri
   const { parent, key } = parentOf(state, path, op);
   if (!Array.isArray(parent)) setOwn(parent, key, value);
   else if (key === '-') parent.push(value);
-  else parent.splice(parseIndex(key, parent.length, path, op), 0, value);
+  else splice(state, parent, parseIndex(key, parent.length, path, op), 0, value);
+}
+
+function splice(state: PatchState, list: unknown[], index: number, removed: number, ...added: unknown[]): void {
+  state.shifted += list.length - index;
+  if (state.shifted > maxShiftedItems)
+    throw requestTooLarge(`the operations of the JSON patch shift more than ${maxShiftedItems} list items`);
+  list.splice(index, removed, ...added);
 }
 
 function removeValue(state: PatchState, path: JsonPointer, op: string): unknown {
@@ -142,7 +153,7 @@ function removeValue(state: PatchState, path: JsonPointer, op: string): unknown 
     );
   }
   const value = readChild(parent, key, path, op);
-  if (Array.isArray(parent)) parent.splice(Number(key), 1);
+  if (Array.isArray(parent)) splice(state, parent, Number(key), 1);
   else delete parent[key];
   return value;
 }
@@ -166,14 +177,14 @@ function moveValue(state: PatchState, from: JsonPointer, to: JsonPointer): void 
 
 function copyValue(state: PatchState, from: JsonPointer, to: JsonPointer): void {
   const value = readValue(state, from, 'copy');
+  // Repeated copies of a value into itself increase the depth each time.
+  checkDepth(value, maxJsonDepth - to.keys.length);
   state.copied += JSON.stringify(value)?.length ?? 0;
   if (state.copied > maxCopiedBytes) {
     throw requestTooLarge(
       `Unable to complete the copy, the accumulated size increase of copy is ${state.copied}, exceeding the limit ${maxCopiedBytes}`,
     );
   }
-  // Repeated copies of a value into itself increase the depth each time.
-  if (exceedsDepth(value, maxJsonDepth - to.keys.length)) throw badRequest('exceeded max depth');
   addValue(state, to, clone(value), 'copy');
 }
 

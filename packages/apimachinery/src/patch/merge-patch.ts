@@ -1,4 +1,5 @@
-import { checkDepth, clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
+import { clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
+import { checkDepth } from '../depth.ts';
 
 /** Applies a merge patch (RFC 7386) to a copy of the document. */
 export function mergePatch(document: unknown, patch: unknown): unknown {
@@ -9,8 +10,9 @@ export function mergePatch(document: unknown, patch: unknown): unknown {
 function mergeValue(target: unknown, patch: unknown): unknown {
   // As in upstream, a list that does not replace an object loses the nulls in its items.
   if (!isMap(patch)) return isMap(target) ? patch : withoutNulls(patch);
-  const result: JsonMap = isMap(target) ? { ...target } : {};
-  for (const [key, value] of Object.entries(patch)) {
+  const result: JsonMap = isMap(target) ? target : {};
+  for (const key in patch) {
+    const value = patch[key];
     if (value === null) delete result[key];
     else setOwn(result, key, mergeValue(getOwn(result, key), value));
   }

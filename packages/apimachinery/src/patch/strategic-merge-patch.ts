@@ -1,6 +1,7 @@
-import { checkDepth, clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
+import { clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
+import { checkDepth } from '../depth.ts';
 import type { ListSchema, Schema } from '../schema.ts';
-import { badRequest } from '../status.ts';
+import { badRequest, requestTooLarge } from '../status.ts';
 
 type KeyOf = (item: unknown) => unknown;
 
@@ -73,6 +74,7 @@ export function patchStrategies(schema: Schema | undefined): readonly string[] {
   return strategy?.split(',') ?? [];
 }
 
+/** Merges a patch into a map, in place. */
 function mergeMaps(original: JsonMap, patch: JsonMap, schema: Schema | undefined): JsonMap {
   const directive = getOwn(patch, '$patch');
   if (directive === 'replace') return withoutDirectives(patch);
@@ -81,11 +83,13 @@ function mergeMaps(original: JsonMap, patch: JsonMap, schema: Schema | undefined
     throw badRequest(`unknown patch type ${JSON.stringify(directive)} in map`);
   }
   const result = retainKeys(original, patch);
-  for (const [key, value] of Object.entries(patch)) {
+  for (const key in patch) {
+    const value = patch[key];
     if (key === '$patch' || key === '$retainKeys') continue;
     if (key.startsWith(orderPrefix) || key.startsWith(deletePrefix)) {
       const field = key.slice(key.indexOf('/') + 1);
-      if (!Object.hasOwn(patch, field)) applyList(result, field, undefined, patch, fieldSchema(schema, field));
+      if (!Object.hasOwn(patch, field) && value !== null)
+        applyList(result, field, undefined, patch, fieldSchema(schema, field));
     } else if (value === null) {
       delete result[key];
     } else {
@@ -97,7 +101,7 @@ function mergeMaps(original: JsonMap, patch: JsonMap, schema: Schema | undefined
 
 function retainKeys(original: JsonMap, patch: JsonMap): JsonMap {
   const retained = getOwn(patch, '$retainKeys');
-  if (retained === undefined) return { ...original };
+  if (retained === undefined) return original;
   if (!Array.isArray(retained)) throw badRequest('invalid patch format of $retainKeys: it must be a list of keys');
   const keys = new Set<unknown>(retained);
   for (const [key, value] of Object.entries(patch)) {
@@ -105,9 +109,8 @@ function retainKeys(original: JsonMap, patch: JsonMap): JsonMap {
       throw badRequest('directives $retainKeys must be a superset of all the fields present in the patch');
     }
   }
-  const result = { ...original };
-  for (const key of Object.keys(result)) if (!keys.has(key)) delete result[key];
-  return result;
+  for (const key of Object.keys(original)) if (!keys.has(key)) delete original[key];
+  return original;
 }
 
 function mergeKey(result: JsonMap, key: string, value: unknown, patch: JsonMap, schema: Schema | undefined): void {
@@ -162,43 +165,55 @@ function mergePrimitives(original: unknown[], value: unknown[], deletions: unkno
   return [...merged];
 }
 
+/**
+ * Maximum number of elements with lists that a patch may merge into one element. Each of them is merged with the whole
+ * lists of that element.
+ */
+const maxMergesPerElement = 10;
+
 function mergeElements(original: unknown[], patch: unknown[], list: ListSchema, mergeKey: string): unknown[] {
   const keyOf = elementKey(mergeKey);
-  let merged = original;
+  const requiredKeyOf = (item: JsonMap): unknown => {
+    const key = keyOf(item);
+    if (key !== undefined) return key;
+    throw badRequest(`map: ${JSON.stringify(item)} does not contain declared merge key: ${mergeKey}`);
+  };
   let replaced = false;
+  const deleted = new Set<unknown>();
   const changes: JsonMap[] = [];
   for (const item of patch) {
     if (!isMap(item)) throw badRequest('unable to merge list of primitives with a list that merges by key');
     const directive = getOwn(item, '$patch');
     if (directive === 'replace') replaced = true;
-    else if (directive === 'delete') merged = merged.filter((candidate) => !sameKey(candidate, item));
-    else changes.push(item);
+    else if (directive !== 'delete') changes.push(item);
+    else if (original.length > 0) deleted.add(requiredKeyOf(item));
   }
   // A new or replaced list may contain elements with the same merge key, such as two ports with different protocols.
   if (replaced || original.length === 0) return changes.map((item) => mergeMaps({}, item, list.items));
-  merged = [...merged];
+  const merged = original.filter((item) => !deleted.has(keyOf(item)));
   const positions = positionsByKey(merged, keyOf);
+  const merges = new Map<unknown, number>();
   for (const item of changes) {
-    const key = keyOf(item);
-    if (key === undefined)
-      throw badRequest(`map: ${JSON.stringify(item)} does not contain declared merge key: ${mergeKey}`);
+    const key = requiredKeyOf(item);
     const index = positions.get(key);
     if (index === undefined) {
       positions.set(key, merged.length);
       merged.push(addedElement(item, list));
-    } else {
-      const existing = merged[index];
-      merged[index] = mergeMaps(isMap(existing) ? existing : {}, item, list.items);
+      continue;
     }
+    if (hasList(item)) merges.set(key, (merges.get(key) ?? 0) + 1);
+    if ((merges.get(key) ?? 0) > maxMergesPerElement)
+      throw requestTooLarge(
+        `the patch changes the lists of ${mergeKey}=${JSON.stringify(key)} more than ${maxMergesPerElement} times`,
+      );
+    const existing = merged[index];
+    merged[index] = mergeMaps(isMap(existing) ? existing : {}, item, list.items);
   }
   return merged;
+}
 
-  function sameKey(candidate: unknown, item: JsonMap): boolean {
-    const key = keyOf(item);
-    if (key === undefined)
-      throw badRequest(`map: ${JSON.stringify(item)} does not contain declared merge key: ${mergeKey}`);
-    return deepEqual(keyOf(candidate), key);
-  }
+function hasList(value: unknown): boolean {
+  return Array.isArray(value) || (isMap(value) && Object.values(value).some(hasList));
 }
 
 /** Returns the elements of a list that is not merged, without directives. */

@@ -1,4 +1,5 @@
 import { invalid } from '@wherry/apimachinery';
+import { runInTurns } from '../../cache/turns.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 import type { AdmissionConfiguration } from './expression-errors.ts';
 
@@ -20,7 +21,7 @@ export const admissionExpressionValidation: AdmissionPlugin = {
       served.resource.group === 'resource.k8s.io'
         ? (await import('./device-selectors.ts')).deviceSelectorErrors
         : (await import('./expression-errors.ts')).admissionExpressionErrors;
-    const errors = errorsOf(object, old);
+    const errors = await runInTurns(errorsOf(object, old));
     if (errors.length > 0) throw invalid(served.resource, object.metadata.name, errors);
   },
 };

@@ -1,6 +1,15 @@
 import type { DeviceClass, DeviceSelector, ResourceClaimTemplate } from '@wherry/api';
-import { fieldForbidden, fieldInvalid, fieldTooLong, type FieldError, type KubeObject } from '@wherry/apimachinery';
-import { compileExpression, MAX_EXPRESSION_COST } from '../../extensions/schemas/cel/expression.ts';
+import {
+  fieldForbidden,
+  fieldInvalid,
+  fieldTooLong,
+  maxFieldErrors,
+  type FieldError,
+  type KubeObject,
+  type Steps,
+} from '@wherry/apimachinery';
+import { MAX_EXPRESSION_COST } from '../../extensions/schemas/cel/cost-budget.ts';
+import { compileExpression } from '../../extensions/schemas/cel/expression.ts';
 import { CompilationError } from '../../extensions/schemas/cel/language/errors.ts';
 import {
   anyType,
@@ -44,9 +53,14 @@ const environment = kubernetesEnvironment.extend().variable('device', device);
  * Compiles the CEL expressions of device selectors (dynamic resource allocation). Returns errors with upstream's
  * messages. Expressions that `old` contains too are accepted.
  */
-export function deviceSelectorErrors(object: KubeObject, old: KubeObject | undefined): FieldError[] {
+export function* deviceSelectorErrors(object: KubeObject, old: KubeObject | undefined): Steps<FieldError[]> {
   const known = new Set(old && selectorsOf(old).map(({ text }) => text));
-  return selectorsOf(object).flatMap(({ field, text }) => (known.has(text) ? [] : check(field, text)));
+  const errors: FieldError[] = [];
+  for (const { field, text } of selectorsOf(object)) {
+    yield;
+    if (!known.has(text) && errors.push(...check(field, text)) > maxFieldErrors) break;
+  }
+  return errors;
 }
 
 function check(field: string, text: string): FieldError[] {

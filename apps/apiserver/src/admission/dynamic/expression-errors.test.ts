@@ -1,10 +1,11 @@
 import type { KubeObject } from '@wherry/apimachinery';
-import { formatFieldError } from '@wherry/apimachinery';
+import { formatFieldError, runAtOnce } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { admissionExpressionErrors } from './expression-errors.ts';
 
 const policy = (spec: object): KubeObject => ({ metadata: { name: 'p' }, spec }) as unknown as KubeObject;
-const errorsOf = (spec: object): string[] => admissionExpressionErrors(policy(spec), undefined).map(formatFieldError);
+const errorsOf = (spec: object): string[] =>
+  runAtOnce(admissionExpressionErrors(policy(spec), undefined)).map(formatFieldError);
 const first = (expression: string, more: object = {}): string =>
   errorsOf({ validations: [{ expression }], ...more })[0] ?? '';
 
@@ -53,5 +54,7 @@ test('results have the types that upstream requires', () => {
 test('an expression that is stored already is accepted', () => {
   const old = policy({ validations: [{ expression: 'request.user' }] });
   const next = policy({ validations: [{ expression: 'request.user' }, { expression: 'request.group' }] });
-  expect(admissionExpressionErrors(next, old).map(({ field }) => field)).toEqual(['spec.validations[1].expression']);
+  expect(runAtOnce(admissionExpressionErrors(next, old)).map(({ field }) => field)).toEqual([
+    'spec.validations[1].expression',
+  ]);
 });

@@ -5,7 +5,7 @@ import type {
   ValidatingAdmissionPolicy,
   ValidatingWebhookConfiguration,
 } from '@wherry/api';
-import { fieldInvalid, type FieldError, type KubeObject } from '@wherry/apimachinery';
+import { fieldInvalid, maxFieldErrors, type FieldError, type KubeObject, type Steps } from '@wherry/apimachinery';
 import { compileExpression } from '../../extensions/schemas/cel/expression.ts';
 import type { Environment } from '../../extensions/schemas/cel/language/environment.ts';
 import { CompilationError } from '../../extensions/schemas/cel/language/errors.ts';
@@ -35,9 +35,14 @@ interface Text {
  * Compiles the CEL expressions of a policy or webhook configuration and returns their errors. Expressions that `old`
  * contains too are accepted.
  */
-export function admissionExpressionErrors(object: KubeObject, old: KubeObject | undefined): FieldError[] {
+export function* admissionExpressionErrors(object: KubeObject, old: KubeObject | undefined): Steps<FieldError[]> {
   const known = new Set(old && textsOf(old).map(({ text }) => text));
-  return textsOf(object).flatMap((text) => check(text, known.has(text.text)));
+  const errors: FieldError[] = [];
+  for (const text of textsOf(object)) {
+    yield;
+    if (errors.push(...check(text, known.has(text.text))) > maxFieldErrors) break;
+  }
+  return errors;
 }
 
 function check({ field, text, results, environment, define }: Text, isStored: boolean): FieldError[] {

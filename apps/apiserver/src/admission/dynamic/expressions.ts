@@ -1,14 +1,12 @@
 import type { MatchCondition, Variable } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
+import { shortenText, type KubeObject } from '@wherry/apimachinery';
 import { aggregateErrors } from '../../access/authorization/rbac/describe.ts';
+import { pauseIfBlocking } from '../../cache/turns.ts';
+import { MAX_MATCH_CONDITIONS_COST, PermitNeeded, CostBudget } from '../../extensions/schemas/cel/cost-budget.ts';
 import {
   compileStoredExpression,
   evaluateInSlices,
-  MAX_EXPRESSION_COST,
-  MAX_MATCH_CONDITIONS_COST,
-  MAX_REQUEST_COST,
   newTimeSlices,
-  type CostBudget,
   type Expression,
 } from '../../extensions/schemas/cel/expression.ts';
 import type { EvaluationResult } from '../../extensions/schemas/cel/language/program.ts';
@@ -26,33 +24,32 @@ import { admissionReviewRequest, type VersionedAttributes } from './versioned-at
  */
 const compiled = new LruCache<Expression>(2_000);
 
+const MAX_SHOWN_LENGTH = 8 * 1024;
+
 const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
-/** A CEL expression of a stored policy or webhook. If it does not compile, `run` throws the error. */
+/**
+ * A CEL expression of a stored policy or webhook. It is compiled at its first use, because a policy can have thousands.
+ * If it does not compile, `run` throws the error.
+ */
 export class StoredExpression {
   readonly text: string;
-  readonly #expression: Expression | undefined;
-  readonly #error: string = '';
+  readonly #isMutation: boolean;
+  #expression: Expression | undefined;
 
   /** @param isMutation true if the expression can create `Object` and `JSONPatch` values */
   constructor(text: string, isMutation = false) {
     this.text = text;
-    const environment = isMutation ? storedMutationExpressionEnvironment : storedExpressionEnvironment;
-    try {
-      this.#expression = compiled.get(`${isMutation} ${text}`, () => compileStoredExpression(text, environment));
-    } catch (error) {
-      this.#error = `compilation error: ${(error as Error).message}`;
-    }
+    this.#isMutation = isMutation;
   }
 
   /**
-   * Evaluates the expression in time slices, so that other requests are not blocked. Throws an Error with upstream's
-   * message.
-   * @param budget the remaining cost budget, which is reduced by the cost of the evaluation
+   * Evaluates the expression in time slices, so that other requests are not blocked, and reduces the budget by the cost.
+   * Throws an Error with upstream's message.
    */
-  async run({ variables, budget: own }: ExpressionInput, budget: CostBudget = own): Promise<unknown> {
-    const expression = this.#compiled(budget);
-    return this.#charge(await evaluateInSlices(expression, variables, MAX_EXPRESSION_COST), budget);
+  async run({ variables, budget }: ExpressionInput): Promise<unknown> {
+    await pauseIfBlocking();
+    return this.#charge(await evaluateInSlices(this.#compiled(budget), variables, budget), budget);
   }
 
   /**
@@ -60,27 +57,39 @@ export class StoredExpression {
    * @param slices the time slices for the expression of the variable
    */
   runWithin({ variables, budget }: ExpressionInput, slices: TimeSlices): unknown {
-    return this.#charge(this.#compiled(budget).run(variables, MAX_EXPRESSION_COST, slices), budget);
+    const { run } = this.#compiled(budget);
+    return this.#charge(
+      budget.run((limit) => run(variables, limit, slices)),
+      budget,
+    );
   }
 
   #compiled(budget: CostBudget): Expression {
-    if (this.#expression === undefined) throw new Error(this.#error);
     if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
-    return this.#expression;
+    const environment = this.#isMutation ? storedMutationExpressionEnvironment : storedExpressionEnvironment;
+    const compile = () => compileStoredExpression(this.text, environment);
+    try {
+      return (this.#expression ??= compiled.get(`${this.#isMutation} ${this.text}`, compile));
+    } catch (error) {
+      throw new Error(`compilation error: ${(error as Error).message}`, { cause: error });
+    }
   }
 
   #charge({ value, error, cost }: EvaluationResult, budget: CostBudget): unknown {
     budget.left -= cost;
     if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
     if (error === undefined) return value;
-    throw new Error(`expression '${this.text}' resulted in error: ${error.message}`, { cause: error });
+    throw new Error(
+      `expression '${shortenText(this.text, MAX_SHOWN_LENGTH)}' resulted in error: ${shortenText(error.message, MAX_SHOWN_LENGTH)}`,
+      { cause: error },
+    );
   }
 }
 
-/** The CEL variables and the cost budget for all expressions of one webhook or policy in one request. */
-export class ExpressionInput {
+/** The CEL variables and the cost budget for all expressions of one webhook or policy in one request. Declare it with `using`. */
+export class ExpressionInput implements Disposable {
   readonly variables: Record<string, unknown>;
-  readonly budget: CostBudget = { left: MAX_REQUEST_COST };
+  readonly budget = new CostBudget();
 
   constructor(request: AdmissionRequest, registry: ServerRegistry, attributes: VersionedAttributes) {
     const { served, subresource, namespace, name, user } = request;
@@ -91,6 +100,10 @@ export class ExpressionInput {
       request: this.#valueOf(admissionReviewRequest(request, attributes)),
       authorizer: new CelAuthorizer(registry.authorizer, user, { group, resource, subresource, namespace, name }),
     };
+  }
+
+  [Symbol.dispose](): void {
+    this.budget[Symbol.dispose]();
   }
 
   set(name: 'namespaceObject' | 'params', object: KubeObject | undefined): void {
@@ -106,7 +119,7 @@ export class ExpressionInput {
     for (const { name, evaluation } of variables) {
       let result: { value: unknown } | undefined;
       let begun = false;
-      const slices = newTimeSlices();
+      let slices = newTimeSlices();
       const get = (): unknown => {
         if (result !== undefined) return result.value;
         if (begun) throw new Error(`variable ${JSON.stringify(name)} cannot be evaluated`);
@@ -115,6 +128,7 @@ export class ExpressionInput {
           result = { value: evaluation.runWithin(this, slices) };
         } catch (error) {
           if (error instanceof EvaluationPause) begun = false;
+          if (error instanceof PermitNeeded) slices = newTimeSlices();
           throw error;
         }
         return result.value;
@@ -148,14 +162,20 @@ export async function matchConditionsHold(
   input: ExpressionInput,
 ): Promise<boolean> {
   const errors: string[] = [];
-  const budget: CostBudget = { left: MAX_MATCH_CONDITIONS_COST };
+  const { budget } = input;
+  const before = budget.left;
   for (const condition of conditions) {
     try {
-      if ((await condition.run(input, budget)) !== true) return false;
+      if (before - budget.left > MAX_MATCH_CONDITIONS_COST) throw new Error(OUT_OF_BUDGET);
+      const holds = (await condition.run(input)) === true;
+      if (before - budget.left > MAX_MATCH_CONDITIONS_COST) throw new Error(OUT_OF_BUDGET);
+      if (!holds) return false;
     } catch (error) {
       errors.push((error as Error).message);
     }
   }
+  // As in upstream, match conditions have a budget of their own.
+  budget.left = Math.max(budget.left, before);
   if (errors.length > 0) throw new Error(aggregateErrors(errors));
   return true;
 }

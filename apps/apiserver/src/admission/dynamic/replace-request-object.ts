@@ -1,6 +1,9 @@
 import { applyDefaults } from '@wherry/api/defaults';
 import {
   clone,
+  countFields,
+  maxFields,
+  tooManyFields,
   decode,
   decodeFailureMessage,
   deepEqual,
@@ -8,6 +11,7 @@ import {
   type ObjectMeta,
   type ObjectSchema,
 } from '@wherry/apimachinery';
+import { pauseIfBlocking } from '../../cache/turns.ts';
 import type { AdmissionRequest } from '../plugin.ts';
 import { convertToVersion, type VersionedAttributes } from './versioned-attributes.ts';
 
@@ -51,7 +55,13 @@ export async function replaceRequestObject(
   if (object === undefined || attributes.object === undefined)
     throw new Error(`${by} attempted to modify the object, which is not supported for this operation`);
   const { resource } = attributes.target;
-  const decoded = decode<KubeObject>(reviewedObjectSchema(request, attributes) as never, make(attributes.object));
+  const schema = reviewedObjectSchema(request, attributes);
+  await pauseIfBlocking();
+  const made = make(attributes.object);
+  const fields = countFields(schema, made);
+  if (fields > maxFields && fields > countFields(schema, attributes.object)) throw tooManyFields();
+  await pauseIfBlocking();
+  const decoded = decode<KubeObject>(schema as never, made);
   const { kind = '', apiVersion = '' } = attributes.object;
   if (decoded.errors.length > 0) throw new Error(decodeFailureMessage(kind, apiVersion, decoded.errors));
   if (strict && !resource.custom && decoded.strict.length > 0)

@@ -5,10 +5,14 @@ import {
   compareQuantities,
   forbidden,
   formatQuantity,
+  maxFieldErrors,
+  maxFields,
   parseQuantity,
+  tooManyFields,
   quantityMilliValue,
   type Quantity,
 } from '@wherry/apimachinery';
+import { checkCpuTime, limitCpuTime } from '../../cache/cpu-limit.ts';
 import { groupResource } from '../../registry/object-meta.ts';
 import { findServed, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
@@ -26,9 +30,10 @@ export const limitRanger: AdmissionPlugin = {
     if (request.operation !== 'CREATE' || !isOf(request, 'pods')) return;
     const said: string[] = [];
     const pod = request.object as Pod;
-    for (const { spec } of rangesOf(registry, request.namespace)) {
-      for (const item of spec.limits.filter(({ type }) => type === 'Container')) fillIn(pod, item, said);
-    }
+    const added = { said, fields: 0 };
+    forEachLimit(registry, request.namespace, (item) => {
+      if (item.type === 'Container') fillIn(pod, item, added);
+    });
     if (said.length === 0) return;
     const text = `LimitRanger plugin set: ${said.join('; ')}`;
     pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: text };
@@ -39,14 +44,15 @@ export const limitRanger: AdmissionPlugin = {
     const isClaim = isOf(request, 'persistentvolumeclaims') && request.operation !== 'DELETE';
     if (!isPod && !isResize && !isClaim) return;
     const wrong = new Set<string>();
-    for (const { spec } of rangesOf(registry, request.namespace)) {
-      for (const item of spec.limits) {
-        const found = isClaim
-          ? claimFindings(request.object as PersistentVolumeClaim, item)
-          : podFindings(request.object as Pod, item);
-        for (const text of found) wrong.add(text);
+    forEachLimit(registry, request.namespace, (item) => {
+      const found = isClaim
+        ? claimFindings(request.object as PersistentVolumeClaim, item)
+        : podFindings(request.object as Pod, item);
+      for (const text of found) {
+        if (wrong.size === maxFieldErrors) return;
+        wrong.add(text);
       }
-    }
+    });
     if (wrong.size === 0) return;
     const all = [...wrong];
     const why = all.length === 1 ? all[0]! : `[${all.join(', ')}]`;
@@ -58,21 +64,41 @@ function isOf({ served, subresource }: AdmissionRequest, plural: string, wanted 
   return served.resource.group === '' && served.resource.plural === plural && subresource === wanted;
 }
 
-function rangesOf(registry: Registry, namespace: string): LimitRange[] {
+/** Visits the limits of all LimitRanges in a namespace. Each of them applies to each container, so the time has a limit. */
+function forEachLimit(registry: Registry, namespace: string, visit: (item: LimitRangeItem) => void): void {
   const served = findServed(registry, limitRanges.group, limitRanges.version, limitRanges.plural);
-  return (served?.cache.list(namespace) ?? []).map((entry) => entry.object as LimitRange);
+  const entries = served?.cache.list(namespace) ?? [];
+  if (entries.length === 0) return;
+  limitCpuTime('applying the LimitRanges', () => {
+    for (const entry of entries) {
+      for (const item of (entry.object as LimitRange).spec.limits) {
+        checkCpuTime();
+        visit(item);
+      }
+    }
+  });
 }
 
-function fillIn(pod: Pod, item: LimitRangeItem, said: string[]): void {
-  for (const container of pod.spec.containers) fillContainer(container, item, 'container', said);
-  for (const container of pod.spec.initContainers ?? []) fillContainer(container, item, 'init container', said);
+/** The defaults that a pod has got: the texts for its annotation, and their number. */
+interface Added {
+  readonly said: string[];
+  fields: number;
 }
 
-function fillContainer(container: Container, item: LimitRangeItem, what: string, said: string[]): void {
+function fillIn(pod: Pod, item: LimitRangeItem, added: Added): void {
+  for (const container of pod.spec.containers) fillContainer(container, item, 'container', added);
+  for (const container of pod.spec.initContainers ?? []) fillContainer(container, item, 'init container', added);
+}
+
+function fillContainer(container: Container, item: LimitRangeItem, what: string, added: Added): void {
+  checkCpuTime();
+  const { said } = added;
   const resources = container.resources ?? {};
   const requests = missing(item.defaultRequest, resources.requests);
   const limits = missing(item.default, resources.limits);
   if (requests.length === 0 && limits.length === 0) return;
+  added.fields += requests.length + limits.length;
+  if (added.fields > maxFields) throw tooManyFields();
   container.resources = resources;
   if (limits.length > 0) resources.limits = { ...pick(item.default, limits), ...resources.limits };
   if (requests.length > 0) {
@@ -94,12 +120,12 @@ function pick(from: Amounts, names: readonly string[]): Record<string, string> {
   return Object.fromEntries(names.map((name) => [name, from?.[name] ?? '0']));
 }
 
-function podFindings(pod: Pod, item: LimitRangeItem): string[] {
+function podFindings(pod: Pod, item: LimitRangeItem): Iterable<string> {
+  if (item.type !== 'Container' && item.type !== 'Pod') return [];
   const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
   if (item.type === 'Container') {
-    return containers.flatMap(({ resources }) => findings(item, resources?.requests, resources?.limits));
+    return containers.values().flatMap(({ resources }) => findings(item, resources?.requests, resources?.limits));
   }
-  if (item.type !== 'Pod') return [];
   return findings(item, podSum(pod, 'requests'), podSum(pod, 'limits'));
 }
 
@@ -134,6 +160,7 @@ function claimFindings({ spec }: PersistentVolumeClaim, item: LimitRangeItem): s
 }
 
 function findings(item: LimitRangeItem, requests: Amounts, limits: Amounts): string[] {
+  checkCpuTime();
   const { type } = item;
   return [
     ...each(item.min, (name, bound) => minimum(type, name, bound, requests?.[name], limits?.[name])),

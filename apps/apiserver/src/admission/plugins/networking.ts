@@ -30,9 +30,9 @@ export const denyServiceExternalIps: AdmissionPlugin = {
   offByDefault: true,
   validate(request) {
     if (request.operation === 'DELETE' || !isRequestFor(request, services)) return;
-    const before = (request.old as Service | undefined)?.spec.externalIPs ?? [];
+    const before = new Set((request.old as Service | undefined)?.spec.externalIPs);
     const { metadata, spec } = request.object as Service;
-    if ((spec.externalIPs ?? []).every((ip) => before.includes(ip))) return;
+    if ((spec.externalIPs ?? []).every((ip) => before.has(ip))) return;
     throw forbidden(
       groupResource(request.served),
       metadata.name,

@@ -66,12 +66,29 @@ function mergeNodeSelector(request: AdmissionRequest, { spec }: Pod, wanted: Rea
 /** Joins two lists of tolerations. Omits each toleration that another one in the lists covers. */
 function merged(own: readonly Toleration[], more: readonly Toleration[]): Toleration[] {
   const all = [...own, ...more];
-  const kept = all.filter((toleration, index) => {
-    return !all.some(
-      (other, at) => at !== index && covers(other, toleration) && (at < index || !covers(toleration, other)),
-    );
+  // Of the tolerations that differ only in their seconds, the first of the longest covers the others.
+  const longest = new Map<string, Toleration>();
+  for (const toleration of all) {
+    const known = longest.get(idOf(toleration));
+    if (known === undefined || !covers(known, toleration)) longest.set(idOf(toleration), toleration);
+  }
+  const kept = all.filter((toleration) => {
+    const { key, effect } = toleration;
+    const wider: Toleration[] = [effect, ''].flatMap((effect) => [
+      { ...toleration, effect },
+      { key, operator: 'Exists', effect },
+      { operator: 'Exists', effect },
+    ]);
+    return !wider.some((kind) => {
+      const other = longest.get(idOf(kind));
+      return other !== undefined && other !== toleration && covers(other, toleration);
+    });
   });
   return kept.map((toleration) => ({ ...toleration }));
+}
+
+function idOf({ key = '', operator, value = '', effect = '' }: Toleration): string {
+  return JSON.stringify([key, operator === 'Exists' ? null : value, effect]);
 }
 
 function covers(wide: Toleration, narrow: Toleration): boolean {

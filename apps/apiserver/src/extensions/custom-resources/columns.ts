@@ -27,10 +27,25 @@ export function printerColumnsOf(
   definitions: readonly CustomResourceColumnDefinition[] | undefined,
 ): Column<KubeObject>[] {
   const wanted = definitions === undefined || definitions.length === 0 ? [age] : definitions;
-  return [name, ...wanted.map(columnOf)];
+  const budget = { left: 0, uid: undefined, index: 0 };
+  return [name, ...wanted.map((definition, index) => columnOf(definition, budget, index))];
 }
 
-function columnOf(definition: CustomResourceColumnDefinition): Column<KubeObject> {
+/**
+ * Maximum work for one row, in visited values. A definition can have thousands of columns that each search or contain
+ * the whole object. The cells beyond this limit are empty.
+ */
+const MAX_ROW_WORK = 500_000;
+const CHARACTERS_PER_VALUE = 4;
+
+/** The work that remains for a row, and the last cell that was calculated. */
+interface RowBudget {
+  left: number;
+  uid: string | undefined;
+  index: number;
+}
+
+function columnOf(definition: CustomResourceColumnDefinition, budget: RowBudget, index: number): Column<KubeObject> {
   const path = parseJsonPath(definition.jsonPath);
   const { type } = definition;
   return {
@@ -41,8 +56,14 @@ function columnOf(definition: CustomResourceColumnDefinition): Column<KubeObject
       definition.description ?? `Custom resource definition column (in JSONPath format): ${definition.jsonPath}`,
     priority: definition.priority ?? 0,
     cell(object, now) {
-      const found = path(object);
-      return found.length === 0 ? null : cellOf(type, found[0], now);
+      if (index <= budget.index || object.metadata.uid !== budget.uid) budget.left = MAX_ROW_WORK;
+      budget.uid = object.metadata.uid;
+      budget.index = index;
+      const [found] = path(object, budget);
+      const cell = cellOf(type, found, now);
+      const text = typeof found === 'string' ? found : cell;
+      if (typeof text === 'string') budget.left -= text.length / CHARACTERS_PER_VALUE;
+      return cell;
     },
   };
 }

@@ -1,5 +1,5 @@
 import { apiVersionOf, type CustomResourceDefinition, type Resource } from '@wherry/api';
-import { decode, parseExactJson, type KubeObject } from '@wherry/apimachinery';
+import { decode, parseExactJson, StatusError, type KubeObject } from '@wherry/apimachinery';
 import {
   createStorageEncoding,
   encodeForStorage,
@@ -118,8 +118,15 @@ function renewed(
   const object = parseExactJson(value.toString()) as KubeObject;
   const { apiVersion = '' } = object;
   const written = resources.find((resource) => apiVersionOf(resource) === apiVersion) ?? storage;
-  const pruned = decode<KubeObject>(written.schema as never, object).object;
-  written.rules?.applyDefaults(pruned);
+  const prune = (stored: unknown) => decode<KubeObject>(written.schema as never, stored).object;
+  let pruned = prune(object);
+  try {
+    written.rules?.applyDefaults(pruned);
+  } catch (error) {
+    if (!(error instanceof StatusError)) throw error;
+    // The new defaults would make the object too large. It is served without them, so that it can be read and deleted.
+    pruned = prune(parseExactJson(value.toString()));
+  }
   const own = others && apiVersion !== encoding.apiVersion ? others(apiVersion) : encoding;
   const current = own === encoding && written !== storage ? convertToVersion(storage, pruned) : pruned;
   return { bytes: encodeForStorage(own, current) as Buffer, encoding: own };

@@ -10,7 +10,7 @@ const matches =
     pattern.test(text);
 const uuid = (version: string): Test =>
   matches(new RegExp(`^[0-9a-f]{8}-?[0-9a-f]{4}-?${version}[0-9a-f]{3}-?[0-9a-f]{4}-?[0-9a-f]{12}$`, 'i'));
-const goDuration = /^[+-]?(?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$|^[+-]?0$/;
+const goDuration = /^[+-]?(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|µs|μs|ms|s|m|h))+$|^[+-]?0$/;
 const durationUnits = new Set('ns us µs ms s m h hr d w wk'.split(' '));
 const durationWords = /^(?:nano|micro|milli|sec|min|hour|day|week)/;
 
@@ -73,7 +73,7 @@ export function isUnrecognizedFormat(props: JSONSchemaProps): boolean {
  */
 function isDuration(text: string): boolean {
   if (goDuration.test(text)) return true;
-  for (const [, unit = ''] of text.toLowerCase().matchAll(/\d+\s*([a-zµ]+)/g))
+  for (const [, unit = ''] of text.toLowerCase().matchAll(/\d\s*([a-zµ]+)/g))
     if (durationUnits.has(unit) || durationWords.test(unit)) return true;
   return false;
 }

@@ -1,16 +1,27 @@
 import { getOwn, isMap } from '@wherry/apimachinery';
 
-/** Returns all values at a path in an object. */
-export type JsonPath = (root: unknown) => unknown[];
+/**
+ * Returns all values at a path in an object.
+ * @param budget the number of values that may still be visited. The result is empty if that is not enough.
+ */
+export type JsonPath = (root: unknown, budget?: Budget) => unknown[];
 
-type Step = (values: unknown[]) => unknown[];
+interface Budget {
+  left: number;
+}
+
+type Step = (values: unknown[], budget: Budget) => unknown[];
+
+/** Maximum depth of filters within filters. */
+const MAX_DEPTH = 10;
 
 /**
  * Parses a JSON path of printer columns and selectable fields: `.a.b`, `['a.b']`, `[0]`, `[-1]`, `[1:3]`, `[*]`,
  * `[?(@.type=="Ready")]`.
  * @throws {Error} with the reason if the path is invalid
  */
-export function parseJsonPath(text: string): JsonPath {
+export function parseJsonPath(text: string, depth = 0): JsonPath {
+  if (depth > MAX_DEPTH) throw new Error(`more than ${MAX_DEPTH} nested filters`);
   const steps: Step[] = [];
   let rest = text
     .trim()
@@ -27,10 +38,19 @@ export function parseJsonPath(text: string): JsonPath {
     if (rest === '.') break;
     const bracket = rest.startsWith('[') ? closing(rest) : -1;
     if (bracket < 0) throw new Error(`unexpected path string, expected a '.' or '[' in ${JSON.stringify(text)}`);
-    steps.push(bracketStep(rest.slice(1, bracket).trim()));
+    steps.push(bracketStep(rest.slice(1, bracket).trim(), depth));
     rest = rest.slice(bracket + 1);
   }
-  return (root) => steps.reduce((values, step) => (values.length === 0 ? values : step(values)), [root]);
+  return (root, budget = { left: Infinity }) => {
+    let values = [root];
+    budget.left--;
+    for (const step of steps) {
+      if (values.length === 0 || budget.left < 0) return [];
+      values = step(values, budget);
+      budget.left -= values.length;
+    }
+    return values;
+  };
 }
 
 function closing(text: string): number {
@@ -53,19 +73,24 @@ function fieldStep(name: string): Step {
   return (values) => values.flatMap((value) => (isMap(value) && Object.hasOwn(value, name) ? [value[name]] : []));
 }
 
-function bracketStep(inner: string): Step {
+function bracketStep(inner: string, depth: number): Step {
   // As in upstream, `[]` selects all elements too.
   if (inner === '*' || inner === '') return everything;
   const quoted = /^(['"])(.*)\1$/s.exec(inner);
   if (quoted) return fieldStep(quoted[2]!);
-  if (/^-?\d+$/.test(inner)) return (values) => lists(values).flatMap((list) => list.slice(Number(inner)).slice(0, 1));
+  if (/^-?\d+$/.test(inner))
+    return (values) =>
+      lists(values).flatMap((list) => {
+        const index = Math.max(Number(inner), -list.length);
+        return list.slice(index, index + 1 || undefined);
+      });
   const slice = /^(-?\d*):(-?\d*)$/.exec(inner);
   if (slice) {
     const [from, to] = [slice[1]!, slice[2]!].map((part) => (part === '' ? undefined : Number(part)));
     return (values) => lists(values).flatMap((list) => list.slice(from, to));
   }
   const filter = /^\?\((.*)\)$/s.exec(inner);
-  if (filter) return filterStep(filter[1]!.trim());
+  if (filter) return filterStep(filter[1]!.trim(), depth + 1);
   throw new Error(`invalid array index ${inner}`);
 }
 
@@ -75,19 +100,19 @@ function lists(values: unknown[]): unknown[][] {
 
 type Operator = '==' | '!=' | '<=' | '>=' | '<' | '>';
 
-function filterStep(text: string): Step {
-  const found = /^@(.*?)\s*(==|!=|<=|>=|<|>)\s*(.+)$/s.exec(text);
+function filterStep(text: string, depth: number): Step {
+  const found = /^@(.*?)(==|!=|<=|>=|<|>)(.+)$/s.exec(text);
   if (found === null) {
     if (!text.startsWith('@')) throw new Error(`unrecognized filter ${text}`);
-    const path = parseJsonPath(text.slice(1));
-    return (values) => lists(values).flatMap((list) => list.filter((item) => path(item).length > 0));
+    const path = parseJsonPath(text.slice(1), depth);
+    return (values, budget) => lists(values).flatMap((list) => list.filter((item) => path(item, budget).length > 0));
   }
-  const path = parseJsonPath(found[1]!);
+  const path = parseJsonPath(found[1]!, depth);
   const wanted = literal(found[3]!.trim());
   const operator = found[2] as Operator;
-  return (values) =>
+  return (values, budget) =>
     lists(values).flatMap((list) =>
-      list.filter((item) => path(item).some((value) => compare(value, operator, wanted))),
+      list.filter((item) => path(item, budget).some((value) => compare(value, operator, wanted))),
     );
 }
 

@@ -1,6 +1,5 @@
 import type { CustomResourceSubresourceScale, JSONSchemaProps, ResourceRules } from '@wherry/api';
 import { fieldInvalid, type FieldError, type KubeObject } from '@wherry/apimachinery';
-import { MAX_REQUEST_COST } from './cel/expression.ts';
 import { evaluateValidationRules, compileValidationRules, type RuleFinder } from './cel/rules.ts';
 import { compileDefaults, type Defaulter } from './defaulting.ts';
 import { scaleFieldErrors } from './scale-rules.ts';
@@ -69,8 +68,7 @@ function evaluateExpressions(
   errors: FieldError[],
 ): Promise<void> | undefined {
   if (rules === undefined) return undefined;
-  if (!errors.some(({ type }) => blocking.has(type)))
-    return evaluateValidationRules(rules, object, old, errors, { left: MAX_REQUEST_COST });
+  if (!errors.some(({ type }) => blocking.has(type))) return evaluateValidationRules(rules, object, old, errors);
   const detail =
     'some validation rules were not checked because the object was invalid; correct the existing errors to complete validation';
   errors.push(fieldInvalid('<nil>', null, detail));
@@ -78,14 +76,10 @@ function evaluateExpressions(
 }
 
 /**
- * Validates an object with its schema. After an update, only the errors of changed values are returned. The old object
- * is compared only if there are errors.
+ * Validates an object with its schema. After an update, only the errors of changed values are returned.
  */
 function schemaErrors(check: ValueCheck, object: KubeObject, old: unknown): FieldError[] {
   const errors: FieldError[] = [];
-  check(object, absent, '', errors);
-  if (errors.length === 0 || old === absent) return errors;
-  const changed: FieldError[] = [];
-  check(object, old, '', changed);
-  return changed;
+  check(object, old, '', errors);
+  return errors;
 }

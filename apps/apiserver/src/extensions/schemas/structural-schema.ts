@@ -59,7 +59,16 @@ export function toFieldSchema(props: JSONSchemaProps): Field {
 /** The schema for the metadata of embedded objects, in which the name is optional. */
 const embeddedMeta: ObjectSchema = { ...ObjectMeta, fields: { ...ObjectMeta.fields, name: optional(string) } };
 
+/** The schemas of parts with a default. The default of each part is checked, so parts are needed more than once. */
+const schemasWithDefault = new WeakMap<JSONSchemaProps, Schema>();
+
 function schemaOf(props: JSONSchemaProps): Schema {
+  if (props.default === undefined) return convert(props);
+  if (!schemasWithDefault.has(props)) schemasWithDefault.set(props, convert(props));
+  return schemasWithDefault.get(props)!;
+}
+
+function convert(props: JSONSchemaProps): Schema {
   if (props['x-kubernetes-int-or-string']) return intOrString;
   switch (props.type) {
     case 'array':

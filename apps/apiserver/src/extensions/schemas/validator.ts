@@ -10,11 +10,15 @@ import {
   getOwn,
   isDns1035Label,
   isMap,
+  maxFieldErrors,
+  shortenText,
   type FieldError,
   type JsonMap,
+  type UnequalParts,
 } from '@wherry/apimachinery';
+import { checkCpuTime, limitCpuTime } from '../../cache/cpu-limit.ts';
 import { stringFormat } from './formats.ts';
-import { compilePattern } from './pattern.ts';
+import { matchesPattern } from './pattern.ts';
 import { itemSchemaOf } from './structural-schema.ts';
 
 /** The old value of a field that did not exist before the update. */
@@ -26,18 +30,38 @@ export const absent = Symbol('absent');
  */
 export type ValueCheck = (value: unknown, old: unknown, path: string, errors: FieldError[]) => void;
 
-/** The maximum number of errors that are reported for one object. */
-const MAX_ERRORS = 1_000;
+/** The list of errors is full if it has more than a response can contain. */
+const isFull = (errors: readonly FieldError[]): boolean => errors.length > maxFieldErrors;
+
+/** The parts of the object that differ from their old values. It is filled during one validation. */
+const unequal: UnequalParts = new Map();
 
 /**
- * Compiles the keywords of a schema. The errors have upstream's messages.
- * @throws {Error} if a pattern is invalid
+ * Compiles the keywords of a schema. The errors have upstream's messages. With allOf, anyOf and oneOf, the work is the
+ * size of the schema times that of the value, so a validation throws a CpuLimitError if it takes too long.
  */
 export function compileValidator(props: JSONSchemaProps | undefined): ValueCheck {
-  return props === undefined ? () => undefined : compile(props);
+  if (props === undefined) return () => undefined;
+  const check = compile(props);
+  return (value, old, path, errors) => {
+    try {
+      limitCpuTime('validating the object with its schema', () => check(value, old, path, errors));
+    } finally {
+      unequal.clear();
+    }
+  };
 }
 
+/** The checks of schemas with a default. The default of each part is validated, so parts are needed more than once. */
+const checksWithDefault = new WeakMap<JSONSchemaProps, ValueCheck>();
+
 function compile(props: JSONSchemaProps): ValueCheck {
+  if (props.default === undefined) return compileKeywords(props);
+  if (!checksWithDefault.has(props)) checksWithDefault.set(props, compileKeywords(props));
+  return checksWithDefault.get(props)!;
+}
+
+function compileKeywords(props: JSONSchemaProps): ValueCheck {
   const checks: ValueCheck[] = [];
   const type = typeCheck(props);
   for (const check of [junctors(props), text(props), amount(props), listCheck(props), objectCheck(props)])
@@ -46,8 +70,8 @@ function compile(props: JSONSchemaProps): ValueCheck {
   const allowed = enumeration(props);
   return (value, old, path, errors) => {
     if (value === null && nullable) return;
-    if (old !== absent && deepEqual(value, old)) return;
-    if (errors.length >= MAX_ERRORS) return;
+    checkCpuTime();
+    if (isFull(errors) || (old !== absent && deepEqual(value, old, unequal))) return;
     type(value, path, errors);
     // The other keywords also apply to values of a wrong type, such as `minimum` to 0.5 instead of an integer.
     if (value !== null) for (const check of checks) check(value, old, path, errors);
@@ -66,8 +90,10 @@ export function jsonType(value: unknown): string {
 /** The formats of Go's types for numbers, by their type in JSON. */
 const goFormats: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' };
 
-function typeError(path: string, wanted: string, value: unknown): FieldError {
-  const detail = `${path} in body must be of type ${wanted}: ${JSON.stringify(value)}`;
+const MAX_SHOWN_LENGTH = 1024;
+
+function typeError(path: string, wanted: string, value: string): FieldError {
+  const detail = `${path} in body must be of type ${wanted}: ${JSON.stringify(shortenText(value, MAX_SHOWN_LENGTH))}`;
   return { type: 'FieldValueTypeInvalid', field: fieldOf(path), badValue: value, detail };
 }
 
@@ -96,28 +122,28 @@ function junctors(props: JSONSchemaProps): ValueCheck | undefined {
   if (all!.length + any!.length + one!.length === 0 && not === undefined) return undefined;
   return (value, _old, path, errors) => {
     const say = (what: string) => errors.push(fieldInvalid('<nil>', '', `"${path}" must ${what}`));
-    const failures = (checks: ValueCheck[]) => checks.map((check) => failuresOf(check, value, path));
     if (any!.length > 0) {
-      const found = failures(any!);
-      if (found.every((list) => list.length > 0)) {
+      const { valid, fewest } = tryAlternatives(any!, value, path, 1);
+      if (valid === 0) {
         say('validate at least one schema (anyOf)');
-        errors.push(...fewest(found));
+        errors.push(...fewest);
       }
     }
     if (one!.length > 0) {
-      const found = failures(one!);
-      const valid = found.filter((list) => list.length === 0).length;
+      const { valid, fewest } = tryAlternatives(one!, value, path, Infinity);
       if (valid !== 1)
         say(
           `validate one and only one schema (oneOf). ${valid === 0 ? 'Found none valid' : `Found ${valid} valid alternatives`}`,
         );
-      if (valid === 0) errors.push(...fewest(found));
+      if (valid === 0) errors.push(...fewest);
     }
-    const unmet = failures(all!).filter((list) => list.length > 0);
-    if (unmet.length > 0) {
-      errors.push(...unmet.flat());
-      say(`validate all the schemas (allOf)${unmet.length === all!.length ? '. None validated' : ''}`);
+    let unmet = 0;
+    for (const check of all!) {
+      const before = errors.length;
+      check(value, absent, path, errors);
+      if (errors.length > before) unmet++;
     }
+    if (unmet > 0) say(`validate all the schemas (allOf)${unmet === all!.length ? '. None validated' : ''}`);
     if (not && failuresOf(not, value, path).length === 0) say('not validate the schema (not)');
   };
 }
@@ -128,15 +154,22 @@ function failuresOf(check: ValueCheck, value: unknown, path: string): FieldError
   return errors;
 }
 
-function fewest(found: FieldError[][]): FieldError[] {
-  return found.reduce((best, list) => (list.length < best.length ? list : best));
+/** Counts the schemas that accept a value, up to `enough`. `fewest` has the errors of the one that fits best. */
+function tryAlternatives(checks: readonly ValueCheck[], value: unknown, path: string, enough: number) {
+  let valid = 0;
+  let fewest: FieldError[] | undefined;
+  for (const check of checks) {
+    const found = failuresOf(check, value, path);
+    if (fewest === undefined || found.length < fewest.length) fewest = found;
+    if (found.length === 0 && ++valid === enough) break;
+  }
+  return { valid, fewest: fewest ?? [] };
 }
 
 function text(props: JSONSchemaProps): ValueCheck | undefined {
   const { minLength, maxLength, pattern, format } = props;
-  const matches = pattern === undefined ? undefined : lazyPattern(pattern);
   const fits = stringFormat(props);
-  if (minLength === undefined && maxLength === undefined && !matches && !fits) return undefined;
+  if (minLength === undefined && maxLength === undefined && pattern === undefined && !fits) return undefined;
   return (value, _old, path, errors) => {
     if (typeof value !== 'string') return;
     const length = minLength === undefined && maxLength === undefined ? 0 : characters(value);
@@ -144,18 +177,10 @@ function text(props: JSONSchemaProps): ValueCheck | undefined {
     if (maxLength !== undefined && length > maxLength) errors.push(fieldTooLong(fieldOf(path), maxLength));
     else if (minLength !== undefined && length < minLength)
       errors.push(bodyError(path, value, `should be at least ${minLength} chars long`));
-    else if (matches && !matches(value)) errors.push(bodyError(path, value, `should match '${pattern}'`));
+    else if (pattern !== undefined && !matchesPattern(pattern, value))
+      errors.push(bodyError(path, value, `should match '${pattern}'`));
     if (fits && !fits(value)) errors.push(typeError(path, format!, value));
   };
-}
-
-/**
- * Returns a function that tests a text with a pattern. The pattern is compiled on first use, because a definition can
- * have hundreds of patterns that no object needs.
- */
-function lazyPattern(pattern: string): (value: string) => boolean {
-  let compiled: ReturnType<typeof compilePattern> | undefined;
-  return (value) => (compiled ??= compilePattern(pattern)).test(value);
 }
 
 /** Returns the number of Unicode code points, which is the length in Go. */
@@ -208,11 +233,16 @@ function enumeration(props: JSONSchemaProps): ValueCheck | undefined {
   const allowed = props.enum;
   if (allowed === undefined || allowed.length === 0) return undefined;
   const simple = new Set(allowed.filter((value) => typeof value !== 'object'));
-  const complex = allowed.filter((value) => typeof value === 'object');
-  const supported = allowed.map((value) => (typeof value === 'string' ? value : JSON.stringify(value)));
+  const complex = new Set(allowed.filter((value) => typeof value === 'object').map(canonical));
+  let refusal: FieldError | undefined;
   return (value, _old, path, errors) => {
-    if (simple.has(value) || complex.some((candidate) => deepEqual(candidate, value))) return;
-    errors.push(fieldNotSupported(fieldOf(path), value, supported));
+    if (simple.has(value) || (typeof value === 'object' && complex.size > 0 && complex.has(canonical(value)))) return;
+    refusal ??= fieldNotSupported(
+      '',
+      '',
+      allowed.map((each) => (typeof each === 'string' ? each : JSON.stringify(each))),
+    );
+    errors.push({ ...refusal, field: fieldOf(path), badValue: value });
   };
 }
 
@@ -231,6 +261,7 @@ function listCheck(props: JSONSchemaProps): ValueCheck | undefined {
     const before = type === 'map' && Array.isArray(old) ? new Map(old.map((one) => [identity!(one), one])) : undefined;
     if (item) {
       for (const [i, element] of value.entries()) {
+        if (isFull(errors)) return;
         item(element, before?.get(identity!(element)) ?? absent, `${path}[${i}]`, errors);
       }
     }
@@ -250,6 +281,7 @@ function listCheck(props: JSONSchemaProps): ValueCheck | undefined {
   ) {
     const seen = new Set<string>();
     for (const [i, element] of value.entries()) {
+      if (isFull(errors)) return;
       if (by.length > 0 && !isMap(element)) {
         if (element !== null)
           errors.push(fieldInvalid(`${path}[${i}]`, element, 'must be an object for an array of list-type map'));
@@ -273,7 +305,10 @@ function keyDefaults(items: JSONSchemaProps | undefined, keys: readonly string[]
 
 /** Returns a function that returns the key of an item in a list of type map, as text. */
 export function listMapKeyOf(keys: readonly string[]): (element: unknown) => string {
-  return (element) => JSON.stringify(keys.map((key) => (isMap(element) ? (getOwn(element, key) ?? null) : element)));
+  return (element) => {
+    checkCpuTime();
+    return JSON.stringify(isMap(element) ? keys.map((key) => getOwn(element, key) ?? null) : element);
+  };
 }
 
 function picked(element: unknown, keys: readonly string[]): JsonMap {
@@ -287,11 +322,14 @@ function canonical(value: unknown): string {
   return `{${keys.map((key) => `${JSON.stringify(key)}:${canonical(value[key])}`).join()}}`;
 }
 
+/** Up to this number of properties, looking for each of them is faster than reading the keys of a value. */
+const FEW_FIELDS = 32;
+
 function objectCheck(props: JSONSchemaProps): ValueCheck | undefined {
   const { minProperties, maxProperties } = props;
-  const required = props.required ?? [];
+  const required = [...new Set(props.required)];
   const fields = Object.entries(props.properties ?? {}).map(([name, inner]) => [name, compile(inner)] as const);
-  const known = new Set(fields.map(([name]) => name));
+  const known = new Map(fields.map(([name], index) => [name, index]));
   const additional = typeof props.additionalProperties === 'object' ? compile(props.additionalProperties) : undefined;
   const embedded = props['x-kubernetes-embedded-resource'] === true;
   const counted = minProperties !== undefined || maxProperties !== undefined;
@@ -303,9 +341,12 @@ function objectCheck(props: JSONSchemaProps): ValueCheck | undefined {
     const oldOf = (name: string): unknown =>
       before !== undefined && Object.hasOwn(before, name) ? before[name] : absent;
     if (counted) countProperties(value, path, errors);
-    for (const name of required) if (!Object.hasOwn(value, name)) errors.push(fieldRequired(at + name));
+    for (const name of required) {
+      if (isFull(errors)) return;
+      if (!Object.hasOwn(value, name)) errors.push(fieldRequired(at + name));
+    }
     if (embedded) embeddedErrors(value, at, errors);
-    for (const [name, check] of fields) {
+    for (const [name, check] of fields.length <= FEW_FIELDS ? fields : fieldsIn(value)) {
       if (Object.hasOwn(value, name)) check(value[name], oldOf(name), at + name, errors);
     }
     if (additional) {
@@ -314,6 +355,12 @@ function objectCheck(props: JSONSchemaProps): ValueCheck | undefined {
       }
     }
   };
+
+  /** Returns the fields of the schema that a value has, in the order of the schema. */
+  function fieldsIn(value: JsonMap): typeof fields {
+    const indexes = Object.keys(value).flatMap((name) => known.get(name) ?? []);
+    return indexes.sort((a, b) => a - b).map((index) => fields[index]!);
+  }
 
   function countProperties(value: JsonMap, path: string, errors: FieldError[]): void {
     const count = Object.keys(value).length;

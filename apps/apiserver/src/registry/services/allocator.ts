@@ -132,9 +132,10 @@ export class ServiceAllocator implements Allocator {
       take(PORTS + wanted, service, effects);
     });
     if (!needsNodePorts(service)) return;
+    const byNumber = portsByNumber(service);
     for (const port of ports) {
       if ((port.nodePort ?? 0) !== 0) continue;
-      port.nodePort = sameNumber(ports, port) ?? this.#freePort(own);
+      port.nodePort = sameNumber(byNumber.get(port.port)!, port) ?? this.#freePort(own);
       if (own.has(port.nodePort)) continue;
       own.add(port.nodePort);
       take(PORTS + port.nodePort, service, effects);
@@ -204,11 +205,12 @@ export function keepAllocatedValues(service: Service, before: Service): void {
   if (needsHealthCheckPort(service) && needsHealthCheckPort(before) && (service.spec.healthCheckNodePort ?? 0) === 0)
     service.spec.healthCheckNodePort = before.spec.healthCheckNodePort;
   if (!needsNodePorts(service) || !needsNodePorts(before)) return;
+  const oldPorts = portsByNumber(before);
   for (const port of service.spec.ports ?? []) {
     if ((port.nodePort ?? 0) !== 0) continue;
-    const same = before.spec.ports?.find(
-      (candidate) => candidate.port === port.port && (candidate.protocol ?? 'TCP') === (port.protocol ?? 'TCP'),
-    );
+    const same = oldPorts
+      .get(port.port)
+      ?.find((candidate) => (candidate.protocol ?? 'TCP') === (port.protocol ?? 'TCP'));
     if (same?.nodePort !== undefined) port.nodePort = same.nodePort;
   }
 }
@@ -247,10 +249,9 @@ export function dropTypeDependentFields(service: Service, before: Service): void
     if (spec.loadBalancerClass === before.spec.loadBalancerClass) delete spec.loadBalancerClass;
   }
   if (!canHaveNodePorts(before) || canHaveNodePorts(service)) return;
+  const oldPorts = portsByNumber(before);
   for (const port of service.spec.ports ?? []) {
-    const same = before.spec.ports?.find(
-      (candidate) => candidate.port === port.port && candidate.nodePort === port.nodePort,
-    );
+    const same = oldPorts.get(port.port)?.find((candidate) => candidate.nodePort === port.nodePort);
     if (same) delete port.nodePort;
   }
 }
@@ -273,6 +274,10 @@ function setFamilies(service: Service): void {
     throw refuse('spec.ipFamilyPolicy', spec.ipFamilyPolicy, 'this cluster is not configured for dual-stack services');
   }
   if (at >= 0) throw refuse(`spec.ipFamilies[${at}]`, 'IPv6', 'not configured on this cluster');
+}
+
+function portsByNumber({ spec }: Service): Map<number, ServicePort[]> {
+  return Map.groupBy(spec.ports ?? [], ({ port }) => port);
 }
 
 function sameNumber(ports: readonly ServicePort[], port: ServicePort): number | undefined {

@@ -61,13 +61,10 @@ function keepConditions(next: Request, before: Request, type: string): void {
 }
 
 function fillTimes(next: Request, before: Request, now: Date): void {
+  const idOf = ({ type, status }: CertificateSigningRequestCondition): string => JSON.stringify([type, status]);
+  const oldConditions = Map.groupBy(before.status?.conditions ?? [], idOf);
   for (const condition of next.status?.conditions ?? []) {
     condition.lastUpdateTime ??= formatMetaTime(now);
-    condition.lastTransitionTime ??= unchangedSince(condition, before) ?? formatMetaTime(now);
+    condition.lastTransitionTime ??= oldConditions.get(idOf(condition))?.[0]?.lastTransitionTime ?? formatMetaTime(now);
   }
-}
-
-function unchangedSince({ type, status }: CertificateSigningRequestCondition, before: Request): string | undefined {
-  const same = before.status?.conditions?.find((old) => old.type === type && old.status === status);
-  return same?.lastTransitionTime;
 }

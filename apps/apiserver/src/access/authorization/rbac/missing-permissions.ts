@@ -1,15 +1,82 @@
 import type { PolicyRule } from '@wherry/api';
+import { checkCpuTime, limitCpuTime } from '../../../cache/cpu-limit.ts';
+import { holdsGroup, holdsName, holdsPath, holdsResource, holdsVerb, ruleSetsOf, type RuleSets } from './rule-sets.ts';
+
+/** Maximum number of missing permissions in a message. A rule with four long lists has billions of permissions. */
+const MAX_MISSING = 1_000;
 
 /**
- * Returns the permissions in `wanted` that no rule in `held` contains. Each returned rule has one verb and one resource
- * or path.
+ * Returns the first permissions in `wanted` that no rule in `held` contains. Each returned rule has one verb and one
+ * resource or path.
+ * @throws {CpuLimitError} if both have very many rules
  */
 export function missingPermissions(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
+  const owned = held.map(ruleSetsOf);
   const missing: PolicyRule[] = [];
-  for (const rule of wanted) {
-    for (const part of breakDown(rule)) if (!held.some((owned) => covers(owned, part))) missing.push(part);
-  }
+  limitCpuTime('comparing the rules with the permissions of the user', () => {
+    for (const { apiGroups = [], resources = [], verbs, resourceNames = [], nonResourceURLs = [] } of wanted) {
+      checkCpuTime();
+      const names = resourceNames.length === 0 ? [undefined] : resourceNames;
+      const ofResources = [
+        { values: apiGroups, isIn: holdsGroup },
+        { values: resources, isIn: holdsResource },
+        { values: verbs, isIn: holdsVerb },
+        { values: names, isIn: holdsName },
+      ];
+      for (const [group, resource, verb, name] of uncovered(owned, ofResources).take(MAX_MISSING - missing.length))
+        missing.push({
+          verbs: [verb!],
+          apiGroups: [group!],
+          resources: [resource!],
+          ...(name === undefined ? {} : { resourceNames: [name] }),
+        });
+      const ofPaths = [
+        { values: nonResourceURLs, isIn: holdsPath },
+        { values: verbs, isIn: holdsVerb },
+        { values: [undefined], isIn: holdsName },
+      ];
+      for (const [url, verb] of uncovered(owned, ofPaths).take(MAX_MISSING - missing.length))
+        missing.push({ verbs: [verb!], nonResourceURLs: [url!] });
+    }
+  });
   return missing;
+}
+
+/** One list of a rule, and the test whether another rule contains one of its values. */
+interface Dimension {
+  readonly values: readonly (string | undefined)[];
+  isIn(owned: RuleSets, value: string | undefined): boolean;
+}
+
+type Combination = readonly (string | undefined)[];
+
+/**
+ * Returns the combinations of one value from each list that no rule contains. Values that the same rules contain behave
+ * alike, so the remaining lists are searched only once for them if nothing is missing there.
+ */
+function uncovered(rules: readonly RuleSets[], dimensions: readonly Dimension[]): Generator<Combination> {
+  const complete = new Set<string>();
+  const isEmpty = dimensions.some(({ values }) => values.length === 0);
+  function* search(candidates: readonly number[], chosen: Combination): Generator<Combination> {
+    const dimension = dimensions[chosen.length];
+    if (dimension === undefined && candidates.length === 0) yield chosen;
+    if (dimension === undefined || isEmpty) return;
+    const key = `${chosen.length} ${candidates.join()}`;
+    if (complete.has(key)) return;
+    let isComplete = true;
+    for (const value of dimension.values) {
+      checkCpuTime();
+      for (const found of search(
+        candidates.filter((index) => dimension.isIn(rules[index]!, value)),
+        [...chosen, value],
+      )) {
+        isComplete = false;
+        yield found;
+      }
+    }
+    if (isComplete) complete.add(key);
+  }
+  return search([...rules.keys()], []);
 }
 
 /** Merges rules that differ only in their verbs, as upstream does for error messages. */
@@ -30,56 +97,4 @@ function simpleKey({ apiGroups, resources, resourceNames = [], nonResourceURLs =
   if (resourceNames.length > 1 || nonResourceURLs.length > 0) return undefined;
   if (apiGroups?.length !== 1 || resources?.length !== 1) return undefined;
   return JSON.stringify([apiGroups[0], resources[0], resourceNames[0]]);
-}
-
-function breakDown(rule: PolicyRule): PolicyRule[] {
-  const parts: PolicyRule[] = [];
-  const names = rule.resourceNames ?? [];
-  for (const group of rule.apiGroups ?? []) {
-    for (const resource of rule.resources ?? []) {
-      for (const verb of rule.verbs) {
-        const part = { verbs: [verb], apiGroups: [group], resources: [resource] };
-        if (names.length === 0) parts.push(part);
-        for (const name of names) parts.push({ ...part, resourceNames: [name] });
-      }
-    }
-  }
-  for (const url of rule.nonResourceURLs ?? []) {
-    for (const verb of rule.verbs) parts.push({ verbs: [verb], nonResourceURLs: [url] });
-  }
-  return parts;
-}
-
-/** Returns true if a rule contains a permission. `part` has at most one value in each field. */
-function covers(owned: PolicyRule, part: PolicyRule): boolean {
-  return (
-    holds(owned.verbs, part.verbs[0]) &&
-    holds(owned.apiGroups, part.apiGroups?.[0]) &&
-    holdsResource(owned.resources, part.resources?.[0]) &&
-    holdsPath(owned.nonResourceURLs, part.nonResourceURLs?.[0]) &&
-    holdsName(owned.resourceNames, part.resourceNames?.[0])
-  );
-}
-
-function holds(owned: readonly string[] | undefined, wanted: string | undefined): boolean {
-  return wanted === undefined || (owned ?? []).some((value) => value === '*' || value === wanted);
-}
-
-function holdsResource(owned: readonly string[] | undefined, wanted: string | undefined): boolean {
-  if (holds(owned, wanted)) return true;
-  const slash = wanted!.indexOf('/');
-  return slash >= 0 && owned!.includes(`*${wanted!.slice(slash)}`);
-}
-
-function holdsPath(owned: readonly string[] | undefined, wanted: string | undefined): boolean {
-  if (wanted === undefined) return true;
-  return (owned ?? []).some(
-    (path) => path === wanted || (path.endsWith('*') && wanted.startsWith(path.replace(/\*+$/, ''))),
-  );
-}
-
-/** A rule without resourceNames applies to all names. */
-function holdsName(owned: readonly string[] | undefined, wanted: string | undefined): boolean {
-  if (owned === undefined || owned.length === 0) return true;
-  return wanted !== undefined && owned.includes(wanted);
 }

@@ -1,5 +1,17 @@
 import type { PolicyRule } from '@wherry/api';
 import type { AuthorizationAttributes } from '../authorizer.ts';
+import {
+  holdsGroup,
+  holdsName,
+  holdsPath,
+  holdsVerb,
+  ruleSetsOf,
+  withoutWildcard,
+  type RuleSets,
+} from './rule-sets.ts';
+
+/** Maximum size of an index. A rule needs an entry for each combination of its groups, resources, verbs and names. */
+const MAX_ENTRIES = 10_000;
 
 /**
  * The object names for which a verb is allowed: all names if `any` is set, and the keys of `named`. The strings in
@@ -12,18 +24,26 @@ interface Names {
 
 /**
  * The permissions of a set of bindings, indexed by `group|resource` and verb. Decisions about resources take the same
- * time for any number of rules.
+ * time for all rules that fit into the index.
  */
 export class PermissionIndex {
   readonly #resources = new Map<string, Map<string, Names>>();
   readonly #paths = new Map<string, Map<string, string>>();
   /** Permissions for paths that end in `*`. `prefix` is the path without the `*`. */
   readonly #prefixes: { prefix: string; verbs: ReadonlySet<string>; grant: string }[] = [];
+  /** The rules that did not fit into the index. They are checked one by one. */
+  readonly #others: { sets: RuleSets; grant: string }[] = [];
+  #size = 0;
   /** Errors of the bindings, such as a missing role. */
   readonly errors: string[] = [];
 
   add(rule: PolicyRule, grant: string): void {
     const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } = rule;
+    const entries =
+      verbs.length * (apiGroups.length * resources.length * (resourceNames.length || 1) + nonResourceURLs.length);
+    const size = entries + apiGroups.length * resources.length;
+    if (this.#size + size > MAX_ENTRIES) return void this.#others.push({ sets: ruleSetsOf(rule), grant });
+    this.#size += size;
     for (const group of apiGroups) {
       for (const resource of resources) {
         const byVerb = entry(this.#resources, `${group}|${resource}`, () => new Map<string, Names>());
@@ -39,7 +59,7 @@ export class PermissionIndex {
     }
     for (const url of nonResourceURLs) {
       if (url.endsWith('*')) {
-        this.#prefixes.push({ prefix: url.replace(/\*+$/, ''), verbs: new Set(verbs), grant });
+        this.#prefixes.push({ prefix: withoutWildcard(url), verbs: new Set(verbs), grant });
         continue;
       }
       const byVerb = entry(this.#paths, url, () => new Map<string, string>());
@@ -52,6 +72,10 @@ export class PermissionIndex {
    * @param keys the result of ruleKeys for the same attributes
    */
   find(attributes: AuthorizationAttributes, keys: readonly string[]): string | undefined {
+    return this.#findIndexed(attributes, keys) ?? this.#others.find(({ sets }) => allows(sets, attributes))?.grant;
+  }
+
+  #findIndexed(attributes: AuthorizationAttributes, keys: readonly string[]): string | undefined {
     if (!attributes.isResource) return this.#findPath(attributes.path, attributes.verb);
     if (this.#resources.size === 0) return undefined;
     for (const key of keys) {
@@ -84,6 +108,21 @@ export function ruleKeys({ isResource, group, resource, subresource }: Authoriza
   const keys = [`${group}|${combined}`, `${group}|*`, `*|${combined}`, '*|*'];
   if (subresource !== '') keys.push(`${group}|*/${subresource}`, `*|*/${subresource}`);
   return keys;
+}
+
+function allows(
+  sets: RuleSets,
+  { isResource, verb, path, group, resource, subresource, name }: AuthorizationAttributes,
+): boolean {
+  if (!holdsVerb(sets, verb)) return false;
+  if (!isResource) return holdsPath(sets, path);
+  const { resources } = sets;
+  const hasResource =
+    resources.has('*') ||
+    (subresource === ''
+      ? resources.has(resource)
+      : resources.has(`${resource}/${subresource}`) || resources.has(`*/${subresource}`));
+  return hasResource && holdsGroup(sets, group) && holdsName(sets, name);
 }
 
 function granted(names: Names | undefined, name: string): string | undefined {

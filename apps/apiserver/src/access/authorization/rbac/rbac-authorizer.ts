@@ -95,13 +95,13 @@ export class RbacAuthorizer implements Authorizer {
     const errors: string[] = [];
     const seen = new Set<string>();
     for (const scope of this.#scopesOf(user, namespace)) {
-      for (const [key, { bound }] of sorted(scope.bindings)) {
-        // A binding can have several subjects that match the user, such as two of the user's groups.
-        if (seen.has(key)) continue;
-        seen.add(key);
+      for (const [, { bound }] of sorted(scope.bindings)) {
+        // Several bindings and subjects can give the same role to the user, such as two of the user's groups.
+        if (seen.has(bound.roleKey)) continue;
+        seen.add(bound.roleKey);
         const found = this.#roles.get(bound.roleKey);
         if (found === undefined) errors.push(missingRoleError(bound.binding.roleRef));
-        else rules.push(...found);
+        else for (const rule of found) rules.push(rule);
       }
     }
     return { rules, errors };
@@ -133,7 +133,11 @@ export class RbacAuthorizer implements Authorizer {
 
   #compile({ bindings }: Scope): PermissionIndex {
     const grants = new PermissionIndex();
+    const roleKeys = new Set<string>();
     for (const [, { bound, subject }] of sorted(bindings)) {
+      // A second binding to the same role adds nothing.
+      if (roleKeys.has(bound.roleKey)) continue;
+      roleKeys.add(bound.roleKey);
       const rules = this.#roles.get(bound.roleKey);
       if (rules === undefined) grants.errors.push(missingRoleError(bound.binding.roleRef));
       const grant = describeGrant(bound.binding, subject, bound.namespace);

@@ -78,7 +78,8 @@ async function mutateOnce(
     registry,
   );
   try {
-    if (!(await matchConditionsHold(compiled.conditions, seen.input))) return undefined;
+    using input = seen.input;
+    if (!(await matchConditionsHold(compiled.conditions, input))) return undefined;
   } catch (error) {
     fail((error as Error).message);
     return undefined;

@@ -6,12 +6,17 @@ import {
   mergeConfiguration,
   appliedConfigurationErrors,
 } from '@wherry/apimachinery/managed-fields';
+import { pauseIfBlocking } from '../../../cache/turns.ts';
+import { countValues } from '../../../extensions/schemas/cel/language/work-cost.ts';
 import type { AdmissionRequest } from '../../plugin.ts';
 import { replaceRequestObject, reviewedObjectSchema } from '../replace-request-object.ts';
 import type { ExpressionInput } from '../expressions.ts';
 import { toApplyConfiguration, toJsonPatch } from '../mutation-library.ts';
 import type { VersionedAttributes } from '../versioned-attributes.ts';
 import type { CompiledMutation } from './compile.ts';
+
+/** A cheap expression can return a list that contains the same large part many times. */
+const MAX_RESULT_VALUES = 300_000;
 
 /**
  * Evaluates a mutation and applies the result to the object of the request. Throws an Error with upstream's message.
@@ -25,7 +30,11 @@ export async function applyMutation(
 ): Promise<boolean> {
   const before = attributes.object;
   if (before === undefined) return false;
-  const result = await evaluation.run(input);
+  // The conversion below can wait for a webhook, so the permit for expensive evaluations is returned before it.
+  const result = await evaluation.run(input).finally(() => input[Symbol.dispose]());
+  await pauseIfBlocking();
+  if (countValues(result, MAX_RESULT_VALUES) > MAX_RESULT_VALUES)
+    throw new Error('the result of the expression is too large');
   const isPatch = patchType === 'JSONPatch';
   const made = isPatch
     ? patched(before, toJsonPatch(result))

@@ -1,3 +1,4 @@
+import { maxFieldErrors } from '@wherry/apimachinery';
 import { matchConditionsHold, type StoredExpression, type ExpressionInput } from '../expressions.ts';
 import type { CompiledValidatingPolicy } from './compile.ts';
 
@@ -37,6 +38,7 @@ export async function evaluateValidatingPolicy(
     return { failures, annotations: {} };
   }
   for (const [index, { rule, evaluation, message }] of validations.entries()) {
+    if (failures.length >= maxFieldErrors) break;
     try {
       if ((await evaluation.run(input)) === true) continue;
       const text =
@@ -48,6 +50,7 @@ export async function evaluateValidatingPolicy(
   }
   const published: Record<string, string> = {};
   for (const { annotation, evaluation } of annotations) {
+    if (failures.length >= maxFieldErrors) break;
     try {
       const value = await annotationOf(evaluation, input);
       if (value !== '') published[annotation.key] = value;

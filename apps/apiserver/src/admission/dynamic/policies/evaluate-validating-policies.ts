@@ -73,7 +73,7 @@ class PolicyEvaluation {
   }
 
   async #evaluate(invocation: PolicyInvocation<Binding>): Promise<void> {
-    const { input } = await createExpressionInput(this.#compiled, invocation, this.#request, this.#registry);
+    using input = (await createExpressionInput(this.#compiled, invocation, this.#request, this.#registry)).input;
     const { failures, annotations } = await evaluateValidatingPolicy(this.#compiled, input);
     const { name } = this.#compiled.policy.metadata;
     for (const failure of failures) this.#act(invocation.binding, failure);

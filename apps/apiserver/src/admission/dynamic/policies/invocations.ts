@@ -1,5 +1,6 @@
 import type { MatchResources } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import { pauseIfBlocking } from '../../../cache/turns.ts';
 import type { Served } from '../../../registry/served.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import { ExpressionInput } from '../expressions.ts';
@@ -75,6 +76,7 @@ export async function createExpressionInput(
   registry: ServerRegistry,
 ): Promise<{ input: ExpressionInput; attributes: VersionedAttributes }> {
   const attributes = await versionedAttributes(request, target);
+  await pauseIfBlocking();
   const input = new ExpressionInput(request, registry, attributes);
   input.set('params', params);
   const { namespaced } = request.served.resource;

@@ -1,5 +1,5 @@
 import { apiVersionOf, type ExpressionWarning, type ValidatingAdmissionPolicy } from '@wherry/api';
-import type { ObjectSchema, Schema } from '@wherry/apimachinery';
+import { shortenText, type ObjectSchema, type Schema, type Steps } from '@wherry/apimachinery';
 import { compileExpression } from '../../../extensions/schemas/cel/expression.ts';
 import type { Environment } from '../../../extensions/schemas/cel/language/environment.ts';
 import {
@@ -18,28 +18,36 @@ import type { Served } from '../../../registry/served.ts';
 import { structTypeWithFields, newExpressionEnvironment } from '../cel-environment.ts';
 
 const MAX_KINDS = 10;
+const MAX_COMBINATIONS = 1_000;
+/** The warnings are stored in the status, and must fit into the store together with the policy. */
+const MAX_WARNINGS = 20;
+const MAX_WARNING_LENGTH = 8 * 1024;
 
 /**
  * Compiles the validations of a policy with the schemas of the kinds that it matches. Returns warnings for the status
  * of the policy. They never prevent its use, because schemas can change.
  */
-export function typeCheckPolicy(registry: Registry, { spec }: ValidatingAdmissionPolicy): ExpressionWarning[] {
-  const kinds = kindsOf(registry, spec).map(({ resource }) => ({
-    kind: `${apiVersionOf(resource)}, Kind=${resource.kind}`,
-    environment: environmentFor(registry, spec, typeOfSchema(resource.schema, resource.kind)),
-  }));
-  const check = (fieldRef: string, text: string | undefined): ExpressionWarning[] => {
-    if (!text) return [];
-    const warnings = kinds.flatMap(({ kind, environment }) => {
-      const message = errorOf(text, environment);
-      return message === undefined ? [] : [`${kind}: ${message}\n`];
-    });
-    return warnings.length === 0 ? [] : [{ fieldRef, warning: warnings.join('\n') }];
-  };
-  return (spec.validations ?? []).flatMap(({ expression, messageExpression }, i) => [
-    ...check(`spec.validations[${i}].expression`, expression),
-    ...check(`spec.validations[${i}].messageExpression`, messageExpression),
-  ]);
+export function* typeCheckPolicy(registry: Registry, { spec }: ValidatingAdmissionPolicy): Steps<ExpressionWarning[]> {
+  const kinds: { kind: string; environment: Environment }[] = [];
+  for (const { resource } of kindsOf(registry, spec)) {
+    const environment = yield* environmentFor(registry, spec, typeOfSchema(resource.schema, resource.kind));
+    kinds.push({ kind: `${apiVersionOf(resource)}, Kind=${resource.kind}`, environment });
+  }
+  const found: ExpressionWarning[] = [];
+  for (const [i, validation] of (spec.validations ?? []).entries()) {
+    for (const field of ['expression', 'messageExpression'] as const) {
+      const warnings: string[] = [];
+      for (const { kind, environment } of validation[field] ? kinds : []) {
+        yield;
+        const message = errorOf(validation[field]!, environment);
+        if (message !== undefined) warnings.push(`${kind}: ${message}\n`);
+      }
+      if (warnings.length === 0) continue;
+      const warning = shortenText(warnings.join('\n'), MAX_WARNING_LENGTH);
+      if (found.push({ fieldRef: `spec.validations[${i}].${field}`, warning }) === MAX_WARNINGS) return found;
+    }
+  }
+  return found;
 }
 
 function errorOf(text: string, environment: Environment): string | undefined {
@@ -51,7 +59,11 @@ function errorOf(text: string, environment: Environment): string | undefined {
   }
 }
 
-function environmentFor(registry: Registry, spec: ValidatingAdmissionPolicy['spec'], object: CelType): Environment {
+function* environmentFor(
+  registry: Registry,
+  spec: ValidatingAdmissionPolicy['spec'],
+  object: CelType,
+): Steps<Environment> {
   const types: Record<string, CelType> = {};
   const environment = newExpressionEnvironment({
     object,
@@ -59,6 +71,7 @@ function environmentFor(registry: Registry, spec: ValidatingAdmissionPolicy['spe
     variables: structTypeWithFields('kubernetes.variables', types),
   });
   for (const { name, expression } of spec.variables ?? []) {
+    yield;
     try {
       types[name] = compileExpression(expression, environment).type;
     } catch {
@@ -82,9 +95,14 @@ function paramsType({ served }: Registry, { paramKind }: ValidatingAdmissionPoli
 function kindsOf(registry: Registry, { matchConstraints }: ValidatingAdmissionPolicy['spec']): Served[] {
   const found = new Map<string, Served>();
   for (const { apiGroups = [], apiVersions = [], resources = [] } of matchConstraints?.resourceRules ?? []) {
-    for (const group of apiGroups)
-      for (const version of apiVersions)
-        for (const resource of resources) {
+    // Of three long lists, only the beginnings are combined.
+    const isLarge = apiGroups.length * apiVersions.length * resources.length > MAX_COMBINATIONS;
+    const [groups, versions, plurals] = [apiGroups, apiVersions, resources].map((list) =>
+      isLarge ? list.slice(0, MAX_KINDS) : list,
+    );
+    for (const group of groups!)
+      for (const version of versions!)
+        for (const resource of plurals!) {
           const served = registry.served.get(`${group}/${version}/${resource}`);
           if (served !== undefined) found.set(`${group}/${version}/${served.resource.kind}`, served);
         }

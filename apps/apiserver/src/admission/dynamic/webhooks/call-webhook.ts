@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { MutatingWebhook, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@wherry/api';
 import { forbidden, internalError, timeout } from '@wherry/apimachinery';
 import { callWebhook } from '../../../extensions/webhook-client.ts';
+import { pauseIfBlocking } from '../../../cache/turns.ts';
 import { groupResource } from '../../../registry/object-meta.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import type { StoredExpression } from '../expressions.ts';
@@ -51,10 +52,10 @@ export async function matchWebhook(
   const attributes = await versionedAttributes(request, target);
   if (conditions.length === 0) return attributes;
   const { matchConditionsHold, ExpressionInput } = await import('../expressions.ts');
+  await pauseIfBlocking();
   try {
-    return (await matchConditionsHold(conditions, new ExpressionInput(request, registry, attributes)))
-      ? attributes
-      : undefined;
+    using input = new ExpressionInput(request, registry, attributes);
+    return (await matchConditionsHold(conditions, input)) ? attributes : undefined;
   } catch (error) {
     if (webhook.failurePolicy === 'Ignore') return undefined;
     throw forbidden(groupResource(request.served), request.name, (error as Error).message);

@@ -59,9 +59,13 @@ test('the rules of an object share one budget, and none runs after it is used up
   const names = ['a', 'b', 'c'];
   const details = async (count: number) => {
     const errors: FieldError[] = [];
-    await evaluateValidationRules(find, { list: Array.from({ length: count }, () => ({ names })) }, absent, errors, {
-      left: 300,
-    });
+    await evaluateValidationRules(
+      find,
+      { list: Array.from({ length: count }, () => ({ names })) },
+      absent,
+      errors,
+      300,
+    );
     return errors.map(({ detail }) => detail);
   };
   expect(await details(4)).toEqual([]);
@@ -95,7 +99,7 @@ test('a rule that uses up its budget does not occupy the event loop', async () =
   };
   setImmediate(count);
   const object = Array.from({ length: 2_000 }, String);
-  await evaluateValidationRules(compileValidationRules(props)!, object, absent, errors, { left: 10_000_000 });
+  await evaluateValidationRules(compileValidationRules(props)!, object, absent, errors);
   isOver = true;
   expect(errors).toHaveLength(1);
   // The budget is more than 300 ms of work.

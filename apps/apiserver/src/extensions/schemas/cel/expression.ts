@@ -1,4 +1,7 @@
-import { isTurnOver, nextTurn } from '../../../cache/turns.ts';
+import { isTurnOver, nextTurn, pauseIfBlocking } from '../../../cache/turns.ts';
+import { CpuLimitError, limitCpuTime } from '../../../cache/cpu-limit.ts';
+import { PermitNeeded, type CostBudget } from './cost-budget.ts';
+import { CompilationError } from './language/errors.ts';
 import { checkExpression } from './language/checker.ts';
 import type { Environment } from './language/environment.ts';
 import { estimateCost } from './language/estimate.ts';
@@ -32,13 +35,16 @@ export function compileStoredExpression(text: string, environment: Environment):
 }
 
 function createExpression(text: string, environment: Environment, isNew: boolean): Expression {
-  const checked = checkExpression(text, environment);
-  if (isNew) checkLiterals(checked);
+  const checked = withinTime(text, () => {
+    const result = checkExpression(text, environment);
+    if (isNew) checkLiterals(result);
+    return result;
+  });
   let program: Program | undefined;
   return {
     type: checked.type,
     uses: checked.uses,
-    maxCost: () => estimateCost(checked, environment),
+    maxCost: () => limitCpuTime('estimating the cost of an expression', () => estimateCost(checked, environment)),
     run: (variables, limit, slices) =>
       (program ??= createProgram(checked, (name, fields) => environment.structNamed(name)!.create(fields)))(
         variables,
@@ -48,38 +54,37 @@ function createExpression(text: string, environment: Environment, isNew: boolean
   };
 }
 
-/** Evaluates an expression in time slices, so that other requests do not wait for it. */
+function withinTime<T>(text: string, compile: () => T): T {
+  try {
+    return limitCpuTime('compiling the expression', compile);
+  } catch (error) {
+    if (!(error instanceof CpuLimitError)) throw error;
+    throw new CompilationError(text, [{ at: 0, message: 'expression is too complex' }]);
+  }
+}
+
+/**
+ * Evaluates an expression in time slices, so that other requests do not wait for it. The caller subtracts the cost from
+ * the budget.
+ */
 export async function evaluateInSlices(
   { run }: Pick<Expression, 'run'>,
   variables: Readonly<Record<string, unknown>>,
-  limit: number,
+  budget: CostBudget,
 ): Promise<EvaluationResult> {
-  const slices = newTimeSlices();
+  let slices = newTimeSlices();
   for (;;) {
     try {
-      return run(variables, limit, slices);
+      return budget.run((limit) => run(variables, limit, slices));
     } catch (error) {
       if (!(error instanceof EvaluationPause)) throw error;
+      if (error instanceof PermitNeeded) slices = newTimeSlices();
+      await (error instanceof PermitNeeded ? budget.takePermit() : nextTurn());
+      await pauseIfBlocking();
     }
-    await nextTurn();
   }
 }
 
 export function newTimeSlices(): TimeSlices {
   return new TimeSlices(isTurnOver);
-}
-
-/**
- * Maximum cost of one evaluation of an expression, in the cost units of CEL. This limit and the following ones are
- * those of upstream.
- */
-export const MAX_EXPRESSION_COST = 1_000_000;
-/** Maximum total cost of all evaluations for one object, or for one request to a policy. */
-export const MAX_REQUEST_COST = 10_000_000;
-/** Maximum total cost of the match conditions of a webhook or policy. */
-export const MAX_MATCH_CONDITIONS_COST = 2_500_000;
-
-/** The cost that remains for the expressions of a request. */
-export interface CostBudget {
-  left: number;
 }

@@ -1,3 +1,4 @@
+import { checkCpuTime } from '../../../cache/cpu-limit.ts';
 import { compilePattern } from '../pattern.ts';
 import type { CheckedExpression } from './language/checker.ts';
 import { CompilationError, type CompilationIssue } from './language/errors.ts';
@@ -29,22 +30,22 @@ export function checkLiterals(checked: CheckedExpression): void {
  * @param isExempt whether the expression is an argument of `format()`, whose list may have elements of different types
  */
 function visit(expr: Expr, checked: CheckedExpression, issues: CompilationIssue[], isExempt: boolean): void {
-  const each = (...parts: readonly (Expr | undefined)[]): void => {
+  const each = (parts: readonly (Expr | undefined)[]): void => {
     for (const part of parts) if (part !== undefined) visit(part, checked, issues, isExempt || isFormat(expr));
   };
   switch (expr.op) {
     case 'select':
-      return each(expr.operand);
+      return each([expr.operand]);
     case 'call':
       checkConstant(expr, issues);
-      return each(expr.target, ...expr.args);
+      return each([expr.target, ...expr.args]);
     case 'struct':
-      return each(...expr.fields.map(({ value }) => value));
+      return each(expr.fields.map(({ value }) => value));
     case 'fold':
-      return each(expr.range, expr.init, expr.condition, expr.step, expr.result);
+      return each([expr.range, expr.init, expr.condition, expr.step, expr.result]);
     case 'list':
       if (!isExempt) checkTypes(expr.items, checked, issues);
-      return each(...expr.items.map(({ value }) => value));
+      return each(expr.items.map(({ value }) => value));
     case 'map':
       if (!isExempt) {
         checkTypes(
@@ -54,7 +55,7 @@ function visit(expr: Expr, checked: CheckedExpression, issues: CompilationIssue[
         );
         checkTypes(expr.entries, checked, issues);
       }
-      return each(...expr.entries.flatMap(({ key, value }) => [key, value]));
+      return each(expr.entries.flatMap(({ key, value }) => [key, value]));
   }
 }
 
@@ -67,6 +68,7 @@ function checkConstant({ name, target, args }: Call, issues: CompilationIssue[])
   // In `matches(text, pattern)`, the pattern is the second argument.
   const argument = args[name === 'matches' && target === undefined ? 1 : 0];
   if (parse === undefined || argument?.op !== 'literal' || typeof argument.value !== 'string') return;
+  checkCpuTime();
   try {
     parse(argument.value);
   } catch {

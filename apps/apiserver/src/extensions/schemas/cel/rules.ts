@@ -1,21 +1,25 @@
 import type { JSONSchemaProps, ValidationRule } from '@wherry/api';
-import { deepEqual, fieldInvalid, getOwn, isMap, type FieldError } from '@wherry/apimachinery';
-import { isTurnOver, nextTurn } from '../../../cache/turns.ts';
+import {
+  deepEqual,
+  fieldInvalid,
+  getOwn,
+  isMap,
+  maxFieldErrors,
+  type FieldError,
+  type UnequalParts,
+} from '@wherry/apimachinery';
+import { pauseIfBlocking } from '../../../cache/turns.ts';
+import { checkCpuTime, limitCpuTime } from '../../../cache/cpu-limit.ts';
 import { itemSchemaOf } from '../structural-schema.ts';
 import { absent, jsonType, listMapKeyOf } from '../validator.ts';
-import {
-  compileStoredExpression,
-  evaluateInSlices,
-  MAX_EXPRESSION_COST,
-  type CostBudget,
-  type Expression,
-} from './expression.ts';
+import { CostBudget } from './cost-budget.ts';
+import { compileStoredExpression, evaluateInSlices, type Expression } from './expression.ts';
 import { CostLimitError } from './language/errors.ts';
 import type { CelType } from './language/types.ts';
 import { Optional } from './language/values.ts';
 import { ruleEnvironment, untypedRuleEnvironment } from './rule-environment.ts';
 import { schemaType } from './schema-type.ts';
-import { toCelValue } from './value.ts';
+import { toCelValue, type ConvertedParts } from './value.ts';
 
 /**
  * Collects the values in an object that have rules.
@@ -25,7 +29,7 @@ export type RuleFinder = (value: unknown, old: unknown, path: string, found: Rul
 
 /** A value with the x-kubernetes-validations of its schema. */
 interface Ruled {
-  readonly rules: readonly Rule[];
+  readonly rules: readonly (() => Rule)[];
   readonly props: JSONSchemaProps;
   readonly isRoot: boolean;
   readonly value: unknown;
@@ -33,37 +37,44 @@ interface Ruled {
   readonly path: string;
 }
 
-/** The cost after which other requests may run on the event loop. */
-const TURN_COST = 3_000;
-
-/**
- * Evaluates the rules of an object in time slices.
- * @param budget the remaining cost for all rules. It is negative when no further rule may run.
- */
+/** Evaluates the rules of an object in time slices. */
 export async function evaluateValidationRules(
   find: RuleFinder,
   object: unknown,
   old: unknown,
   errors: FieldError[],
-  budget: CostBudget,
+  maxCost?: number,
 ): Promise<void> {
   const found: Ruled[] = [];
-  find(object, old, '', found);
-  let { left } = budget;
+  await pauseIfBlocking();
+  limitCpuTime('finding the validation rules', () => find(object, old, '', found));
+  using budget = new CostBudget(maxCost);
+  const run: RuleRun = { errors, budget, unequal: new Map(), converted: new Map() };
   for (const ruled of found) {
-    await runRules(ruled, errors, budget);
-    if (left - budget.left < TURN_COST) continue;
-    ({ left } = budget);
-    if (isTurnOver()) await nextTurn();
+    if (isOver(run)) return;
+    await runRules(ruled, run);
   }
 }
 
+/** The state of the validation of one object. The maps keep nested rules from reading the same parts again. */
+interface RuleRun {
+  readonly errors: FieldError[];
+  /** The remaining cost is negative when no further rule may run. */
+  readonly budget: CostBudget;
+  readonly unequal: UnequalParts;
+  readonly converted: ConvertedParts;
+}
+
+function isOver({ errors, budget }: RuleRun): boolean {
+  return budget.left < 0 || errors.length > maxFieldErrors;
+}
+
 /**
- * Compiles the x-kubernetes-validations of a schema and its parts. Returns undefined if there are none.
- * @throws {CompilationError} if a rule is not a valid expression
+ * Compiles the x-kubernetes-validations of a schema and its parts. Returns undefined if there are none. Each
+ * expression is compiled at its first use, because a schema can have thousands.
  */
 export function compileValidationRules(props: JSONSchemaProps, isRoot = true): RuleFinder | undefined {
-  const own = (props['x-kubernetes-validations'] ?? []).map((rule) => compileRule(rule, props, isRoot));
+  const own = (props['x-kubernetes-validations'] ?? []).map((rule) => once(() => compileRule(rule, props, isRoot)));
   const items = itemSchemaOf(props);
   const inner = [childrenOf(props), items && listOf(props, items), valuesOf(props)].filter(
     (check) => check !== undefined,
@@ -71,9 +82,15 @@ export function compileValidationRules(props: JSONSchemaProps, isRoot = true): R
   if (own.length === 0 && inner.length === 0) return undefined;
   return (value, old, path, found) => {
     if (value === null || value === undefined) return;
+    checkCpuTime();
     if (own.length > 0) found.push({ rules: own, props, isRoot, value, old, path });
     for (const find of inner) find(value, old, path, found);
   };
+}
+
+function once<T>(create: () => T): () => T {
+  let value: T | undefined;
+  return () => (value ??= create());
 }
 
 interface Rule {
@@ -104,33 +121,38 @@ function compileText(text: string, rule: ValidationRule, type: CelType | undefin
   return compileStoredExpression(text, untypedRuleEnvironment(rule));
 }
 
-async function runRules(
-  { rules, props, isRoot, value, old, path }: Ruled,
-  errors: FieldError[],
-  budget: CostBudget,
-): Promise<void> {
-  if (budget.left < 0) return;
-  const isSame = old !== absent && deepEqual(value, old);
-  const before = old === absent || old === null ? undefined : { value: toCelValue(old, props, isRoot) };
-  let self: { value: unknown } | undefined;
-  for (const { rule, expression, message } of rules) {
-    if (budget.left < 0) return;
+async function runRules({ rules, props, isRoot, value, old, path }: Ruled, run: RuleRun): Promise<void> {
+  const { errors, budget, unequal, converted } = run;
+  const isSame = old !== absent && deepEqual(value, old, unequal);
+  const hasOld = old !== absent && old !== null;
+  const self = once(() => toCelValue(value, props, isRoot, converted));
+  const before = once(() => toCelValue(old, props, isRoot, converted));
+  for (const compiled of rules) {
+    if (isOver(run)) return;
+    const waiting = pauseIfBlocking();
+    if (waiting !== undefined) await waiting;
+    const { rule, expression, message } = compiled();
     const usesOldSelf = expression.uses('oldSelf');
     // Without `oldSelf`, an unchanged value is not checked again. With `oldSelf`, there must be an old value.
-    if (isSame && !usesOldSelf) continue;
-    if (usesOldSelf && before === undefined && !rule.optionalOldSelf) continue;
-    self ??= { value: toCelValue(value, props, isRoot) };
-    const oldSelf = rule.optionalOldSelf ? new Optional(before) : before?.value;
-    const variables = { self: self.value, oldSelf };
-    const field = fieldAt(path, rule.fieldPath);
+    if (usesOldSelf ? !hasOld && !rule.optionalOldSelf : isSame) {
+      // A rule that is skipped has a cost too, because each item of a list can have thousands of them.
+      if (--budget.left < 0) errors.push(fieldInvalid(fieldAt(path, undefined), jsonType(value), OUT_OF_BUDGET));
+      continue;
+    }
+    const field = () => fieldAt(path, rule.fieldPath);
     try {
+      const oldValue = hasOld && (usesOldSelf || message?.uses('oldSelf')) ? { value: before() } : undefined;
+      const variables = { self: self(), oldSelf: rule.optionalOldSelf ? new Optional(oldValue) : oldValue?.value };
       if ((await evaluate(expression, variables, budget)) === true) continue;
-      errors.push(failure(rule, field, value, await messageOf(rule, message, variables, budget)));
+      errors.push(failure(rule, field(), value, await messageOf(rule, message, variables, budget)));
     } catch (error) {
-      errors.push(fieldInvalid(field, jsonType(value), explain(error as Error, rule)));
+      errors.push(fieldInvalid(field(), jsonType(value), explain(error as Error, rule)));
     }
   }
 }
+
+/** A rule such as `true` costs nothing in upstream, but takes time. */
+const MIN_RULE_COST = 3;
 
 const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
@@ -143,8 +165,8 @@ async function evaluate(
   variables: Readonly<Record<string, unknown>>,
   budget: CostBudget,
 ): Promise<unknown> {
-  const { cost, error, value } = await evaluateInSlices(expression, variables, MAX_EXPRESSION_COST);
-  budget.left -= cost;
+  const { cost, error, value } = await evaluateInSlices(expression, variables, budget);
+  budget.left -= Math.max(cost, MIN_RULE_COST);
   if (error instanceof CostLimitError) budget.left = -1;
   else if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
   if (error !== undefined) throw error;
@@ -175,7 +197,7 @@ async function messageOf(
   budget: CostBudget,
 ): Promise<string> {
   if (expression !== undefined) {
-    const { cost, value } = await evaluateInSlices(expression, variables, MAX_EXPRESSION_COST);
+    const { cost, value } = await evaluateInSlices(expression, variables, budget);
     budget.left -= cost;
     const text = typeof value === 'string' ? value.trim() : '';
     if (text !== '' && !text.includes('\n') && Buffer.byteLength(text) <= MAX_MESSAGE_BYTES) return text;

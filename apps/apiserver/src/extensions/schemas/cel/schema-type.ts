@@ -107,12 +107,13 @@ export function withObjectProperties(properties: JSONSchemaProps['properties']):
 function objectType(props: JSONSchemaProps, isRoot: boolean): SchemaType {
   const properties = isRoot ? withObjectProperties(props.properties) : (props.properties ?? {});
   const fields = new Map<string, CelType>();
+  const required = new Set(props.required);
   let minBytes = 2;
   for (const [name, field] of Object.entries(properties)) {
     const found = inner(field);
     if (found === undefined) continue;
     for (const identifier of celIdentifiersOf(name)) fields.set(identifier, found.type);
-    if (props.required?.includes(name) && field.default === undefined) minBytes += name.length + found.minBytes + 4;
+    if (required.has(name) && field.default === undefined) minBytes += name.length + found.minBytes + 4;
   }
   return { type: structType('object', (name) => fields.get(name)), minBytes };
 }
@@ -136,7 +137,10 @@ function textType(props: JSONSchemaProps): SchemaType {
 function stringLimit({ maxLength, enum: values }: JSONSchemaProps): number {
   if (maxLength !== undefined) return Math.max(0, Number(maxLength)) * 4;
   if (values === undefined || values.length === 0) return MAX_REQUEST_BYTES - 2;
-  return Math.max(0, ...values.map((value) => (typeof value === 'string' ? Buffer.byteLength(value) : 0)));
+  return values.reduce<number>(
+    (max, value) => Math.max(max, typeof value === 'string' ? Buffer.byteLength(value) : 0),
+    0,
+  );
 }
 
 function limited(limit: number | undefined): number | undefined {

@@ -1,5 +1,12 @@
 import type { JSONSchemaProps, ValidationRule } from '@wherry/api';
-import { fieldForbidden, fieldInvalid, fieldNotSupported, fieldRequired, type FieldError } from '@wherry/apimachinery';
+import {
+  fieldForbidden,
+  fieldInvalid,
+  fieldNotSupported,
+  fieldRequired,
+  maxFieldErrors,
+  type FieldError,
+} from '@wherry/apimachinery';
 import { compileExpression, type Expression } from '../cel/expression.ts';
 import { CompilationError } from '../cel/language/errors.ts';
 import type { CelType } from '../cel/language/types.ts';
@@ -26,7 +33,7 @@ interface Place {
 }
 
 /**
- * Checks the x-kubernetes-validations of a schema. The generator yields after each part that has rules, so that the
+ * Checks the x-kubernetes-validations of a schema. The generator yields before each rule, so that the
  * event loop can run in between.
  */
 export function* validationRuleErrors(props: JSONSchemaProps, path: string): Generator<undefined, FieldError[]> {
@@ -35,10 +42,12 @@ export function* validationRuleErrors(props: JSONSchemaProps, path: string): Gen
   const places: Place[] = [{ props, path, isRoot: true, count: 1, unmatched: undefined }];
   for (let place = places.pop(); place !== undefined; place = places.pop()) {
     const rules = place.props['x-kubernetes-validations'] ?? [];
-    for (const [i, rule] of rules.entries())
+    for (const [i, rule] of rules.entries()) {
+      yield;
       errors.push(...errorsOf(rule, place, `${place.path}.x-kubernetes-validations[${i}]`, total));
-    places.push(...partsOf(place).toReversed());
-    if (rules.length > 0) yield;
+      if (errors.length > maxFieldErrors) return errors;
+    }
+    for (const part of partsOf(place).reverse()) places.push(part);
   }
   return [...errors, ...total.errors(path)];
 }

@@ -1,17 +1,28 @@
 import type { JSONSchemaProps } from '@wherry/api';
-import { decode, deepEqual, fieldForbidden, fieldInvalid, type FieldError } from '@wherry/apimachinery';
+import {
+  decode,
+  deepEqual,
+  fieldForbidden,
+  fieldInvalid,
+  maxFieldErrors,
+  type FieldError,
+  type Steps,
+} from '@wherry/apimachinery';
 import { itemSchemaOf, toFieldSchema } from '../structural-schema.ts';
 import { absent, compileValidator } from '../validator.ts';
 
 /** Validates the defaults in a schema. They must match their part of the schema and have no unknown fields. */
-export function defaultErrors(props: JSONSchemaProps, path: string): FieldError[] {
+export function* defaultErrors(props: JSONSchemaProps, path: string): Steps<FieldError[]> {
   const errors: FieldError[] = [];
   for (const name of ['apiVersion', 'kind', 'metadata']) {
     const inner = props.properties?.[name];
     if (inner && hasDefault(inner))
       errors.push(fieldForbidden(`${path}.properties[${name}].default`, `must not be set in top-level ${name}`));
   }
-  visit(props, path, errors);
+  for (const [part, at] of partsWithDefault(props, path, [])) {
+    yield;
+    if (errors.push(...oneDefault(part, at)) > maxFieldErrors) break;
+  }
   return errors;
 }
 
@@ -19,12 +30,15 @@ function hasDefault(props: JSONSchemaProps): boolean {
   return props.default !== undefined || Object.values(props.properties ?? {}).some(hasDefault);
 }
 
-function visit(props: JSONSchemaProps, path: string, errors: FieldError[]): void {
-  if (props.default !== undefined) errors.push(...oneDefault(props, `${path}.default`));
+type Part = readonly [props: JSONSchemaProps, path: string];
+
+function partsWithDefault(props: JSONSchemaProps, path: string, found: Part[]): Part[] {
+  if (props.default !== undefined) found.push([props, `${path}.default`]);
   const items = itemSchemaOf(props);
-  if (items) visit(items, `${path}.items`, errors);
+  if (items) partsWithDefault(items, `${path}.items`, found);
   for (const [name, inner] of Object.entries(props.properties ?? {}))
-    visit(inner, `${path}.properties[${name}]`, errors);
+    partsWithDefault(inner, `${path}.properties[${name}]`, found);
+  return found;
 }
 
 function oneDefault(props: JSONSchemaProps, path: string): FieldError[] {

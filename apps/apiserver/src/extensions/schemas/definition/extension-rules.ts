@@ -5,6 +5,7 @@ import {
   fieldNotSupported,
   fieldRequired,
   getOwn,
+  maxFieldErrors,
   type FieldError,
 } from '@wherry/apimachinery';
 import { itemSchemaOf } from '../structural-schema.ts';
@@ -71,6 +72,7 @@ function listMapErrors(props: JSONSchemaProps, keys: readonly string[], path: st
     return;
   }
   for (const key of keys) {
+    if (errors.length > maxFieldErrors) return;
     const type = getOwn(items.properties, key)?.type;
     if (getOwn(items.properties, key) === undefined)
       errors.push(fieldInvalid(field, keys, 'entries must all be names of item properties'));
@@ -92,12 +94,14 @@ function keyErrors(
   if (items.nullable)
     errors.push(fieldForbidden(`${path}.items.nullable`, `cannot be nullable when x-kubernetes-list-type is ${type}`));
   if (type !== 'map') return;
+  const required = new Set(items.required);
   for (const key of keys) {
+    if (errors.length > maxFieldErrors) return;
     const property = getOwn(items.properties, key);
     if (property === undefined) continue;
     const at = `${path}.items.properties[${key}]`;
     const what = 'this property is in x-kubernetes-list-map-keys, so it';
-    if (!items.required?.includes(key) && property.default === undefined)
+    if (!required.has(key) && property.default === undefined)
       errors.push(fieldRequired(`${at}.default`, `${what} must have a default or be a required property`));
     if (property.nullable) errors.push(fieldForbidden(`${at}.nullable`, `${what} cannot be nullable`));
   }

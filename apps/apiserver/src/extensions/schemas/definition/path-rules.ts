@@ -8,8 +8,11 @@ import {
   fieldDuplicate,
   fieldInvalid,
   fieldRequired,
+  fieldTooLong,
   fieldTooMany,
+  firstFieldErrors,
   getOwn,
+  maxFieldErrors,
   type FieldError,
 } from '@wherry/apimachinery';
 import { parseJsonPath, parseFieldPath } from '../json-path.ts';
@@ -17,9 +20,10 @@ import { parseJsonPath, parseFieldPath } from '../json-path.ts';
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
 const MAX_SELECTABLE = 8;
+const MAX_PATH_LENGTH = 4096;
 
 export function printerColumnErrors(columns: readonly CustomResourceColumnDefinition[], path: string): FieldError[] {
-  return columns.flatMap((column, i) => columnError(column, `${path}[${i}]`));
+  return firstFieldErrors(columns.values().flatMap((column, i) => columnError(column, `${path}[${i}]`)));
 }
 
 function columnError(column: CustomResourceColumnDefinition, path: string): FieldError[] {
@@ -37,6 +41,7 @@ function columnError(column: CustomResourceColumnDefinition, path: string): Fiel
 
 function jsonPathErrors(text: string, path: string): FieldError[] {
   if (!text.startsWith('.')) return [fieldInvalid(path, text, 'must be a simple json path starting with .')];
+  if (text.length > MAX_PATH_LENGTH) return [fieldTooLong(path, MAX_PATH_LENGTH)];
   try {
     parseJsonPath(text);
     return [];
@@ -73,6 +78,7 @@ export function selectableFieldErrors(
   if (fields.length > MAX_SELECTABLE) errors.push(fieldTooMany(path, fields.length, MAX_SELECTABLE));
   const seen = new Set<string>();
   for (const [i, { jsonPath }] of fields.entries()) {
+    if (errors.length > maxFieldErrors) break;
     const field = `${path}[${i}].jsonPath`;
     if (jsonPath === '') errors.push(fieldRequired(field));
     else if (seen.has(jsonPath)) errors.push(fieldDuplicate(field, jsonPath));

@@ -1,7 +1,14 @@
 import type { JSONSchemaProps } from '@wherry/api';
-import { fieldForbidden, fieldInvalid, fieldNotSupported, type FieldError } from '@wherry/apimachinery';
-import { isTurnOver, nextTurn } from '../../../cache/turns.ts';
-import { compileValidator } from '../validator.ts';
+import {
+  fieldForbidden,
+  fieldInvalid,
+  fieldNotSupported,
+  firstFieldErrors,
+  maxFieldErrors,
+  runAtOnce,
+  type FieldError,
+} from '@wherry/apimachinery';
+import { runInTurns } from '../../../cache/turns.ts';
 import { validationRuleErrors } from './cel-rules.ts';
 import { defaultErrors } from './default-rules.ts';
 import { extensionErrors } from './extension-rules.ts';
@@ -60,28 +67,13 @@ const known = new WeakMap<JSONSchemaProps, Result>();
 /** Validates the schema of one version. Returns errors with upstream's messages. */
 export function schemaErrors(schema: SchemaWithPath): readonly FieldError[] {
   const found = known.get(schema.props);
-  const { errors, ruleErrors: ofRules } = found?.path === schema.path ? found : checkNow(schema);
+  const { errors, ruleErrors: ofRules } = found?.path === schema.path ? found : runAtOnce(checkInSteps(schema));
   return schema.isStored ? errors : [...errors, ...ofRules];
-}
-
-function checkNow(schema: SchemaWithPath): Result {
-  const steps = checkInSteps(schema);
-  for (;;) {
-    const { done, value } = steps.next();
-    if (done) return value;
-  }
 }
 
 /** Checks a schema in slices that yield to the event loop, and stores the result for `schemaErrors`. */
 export async function precheckSchema(schema: SchemaWithPath): Promise<void> {
-  const steps = checkInSteps(schema);
-  for (;;) {
-    if (isTurnOver()) await nextTurn();
-    const { done, value } = steps.next();
-    if (!done) continue;
-    known.set(schema.props, value);
-    return;
-  }
+  known.set(schema.props, await runInTurns(checkInSteps(schema)));
 }
 
 function* checkInSteps(schema: SchemaWithPath): Generator<undefined, Result> {
@@ -99,18 +91,9 @@ function* checkKeywords({ props, path, hasStatus }: SchemaWithPath): Generator<u
   if (props.nullable === true) errors.push(fieldForbidden(`${path}.nullable`, 'nullable cannot be true at the root'));
   walk(props, path, true, errors);
   yield;
-  errors.push(...structuralErrors(props, path));
+  errors.push(...(yield* structuralErrors(props, path)));
   if (errors.length > 0) return errors;
-  yield;
-  try {
-    compileValidator(props);
-  } catch (error) {
-    return [fieldInvalid(path, '', `error building validator: ${(error as Error).message}`)];
-  }
-  yield;
-  errors.push(...defaultErrors(props, path));
-  yield;
-  return errors;
+  return yield* defaultErrors(props, path);
 }
 
 /** Converts `x-kubernetes-map-type` to XMapType, the name in upstream's struct. */
@@ -123,7 +106,8 @@ function goName(key: string): string {
 }
 
 function walk(props: JSONSchemaProps, path: string, structural: boolean, errors: FieldError[]): void {
-  errors.push(...unsupported(props, path), ...(structural ? extensionErrors(props, path) : []));
+  if (errors.length > maxFieldErrors) return;
+  errors.push(...firstFieldErrors(unsupported(props, path), structural ? extensionErrors(props, path) : []));
   const { additionalProperties: additional, properties, items } = props;
   if (typeof additional === 'object') walk(additional, `${path}.additionalProperties`, structural, errors);
   for (const [name, inner] of Object.entries(properties ?? {}))

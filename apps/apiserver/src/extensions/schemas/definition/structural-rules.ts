@@ -1,19 +1,36 @@
 import type { JSONSchemaProps } from '@wherry/api';
-import { deepEqual, fieldForbidden, fieldInvalid, fieldRequired, getOwn, type FieldError } from '@wherry/apimachinery';
-import { compilePattern } from '../pattern.ts';
+import {
+  deepEqual,
+  fieldForbidden,
+  fieldInvalid,
+  fieldRequired,
+  firstFieldErrors,
+  getOwn,
+  maxFieldErrors,
+  type FieldError,
+  type Steps,
+} from '@wherry/apimachinery';
 import { itemSchemaOf } from '../structural-schema.ts';
+import { patternErrors } from './pattern-rules.ts';
+
+const MAX_SORTED_LENGTH = 16 * 1024;
 
 type Level = 'root' | 'item' | 'field';
 
 /** Checks that a schema is structural: every part has a type, and allOf, anyOf, oneOf and not only restrict values. */
-export function structuralErrors(props: JSONSchemaProps, path: string): FieldError[] {
-  const errors: FieldError[] = [];
+export function* structuralErrors(props: JSONSchemaProps, path: string): Steps<FieldError[]> {
+  const errors = yield* patternErrors(props, path);
+  yield;
   invariants(props, 'root', path, errors);
   complete(props, props, path, errors);
-  return errors.sort((a, b) => (a.field + a.detail < b.field + b.detail ? -1 : 1));
+  const first = firstFieldErrors(errors);
+  // Comparing a path copies it, and a path can have megabytes.
+  if (first.some(({ field, detail }) => field.length + detail.length > MAX_SORTED_LENGTH)) return first;
+  return first.sort((a, b) => (a.field + a.detail < b.field + b.detail ? -1 : 1));
 }
 
 function invariants(props: JSONSchemaProps, level: Level, path: string, errors: FieldError[]): void {
+  if (errors.length > maxFieldErrors) return;
   const items = itemSchemaOf(props);
   const { additionalProperties: additional, properties, type } = props;
   const embedded = props['x-kubernetes-embedded-resource'] === true;
@@ -113,14 +130,6 @@ function values(
     nested(inner, `${path}.allOf[${i}]`, errors, i === 0 && isIntOrString(inner.anyOf));
   for (const [i, inner] of (props.oneOf ?? []).entries()) nested(inner, `${path}.oneOf[${i}]`, errors);
   if (props.not) nested(props.not, `${path}.not`, errors);
-  if (props.pattern) {
-    try {
-      compilePattern(props.pattern);
-    } catch (error) {
-      const detail = `must be a valid regular expression, but isn't: ${(error as Error).message}`;
-      errors.push(fieldInvalid(`${path}.pattern`, props.pattern, detail));
-    }
-  }
 }
 
 const forbidden: readonly (readonly [keyof JSONSchemaProps, string])[] = [
@@ -141,6 +150,7 @@ const forbidden: readonly (readonly [keyof JSONSchemaProps, string])[] = [
 ];
 
 function nested(props: JSONSchemaProps, path: string, errors: FieldError[], skipAny = false): void {
+  if (errors.length > maxFieldErrors) return;
   values(props, path, errors, skipAny);
   const items = itemSchemaOf(props);
   if (items) nested(items, `${path}.items`, errors);

@@ -10,9 +10,11 @@ import {
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
+  firstFieldErrors,
   getOwn,
   isDns1035Label,
   isDns1123Subdomain,
+  maxFieldErrors,
   type FieldError,
 } from '@wherry/apimachinery';
 import { isConditionTrue } from './conditions.ts';
@@ -62,8 +64,9 @@ export function validateDefinitionStatus({ spec, status }: CustomResourceDefinit
   const stored = status?.storedVersions ?? [];
   if (stored.length === 0)
     errors.push(fieldInvalid('status.storedVersions', stored, 'must have at least one stored version'));
+  const names = new Set(spec.versions.map(({ name }) => name));
   for (const [i, name] of stored.entries()) {
-    if (!spec.versions.some((version) => version.name === name))
+    if (!names.has(name) && errors.length <= maxFieldErrors)
       errors.push(fieldInvalid(`status.storedVersions[${i}]`, name, 'must appear in spec.versions'));
   }
   const storage = spec.versions.find((version) => version.storage)?.name;
@@ -105,6 +108,7 @@ function versionsErrors(
 ): FieldError[] {
   const errors: FieldError[] = [];
   for (const [i, version] of versions.entries()) {
+    if (errors.length > maxFieldErrors) return errors;
     const messages = isDns1035Label(version.name);
     if (messages.length > 0) errors.push(fieldInvalid(`spec.versions[${i}].name`, version.name, messages.join(',')));
     errors.push(...deprecationErrors(version, `spec.versions[${i}]`));
@@ -115,7 +119,7 @@ function versionsErrors(
     errors.push(fieldInvalid('spec.versions', versions, 'must contain unique version names'));
   if (versions.filter(({ storage }) => storage).length !== 1)
     errors.push(fieldInvalid('spec.versions', versions, 'must have exactly one version marked as storage version'));
-  return [...errors, ...contentErrors(versions, old)];
+  return firstFieldErrors(errors, contentErrors(versions, old));
 }
 
 /**
@@ -126,11 +130,12 @@ export function definitionSchemas(
   old: readonly CustomResourceDefinitionVersion[] = [],
 ): SchemaWithPath[] {
   const areSame = versions.every(({ schema }) => deepEqual(schema, versions[0]!.schema));
+  const oldSchemas = new Map(old.map(({ name, schema }) => [name, schema]));
   return (areSame ? versions.slice(0, 1) : versions).flatMap(({ name, schema, subresources }, i) => {
     const props = schema?.openAPIV3Schema;
     const path = areSame ? 'spec.validation' : `spec.versions[${i}].schema`;
     if (props === undefined) return [];
-    const before = old.find((version) => version.name === name)?.schema;
+    const before = oldSchemas.get(name);
     return [
       {
         props,
@@ -162,9 +167,12 @@ function contentErrors(
     validate: (version: CustomResourceDefinitionVersion, path: string) => FieldError[],
   ) => {
     if (same(part)) errors.push(...validate(first, common));
-    else for (const [i, version] of versions.entries()) errors.push(...validate(version, `spec.versions[${i}].${own}`));
+    else
+      errors.push(
+        ...firstFieldErrors(versions.values().flatMap((version, i) => validate(version, `spec.versions[${i}].${own}`))),
+      );
   };
-  errors.push(...definitionSchemas(versions, old).flatMap(schemaErrors));
+  errors.push(...firstFieldErrors(definitionSchemas(versions, old).values().flatMap(schemaErrors)));
   each(
     (version) => version.subresources,
     'spec.subresources',
@@ -242,7 +250,7 @@ function approvalErrors({ metadata, spec }: CustomResourceDefinition): FieldErro
 function namesErrors(names: CustomResourceDefinitionNames, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const check = (value: string | undefined, field: string, mixedCase = false) => {
-    if (!value) return;
+    if (!value || errors.length > maxFieldErrors) return;
     const messages = isDns1035Label(mixedCase ? value.toLowerCase() : value);
     const prefix = mixedCase ? 'may have mixed case, but should otherwise match: ' : '';
     if (messages.length > 0) errors.push(fieldInvalid(`${path}.${field}`, value, prefix + messages.join(',')));

@@ -1,3 +1,4 @@
+import { checkCpuTime } from '../../../../cache/cpu-limit.ts';
 import { dynType, isDynType, isSameType, type CelType } from './types.ts';
 
 /**
@@ -5,7 +6,9 @@ import { dynType, isDynType, isSameType, type CelType } from './types.ts';
  * error messages depend on them.
  */
 export class TypeSubstitutions {
-  #known: Map<string, CelType>;
+  readonly #known: Map<string, CelType>;
+  /** The previous types of the parameters that the current assignment has changed. */
+  #undo: (readonly [name: string, type: CelType | undefined])[] = [];
 
   constructor(known: ReadonlyMap<string, CelType> = new Map()) {
     this.#known = new Map(known);
@@ -13,10 +16,18 @@ export class TypeSubstitutions {
 
   /** Whether all values of `from` can be used as `to`. If so, the types of type parameters are recorded. */
   assign(to: readonly CelType[], from: readonly CelType[]): boolean {
-    const before = new Map(this.#known);
+    this.#undo = [];
     if (this.#areAssignable(to, from)) return true;
-    this.#known = before;
+    for (const [name, type] of this.#undo.reverse()) {
+      if (type === undefined) this.#known.delete(name);
+      else this.#known.set(name, type);
+    }
     return false;
+  }
+
+  #record({ name }: CelType, type: CelType): void {
+    this.#undo.push([name, this.#known.get(name)]);
+    this.#known.set(name, type);
   }
 
   /**
@@ -24,6 +35,7 @@ export class TypeSubstitutions {
    * @param rest replaces all other type parameters, if given
    */
   apply(type: CelType, rest?: CelType): CelType {
+    checkCpuTime();
     if (type.kind === 'param') {
       const known = this.#known.get(type.name);
       return known === undefined ? (rest ?? type) : this.apply(known, rest);
@@ -38,6 +50,7 @@ export class TypeSubstitutions {
   }
 
   #isAssignable(a: CelType, b: CelType): boolean {
+    checkCpuTime();
     if (b.kind === 'param') {
       const result = this.#bind(a, b);
       if (result !== undefined) return result;
@@ -61,15 +74,16 @@ export class TypeSubstitutions {
       if (isSameType(type, known)) return true;
       if (!this.#isAssignable(type, known)) return false;
       const general = moreGeneralType(type, known);
-      if (!this.#contains(general, param)) this.#known.set(param.name, general);
+      if (!this.#contains(general, param)) this.#record(param, general);
       return true;
     }
     if (this.#contains(type, param)) return undefined;
-    this.#known.set(param.name, type);
+    this.#record(param, type);
     return true;
   }
 
   #contains(type: CelType, param: CelType): boolean {
+    checkCpuTime();
     if (isSameType(type, param)) return true;
     const known = type.kind === 'param' ? this.#known.get(type.name) : undefined;
     return known === undefined ? type.params.some((each) => this.#contains(each, param)) : this.#contains(known, param);

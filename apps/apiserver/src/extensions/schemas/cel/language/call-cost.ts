@@ -1,5 +1,6 @@
 import type { Overload } from './environment.ts';
 import { mapEntries, isMapValue, valueSize } from './values.ts';
+import { uncountedCost } from './work-cost.ts';
 
 /*
  * The costs of calls, as upstream charges them. They are part of the API: with other costs, upstream would accept
@@ -28,6 +29,12 @@ const patternCost = (text: number, pattern: number): number =>
 
 /** Returns the cost of a call. It depends only on the arguments, so that it can be charged before the call. */
 export function callCost(name: string, overload: Overload, args: readonly unknown[]): number {
+  // Upstream's cost reads the arguments too, so it is only calculated if they are small enough.
+  const uncounted = uncountedCost(name, args);
+  return uncounted === Infinity ? uncounted : uncounted + upstreamCost(name, overload, args);
+}
+
+function upstreamCost(name: string, overload: Overload, args: readonly unknown[]): number {
   const size = (i: number): number => valueSize(args[i]);
   switch (name) {
     case 'check':
@@ -118,26 +125,26 @@ function comparisonCost(list: readonly unknown[]): number {
 }
 
 function operatorCost(name: string, { params }: Overload, args: readonly unknown[]): number {
-  const [left, right] = [args[0], args[1]].map(valueSize) as [number, number];
+  const [left, right] = [() => valueSize(args[0]), () => valueSize(args[1])];
   switch (name) {
     case 'containsIP':
     case 'containsCIDR': {
-      const parsing = params[1]?.kind === 'string' ? letters(right) : 0;
-      return letters(left, 2) + parsing + (name === 'containsCIDR' ? letters(left) + 1 : 0);
+      const parsing = params[1]?.kind === 'string' ? letters(right()) : 0;
+      return letters(left(), 2) + parsing + (name === 'containsCIDR' ? letters(left()) + 1 : 0);
     }
     case '_==_':
     case '_!=_':
-      return letters(Math.min(left, right));
+      return letters(Math.min(left(), right()));
     case '_<_':
     case '_<=_':
     case '_>_':
     case '_>=_':
-      return isText(args[0]) ? letters(Math.min(left, right)) : 1;
+      return isText(args[0]) ? letters(Math.min(left(), right())) : 1;
     case '_+_':
-      return isText(args[0]) ? letters(left + right) : 1;
+      return isText(args[0]) ? letters(left() + right()) : 1;
     case 'bytes':
     case 'string':
-      return isText(args[0]) && typeof args[0] !== (name === 'string' ? 'string' : 'object') ? letters(left) : 1;
+      return isText(args[0]) && typeof args[0] !== (name === 'string' ? 'string' : 'object') ? letters(left()) : 1;
     default:
       return 1;
   }

@@ -44,7 +44,7 @@ export interface CheckedExpression {
 /** Parses an expression and checks its types. Throws a CompilationError with upstream's messages. */
 export function checkExpression(text: string, environment: Environment): CheckedExpression {
   const root = parseExpression(text);
-  const checker = new Checker(environment);
+  const checker = new Checker(environment, text);
   checker.check(root);
   if (checker.issues.length > 0) throw new CompilationError(text, checker.issues);
   const { types, overloads, names, variables, substitutions } = checker;
@@ -60,6 +60,22 @@ export function checkExpression(text: string, environment: Environment): Checked
   };
 }
 
+/**
+ * Limits for the expanded tree. Each `optMap()` in a chain doubles its nodes, and each `map(x, {x: x})` doubles a type.
+ * The limits also protect all later steps, which visit the same nodes and types.
+ */
+const MIN_NODES = 2_000;
+const NODES_PER_CHARACTER = 2;
+const MAX_DEPTH = 750;
+const MAX_TYPE_SIZE = 300;
+
+/** Counts the parts of a type, and stops above the limit. */
+function typeSize({ params }: CelType, limit: number): number {
+  let size = 1;
+  for (const param of params) if (size <= limit) size += typeSize(param, limit - size);
+  return size;
+}
+
 class Checker {
   readonly issues: CompilationIssue[] = [];
   readonly types = new Map<Expr, CelType>();
@@ -72,12 +88,22 @@ class Checker {
   readonly #scopes: (readonly [name: string, type: CelType])[] = [];
   #params = 0;
 
-  constructor(environment: Environment) {
+  readonly #text: string;
+  #nodes = 0;
+  #depth = 0;
+
+  constructor(environment: Environment, text: string) {
+    this.#text = text;
     this.#environment = environment;
   }
 
   check(expr: Expr): CelType {
+    if (++this.#nodes > MIN_NODES + NODES_PER_CHARACTER * this.#text.length || ++this.#depth > MAX_DEPTH)
+      throw new CompilationError(this.#text, [{ at: expr.at, message: 'expression is too complex' }]);
     const type = this.#typeOf(expr);
+    this.#depth--;
+    if (typeSize(type, MAX_TYPE_SIZE) > MAX_TYPE_SIZE)
+      throw new CompilationError(this.#text, [{ at: expr.at, message: 'type is too complex' }]);
     this.types.set(expr, type);
     return type;
   }

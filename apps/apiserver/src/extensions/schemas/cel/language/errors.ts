@@ -6,6 +6,8 @@ export interface CompilationIssue {
 }
 
 const MAX_SHOWN = 100;
+/** Each issue repeats its line. After this length, no more issues are shown. */
+const MAX_LENGTH = 64 * 1024;
 
 /** Thrown for an expression that does not compile. Its message has all issues in upstream's format. */
 export class CompilationError extends Error {
@@ -13,8 +15,14 @@ export class CompilationError extends Error {
 
   constructor(text: string, issues: readonly CompilationIssue[]) {
     const sorted = issues.toSorted((a, b) => a.at - b.at);
-    const shown = sorted.slice(0, MAX_SHOWN).map((issue) => describe(text, issue));
-    if (issues.length > MAX_SHOWN) shown.push(`${issues.length - MAX_SHOWN} more errors were truncated`);
+    const shown: string[] = [];
+    let length = 0;
+    for (const issue of sorted) {
+      if (shown.length === MAX_SHOWN || length > MAX_LENGTH) break;
+      shown.push(describe(text, issue));
+      length += shown.at(-1)!.length;
+    }
+    if (issues.length > shown.length) shown.push(`${issues.length - shown.length} more errors were truncated`);
     super(shown.join('\n'));
     this.issues = sorted;
   }

@@ -1,5 +1,7 @@
+import { CpuLimitError } from '../../../../cache/cpu-limit.ts';
 import { CostLimitError, EvaluationError } from './errors.ts';
 import {
+  addTimedCost,
   saveProgress,
   mustPauseLoop,
   EvaluationPause,
@@ -9,7 +11,7 @@ import {
   type EvaluationState,
   type EvaluationStep,
 } from './state.ts';
-import { mapEntries, isMapValue, typeNameOf } from './values.ts';
+import { findMapEntry, isMapValue, typeNameOf } from './values.ts';
 
 /** The compiled parts of a comprehension, and the indexes of its variables in `EvaluationState.locals`. */
 export interface LoopParts {
@@ -41,18 +43,19 @@ export class FailedAccumulator {
  * result.
  */
 export function endsEvaluation(error: unknown): boolean {
-  return error instanceof CostLimitError || error instanceof EvaluationPause;
+  return error instanceof CostLimitError || error instanceof CpuLimitError || error instanceof EvaluationPause;
 }
 
 /** Returns the step that runs a loop. An evaluation pauses only here and in a PausableCall. */
 export function createLoopStep(parts: LoopParts): EvaluationStep {
-  const { items, start, accumulator, second, end } = parts;
+  const { items, start, accumulator, end } = parts;
   const loop: EvaluationStep = (state) =>
     runStepOnce(state, loop, () => {
       const saved = state.progress?.get(loop) as LoopState | undefined;
-      const values = saved?.values ?? elementsOf(items(state), second !== undefined);
+      const range = saved ?? rangeOf(items(state));
+      addTimedCost(state, 0);
       if (saved === undefined) state.locals[accumulator] = copyOf(start(state));
-      iterate(state, loop, parts, values, saved);
+      iterate(state, loop, parts, range, saved);
       return end(state);
     });
   return loop;
@@ -62,7 +65,7 @@ function iterate(
   state: EvaluationState,
   loop: EvaluationStep,
   { goesOn, next, accumulator, first, second, absorbsErrors }: LoopParts,
-  values: LoopState['values'],
+  { values, map }: Range,
   saved: LoopState | undefined,
 ): void {
   const { locals, progress } = state;
@@ -74,9 +77,9 @@ function iterate(
     for (; index < values.length; index++) {
       ({ cost } = state);
       if (mustPauseLoop(state)) throw new EvaluationPause();
-      const value = values[index]!;
-      [locals[first]] = value;
-      if (second !== undefined) locals[second] = value[1];
+      const value = values[index];
+      locals[first] = second === undefined || map !== undefined ? value : BigInt(index);
+      if (second !== undefined) locals[second] = map === undefined ? value : findMapEntry(map, value)?.value;
       if (goesOn(state) !== true) break;
       try {
         locals[accumulator] = next(state);
@@ -90,16 +93,17 @@ function iterate(
     const iteration = state.progress;
     state.progress = progress;
     if (error instanceof EvaluationPause)
-      saveProgress(state, loop, { cost, values, index, locals: [...locals], progress: iteration });
+      saveProgress(state, loop, { cost, values, map, index, locals: [...locals], progress: iteration });
     throw error;
   }
   state.progress = progress;
 }
 
-/** Returns the elements of a list, the keys of a map, or pairs of keys and values. */
-function elementsOf(range: unknown, inPairs: boolean): (readonly [unknown, unknown?])[] {
-  if (Array.isArray(range)) return range.map((item: unknown, i) => (inPairs ? [BigInt(i), item] : [item]));
-  if (isMapValue(range)) return mapEntries(range);
+type Range = Pick<LoopState, 'values' | 'map'>;
+
+function rangeOf(range: unknown): Range {
+  if (Array.isArray(range)) return { values: range, map: undefined };
+  if (isMapValue(range)) return { values: range instanceof Map ? [...range.keys()] : Object.keys(range), map: range };
   throw new EvaluationError(`got '${typeNameOf(range)}', expected iterable type`);
 }
 

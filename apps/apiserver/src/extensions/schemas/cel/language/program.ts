@@ -1,7 +1,8 @@
+import { CpuLimitError, limitCpuTime } from '../../../../cache/cpu-limit.ts';
 import { callCost, LIST_COST, MAP_COST, STRUCT_COST } from './call-cost.ts';
 import type { CheckedExpression } from './checker.ts';
 import type { Overload } from './environment.ts';
-import { EvaluationError } from './errors.ts';
+import { CostLimitError, EvaluationError } from './errors.ts';
 import { createLoopStep, FailedAccumulator, endsEvaluation } from './loop.ts';
 import {
   endTimeSlice,
@@ -11,6 +12,7 @@ import {
   runCallOnce,
   MIN_SLICE_COST,
   addCost,
+  addTimedCost,
   type TimeSlices,
   type EvaluationStep,
 } from './state.ts';
@@ -30,10 +32,12 @@ import {
   findMapEntry,
   noSuchOverload,
   Optional,
+  setMapEntry,
   typeNameOf,
   typeValueOf,
   type CelMap,
 } from './values.ts';
+import { uncountedCost } from './work-cost.ts';
 
 export interface EvaluationResult {
   /** The cost of the evaluation, even if it has failed. */
@@ -64,8 +68,10 @@ export function createProgram(checked: CheckedExpression, createStruct: StructFa
     // An expression can ignore many errors, and their stack traces would take most of the time.
     Error.stackTraceLimit = 0;
     try {
-      return { value: run(state), cost: state.cost };
+      // The cost cannot end a call that has begun, such as a comparison.
+      return { value: limitCpuTime('the expression', () => run(state)), cost: state.cost };
     } catch (error) {
+      if (error instanceof CpuLimitError) return { error: new CostLimitError(), cost: limit + 1 };
       if (error instanceof EvaluationError) return { error, cost: state.cost };
       if (error instanceof EvaluationPause) {
         endTimeSlice(state);
@@ -89,6 +95,9 @@ class Unbound {
     this.init = init;
   }
 }
+
+/** In upstream, the cost of a list, map or struct does not depend on its size. Here, that is true up to this size. */
+const FREE_ITEMS = 100;
 
 /** Functions that are evaluated during compilation if their arguments are constants. */
 const conversions = new Set(['bool', 'bytes', 'double', 'duration', 'int', 'string', 'timestamp', 'uint']);
@@ -236,6 +245,7 @@ class Compiler {
   #logical(args: readonly Expr[], decisive: boolean): EvaluationStep {
     const steps = args.map((arg) => this.compile(arg));
     return (state) => {
+      addTimedCost(state, 0);
       let failure: unknown;
       for (const step of steps) {
         try {
@@ -286,7 +296,7 @@ class Compiler {
     return (state) => {
       const value = target(state);
       const at = index(state);
-      addCost(state, cost);
+      addTimedCost(state, cost);
       if (value instanceof Optional) return findOptional(value, at);
       return isOptional ? asOptional(find(value, at)) : access(value, at);
     };
@@ -297,7 +307,7 @@ class Compiler {
     const isPlain = items.every(({ isOptional }) => !isOptional);
     const step: EvaluationStep = (state) => {
       const values = steps.map((each) => each(state));
-      addCost(state, LIST_COST);
+      addTimedCost(state, LIST_COST + Math.max(0, steps.length - FREE_ITEMS));
       return isPlain ? values : values.flatMap((value, i) => (items[i]!.isOptional ? unwrapped(value, i) : [value]));
     };
     return isPlain ? this.#folded(step, steps) : step;
@@ -315,9 +325,9 @@ class Compiler {
         const name = key(state);
         const values = isOptional ? unwrapped(value(state), name) : [value(state)];
         if (findMapEntry(map, name) !== undefined) throw new EvaluationError(`Failed with repeated key`);
-        for (const each of values) map.set(name, each);
+        for (const each of values) setMapEntry(map, name, each);
       }
-      addCost(state, MAP_COST);
+      addTimedCost(state, MAP_COST + Math.max(0, steps.length - FREE_ITEMS));
       return map;
     };
     return this.#folded(
@@ -336,7 +346,7 @@ class Compiler {
       const values: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
       for (const { field, value, isOptional } of steps)
         for (const each of isOptional ? unwrapped(value(state), field) : [value(state)]) values[field] = each;
-      addCost(state, STRUCT_COST);
+      addTimedCost(state, STRUCT_COST + Math.max(0, steps.length - FREE_ITEMS));
       return this.#createStruct(name, values);
     };
   }
@@ -401,7 +411,9 @@ function alternative(name: string, optional: EvaluationStep, other: EvaluationSt
 function membership(item: EvaluationStep, constants: EvaluationStep): EvaluationStep {
   return (state) => {
     const value = item(state);
-    return (constants(state) as unknown[]).some((each) => areValuesEqual(value, each));
+    const list = constants(state) as unknown[];
+    addTimedCost(state, uncountedCost('@in', [value, list]));
+    return list.some((each) => areValuesEqual(value, each));
   };
 }
 
@@ -411,7 +423,7 @@ function invocation(overloads: readonly Overload[], name: string, steps: readonl
     const [left, right] = steps as [EvaluationStep, EvaluationStep];
     return (state) => {
       const values = [left(state), right(state)];
-      addCost(state, callCost(name, overloads[0]!, values));
+      addTimedCost(state, callCost(name, overloads[0]!, values));
       return areValuesEqual(values[0], values[1]) === (name === '_==_');
     };
   }
@@ -422,7 +434,7 @@ function invocation(overloads: readonly Overload[], name: string, steps: readonl
     // The cost is charged before the call, so that the limit also limits the time.
     const call = overload.handler as (...args: unknown[]) => unknown;
     const cost = callCost(name, overload, values);
-    addCost(state, cost);
+    addTimedCost(state, cost);
     return cost < MIN_SLICE_COST ? complete(call(...values)) : runCallOnce(state, step, () => call(...values));
   };
   return step;

@@ -1,4 +1,6 @@
+import { cpuTimeMs } from '../../../../cache/cpu-limit.ts';
 import { CostLimitError } from './errors.ts';
+import type { CelMap } from './values.ts';
 
 /** The state of one evaluation, or of one time slice of it. */
 export interface EvaluationState {
@@ -8,6 +10,8 @@ export interface EvaluationState {
   cost: number;
   /** The cost at which the CPU time is measured next. */
   measureAt: number;
+  /** The time on the clock at which the CPU time is measured next. */
+  measureAtMs: number;
   readonly startedAtMs: number;
   /** The time slices of the evaluation. Undefined if the evaluation may not pause. */
   readonly slices: TimeSlices | undefined;
@@ -57,7 +61,10 @@ export interface StepResult {
 /** The state of a paused loop. Loops only pause at the beginning of an iteration. */
 export interface LoopState {
   readonly cost: number;
-  readonly values: readonly (readonly [unknown, unknown?])[];
+  /** The items of a list, or the keys of a map. */
+  readonly values: readonly unknown[];
+  /** The map, if the loop is over one. */
+  readonly map: CelMap | undefined;
   readonly index: number;
   readonly locals: readonly unknown[];
   /** Results of this iteration before the pause. */
@@ -84,6 +91,9 @@ export class TimeSlices {
 }
 
 const MEASURED_COST = 20_000;
+const MEASURED_MS = 10;
+/** The time of shorter evaluations has no cost. */
+const FREE_MS = 50;
 /** The minimum cost that is charged for a millisecond of CPU time. The regular cost of most expressions is higher. */
 const COST_PER_MS = 3_000;
 /**
@@ -105,6 +115,7 @@ export function newEvaluationState(
     limit,
     cost: 0,
     measureAt: MEASURED_COST,
+    measureAtMs: performance.now() + MEASURED_MS,
     startedAtMs: cpuTimeMs() - (slices?.spentMs ?? 0),
     slices,
     pauseAt: slices === undefined ? Infinity : MIN_SLICE_COST,
@@ -119,7 +130,16 @@ export function newEvaluationState(
 export function addCost(state: EvaluationState, cost: number): void {
   state.cost += cost;
   if (state.cost > state.measureAt) chargeTime(state);
-  if (state.cost > state.limit) throw new CostLimitError();
+  if (state.cost <= state.limit) return;
+  // A call that does not run must not use up the budget of the other expressions.
+  if (cost === Infinity) state.cost = state.limit + 1;
+  throw new CostLimitError();
+}
+
+/** Like addCost(), for a step that can take long although its cost is low, such as the size of a large map. */
+export function addTimedCost(state: EvaluationState, cost: number): void {
+  if (performance.now() >= state.measureAtMs) chargeTime(state);
+  addCost(state, cost);
 }
 
 /**
@@ -127,14 +147,10 @@ export function addCost(state: EvaluationState, cost: number): void {
  * suggests, and no expression may block the server.
  */
 function chargeTime(state: EvaluationState): void {
-  state.cost = Math.max(state.cost, Math.floor((cpuTimeMs() - state.startedAtMs) * COST_PER_MS));
+  const spentMs = cpuTimeMs() - state.startedAtMs;
+  if (spentMs >= FREE_MS) state.cost = Math.max(state.cost, Math.floor(spentMs * COST_PER_MS));
   state.measureAt = state.cost + MEASURED_COST;
-}
-
-/** Returns the CPU time of this thread. It does not depend on other processes. */
-function cpuTimeMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1000;
+  state.measureAtMs = performance.now() + MEASURED_MS;
 }
 
 /** Saves the results that the next time slice needs. */

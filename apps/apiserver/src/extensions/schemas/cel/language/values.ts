@@ -1,3 +1,4 @@
+import { checkCpuTime } from '../../../../cache/cpu-limit.ts';
 import type { CelType } from './types.ts';
 import { EvaluationError } from './errors.ts';
 
@@ -151,6 +152,7 @@ export function valueSize(value: unknown): number {
 }
 
 function countLetters(text: string): number {
+  if (!/[\ud800-\udbff]/.test(text)) return text.length;
   let count = text.length;
   for (let i = 0; i < text.length; i++) {
     const code = text.charCodeAt(i);
@@ -169,9 +171,26 @@ export function findMapEntry(map: CelMap, key: unknown): { value: unknown } | un
   if (map.has(key)) return { value: map.get(key) };
   const number = toNumber(key);
   if (number === undefined) return undefined;
-  // All keys are compared, because 1, 1u and 1.0 are the same key.
-  for (const [other, value] of map) if (areValuesEqual(key, other)) return { value };
-  return undefined;
+  // The numbers 1, 1u and 1.0 are the same key.
+  const isWhole = typeof number === 'bigint' || Number.isInteger(number);
+  if (!isWhole) return undefined;
+  const whole = BigInt(number);
+  const same = [whole, Number(whole), unsignedKeys.get(map)?.get(whole)].find(
+    (other) => map.has(other) && areValuesEqual(key, other),
+  );
+  return same === undefined ? undefined : { value: map.get(same) };
+}
+
+/** The keys of type uint in each map, by their amount. They are objects, which a Map finds only by identity. */
+const unsignedKeys = new WeakMap<Map<unknown, unknown>, Map<bigint, UnsignedInt>>();
+
+/** Adds an entry to a map, so that findMapEntry() finds it. */
+export function setMapEntry(map: Map<unknown, unknown>, key: unknown, value: unknown): Map<unknown, unknown> {
+  if (key instanceof UnsignedInt) {
+    if (!unsignedKeys.has(map)) unsignedKeys.set(map, new Map());
+    unsignedKeys.get(map)!.set(key.value, key);
+  }
+  return map.set(key, value);
 }
 
 export function mapEntries(map: CelMap): [unknown, unknown][] {
@@ -205,6 +224,7 @@ export function itemIdentityOf(list: readonly unknown[]): ((item: unknown) => st
 /** Whether two values are equal. Values of different types are not, except numbers of the same amount. */
 export function areValuesEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
+  checkCpuTime();
   const [left, right] = [toNumber(a), toNumber(b)];
   if (left !== undefined || right !== undefined) return left !== undefined && right !== undefined && left == right;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
@@ -236,13 +256,12 @@ function areOptionalsEqual(a: Optional, b: Optional): boolean {
 }
 
 function areMapsEqual(a: CelMap, b: CelMap): boolean {
-  return (
-    valueSize(a) === valueSize(b) &&
-    mapEntries(a).every(([key, value]) => {
-      const other = findMapEntry(b, key);
-      return other !== undefined && areValuesEqual(value, other.value);
-    })
-  );
+  const entries = mapEntries(a);
+  const isPart = entries.every(([key, value]) => {
+    const other = findMapEntry(b, key);
+    return other !== undefined && areValuesEqual(value, other.value);
+  });
+  return isPart && entries.length === valueSize(b);
 }
 
 /**
@@ -271,6 +290,7 @@ function ordered(value: unknown): number | bigint | string | undefined {
  * that can only be compared with their method `equals`, such as IP addresses.
  */
 export function identityText(value: unknown): string | undefined {
+  checkCpuTime();
   if (typeof value === 'string') return JSON.stringify(value);
   const number = toNumber(value);
   if (number !== undefined) return String(Number.isInteger(number) ? BigInt(number) : number);

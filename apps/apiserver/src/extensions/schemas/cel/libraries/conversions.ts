@@ -1,3 +1,4 @@
+import { checkCpuTime } from '../../../../cache/cpu-limit.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import { Duration, typeNameOf, TypeValue, UnsignedInt } from '../language/values.ts';
@@ -45,7 +46,7 @@ function parseBool(text: string): boolean {
 function parseDouble(text: string): number {
   const special = /^([+-]?)(inf(?:inity)?|nan)$/i.exec(text);
   if (special !== null) return special[2]!.toLowerCase() === 'nan' ? NaN : special[1] === '-' ? -Infinity : Infinity;
-  if (!/^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i.test(text)) throw failure('string', 'double');
+  if (!/^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i.test(text)) throw failure('string', 'double');
   return Number(text);
 }
 
@@ -79,18 +80,25 @@ const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
 };
 
+const MAX_DIGITS = 30;
+
 /** Parses a duration as Go writes it: `1h2m3.5s`. */
 export function parseDuration(text: string): Duration {
   const [, sign = '', rest = ''] = /^([+-]?)(.*)$/s.exec(text) ?? [];
   if (rest === '0') return new Duration(0n);
-  const parts = [...rest.matchAll(/(\d*)(?:\.(\d*))?(h|ms|m|s|us|µs|μs|ns)/gy)];
-  if (rest === '' || parts.map(([part]) => part).join('') !== rest || parts.some(([, a, b]) => !a && !b))
-    throw failure('string', 'google.protobuf.Duration');
-  let nanos = 0n;
-  for (const [, whole = '', fraction = '', name = ''] of parts) {
+  let [nanos, end] = [0n, 0];
+  for (const [part, digits = '', decimals = '', name = ''] of rest.matchAll(
+    /(\d*)(?:\.(\d*))?(h|ms|m|s|us|µs|μs|ns)/gy,
+  )) {
+    if (digits === '' && decimals === '') break;
+    checkCpuTime();
+    end += part.length;
+    // More digits overflow, or are below a nanosecond. Calculations with them would take long.
+    const [whole, fraction] = [digits.replace(/^0+/, '').slice(0, MAX_DIGITS), decimals.slice(0, MAX_DIGITS)];
     const unit = units[name]!;
-    nanos += BigInt(whole || 0) * unit + (BigInt(fraction || 0) * unit) / 10n ** BigInt(fraction.length);
+    nanos += BigInt(whole) * unit + (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length);
   }
+  if (end === 0 || end < rest.length) throw failure('string', 'google.protobuf.Duration');
   return new Duration(sign === '-' ? -nanos : nanos);
 }
 

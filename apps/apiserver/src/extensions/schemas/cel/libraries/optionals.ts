@@ -5,6 +5,7 @@ import {
   mapEntries,
   findMapEntry,
   Optional,
+  setMapEntry,
   valueSize,
   UnsignedInt,
   type CelMap,
@@ -51,7 +52,7 @@ function at(list: unknown[], index: number): Optional {
 function insert(map: Map<unknown, unknown>, key: unknown, value: unknown): Map<unknown, unknown> {
   if (findMapEntry(map, key) !== undefined)
     throw new EvaluationError(`insert failed: key ${String(key)} already exists`);
-  return map.set(key, value);
+  return setMapEntry(map, key, value);
 }
 
 /** The start of year 1 in milliseconds since 1970. In Go, this is the zero value of times. */

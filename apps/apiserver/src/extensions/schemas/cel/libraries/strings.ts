@@ -1,5 +1,6 @@
 import type { Matcher } from 're2js';
-import { compilePattern } from '../../pattern.ts';
+import { checkCpuTime } from '../../../../cache/cpu-limit.ts';
+import { matchesPattern, withPattern } from '../../pattern.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import { PausableCall } from '../language/state.ts';
@@ -7,7 +8,7 @@ import { formatWithClauses } from './format-text.ts';
 
 /** Declares the functions for strings and regular expressions. Positions count characters, not UTF-16 units. */
 export function registerStrings(environment: Environment): void {
-  const matches = (text: string, pattern: string): boolean => compilePattern(pattern).test(text);
+  const matches = (text: string, pattern: string): boolean => matchesPattern(pattern, text);
   environment
     .function('string.contains(string): bool', (text: string, part: string) => text.includes(part))
     .function('string.startsWith(string): bool', (text: string, part: string) => text.startsWith(part))
@@ -45,29 +46,45 @@ export function registerStrings(environment: Environment): void {
 }
 
 function find(text: string, pattern: string): string {
-  const compiled = compilePattern(pattern);
   // Without a match, test() is several times faster than find().
-  if (!compiled.test(text)) return '';
-  const matcher = compiled.matcher(text);
-  return matcher.find() ? (matcher.group() ?? '') : '';
+  if (!matchesPattern(pattern, text)) return '';
+  return withPattern(pattern, text, (compiled) => {
+    const matcher = compiled.matcher(text);
+    return matcher.find() ? (matcher.group() ?? '') : '';
+  });
 }
 
 /** Number of matches of a regular expression after which the evaluation may pause. */
-const MATCHES_AT_ONCE = 100;
+const MATCHES_AT_ONCE = 500;
 
 function findAll(text: string, pattern: string, limit = -1n): string[] | PausableCall {
-  const compiled = compilePattern(pattern);
-  if (limit === 0n || !compiled.test(text)) return [];
-  return new PausableCall(findParts(compiled.matcher(text), limit < 0n ? Infinity : Number(limit)));
+  if (limit === 0n || !matchesPattern(pattern, text)) return [];
+  return new PausableCall(findParts(text, pattern, limit < 0n ? Infinity : Number(limit)));
 }
 
-function* findParts(matcher: Matcher, limit: number): Generator<void, string[]> {
+function* findParts(text: string, pattern: string, limit: number): Generator<void, string[]> {
   const found: string[] = [];
-  while (found.length < limit && matcher.find()) {
-    found.push(matcher.group() ?? '');
-    if (found.length % MATCHES_AT_ONCE === 0) yield;
+  for (let from = 0; found.length < limit && from <= text.length; ) {
+    const count = Math.min(MATCHES_AT_ONCE, limit - found.length);
+    const { parts, next } = withPattern(pattern, text, (compiled) =>
+      findFrom(compiled.matcher(text), text, from, count),
+    );
+    found.push(...parts);
+    from = next;
+    yield;
   }
   return found;
+}
+
+/** Returns the next matches, and the position at which the search continues. */
+function findFrom(matcher: Matcher, text: string, from: number, count: number): { parts: string[]; next: number } {
+  const parts: string[] = [];
+  for (let isFound = matcher.find(from); isFound; isFound = matcher.find()) {
+    checkCpuTime();
+    if (parts.length === count) return { parts, next: matcher.start() };
+    parts.push(matcher.group() ?? '');
+  }
+  return { parts, next: text.length + 1 };
 }
 
 function outOfRange(index: bigint): EvaluationError {

@@ -31,8 +31,9 @@ class Url {
   }
 
   get query(): Map<string, string[]> {
-    const { searchParams } = this.#url;
-    return new Map([...new Set(searchParams.keys())].map((name) => [name, searchParams.getAll(name)]));
+    const query = new Map<string, string[]>();
+    for (const [name, value] of this.#url.searchParams) if (!query.get(name)?.push(value)) query.set(name, [value]);
+    return query;
   }
 }
 

@@ -1,0 +1,78 @@
+import { any, maxFields } from '@wherry/apimachinery';
+import { expect, test } from 'vitest';
+import type { RequestContext } from './context.ts';
+import { chargeFields, withFieldBudget } from './field-budget.ts';
+
+const largeBody = Buffer.alloc(3 * maxFields);
+
+/** Starts a write that lasts until it is finished or its client leaves. */
+function startWrite(body: Buffer) {
+  const [leave, end] = [new AbortController(), Promise.withResolvers<void>()];
+  const started = Promise.withResolvers<void>();
+  const context = { body, signal: leave.signal } as RequestContext;
+  const write = {
+    context,
+    isRunning: false,
+    started: started.promise,
+    finish: end.resolve,
+    leave: () => leave.abort(),
+  };
+  const done = withFieldBudget(context, undefined, () => {
+    write.isRunning = true;
+    started.resolve();
+    return end.promise;
+  });
+  return Object.assign(write, { done });
+}
+
+/** Starts writes until one has to wait. */
+function fill(body: Buffer) {
+  const running = [];
+  for (;;) {
+    const write = startWrite(body);
+    if (!write.isRunning) return { running, waiting: write };
+    running.push(write);
+  }
+}
+
+async function finish(writes: ReturnType<typeof startWrite>[]): Promise<void> {
+  for (const write of writes) write.finish();
+  await Promise.all(writes.map(({ done }) => done));
+}
+
+test('a large write waits until another one ends, and a small one passes it', async () => {
+  const { running, waiting } = fill(largeBody);
+  const small = startWrite(Buffer.alloc(1_000));
+  expect(small.isRunning).toBe(true);
+  running[0]!.finish();
+  await waiting.started;
+  await finish([...running, waiting, small]);
+});
+
+test('a large body with few fields makes room as soon as it is parsed', async () => {
+  const { running, waiting } = fill(largeBody);
+  for (const { context } of running) chargeFields(context, any, { text: 'long' });
+  await waiting.started;
+  expect(waiting.isRunning).toBe(true);
+  await finish([...running, waiting]);
+});
+
+test('a small body that becomes a large object is refused while there is no room', async () => {
+  const { running, waiting } = fill(largeBody);
+  const small = startWrite(Buffer.alloc(10));
+  const object = Object.fromEntries(Array.from({ length: maxFields }, (_, i) => [i, 0]));
+  expect(() => chargeFields(small.context, any, object)).toThrow('too many large objects');
+  await finish([...running, waiting]);
+  expect(() => chargeFields(small.context, any, object)).not.toThrow();
+  await finish([small]);
+});
+
+test('a write whose client leaves stops waiting and reserves nothing', async () => {
+  const first = fill(largeBody);
+  first.waiting.leave();
+  await expect(first.waiting.done).rejects.toMatchObject({ code: 429 });
+  await finish(first.running);
+  const second = fill(largeBody);
+  expect(second.running).toHaveLength(first.running.length);
+  await finish([...second.running, second.waiting]);
+});

@@ -1,0 +1,47 @@
+import { isMap } from './json.ts';
+import { childSchema, shapeOf } from './managed-fields/shape.ts';
+import { any, type Schema } from './schema.ts';
+import { requestTooLarge, type StatusError } from './status.ts';
+
+/**
+ * Maximum number of fields in an object. A field costs time in each step of a write, but can be as short as two bytes,
+ * so the limit for bytes is not enough. Objects with this many fields hardly fit into the store.
+ */
+export const maxFields = 100_000;
+
+/** A field in an atomic list of a custom resource has no manager and no zero values, and needs a fifth of the work. */
+const plainFieldWeight = 0.2;
+
+/**
+ * Counts the fields of objects, the keys of maps and the items of lists. Strings, numbers and booleans in atomic lists
+ * are not counted, because they have neither defaults nor managers. The depth of the value must have been checked.
+ * @param weight the amount for each field
+ */
+export function countFields(declared: Schema, value: unknown, weight = 1): number {
+  const type = Array.isArray(value) ? 'list' : 'object';
+  const schema = (declared.type === 'any' && declared.oneOf?.().find((each) => each.type === type)) || declared;
+  let count = 0;
+  if (isMap(value)) {
+    const each = isBuiltIn(schema) ? 1 : weight;
+    for (const key in value) {
+      const inner = value[key];
+      count += typeof inner === 'object' ? each + countFields(childSchema(schema, key) ?? any, inner, each) : each;
+    }
+  } else if (Array.isArray(value)) {
+    const shape = shapeOf(schema, value);
+    const isAtomic = shape.kind !== 'list' || shape.atomic;
+    const items = schema.type === 'list' ? schema.items : any;
+    const each = isBuiltIn(items) ? 1 : isAtomic ? plainFieldWeight : weight;
+    for (const item of value)
+      count += typeof item === 'object' ? each + countFields(items, item, each) : isAtomic ? 0 : each;
+  }
+  return count;
+}
+
+function isBuiltIn(schema: Schema): boolean {
+  return schema.type === 'object' && schema.unknown === undefined;
+}
+
+export function tooManyFields(): StatusError {
+  return requestTooLarge(`the object has more than ${maxFields} fields and list items`);
+}

@@ -1,0 +1,57 @@
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { builtInCases } from './built-in-cases.ts';
+import { extensionCases } from './extension-cases.ts';
+import { MeasuredApiserver } from './measured-apiserver.ts';
+import { Scene, times } from './scene.ts';
+
+const isSoak = process.env['WHERRY_SOAK'] !== undefined;
+const cases = [...builtInCases, ...extensionCases];
+const MAX_WAIT_MS = 1_000;
+const MAX_ERROR_BYTES = 256 * 1024;
+
+let server: MeasuredApiserver;
+beforeAll(async () => {
+  server = await MeasuredApiserver.start(false);
+}, 300_000);
+afterAll(() => server[Symbol.asyncDispose]());
+
+test.for(cases.filter(({ isCore }) => isSoak || isCore))(
+  '/readyz is answered during $name',
+  { timeout: 600_000 },
+  async ({ name, prepare, small = 300, largest, status, largestStatus = status }) => {
+    // The first request loads modules.
+    await server.send(await prepare(small, await Scene.create(server)));
+    const { result, waitMs } = await server.longestWait(async () =>
+      server.send(await prepare(largest, await Scene.create(server))),
+    );
+    if (process.env['SHOW']) process.stderr.write(`${waitMs} ${result.status} ${name}\n`);
+    expect(result.status, result.text.slice(0, 500)).toBe(largestStatus);
+    if (result.status >= 400) expect(result.bytes).toBeLessThan(MAX_ERROR_BYTES);
+    expect(waitMs).toBeLessThan(MAX_WAIT_MS);
+  },
+);
+
+/** The cases that need the most memory. */
+const crowds = [
+  'a pod with as many empty containers as are decoded',
+  'a policy whose variables are long lists',
+  'a PodTemplate with empty containers',
+  'a StatefulSet with empty claim templates',
+  'server-side apply that replaces all keys',
+  'YAML with a long list in brackets',
+];
+
+test.for(isSoak ? crowds : crowds.slice(0, 1))(
+  '/readyz is answered during many requests with %s',
+  { timeout: 1_200_000 },
+  async (name) => {
+    const { prepare, largest, status } = cases.find((each) => each.name === name)!;
+    const request = await prepare(largest, await Scene.create(server));
+    const { result, waitMs } = await server.longestWait(() =>
+      Promise.all(times(isSoak ? 20 : 6, () => server.send(request))),
+    );
+    if (process.env['SHOW']) process.stderr.write(`${waitMs} crowd ${name}\n`);
+    expect(new Set(result.map((answer) => answer.status))).toEqual(new Set([status]));
+    expect(waitMs).toBeLessThan(MAX_WAIT_MS);
+  },
+);

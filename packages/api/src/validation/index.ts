@@ -1,4 +1,10 @@
-import { isDns1123Label, isDns1123Subdomain, type FieldError, type KubeObject } from '@wherry/apimachinery';
+import {
+  firstFieldErrors,
+  isDns1123Label,
+  isDns1123Subdomain,
+  type FieldError,
+  type KubeObject,
+} from '@wherry/apimachinery';
 import type { Resource } from '../resources/resource.ts';
 import {
   validateMutatingAdmissionPolicy,
@@ -285,7 +291,9 @@ export function validateCreate(
   object: KubeObject,
   findSources: () => readonly TemplateSource[] = () => [],
 ): FieldError[] {
-  return [...errorsNotInherited(errorsOfNewObject(resource, object), () => inheritableErrors(findSources()))];
+  return firstFieldErrors(
+    errorsNotInherited(errorsOfNewObject(resource, object), () => inheritableErrors(findSources())),
+  );
 }
 
 /** Validates an update of an object, including changes to immutable fields. Errors that `old` has too are left out. */
@@ -324,7 +332,7 @@ function validateChange(
     yield* validateGenerateName(next.metadata, findValidator(resource).name ?? isDns1123Subdomain);
     yield* validateContent(next);
   };
-  return [...errorsAddedByUpdate(validate, object, old)];
+  return firstFieldErrors(errorsAddedByUpdate(validate, object, old));
 }
 
 function* errorsOfNewObject(resource: ValidatedResource, object: KubeObject): FieldErrors {

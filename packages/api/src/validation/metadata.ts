@@ -36,27 +36,27 @@ const maxAnnotationBytes = 256 * 1024;
  * @param isCustom true for custom resources, whose finalizers need no path: `example.com` is valid as well as
  * `example.com/x`
  */
-export function validateMetadata(
+export function* validateMetadata(
   meta: ObjectMeta,
   namespaced: boolean,
   checkName: NameCheck,
   isCustom = false,
-): FieldError[] {
-  const errors: FieldError[] = [];
-  errors.push(...validateGenerateName(meta, checkName), ...validateNonNegative(meta.generation, 'metadata.generation'));
-  if (!meta.name) errors.push(fieldRequired('metadata.name', 'name or generateName is required'));
-  else for (const message of checkName(meta.name)) errors.push(fieldInvalid('metadata.name', meta.name, message));
+): FieldErrors {
+  yield* validateGenerateName(meta, checkName);
+  yield* validateNonNegative(meta.generation, 'metadata.generation');
+  if (!meta.name) yield fieldRequired('metadata.name', 'name or generateName is required');
+  else for (const message of checkName(meta.name)) yield fieldInvalid('metadata.name', meta.name, message);
   if (namespaced) {
-    if (!meta.namespace) errors.push(fieldRequired('metadata.namespace'));
+    if (!meta.namespace) yield fieldRequired('metadata.namespace');
     else {
       for (const message of isDns1123Label(meta.namespace)) {
-        errors.push(fieldInvalid('metadata.namespace', meta.namespace, message));
+        yield fieldInvalid('metadata.namespace', meta.namespace, message);
       }
     }
   } else if (meta.namespace) {
-    errors.push(fieldForbidden('metadata.namespace', 'not allowed on this type'));
+    yield fieldForbidden('metadata.namespace', 'not allowed on this type');
   }
-  return [...errors, ...validateMutableMetadata(meta, isCustom)];
+  yield* validateMutableMetadata(meta, isCustom);
 }
 
 export function validateGenerateName({ generateName }: ObjectMeta, checkName: NameCheck): FieldErrors {
@@ -64,53 +64,47 @@ export function validateGenerateName({ generateName }: ObjectMeta, checkName: Na
   return invalidWithMessages(checkName(maskTrailingDash(generateName)), generateName, 'metadata.generateName');
 }
 
-export function validateMetadataUpdate(meta: ObjectMeta, old: ObjectMeta, isCustom = false): FieldError[] {
-  const errors: FieldError[] = [];
+export function* validateMetadataUpdate(meta: ObjectMeta, old: ObjectMeta, isCustom = false): FieldErrors {
   if (old.deletionTimestamp !== undefined) {
-    const added = (meta.finalizers ?? []).filter((finalizer) => !old.finalizers?.includes(finalizer));
+    const before = new Set(old.finalizers);
+    const added = (meta.finalizers ?? []).filter((finalizer) => !before.has(finalizer));
     if (added.length > 0) {
       const detail = `no new finalizers can be added if the object is being deleted, found new finalizers ${formatGoStrings(added)}`;
-      errors.push(fieldForbidden('metadata.finalizers', detail));
+      yield fieldForbidden('metadata.finalizers', detail);
     }
   }
   for (const field of ['name', 'namespace', 'uid', 'creationTimestamp', 'deletionTimestamp'] as const) {
-    errors.push(...validateImmutable(meta[field], old[field], `metadata.${field}`));
+    yield* validateImmutable(meta[field], old[field], `metadata.${field}`);
   }
-  errors.push(
-    ...validateImmutable(
-      meta.deletionGracePeriodSeconds,
-      old.deletionGracePeriodSeconds,
-      'metadata.deletionGracePeriodSeconds',
-    ),
+  yield* validateImmutable(
+    meta.deletionGracePeriodSeconds,
+    old.deletionGracePeriodSeconds,
+    'metadata.deletionGracePeriodSeconds',
   );
-  return [...errors, ...validateMutableMetadata(meta, isCustom)];
+  yield* validateMutableMetadata(meta, isCustom);
 }
 
 export function validateImmutable(value: unknown, old: unknown, field: string): FieldError[] {
   return deepEqual(value, old) ? [] : [fieldInvalid(field, value, 'field is immutable')];
 }
 
-export function validateLabels(labels: Readonly<Record<string, string>> | undefined, field: string): FieldError[] {
-  const errors: FieldError[] = [];
+export function* validateLabels(labels: Readonly<Record<string, string>> | undefined, field: string): FieldErrors {
   for (const [key, value] of Object.entries(labels ?? {})) {
-    for (const message of isQualifiedName(key)) errors.push(fieldInvalid(field, key, message));
-    for (const message of isLabelValue(value)) errors.push(fieldInvalid(field, value, message));
+    for (const message of isQualifiedName(key)) yield fieldInvalid(field, key, message);
+    for (const message of isLabelValue(value)) yield fieldInvalid(field, value, message);
   }
-  return errors;
 }
 
-export function validateAnnotations(
+export function* validateAnnotations(
   annotations: Readonly<Record<string, string>> | undefined,
   field: string,
-): FieldError[] {
-  const errors: FieldError[] = [];
+): FieldErrors {
   let bytes = 0;
   for (const [key, value] of Object.entries(annotations ?? {})) {
-    for (const message of isQualifiedName(key.toLowerCase())) errors.push(fieldInvalid(field, key, message));
+    for (const message of isQualifiedName(key.toLowerCase())) yield fieldInvalid(field, key, message);
     bytes += byteLength(key) + byteLength(value);
   }
-  if (bytes > maxAnnotationBytes) errors.push(fieldTooLong(field, maxAnnotationBytes));
-  return errors;
+  if (bytes > maxAnnotationBytes) yield fieldTooLong(field, maxAnnotationBytes);
 }
 
 /** Validates the metadata in the template of a claim, which may only have labels and annotations. */
@@ -123,41 +117,37 @@ export function* validateTemplateMetadata(meta: Partial<ObjectMeta> | undefined,
 }
 
 export function byteLength(text: string): number {
-  return new TextEncoder().encode(text).length;
+  return /^[\0-\x7f]*$/.test(text) ? text.length : new TextEncoder().encode(text).length;
 }
 
-function validateMutableMetadata(meta: ObjectMeta, isCustom: boolean): FieldError[] {
-  return [
-    ...validateLabels(meta.labels, 'metadata.labels'),
-    ...validateAnnotations(meta.annotations, 'metadata.annotations'),
-    ...validateOwnerReferences(meta.ownerReferences ?? []),
-    ...validateFinalizers(meta.finalizers ?? [], isCustom),
-  ];
+function* validateMutableMetadata(meta: ObjectMeta, isCustom: boolean): FieldErrors {
+  yield* validateLabels(meta.labels, 'metadata.labels');
+  yield* validateAnnotations(meta.annotations, 'metadata.annotations');
+  yield* validateOwnerReferences(meta.ownerReferences ?? []);
+  yield* validateFinalizers(meta.finalizers ?? [], isCustom);
 }
 
-function validateOwnerReferences(references: readonly OwnerReference[]): FieldError[] {
-  const errors: FieldError[] = [];
+function* validateOwnerReferences(references: readonly OwnerReference[]): FieldErrors {
   const field = 'metadata.ownerReferences';
   let controller: OwnerReference | undefined;
   for (const [index, reference] of references.entries()) {
     const path = `${field}[${index}]`;
     if (!isApiVersion(reference.apiVersion)) {
-      errors.push(fieldInvalid(`${path}.apiVersion`, reference.apiVersion, 'version must not be empty'));
+      yield fieldInvalid(`${path}.apiVersion`, reference.apiVersion, 'version must not be empty');
     }
-    if (reference.kind === '') errors.push(fieldInvalid(`${path}.kind`, '', 'must not be empty'));
-    if (reference.name === '') errors.push(fieldInvalid(`${path}.name`, '', 'must not be empty'));
-    if (reference.uid === '') errors.push(fieldInvalid(`${path}.uid`, '', 'must not be empty'));
+    if (reference.kind === '') yield fieldInvalid(`${path}.kind`, '', 'must not be empty');
+    if (reference.name === '') yield fieldInvalid(`${path}.name`, '', 'must not be empty');
+    if (reference.uid === '') yield fieldInvalid(`${path}.uid`, '', 'must not be empty');
     if (reference.apiVersion === 'v1' && reference.kind === 'Event') {
-      errors.push(fieldInvalid(path, reference, '/v1, Kind=Event is disallowed from being an owner'));
+      yield fieldInvalid(path, reference, '/v1, Kind=Event is disallowed from being an owner');
     }
     if (reference.controller !== true) continue;
     if (controller !== undefined) {
       const detail = `Only one reference can have Controller set to true. Found "true" in references for ${controller.name} and ${reference.name}`;
-      errors.push(fieldInvalid(field, references, detail));
+      yield fieldInvalid(field, references, detail);
     }
     controller = reference;
   }
-  return errors;
 }
 
 function isApiVersion(text: string): boolean {
@@ -165,21 +155,19 @@ function isApiVersion(text: string): boolean {
   return parts.length <= 2 && (parts.at(-1) ?? '') !== '';
 }
 
-function validateFinalizers(finalizers: readonly string[], isCustom: boolean): FieldError[] {
-  const errors: FieldError[] = [];
+function* validateFinalizers(finalizers: readonly string[], isCustom: boolean): FieldErrors {
   const field = 'metadata.finalizers';
   for (const [index, name] of finalizers.entries()) {
     const path = `${field}[${index}]`;
-    errors.push(...isQualifiedName(name).map((message) => fieldInvalid(field, name, message)));
+    yield* isQualifiedName(name).map((message) => fieldInvalid(field, name, message));
     if (!isCustom && isFinalizerWithoutPath(name)) {
-      errors.push(fieldInvalid(path, name, 'name is neither a standard finalizer name nor is it fully qualified'));
+      yield fieldInvalid(path, name, 'name is neither a standard finalizer name nor is it fully qualified');
     }
   }
   if (finalizers.includes('orphan') && finalizers.includes('foregroundDeletion')) {
     const detail = 'finalizer orphan and finalizer foregroundDeletion cannot be both set';
-    errors.push(fieldInvalid(field, finalizers, detail));
+    yield fieldInvalid(field, finalizers, detail);
   }
-  return errors;
 }
 
 export function isFinalizerWithoutPath(name: string): boolean {

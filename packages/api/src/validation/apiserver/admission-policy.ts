@@ -35,6 +35,7 @@ import {
   validateMatchConditions,
   validateMatchResources,
 } from './match-rules.ts';
+import { repeatedIndexes } from '../lookups.ts';
 
 const maxAuditAnnotations = 20;
 const maxValueExpressionBytes = 5 * 1024;
@@ -197,11 +198,12 @@ export function* validateValidatingAdmissionPolicyBinding({ spec }: ValidatingAd
   yield* validatePolicyBindingSpec(spec);
   const field = 'spec.validationActions';
   const actions = spec.validationActions;
+  const repeated = repeatedIndexes(actions);
   for (const [index, action] of actions.entries()) {
     if (!['Audit', 'Deny', 'Warn'].includes(action)) {
       yield fieldNotSupported(`${field}[${index}]`, action, ['Audit', 'Deny', 'Warn']);
     }
-    if (actions.indexOf(action) < index) yield fieldDuplicate(`${field}[${index}]`, action);
+    if (repeated.has(index)) yield fieldDuplicate(`${field}[${index}]`, action);
   }
   if (actions.includes('Deny') && actions.includes('Warn')) {
     const detail =

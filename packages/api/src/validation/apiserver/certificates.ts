@@ -15,6 +15,7 @@ import { KeyUsage } from '../../types/enums.ts';
 import { validateMetadataUpdate } from '../metadata.ts';
 import type { FieldErrors } from '../rules.ts';
 import { errorsAddedByUpdate } from '../stored-errors.ts';
+import { repeatedIndexes } from '../lookups.ts';
 
 interface PemBlock {
   readonly label: string;
@@ -56,8 +57,9 @@ export function* validateCertificateSigningRequest(object: CertificateSigningReq
   for (const [index, usage] of requestedUsages.entries()) {
     if (!KeyUsage.enum.includes(usage)) yield fieldNotSupported(`spec.usages[${index}]`, usage, KeyUsage.enum);
   }
+  const repeated = repeatedIndexes(requestedUsages);
   for (const [index, usage] of requestedUsages.entries()) {
-    if (requestedUsages.indexOf(usage) < index) yield fieldDuplicate(`spec.usages[${index}]`, usage);
+    if (repeated.has(index)) yield fieldDuplicate(`spec.usages[${index}]`, usage);
   }
   yield* validateSignerName(spec.signerName, 'spec.signerName');
   if (spec.expirationSeconds !== undefined && spec.expirationSeconds < 600) {

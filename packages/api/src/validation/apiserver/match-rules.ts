@@ -10,6 +10,7 @@ import {
   validateWildcardIsAlone,
   type FieldErrors,
 } from '../rules.ts';
+import { repeatedIndexes } from '../lookups.ts';
 
 const admissionOperations = ['*', 'CONNECT', 'CREATE', 'DELETE', 'UPDATE'];
 const maxMatchConditions = 64;
@@ -113,9 +114,10 @@ export function* validateMatchResources(match: MatchResources | undefined, field
 
 function* validateNamedRuleWithOperations(rule: NamedRuleWithOperations, field: string): FieldErrors {
   const names = rule.resourceNames ?? [];
+  const repeated = repeatedIndexes(names);
   for (const [index, name] of names.entries()) {
     yield* validatePathSegmentName(name, `${field}.resourceNames[${index}]`);
-    if (names.indexOf(name) < index) yield fieldDuplicate(`${field}.resourceNames[${index}]`, name);
+    if (repeated.has(index)) yield fieldDuplicate(`${field}.resourceNames[${index}]`, name);
   }
   yield* validateRuleWithOperations(rule, field);
 }

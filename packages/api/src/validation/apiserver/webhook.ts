@@ -24,6 +24,7 @@ import {
   validateMatchConditions,
   validateRuleWithOperations,
 } from './match-rules.ts';
+import { repeatedIndexes } from '../lookups.ts';
 
 const supportedAdmissionReviewVersions = ['v1', 'v1beta1'];
 const supportedSideEffects = ['None', 'NoneOnDryRun'];
@@ -71,9 +72,10 @@ function* validateAdmissionReviewVersions(versions: readonly string[], field: st
     yield fieldRequired(field, `must specify one of ${supportedAdmissionReviewVersions.join(', ')}`);
     return;
   }
+  const repeated = repeatedIndexes(versions);
   for (const [index, version] of versions.entries()) {
     const path = `${field}[${index}]`;
-    if (versions.indexOf(version) < index) yield fieldInvalid(path, version, 'duplicate version');
+    if (repeated.has(index)) yield fieldInvalid(path, version, 'duplicate version');
     else yield* invalidWithMessages(isDns1035Label(version), version, path);
   }
   if (!versions.some((version) => supportedAdmissionReviewVersions.includes(version))) {

@@ -113,14 +113,24 @@ function* validateQuotaResourceList(list: Readonly<Record<string, string>> | und
 
 function* validateScopes({ scopes = [], hard }: ResourceQuotaSpec): FieldErrors {
   const field = 'spec.scopes';
+  const fitsResources = scopeCheck(hard);
   for (const scope of scopes) {
     if (!quotaScopes.includes(scope)) yield fieldInvalid(field, scopes, 'unsupported scope');
-    if (!isScopeValidForResources(scope, hard))
-      yield fieldInvalid(field, scopes, 'unsupported scope applied to resource');
+    if (!fitsResources(scope)) yield fieldInvalid(field, scopes, 'unsupported scope applied to resource');
   }
   for (const pair of conflictingScopes) {
     if (pair.every((scope) => scopes.includes(scope))) yield fieldInvalid(field, scopes, 'conflicting scopes');
   }
+}
+
+/** Returns isScopeValidForResources() for one quota. It reads the resources only once for each known scope. */
+function scopeCheck(hard: ResourceQuotaSpec['hard']): (scope: string) => boolean {
+  const results = new Map<string, boolean>();
+  return (scope) => {
+    if (!quotaScopes.includes(scope)) return true;
+    if (!results.has(scope)) results.set(scope, isScopeValidForResources(scope, hard));
+    return results.get(scope)!;
+  };
 }
 
 /** Whether a scope can be combined with the resources that the quota limits. */
@@ -137,11 +147,11 @@ function isScopeValidForResources(scope: string, hard: ResourceQuotaSpec['hard']
 function* validateScopeSelector({ scopeSelector: selector, hard }: ResourceQuotaSpec): FieldErrors {
   const field = 'spec.scopeSelector.matchExpressions';
   const requirements = selector?.matchExpressions ?? [];
+  const fitsResources = scopeCheck(hard);
   for (const requirement of requirements) {
     const { scopeName } = requirement;
     if (!quotaScopes.includes(scopeName)) yield fieldInvalid(`${field}.scopeName`, scopeName, 'unsupported scope');
-    if (!isScopeValidForResources(scopeName, hard))
-      yield fieldInvalid(field, selector, 'unsupported scope applied to resource');
+    if (!fitsResources(scopeName)) yield fieldInvalid(field, selector, 'unsupported scope applied to resource');
     yield* validateScopedResourceSelectorRequirement(requirement, field);
   }
   const names = requirements.map(({ scopeName }) => scopeName);

@@ -1,4 +1,5 @@
 import { fieldDuplicate, fieldForbidden, fieldInvalid, fieldRequired, getOwn } from '@wherry/apimachinery';
+import { findByName } from '../lookups.ts';
 import { canRestartAllContainers } from '../../logic/node-features.ts';
 import type { ContainerStatus, PodStatus } from '../../types/core/pod-status.ts';
 import type { Pod, PodSpec } from '../../types/core/pod.ts';
@@ -154,11 +155,10 @@ function* validateContainerStateTransition(
   for (const [index, oldStatus] of (old ?? []).entries()) {
     const terminated = oldStatus.state?.terminated;
     if (terminated === undefined || (terminated.exitCode !== 0 && policy === 'OnFailure')) continue;
-    const containers = [...spec.containers, ...(spec.initContainers ?? [])];
-    const container = containers.find((candidate) => candidate.name === oldStatus.name);
+    const container = findByName(spec.containers, oldStatus.name) ?? findByName(spec.initContainers, oldStatus.name);
     // The restart policy and rules of a container override the policy of its pod.
     if (container?.restartPolicy !== undefined || container?.restartPolicyRules !== undefined) continue;
-    const newStatus = statuses?.find((status) => status.name === oldStatus.name);
+    const newStatus = findByName(statuses, oldStatus.name);
     if (newStatus !== undefined && newStatus.state?.terminated === undefined) {
       yield fieldForbidden(`${field}[${index}].state`, 'may not be transitioned to non-terminated state');
     }

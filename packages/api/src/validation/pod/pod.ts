@@ -1,6 +1,5 @@
 import {
   clone,
-  deepEqual,
   fieldForbidden,
   fieldInvalid,
   fieldRequired,
@@ -23,6 +22,7 @@ import {
 import { validateImageWhitespace } from './container.ts';
 import { validateLabelKeys } from './label-keys.ts';
 import { validatePodSpec } from './pod-spec.ts';
+import { findByName } from '../lookups.ts';
 
 export function* validatePodCreate(pod: Pod): FieldErrors {
   const { annotations, labels } = pod.metadata;
@@ -114,9 +114,11 @@ function* validateActiveDeadlineUpdate(seconds: number | undefined, old: number 
 }
 
 function* validateOnlyAddedTolerations(list: readonly Toleration[], old: readonly Toleration[]): FieldErrors {
-  const withoutSeconds = (toleration: Toleration): Toleration => ({ ...toleration, tolerationSeconds: undefined });
+  const withoutSeconds = ({ key, operator, value, effect }: Toleration) =>
+    JSON.stringify([key, operator, value, effect]);
+  const kept = new Set(list.map(withoutSeconds));
   for (const oldToleration of old) {
-    if (list.some((toleration) => deepEqual(withoutSeconds(toleration), withoutSeconds(oldToleration)))) continue;
+    if (kept.has(withoutSeconds(oldToleration))) continue;
     yield fieldForbidden('spec.tolerations', 'existing toleration can not be modified except its tolerationSeconds');
     return;
   }
@@ -124,7 +126,7 @@ function* validateOnlyAddedTolerations(list: readonly Toleration[], old: readonl
 
 function* validateOnlyDeletedSchedulingGates(spec: PodSpec, old: PodSpec): FieldErrors {
   for (const [index, { name }] of (spec.schedulingGates ?? []).entries()) {
-    if (old.schedulingGates?.some((gate) => gate.name === name) === true) continue;
+    if (findByName(old.schedulingGates, name) !== undefined) continue;
     const detail = `only deletion is allowed, but found new scheduling gate '${name}'`;
     yield fieldForbidden(`spec.schedulingGates[${index}].name`, detail);
   }

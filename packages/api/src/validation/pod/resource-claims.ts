@@ -35,6 +35,8 @@ export function* validatePodResourceClaims(spec: PodSpec, field: string): FieldE
   }
 }
 
+const maxShownNames = 100;
+
 function* validateContainerResourceClaims(
   claims: readonly ResourceClaim[],
   known: ReadonlySet<string>,
@@ -52,7 +54,8 @@ function* validateContainerResourceClaims(
     seen.add(key);
     if (request !== '') yield* asNewerRule(validateDns1123Label(request, `${path}.request`));
     if (known.has(name)) continue;
-    const list = known.size === 0 ? ' which is empty' : `: ${[...known].toSorted().join(', ')}`;
+    const list =
+      known.size === 0 ? ' which is empty' : `: ${known.values().take(maxShownNames).toArray().sort().join(', ')}`;
     yield { ...fieldNotFound(path, name), detail: `must be one of the names in pod.spec.resourceClaims${list}` };
   }
 }

@@ -1,6 +1,7 @@
 import {
   clone,
   fieldForbidden,
+  firstFieldErrors,
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
@@ -15,15 +16,16 @@ import { formatSpecDifference } from '../spec-difference.ts';
 import { errorsAddedByUpdate } from '../stored-errors.ts';
 import { mirrorPodAnnotation } from './annotations.ts';
 import { validatePodSpec } from './pod-spec.ts';
+import { findByName } from '../lookups.ts';
 
 /** Validates an update through pods/ephemeralcontainers, which may only add containers. */
 export function validatePodEphemeralContainersUpdate(pod: Pod, old: Pod): FieldError[] {
-  const errors = [...addedSpecErrors(pod, old)];
+  const errors = firstFieldErrors(addedSpecErrors(pod, old));
   if (old.metadata.annotations?.[mirrorPodAnnotation] !== undefined) {
     return [fieldForbidden('', 'static pods do not support ephemeral containers')];
   }
   for (const oldContainer of old.spec.ephemeralContainers ?? []) {
-    const newContainer = pod.spec.ephemeralContainers?.find((container) => container.name === oldContainer.name);
+    const newContainer = findByName(pod.spec.ephemeralContainers, oldContainer.name);
     const name = JSON.stringify(oldContainer.name);
     if (newContainer === undefined) {
       errors.push(

@@ -4,28 +4,30 @@ import type { Volume } from '../../types/core/volume.ts';
 import { forbiddenIf, invalidIf, type FieldErrors } from '../rules.ts';
 import { asNewerRule } from '../stored-errors.ts';
 import { validateLocalDescendingPath } from './volume.ts';
+import { findByName } from '../lookups.ts';
 
 type AnyContainer = Container | EphemeralContainer;
 
 export function* validateVolumeMounts(container: AnyContainer, volumes: readonly Volume[], field: string): FieldErrors {
   const devices = container.volumeDevices ?? [];
+  const devicePaths = new Set(devices.map(({ devicePath }) => devicePath));
   const paths = new Set<string>();
   for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
     const path = `${field}[${index}]`;
     const { name, mountPath } = mount;
     if (name === '') yield fieldRequired(`${path}.name`);
-    if (!volumes.some((volume) => volume.name === name)) yield fieldNotFound(`${path}.name`, name);
+    if (findByName(volumes, name) === undefined) yield fieldNotFound(`${path}.name`, name);
     if (mountPath === '') yield fieldRequired(`${path}.mountPath`);
     yield* invalidIf(paths.has(mountPath), `${path}.mountPath`, mountPath, 'must be unique');
     paths.add(mountPath);
     yield* invalidIf(
-      devices.some((d) => d.name === name),
+      findByName(devices, name) !== undefined,
       `${path}.name`,
       name,
       'must not already exist in volumeDevices',
     );
     yield* invalidIf(
-      devices.some((device) => device.devicePath === mountPath),
+      devicePaths.has(mountPath),
       `${path}.mountPath`,
       mountPath,
       'must not already exist as a path in volumeDevices',
@@ -78,7 +80,7 @@ export function* validateVolumeDevices(
   const paths = new Set<string>();
   for (const [index, { name, devicePath }] of (container.volumeDevices ?? []).entries()) {
     const path = `${field}[${index}]`;
-    const volume = volumes.find((candidate) => candidate.name === name);
+    const volume = findByName(volumes, name);
     if (name === '') yield fieldRequired(`${path}.name`);
     yield* invalidIf(names.has(name), `${path}.name`, name, 'must be unique');
     if (volume === undefined) yield fieldNotFound(`${path}.name`, name);

@@ -21,6 +21,7 @@ import {
   validateRequiredEnum,
   type FieldErrors,
 } from '../rules.ts';
+import { repeatedIndexes } from '../lookups.ts';
 
 const maxStorageParameters = 512;
 const maxStorageParameterBytes = 256 * 1024;
@@ -67,8 +68,9 @@ function* validateAllowedTopologies(terms: readonly TopologySelectorTerm[], fiel
     const keys = new Set<string>();
     for (const [i, { key, values }] of expressions.entries()) {
       if (values.length === 0) yield fieldRequired(`${path}[${i}].values`);
+      const repeated = repeatedIndexes(values);
       for (const [v, value] of values.entries()) {
-        if (values.indexOf(value) < v) yield fieldDuplicate(`${path}[${i}].values[${v}]`, value);
+        if (repeated.has(v)) yield fieldDuplicate(`${path}[${i}].values[${v}]`, value);
       }
       yield* validateQualifiedName(key, `${path}[${i}].key`);
       if (keys.has(key)) yield fieldDuplicate(`${path}[${i}].key`, key);

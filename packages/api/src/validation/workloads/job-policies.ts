@@ -16,6 +16,7 @@ import type {
 } from '../../types/batch.ts';
 import { validateNonNegative, validateQualifiedName, type FieldErrors } from '../rules.ts';
 import { countIndexes } from './completed-indexes.ts';
+import { findByName } from '../lookups.ts';
 
 const maxPolicyRules = 20;
 const maxPodConditionPatterns = 20;
@@ -79,8 +80,11 @@ function* validateExitCodes(
 ): FieldErrors {
   yield* validatePolicyEnum(rule.operator, exitCodeOperators, `${field}.operator`);
   const { containerName, values } = rule;
-  const containers = [...template.spec.containers, ...(template.spec.initContainers ?? [])];
-  if (containerName !== undefined && !containers.some(({ name }) => name === containerName)) {
+  const { containers, initContainers } = template.spec;
+  if (
+    containerName !== undefined &&
+    !(findByName(containers, containerName) ?? findByName(initContainers, containerName))
+  ) {
     const detail = 'must be one of the container or initContainer names in the pod template';
     yield fieldInvalid(`${field}.containerName`, containerName, detail);
   }

@@ -5,7 +5,7 @@ import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { type Lease, leases, loadBalancer } from '@wherry/api';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { announcedLabelSuffix, findInterfaceFor } from './pool-addresses.ts';
+import { announcedLabel, findInterfaceFor } from './pool-addresses.ts';
 import {
   addressLifetimeMs,
   type AnnouncerState,
@@ -29,7 +29,6 @@ const repeatMs = 30_000;
  * them.
  */
 const afterFailureMs = 5_000;
-const maxLabelLength = 15;
 
 export interface AnnouncerOptions {
   readonly client: RestClient;
@@ -260,8 +259,8 @@ interface HeldAddress {
 function addressCommand({ address, device, renewedMs }: HeldAddress): string[] {
   const seconds = Math.floor((renewedMs + addressLifetimeMs - performance.now()) / 1_000);
   if (seconds < 1) return [];
-  const label =
-    `${device}${announcedLabelSuffix}`.length > maxLabelLength ? '' : `label ${device}${announcedLabelSuffix} `;
+  const name = announcedLabel(device);
+  const label = name === undefined ? '' : `label ${name} `;
   return [`address replace ${address}/32 dev ${device} ${label}scope link valid_lft ${seconds} preferred_lft 0`];
 }
 

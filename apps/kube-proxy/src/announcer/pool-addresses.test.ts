@@ -2,7 +2,7 @@ import type { Node } from '@wherry/api';
 import { expect, it } from 'vitest';
 import type { ServiceView } from '../core/rule-set.ts';
 import { service, slice } from '../testing/scenarios.ts';
-import { findInterfaceFor, poolAddresses } from './pool-addresses.ts';
+import { findInterfaceFor, poolAddresses, withoutAnnounced } from './pool-addresses.ts';
 
 const node = { metadata: { name: 'node1' } } as Node;
 
@@ -42,4 +42,16 @@ it('finds the interface whose neighbours ask for the address', () => {
   const interfaces = { eth0: at('192.168.1.5/24'), 'eth0:lb': at('192.0.2.1/32'), eth1: at('192.0.2.200/24') };
   expect(findInterfaceFor('192.0.2.1', interfaces)).toBe('eth1');
   expect(findInterfaceFor('203.0.113.1', interfaces)).toBeUndefined();
+});
+
+it('does not count announced addresses as the host’s own, also on an interface whose name leaves no room for a label', () => {
+  const at = (...cidrs: string[]) =>
+    cidrs.map((cidr) => ({ address: cidr.split('/')[0] as string, cidr, internal: false }));
+  const interfaces = {
+    eth0: at('192.168.1.5/24', '192.168.1.6/32'),
+    'eth0:lb': at('192.168.1.200/32'),
+    enx001122334455: at('192.0.2.5/24', '192.0.2.200/32', '203.0.113.1/32'),
+  };
+  const own = withoutAnnounced(interfaces).map(({ address }) => address);
+  expect(own).toEqual(['192.168.1.5', '192.168.1.6', '192.0.2.5', '203.0.113.1']);
 });

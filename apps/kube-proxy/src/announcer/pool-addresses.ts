@@ -1,13 +1,15 @@
 import { BlockList, isIPv4 } from 'node:net';
-import { loadBalancerSource, type Node } from '@wherry/api';
+import type { Node } from '@wherry/api';
 import { isNodeEligible } from '../core/node.ts';
 import type { ServiceView } from '../core/rule-set.ts';
+import { poolAddressesOf } from '../core/service-ports.ts';
 
 /**
  * Suffix of the interface label of an announced address, as in `eth0:lb`. os.networkInterfaces() lists such an address
  * as an interface with this name.
  */
-export const announcedLabelSuffix = ':lb';
+const announcedLabelSuffix = ':lb';
+const maxLabelLength = 15;
 const excludedLabel = 'node.kubernetes.io/exclude-from-external-load-balancers';
 
 /**
@@ -22,14 +24,11 @@ export function poolAddresses(
   const isUsable = isNodeEligible(node) && node?.metadata.labels?.[excludedLabel] === undefined;
   const addresses = new Map<string, boolean>();
   for (const view of views) {
-    if (loadBalancerSource(view.service) !== 'pool') continue;
+    const ofService = poolAddressesOf(view.service);
+    if (ofService.length === 0) continue;
     const isLocal = view.service.spec.externalTrafficPolicy === 'Local';
     const canServe = isUsable && (!isLocal || hasEndpoint(view, nodeName));
-    // A Service that has changed from node addresses to the pool can still have addresses of nodes, with the ipMode
-    // Proxy.
-    for (const { ip, ipMode } of view.service.status?.loadBalancer?.ingress ?? [])
-      if (ip !== undefined && isIPv4(ip) && ipMode !== 'Proxy')
-        addresses.set(ip, canServe && addresses.get(ip) !== false);
+    for (const ip of ofService) addresses.set(ip, canServe && addresses.get(ip) !== false);
   }
   return addresses;
 }
@@ -59,6 +58,28 @@ export function findInterfaceFor(
     }),
   );
   return found?.[0];
+}
+
+/** Returns the label for announced addresses of a network interface; undefined if the kernel would find it too long. */
+export function announcedLabel(device: string): string | undefined {
+  const label = `${device}${announcedLabelSuffix}`;
+  return label.length > maxLabelLength ? undefined : label;
+}
+
+/**
+ * Returns the addresses of the host without the announced ones. If an interface cannot have labels, its announced
+ * addresses are those with the prefix /32 in one of its subnets.
+ */
+export function withoutAnnounced<Entry extends InterfaceAddress>(
+  interfaces: Readonly<Record<string, readonly Entry[] | undefined>>,
+): Entry[] {
+  return Object.entries(interfaces).flatMap(([name, entries = []]) => {
+    if (name.endsWith(announcedLabelSuffix)) return [];
+    if (announcedLabel(name) !== undefined) return entries;
+    return entries.filter(
+      ({ address, cidr }) => !cidr?.endsWith('/32') || findInterfaceFor(address, interfaces) !== name,
+    );
+  });
 }
 
 function hasEndpoint({ slices }: ServiceView, nodeName: string): boolean {

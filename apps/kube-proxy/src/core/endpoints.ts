@@ -34,7 +34,7 @@ export function endpointsOfPort(
     if (slice.addressType !== 'IPv4') continue;
     for (const slicePort of slice.ports ?? []) {
       const sameProtocol = (slicePort.protocol ?? 'TCP').toLowerCase() === port.protocol;
-      if ((slicePort.name ?? '') !== port.portName || !sameProtocol || !slicePort.port) continue;
+      if ((slicePort.name ?? '') !== port.portName || !sameProtocol || !isPortNumber(slicePort.port)) continue;
       for (const { addresses, conditions, nodeName: node } of slice.endpoints ?? []) {
         // Only the first address is used, because the API defines all addresses of an endpoint as equivalent.
         const address = addresses[0];
@@ -65,6 +65,11 @@ export function endpointsOfPort(
  */
 export function selectUsableEndpoints(endpoints: readonly ProxyEndpoint[]): UsableEndpoints {
   return { cluster: usable(endpoints), local: usable(endpoints.filter((endpoint) => endpoint.local)) };
+}
+
+/** The API accepts any number as the port of a slice, and one impossible port would make iptables refuse all rules. */
+function isPortNumber(port: number | undefined): port is number {
+  return port !== undefined && port >= 1 && port <= 65_535;
 }
 
 function usable(endpoints: readonly ProxyEndpoint[]): readonly ProxyEndpoint[] {

@@ -211,7 +211,7 @@ function endpointRules(port: ProxiedPort, endpoint: ProxyEndpoint): Chain {
 function udpTarget(port: ProxiedPort, endpoints: readonly ProxyEndpoint[]): UdpServicePort {
   const { clusterIP, externalIPs, balancerIPs, nodeIPs, port: number, nodePort } = port;
   const addresses = [clusterIP, ...externalIPs, ...balancerIPs, ...nodeIPs];
-  return { addresses, port: number, nodePort, endpoints: endpoints.map(({ address }) => address) };
+  return { addresses, port: number, nodePort, endpoints: endpoints.map(textOf) };
 }
 
 /** Creates a match for a port that no process of the host used at kube-proxy's last check. */

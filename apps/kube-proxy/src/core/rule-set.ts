@@ -4,10 +4,18 @@ import type { BuiltinChain, Chain, DesiredTable, Jump, RulePart, Rule, RuleSet }
 import * as names from './chain-names.ts';
 import type { ProxyConfig } from './config.ts';
 import { selectUsableEndpoints, endpointsOfPort } from './endpoints.ts';
+import {
+  entranceOf,
+  findEntranceHolders,
+  lostEntrances,
+  serviceKey,
+  type Entrance,
+  type EntranceHolders,
+} from './external-ips.ts';
 import { policyRules } from './policy/policy-rules.ts';
 import type { PolicyView } from './policy/policy-view.ts';
 import { servicePortRules, type ServicePortRules, type SharedPort } from './port-rules.ts';
-import { proxiedPorts } from './service-ports.ts';
+import { poolAddressesOf, proxiedPorts } from './service-ports.ts';
 import { udpServicePorts, type UdpServicePort } from './udp-flows.ts';
 
 /** A Service with its EndpointSlices. Both come from the informers' caches and must not be modified. */
@@ -43,17 +51,26 @@ export type RulePlanner = (views: readonly ServiceView[], ruleContext?: RuleCont
 export function createRulePlanner(config: ProxyConfig): RulePlanner {
   /** Cached rules by namespace/name of the Service. The sorted keys determine the order of the rules. */
   let known = new Map<string, Known>();
+  let holders: EntranceHolders = new Map();
   const shared = sharedChains(config);
   let policies: { readonly view: PolicyView | undefined; readonly table: DesiredTable | undefined } | undefined;
   return (views, ruleContext = {}) => {
     const view = ruleContext.policies;
     if (policies === undefined || policies.view !== view)
       policies = { view, table: view === undefined ? undefined : policyRules(view, config.nodeName) };
-    known = remember(known, views, config);
+    const services = views.map(({ service }) => service);
+    holders = findEntranceHolders(services, config.ownAddresses ?? [], holders);
+    known = remember(known, views, holders, config);
     const ports: ServicePortRules[] = [];
     for (const { rules } of known.values()) ports.push(...rules);
     return {
-      rules: assemble(ports, shared, policies.table, ruleContext.serviceCidrs ?? []),
+      rules: assemble(
+        ports,
+        shared,
+        policies.table,
+        ruleContext.serviceCidrs ?? [],
+        closePoolAddresses(services, config),
+      ),
       udp: udpServicePorts(ports),
       shared: ports.flatMap((port) => port.shared),
     };
@@ -62,17 +79,25 @@ export function createRulePlanner(config: ProxyConfig): RulePlanner {
 
 interface Known {
   readonly view: ServiceView;
+  readonly lost: readonly Entrance[];
   readonly rules: readonly ServicePortRules[];
 }
 
 /** Updates the cache. The keys are sorted again only if a Service was added or deleted. */
-function remember(known: Map<string, Known>, views: readonly ServiceView[], config: ProxyConfig): Map<string, Known> {
+function remember(
+  known: Map<string, Known>,
+  views: readonly ServiceView[],
+  holders: EntranceHolders,
+  config: ProxyConfig,
+): Map<string, Known> {
   let same = known.size === views.length;
   const next = views.map((view): [key: string, Known] => {
-    const key = `${view.service.metadata?.namespace ?? ''}/${view.service.metadata?.name ?? ''}`;
+    const key = serviceKey(view.service);
     const old = known.get(key);
     same &&= old !== undefined;
-    return [key, old !== undefined && sameView(old.view, view) ? old : { view, rules: serviceRules(view, config) }];
+    const lost = lostEntrances(view.service, holders);
+    const isUnchanged = old !== undefined && sameView(old.view, view) && old.lost.join() === lost.join();
+    return [key, isUnchanged ? old : { view, lost, rules: serviceRules(view, config, new Set(lost)) }];
   });
   if (!same) return new Map(next.toSorted(([a], [b]) => (a < b ? -1 : 1)));
   for (const [key, one] of next) if (known.get(key) !== one) known.set(key, one);
@@ -82,12 +107,18 @@ function remember(known: Map<string, Known>, views: readonly ServiceView[], conf
 /**
  * Creates the rules for all ports of a Service. Two ports with the same name would have the same chains. The API
  * forbids this; if it happens, the chains of the first port are used.
+ * @param lost entrances at external IPs that belong to other Services
  */
-export function serviceRules(view: ServiceView, config: ProxyConfig): ServicePortRules[] {
+export function serviceRules(
+  view: ServiceView,
+  config: ProxyConfig,
+  lost: ReadonlySet<Entrance> = new Set(),
+): ServicePortRules[] {
   const taken = new Set<string>();
   return proxiedPorts(view.service).map((port) => {
+    const externalIPs = port.externalIPs.filter((address) => !lost.has(entranceOf(port, address)));
     const rules = servicePortRules(
-      port,
+      { ...port, externalIPs },
       selectUsableEndpoints(endpointsOfPort(port, view.slices, config.nodeName)),
       config,
     );
@@ -110,6 +141,7 @@ function assemble(
   shared: SharedChains,
   policies: DesiredTable | undefined,
   serviceCidrs: readonly string[],
+  pool: PoolRules,
 ): RuleSet {
   // This function uses loops, because flatMap would create a list for each of thousands of ports.
   const gather = <T>(pick: (rules: ServicePortRules) => readonly T[]): T[] => {
@@ -122,7 +154,7 @@ function assemble(
     mangle: policies,
     nat: {
       chains: [
-        { name: names.servicesChain, rules: [...gather((p) => p.services), ...shared.toNodePorts] },
+        { name: names.servicesChain, rules: [...gather((p) => p.services), ...pool.nat, ...shared.toNodePorts] },
         { name: names.nodePortsChain, rules: gather((p) => p.nodePorts) },
         ...shared.nat,
         ...gather((p) => p.chains),
@@ -139,7 +171,7 @@ function assemble(
       chains: [
         { name: names.servicesChain, rules: [...gather((p) => p.refused), ...serviceCidrs.map(refuseRest)] },
         { name: names.externalServicesChain, rules: gather((p) => p.refusedExternally) },
-        { name: names.sourceRangesChain, rules: gather((p) => p.keptOut) },
+        { name: names.sourceRangesChain, rules: [...gather((p) => p.keptOut), ...pool.filter] },
         ...shared.filter,
       ],
       jumps: filterJumps,
@@ -167,6 +199,29 @@ function nodeAddressChains(fromOutside: readonly Rule[], fromHost: readonly Rule
  */
 function refuseRest(cidr: string): Rule {
   return r.rule(r.comment('no service has this address and port'), r.destination(cidr), r.reject());
+}
+
+interface PoolRules {
+  readonly nat: readonly Rule[];
+  readonly filter: readonly Rule[];
+}
+
+/**
+ * Creates the rules that close all other ports of the addresses from the pool. Such an address is a local address of the
+ * node that announces it, so NodePorts, host ports and the processes of the host would answer there. The rule in the
+ * nat table follows those of the Services, and ends the address translation. The rule in the filter table rejects what
+ * was not translated, except ping.
+ */
+function closePoolAddresses(services: readonly Service[], { ownAddresses = [] }: ProxyConfig): PoolRules {
+  // A pool that contains an address of this node by mistake must not disconnect the node.
+  const addresses = [...new Set(services.flatMap(poolAddressesOf))].filter((ip) => !ownAddresses.includes(ip));
+  const matches = addresses
+    .toSorted()
+    .map((ip) => [r.comment('no service has this port'), r.destination(`${ip}/32`), r.destinationType('LOCAL')]);
+  return {
+    nat: matches.map((parts) => r.rule(...parts, r.accept())),
+    filter: matches.map((parts) => r.rule(...parts, r.not(r.protocol('icmp')), r.reject())),
+  };
 }
 
 interface SharedChains {

@@ -77,6 +77,15 @@ export function proxiedPorts(service: Service): ProxiedPort[] {
   return ports;
 }
 
+/** Returns the load balancer addresses that a Service has from the pool. */
+export function poolAddressesOf(service: Service): string[] {
+  if (loadBalancerSource(service) !== 'pool') return [];
+  // A Service that has changed from node addresses to the pool can still have addresses of nodes, with the ipMode Proxy.
+  return (service.status?.loadBalancer?.ingress ?? []).flatMap(({ ip, ipMode }) =>
+    ip !== undefined && isIPv4(ip) && ipMode !== 'Proxy' ? [ip] : [],
+  );
+}
+
 /**
  * Returns the IPv4 ranges in loadBalancerSourceRanges, or undefined if all clients are allowed. If there are only IPv6
  * ranges, the result is empty, which allows no IPv4 client.

@@ -10,41 +10,50 @@ tcp      6 29 ESTABLISHED src=10.244.0.9 dst=10.96.0.10 sport=5 dport=53 src=10.
 nonsense
 `;
 
-const dns: UdpServicePort = { addresses: ['10.96.0.10'], port: 53, nodePort: 30053, endpoints: ['10.244.0.5'] };
+const dns: UdpServicePort = { addresses: ['10.96.0.10'], port: 53, nodePort: 30053, endpoints: ['10.244.0.5:53'] };
 const own = ['192.168.1.1'];
 
 describe('parseFlows', () => {
   it('returns the destination and the replying address of UDP flows', () => {
     const flows = parseConntrackFlows(printed);
     expect(flows).toHaveLength(5);
-    expect(flows[0]).toEqual({ destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.5' });
-    expect(flows[2]).toEqual({ destination: '10.96.0.10', port: 53, answeredBy: '10.96.0.10' });
+    expect(flows[0]).toEqual({ destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.5:53' });
+    expect(flows[2]).toEqual({ destination: '10.96.0.10', port: 53, answeredBy: '10.96.0.10:53' });
   });
 });
 
 describe('staleFlows', () => {
   it('finds flows to removed endpoints and flows without an endpoint, and ignores other traffic', () => {
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [dns], removed: [], own })).toEqual([
-      { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6' },
-      { destination: '10.96.0.10', port: 53, answeredBy: '10.96.0.10' },
-      { destination: '192.168.1.1', port: 30053, answeredBy: '10.244.0.6' },
+      { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6:53' },
+      { destination: '10.96.0.10', port: 53, answeredBy: '10.96.0.10:53' },
+      { destination: '192.168.1.1', port: 30053, answeredBy: '10.244.0.6:53' },
     ]);
   });
 
   it('finds nothing if all flows match the rules', () => {
-    const all = { ...dns, endpoints: ['10.244.0.5', '10.244.0.6', '10.96.0.10'] };
+    const all = { ...dns, endpoints: ['10.244.0.5:53', '10.244.0.6:53', '10.96.0.10:53'] };
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [all], removed: [], own })).toEqual([]);
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [], removed: [], own })).toEqual([]);
   });
 
   it('finds flows to the endpoints of a deleted Service, unless a new one has its address', () => {
-    const removed = [{ ...dns, endpoints: ['10.244.0.6'] }];
+    const removed = [{ ...dns, endpoints: ['10.244.0.6:53'] }];
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [], removed, own })).toEqual([
-      { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6' },
-      { destination: '192.168.1.1', port: 30053, answeredBy: '10.244.0.6' },
+      { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6:53' },
+      { destination: '192.168.1.1', port: 30053, answeredBy: '10.244.0.6:53' },
     ]);
-    const current = [{ ...dns, endpoints: ['10.244.0.5', '10.244.0.6', '10.96.0.10'] }];
+    const current = [{ ...dns, endpoints: ['10.244.0.5:53', '10.244.0.6:53', '10.96.0.10:53'] }];
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current, removed, own })).toEqual([]);
+  });
+
+  it('finds flows to another port of an endpoint', () => {
+    const current = [{ ...dns, endpoints: ['10.244.0.5:5353'] }];
+    expect(findStaleUdpFlows(parseConntrackFlows(printed), { current, removed: [], own })).toContainEqual({
+      destination: '10.96.0.10',
+      port: 53,
+      answeredBy: '10.244.0.5:53',
+    });
   });
 
   it('returns equal flows once', () => {

@@ -7,7 +7,7 @@ export interface UdpServicePort {
   readonly addresses: readonly string[];
   readonly port: number;
   readonly nodePort?: number | undefined;
-  /** Addresses of the endpoints that receive traffic. */
+  /** The endpoints that receive traffic, as address:port. */
   readonly endpoints: readonly string[];
 }
 
@@ -16,7 +16,7 @@ export interface UdpFlow {
   /** The address to which the client sends. */
   readonly destination: string;
   readonly port: number;
-  /** The address that replies, which is the endpoint after address translation. */
+  /** The address:port that replies, which is the endpoint after address translation. */
   readonly answeredBy: string;
 }
 
@@ -73,9 +73,9 @@ export function parseConntrackFlows(text: string): UdpFlow[] {
     // The line has src=, dst=, sport= and dport= twice: for the request and for the reply.
     const destination = /\bdst=(\S+)/.exec(line)?.[1];
     const port = Number(/\bdport=(\d+)/.exec(line)?.[1]);
-    const answeredBy = [...line.matchAll(/\bsrc=(\S+)/g)][1]?.[1];
-    if (destination !== undefined && answeredBy !== undefined && port > 0)
-      flows.push({ destination, port, answeredBy });
+    const [, reply] = line.matchAll(/\bsrc=(\S+) dst=\S+ sport=(\d+)/g);
+    if (destination !== undefined && reply !== undefined && port > 0)
+      flows.push({ destination, port, answeredBy: `${reply[1]}:${reply[2]}` });
   }
   return flows;
 }

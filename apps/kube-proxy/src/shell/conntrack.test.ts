@@ -13,13 +13,14 @@ test('flows of a deleted Service are ended, and flows are listed only after a ch
   await writeFile(program, `#!/bin/sh\necho "$@" >> ${calls}\n[ $2 = -L ] && echo '${flow}' || true\n`);
   await chmod(program, 0o755);
   const cleaner = new UdpFlowCleaner([program], () => []);
-  const target = { addresses: ['10.96.0.10'], port: 53, endpoints: ['10.244.0.5'] };
+  const target = { addresses: ['10.96.0.10'], port: 53, endpoints: ['10.244.0.5:53'] };
   expect(await cleaner.clean([target])).toBe(0);
   expect(await cleaner.clean([target])).toBe(0);
   expect(await cleaner.clean([])).toBe(1);
   expect(await cleaner.clean([])).toBe(0);
   const list = 'conntrack -L -p udp -f ipv4\n';
-  const end = 'conntrack -D -p udp --orig-dst 10.96.0.10 --orig-port-dst 53 --reply-src 10.244.0.5\n';
+  const end =
+    'conntrack -D -p udp --orig-dst 10.96.0.10 --orig-port-dst 53 --reply-src 10.244.0.5 --reply-port-src 53\n';
   expect(await readFile(calls, 'utf8')).toBe(list + list + end);
   await rm(dir, { recursive: true });
 });

@@ -43,8 +43,9 @@ export class UdpFlowCleaner {
       maxFlowsPerPass,
     );
     for (const { destination, port, answeredBy } of stale) {
-      const flow = ['--orig-dst', destination, '--orig-port-dst', String(port), '--reply-src', answeredBy];
-      await this.#run('-D', '-p', 'udp', ...flow);
+      const [replyAddress = '', replyPort = ''] = answeredBy.split(':');
+      const request = ['--orig-dst', destination, '--orig-port-dst', String(port)];
+      await this.#run('-D', '-p', 'udp', ...request, '--reply-src', replyAddress, '--reply-port-src', replyPort);
     }
     this.#isComplete = stale.length < maxFlowsPerPass;
     this.#known = current;

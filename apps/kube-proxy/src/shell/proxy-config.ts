@@ -1,6 +1,6 @@
 import { hostname, networkInterfaces } from 'node:os';
 import type { Node } from '@wherry/api';
-import { announcedLabelSuffix } from '../announcer/pool-addresses.ts';
+import { withoutAnnounced } from '../announcer/pool-addresses.ts';
 import type { ProxyConfig } from '../core/config.ts';
 import { primaryAddress } from '../core/node.ts';
 import { nodePortAddresses } from '../core/nodeport-addresses.ts';
@@ -14,9 +14,7 @@ export function nodeNameOf(flags: ProxyFlags): string {
 /** Computes the settings for the iptables rules. `node` is needed only for --nodeport-addresses=primary. */
 export function createProxyConfig(flags: ProxyFlags, node: Node | undefined): ProxyConfig {
   const primary = flags.bindAddress === '0.0.0.0' ? primaryAddress(node) : flags.bindAddress;
-  const interfaces = Object.entries(networkInterfaces())
-    .filter(([name]) => !name.endsWith(announcedLabelSuffix))
-    .flatMap(([, addresses]) => addresses ?? []);
+  const interfaces = withoutAnnounced(networkInterfaces());
   const own = interfaces.map(({ address }) => address);
   const addresses = nodePortAddresses(flags.nodeportAddresses, own, primary);
   return {

@@ -7,6 +7,7 @@ import type { NodeContainerSettings } from './docker/container-config.ts';
 import { ContainerCache } from './docker/container-cache.ts';
 import { PulledImages } from './garbage-collection/pulled-images.ts';
 import { ImageManager } from './images/image-manager.ts';
+import { PullRecords } from './images/pull-records.ts';
 import { PodLogLinks } from './logs/pod-logs.ts';
 import { measureEngineRequests } from './metrics/engine-operations.ts';
 import { KubeletMetrics } from './metrics/kubelet-metrics.ts';
@@ -56,6 +57,8 @@ export async function createPodManager(
     podLogs,
   );
   const pulled = await PulledImages.open(patient, join(options.rootDir, 'pulled-images.json'), log, now());
+  const pulledIds = pulled.all.map(({ id }) => id);
+  const pullRecords = await PullRecords.open(patient, join(options.rootDir, 'image-pull-records.json'), log, pulledIds);
   const kubeletMetrics = new KubeletMetrics(metrics);
   for (const engine of [docker, patient])
     measureEngineRequests(engine, (...result) => kubeletMetrics.runtimeOperation(...result));
@@ -65,7 +68,7 @@ export async function createPodManager(
     docker,
     patient,
     containerCache,
-    images: new ImageManager(patient, now, (image, pull) => pulled.record(image, now(), pull)),
+    images: new ImageManager(patient, now, (image, pull) => pulled.record(image, now(), pull), pullRecords),
     volumes: new VolumeManager(options.rootDir, (...result) => kubeletMetrics.volumeMounted(...result)),
     metrics: kubeletMetrics,
     objects: new ConfigObjectManager(client, log, (uid) => manager.refreshVolumes(uid)),

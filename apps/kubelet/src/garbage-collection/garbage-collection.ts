@@ -49,7 +49,7 @@ export function createGarbageCollection(
           signal,
         ),
         runPeriodically(imageCollectionPeriodMs, () => images.collect(), failed('images not collected'), signal),
-        pulled.follow(signal),
+        pulled.follow(signal, (id) => parts.images.noteLoaded(id)),
       ]),
   };
 }

@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { engineStatusCode } from '../docker/engine-error.ts';
 import { followEngineEvents, type EngineEvent } from '../docker/events.ts';
 import { withDefaultTag } from '../images/image-name.ts';
-import { parseImageAddress } from '../images/registry-address.ts';
+import { fullImageName } from '../images/registry-address.ts';
 import type { Logger } from '../logger.ts';
 import { createPullRecord, type PulledImage } from './unused-images.ts';
 
@@ -53,7 +53,7 @@ export class PulledImages {
   /** Runs a pull. If the image was not on this node before, records it. */
   async record(image: string, nowMs: number, pull: () => Promise<void>): Promise<void> {
     const name = withDefaultTag(image);
-    const key = keyOf(name);
+    const key = fullImageName(name);
     const before = await this.#docker.listImages();
     this.#expected.set(key, (this.#expected.get(key) ?? 0) + 1);
     try {
@@ -78,8 +78,11 @@ export class PulledImages {
     if (this.#records.delete(id)) await this.#write();
   }
 
-  /** Follows Docker's image events until the signal is aborted. */
-  follow(signal: AbortSignal): Promise<void> {
+  /**
+   * Follows Docker's image events until the signal is aborted.
+   * @param loaded called with the id of each image that was loaded from an archive
+   */
+  follow(signal: AbortSignal, loaded: (id: string) => Promise<void>): Promise<void> {
     return followEngineEvents(
       this.#docker,
       {
@@ -89,8 +92,8 @@ export class PulledImages {
         },
         opened: () => undefined,
         received: (event) =>
-          void this.notice(event).catch((error: unknown) =>
-            this.#log.warn({ image: event.Actor.ID, err: error }, 'image event not processed'),
+          void Promise.all([this.notice(event), event.Action === 'load' && loaded(event.Actor.ID)]).catch(
+            (error: unknown) => this.#log.warn({ image: event.Actor.ID, err: error }, 'image event not processed'),
           ),
         failed: (error) => this.#log.debug({ err: error }, 'image events are not available'),
       },
@@ -101,7 +104,7 @@ export class PulledImages {
   /** Processes an event: deletes the record of the image if the event comes from another user of Docker. */
   async notice({ Action: action, Actor: { ID: name }, timeNano }: EngineEvent): Promise<void> {
     this.#since = timeNano / 1e9;
-    if (action === 'pull' && this.#takeExpected(keyOf(name))) return;
+    if (action === 'pull' && this.#takeExpected(fullImageName(name))) return;
     try {
       await this.forget((await this.#docker.getImage(name).inspect()).Id);
     } catch (error) {
@@ -129,10 +132,4 @@ export class PulledImages {
     this.#writing = written.catch(() => undefined);
     return written;
   }
-}
-
-/** Returns the full name of an image, because Docker's events contain the short form of names on Docker Hub. */
-function keyOf(image: string): string {
-  const { host, path } = parseImageAddress(image);
-  return `${host}${path}`;
 }

@@ -1,6 +1,5 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
-import { buffer } from 'node:stream/consumers';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { ImageAccounts } from '../docker/container-groups.ts';
@@ -8,6 +7,8 @@ import { engineStatusCode, ignoreIfGone } from '../docker/engine-error.ts';
 import { readTarEntry } from '../docker/tar.ts';
 
 const maxLinks = 5;
+/** The author of an image decides the size of its files, and the kubelet keeps them in memory. */
+const maxArchiveBytes = 4 << 20;
 
 /**
  * Reads /etc/passwd and /etc/group of an image. Docker can read files only from containers, so a container is created
@@ -39,7 +40,7 @@ export async function readImageAccounts(
 /** Reads a file of the container, and follows symbolic links. Returns '' if it does not exist. */
 async function readFile(container: Docker.Container, path: string, links = 0): Promise<string> {
   try {
-    const archive = await buffer((await container.getArchive({ path })) as Readable);
+    const archive = await readArchive((await container.getArchive({ path })) as Readable, path);
     const entry = readTarEntry(archive);
     if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
     return await readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
@@ -47,4 +48,15 @@ async function readFile(container: Docker.Container, path: string, links = 0): P
     if (engineStatusCode(error) === 404) return '';
     throw error;
   }
+}
+
+async function readArchive(stream: Readable, path: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > maxArchiveBytes) throw new Error(`${path} of the image is larger than 4 MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
 }

@@ -1,38 +1,195 @@
+import { copyFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
+import type { Secret } from '@wherry/api';
 import type Docker from 'dockerode';
-import { expect, test } from 'vitest';
-import type { RegistryCredentials } from './registry-credentials.ts';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { ImageManager } from './image-manager.ts';
+import { PullRecords } from './pull-records.ts';
+import { findRegistryCredentials } from './registry-credentials.ts';
 
-/** Fakes a Docker engine whose registry accepts one user. `requested` lists the user names that it received. */
-function registryOf(accepted: string): { images: ImageManager; requested: (string | undefined)[] } {
-  const requested: (string | undefined)[] = [];
-  const pull = async (_image: string, { authconfig }: { authconfig?: RegistryCredentials }): Promise<Readable> => {
-    const name = authconfig?.username;
-    requested.push(name);
-    if (name !== accepted) throw new Error(`${name ?? 'anonymous'}: access denied`);
+const log = { debug() {}, info() {}, warn() {}, error() {} };
+const image = 'r.example.com/team/web:1';
+const id = `sha256:${'1'.repeat(64)}`;
+const byDigest = `r.example.com/team/web@sha256:${'2'.repeat(64)}`;
+
+/** Fakes a Docker engine with a registry that has one image. */
+class FakeEngine {
+  /** Names of the image; empty while the node does not have it. */
+  tags: string[] = [];
+  /** The users that the registry accepts; undefined stands for anonymous pulls. */
+  accepted: (string | undefined)[] = ['owner'];
+  /** The users of all pulls. */
+  readonly requested: (string | undefined)[] = [];
+  /** Runs when the image is on the node, before the pull ends. */
+  duringPull = (): Promise<unknown> => Promise.resolve();
+
+  async pull(name: string, { authconfig }: { authconfig?: Docker.AuthConfigObject }): Promise<Readable> {
+    const user = authconfig?.username;
+    this.requested.push(user);
+    if (!this.accepted.includes(user))
+      throw new Error(`${user ?? 'anonymous'}: ${authconfig?.password ?? 'no login'} is wrong`);
+    this.tags.push(name);
+    await this.duringPull();
     return Readable.from(['{"status":"Pulling"}\n']);
-  };
-  return {
-    images: new ImageManager(
-      { pull } as unknown as Docker,
-      () => 0,
-      (_, run) => run(),
-    ),
-    requested,
-  };
-}
-const credentials = ['a', 'b', 'c'].map((username) => ({ username, password: '', serveraddress: 'host' }));
+  }
 
-test('a rejected pull is repeated with the next credentials', async () => {
-  const { images, requested } = registryOf('b');
-  expect(await images.pull('host/x:1', credentials)).toBeUndefined();
-  expect(requested).toEqual(['a', 'b']);
+  async listImages(): Promise<{ Id: string }[]> {
+    return this.tags.length === 0 ? [] : [{ Id: id }];
+  }
+
+  getImage(name: string): { inspect(): Promise<object> } {
+    const isPresent = this.tags.length > 0 && [id, id.slice(0, 12), byDigest, ...this.tags].includes(name);
+    const found = { Id: id, RepoTags: this.tags, RepoDigests: [byDigest] };
+    return { inspect: () => (isPresent ? Promise.resolve(found) : Promise.reject(notFound)) };
+  }
+}
+const notFound = Object.assign(new Error('no such image'), { statusCode: 404 });
+
+let file: string;
+let engine: FakeEngine;
+let images: ImageManager;
+beforeEach(async () => {
+  file = join(await mkdtemp(join(tmpdir(), 'pulls-')), 'records.json');
+  engine = new FakeEngine();
+  images = await startManager();
+});
+afterEach(() => rm(join(file, '..'), { recursive: true }));
+
+async function startManager(path = file, pulledIds: string[] = []): Promise<ImageManager> {
+  const docker = engine as unknown as Docker;
+  return new ImageManager(
+    docker,
+    () => 0,
+    (_, run) => run(),
+    await PullRecords.open(docker, path, log, pulledIds),
+  );
+}
+
+function secretOf(
+  username: string,
+  { uid = username, password = `password-of-${username}`, host = 'r.example.com' } = {},
+): Secret {
+  const config = JSON.stringify({ auths: { [host]: { username, password } } });
+  return { metadata: { namespace: 'default', name: 'login', uid }, data: { '.dockerconfigjson': btoa(config) } };
+}
+const owner = secretOf('owner');
+const pull = (...secrets: Secret[]) => images.pull(image, findRegistryCredentials(image, secrets));
+
+async function outcome(name: string, ...secrets: Secret[]): Promise<string> {
+  return (await images.findLocally(name, 'IfNotPresent', async () => secrets)).outcome;
+}
+
+test('a rejected pull is repeated with the next credentials, and only the accepted ones are recorded', async () => {
+  expect(await pull(secretOf('a'), owner, secretOf('c'))).toBeUndefined();
+  expect(engine.requested).toEqual(['a', 'owner']);
+  expect([await outcome(image, secretOf('a')), await outcome(image, owner)]).toEqual(['pull', 'present']);
 });
 
-test('the error of a pull contains the reason for each of the credentials', async () => {
-  const { images } = registryOf('nobody');
-  const error = '[a: access denied, b: access denied, c: access denied]';
-  expect(await images.pull('host/x:1', credentials)).toEqual({ error, delayMs: 10_000 });
-  expect(await images.pull('host/x:1', [])).toMatchObject({ error: 'anonymous: access denied' });
+test('the error of a pull contains the reason for each of the credentials, and no password', async () => {
+  const error = '[a: [redacted] is wrong, b: [redacted] is wrong]';
+  expect(await pull(secretOf('a'), secretOf('b'))).toEqual({ error, delayMs: 10_000 });
+  expect(await pull()).toMatchObject({ error: 'anonymous: no login is wrong' });
+});
+
+describe('an image that was pulled with credentials', () => {
+  beforeEach(async () => void (await pull(owner)));
+
+  test.each([image, byDigest, id, id.slice(0, 12)])(
+    'is present as %s only for pods with these credentials',
+    async (name) => {
+      images = await startManager();
+      expect(await outcome(name)).toBe('pull');
+      expect(await outcome(name, secretOf('other'))).toBe('pull');
+      expect(await outcome(name, secretOf('owner', { uid: 'guess', password: 'guess' }))).toBe('pull');
+      expect(await outcome(name, owner)).toBe('present');
+    },
+  );
+
+  test('counts as missing for other pods with the policy Never', async () => {
+    expect(await images.findLocally(image, 'Never', async () => [])).toMatchObject({ reason: 'ErrImageNeverPull' });
+  });
+
+  test('is present for a copy of the Secret, and for the same Secret with a new password', async () => {
+    expect(await outcome(image, secretOf('owner', { uid: 'copy', host: '*.example.com' }))).toBe('present');
+    expect(await outcome(image, secretOf('owner', { uid: 'copy', password: 'new' }))).toBe('present');
+  });
+
+  test('is present for other credentials after the registry has accepted them', async () => {
+    engine.accepted.push('other');
+    await pull(secretOf('other'));
+    expect([await outcome(image, secretOf('other')), await outcome(image)]).toEqual(['present', 'pull']);
+  });
+
+  test('is present for all pods after an anonymous pull, but not after one from another repository', async () => {
+    engine.accepted.push(undefined);
+    await images.pull('mirror.example.com/web:1', []);
+    expect(await outcome(image)).toBe('pull');
+    await pull();
+    expect(await outcome(image)).toBe('present');
+  });
+
+  test('is present for all pods under a tag of an administrator, and after it was loaded', async () => {
+    engine.tags.push('mine:1');
+    expect([await outcome('mine:1'), await outcome(image)]).toEqual(['present', 'pull']);
+    await images.noteLoaded(id);
+    expect(await outcome(image)).toBe('present');
+  });
+
+  test('is verified again for the oldest of more than 100 Secrets', async () => {
+    const users = Array.from({ length: 100 }, (_, index) => `user${index}`);
+    engine.accepted = users;
+    for (const user of users) await pull(secretOf(user));
+    expect([await outcome(image, owner), await outcome(image, secretOf('user0'))]).toEqual(['pull', 'present']);
+  });
+
+  test('has a private record with a version and without the password', async () => {
+    const text = await readFile(file, 'utf8');
+    expect(JSON.parse(text)).toMatchObject({ version: 1, images: [{ id }], intents: [] });
+    expect(text).not.toContain('password-of-owner');
+    expect((await stat(file)).mode & 0o777).toBe(0o600);
+  });
+
+  test('loses its record after it was removed', async () => {
+    engine.tags = [];
+    await pull(secretOf('other'));
+    expect(await readFile(file, 'utf8')).not.toContain(id);
+  });
+
+  test.each(['{"version":1,"ima', '{"version":2}', '{"version":1}'])(
+    'is verified again if the records are %s',
+    async (text) => {
+      await writeFile(file, text);
+      images = await startManager(file, [id]);
+      expect(await outcome(image, owner)).toBe('pull');
+      await pull(owner);
+      expect(await outcome(image, owner)).toBe('present');
+    },
+  );
+});
+
+test('an image that was on the node before is present for all pods, also after a pull with credentials', async () => {
+  engine.tags = [image];
+  await pull(owner);
+  const readSecrets = () => Promise.reject(new Error('the apiserver is not needed'));
+  expect(await images.findLocally(image, 'IfNotPresent', readSecrets)).toMatchObject({ outcome: 'present' });
+});
+
+test('an image is protected before its pull has ended, and after a kubelet was killed at that time', async () => {
+  const during: string[] = [];
+  engine.duringPull = async () => {
+    during.push(await outcome(image), await outcome(id));
+    await copyFile(file, `${file}.killed`);
+  };
+  await pull(owner);
+  expect(during).toEqual(['pull', 'pull']);
+  images = await startManager(`${file}.killed`);
+  expect([await outcome(image), await outcome(id)]).toEqual(['pull', 'pull']);
+});
+
+test('an image is protected if the answer to its pull was lost', async () => {
+  engine.duringPull = () => Promise.reject(new Error('socket hang up'));
+  expect(await pull(owner)).toMatchObject({ error: 'socket hang up' });
+  expect(await outcome(image)).toBe('pull');
 });

@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import type { Secret } from '@wherry/api';
 import type Docker from 'dockerode';
 import { engineMessage, engineStatusCode, findStreamError } from '../docker/engine-error.ts';
 import { nextBackOff, type BackOff } from '../pod/back-off.ts';
@@ -6,6 +7,7 @@ import type { ImageAccounts } from '../docker/container-groups.ts';
 import type { RegistryCredentials } from './registry-credentials.ts';
 import { readImageAccounts } from './image-accounts.ts';
 import { isImageName, pullPolicyOf, withDefaultTag } from './image-name.ts';
+import type { NamedImage, PullRecords } from './pull-records.ts';
 
 /** The result of findLocally(): the image can be used, must be pulled, or is not allowed. */
 export type LocalImageResult =
@@ -25,12 +27,15 @@ export type RecordPull = (image: string, pull: () => Promise<void>) => Promise<v
 const maxIdleMs = 300_000;
 const maxBackOffs = 1_000;
 const maxKnownImages = 1_000;
+/** A shorter password is a part of many words, and hiding these parts would reveal it. */
+const minHiddenLength = 6;
 
 /** Finds images on this node, and pulls missing images. */
 export class ImageManager {
   readonly #docker: Docker;
   readonly #now: () => number;
   readonly #record: RecordPull;
+  readonly #access: PullRecords;
   /** Delay before the next pull, by image name. It applies to all pods that use the image. */
   readonly #backOffs = new Map<string, BackOff>();
   /**
@@ -41,17 +46,23 @@ export class ImageManager {
   /** Pulls in progress. Pods with the same credentials share them. */
   readonly #pulls = new Map<string, Promise<void>>();
 
-  constructor(docker: Docker, now: () => number, record: RecordPull) {
+  constructor(docker: Docker, now: () => number, record: RecordPull, access: PullRecords) {
     this.#docker = docker;
     this.#now = now;
     this.#record = record;
+    this.#access = access;
   }
 
   /**
    * Decides by the pull policy whether the image can be used, must be pulled or is not allowed. It does not contact the
-   * registry.
+   * registry. An image that was pulled with credentials which the pod lacks counts as missing.
+   * @param readSecrets returns the pod's imagePullSecrets
    */
-  async findLocally(image: string, policy: string | undefined): Promise<LocalImageResult> {
+  async findLocally(
+    image: string,
+    policy: string | undefined,
+    readSecrets: () => Promise<readonly Secret[]>,
+  ): Promise<LocalImageResult> {
     if (!isImageName(image)) {
       const message = `Failed to apply default image tag "${image}": couldn't parse image name "${image}": invalid reference format`;
       return { outcome: 'refused', reason: 'InvalidImageName', message };
@@ -59,23 +70,29 @@ export class ImageManager {
     const effective = pullPolicyOf(policy, image);
     if (effective === 'Always') return { outcome: 'pull', policy: effective };
     const found = await this.inspect(image);
-    if (found !== undefined) return { outcome: 'present', ...found };
+    if (found !== undefined && (await this.#access.allows(image, found.names, readSecrets)))
+      return { outcome: 'present', id: found.id, user: found.user };
     if (effective === 'IfNotPresent') return { outcome: 'pull', policy: effective };
     const message = `Container image "${image}" is not present with pull policy of Never`;
     return { outcome: 'refused', reason: 'ErrImageNeverPull', message };
   }
 
-  async inspect(image: string): Promise<{ id: string; user: string } | undefined> {
+  async inspect(image: string): Promise<{ id: string; user: string; names: NamedImage } | undefined> {
     try {
       const info = await this.#docker.getImage(withDefaultTag(image)).inspect();
       const user = info.Config?.User ?? '';
       if (this.#known.size >= maxKnownImages) this.#known.clear();
       if (!this.#known.has(info.Id)) this.#known.set(info.Id, { user });
-      return { id: info.Id, user };
+      return { id: info.Id, user, names: info };
     } catch (error) {
       if (engineStatusCode(error) === 404) return undefined;
       throw error;
     }
+  }
+
+  /** Lets all pods use an image that was loaded from an archive, even if it was pulled with credentials before. */
+  noteLoaded(imageId: string): Promise<void> {
+    return this.#access.forget(imageId);
   }
 
   /** Returns the user that an image defines (`USER` in its Dockerfile). The result is cached. */
@@ -137,9 +154,9 @@ export class ImageManager {
     const failures = new Set<string>();
     for (const entry of credentials.length === 0 ? [undefined] : credentials) {
       try {
-        return await this.#fetch(image, entry);
+        return await this.#access.record(image, entry, () => this.#fetch(image, entry));
       } catch (error) {
-        failures.add(engineMessage(error));
+        failures.add(hidePassword(engineMessage(error), entry));
       }
     }
     const messages = [...failures].join(', ');
@@ -147,7 +164,7 @@ export class ImageManager {
   }
 
   async #fetch(image: string, credentials: RegistryCredentials | undefined): Promise<void> {
-    const auth = credentials === undefined ? {} : { authconfig: credentials };
+    const auth = credentials === undefined ? {} : { authconfig: authConfigOf(credentials) };
     const stream = (await this.#docker.pull(withDefaultTag(image), auth)) as Readable;
     let tail = '';
     let timer: NodeJS.Timeout | undefined;
@@ -167,4 +184,16 @@ export class ImageManager {
     const failure = findStreamError(tail);
     if (failure !== undefined) throw new Error(failure);
   }
+}
+
+function authConfigOf({ username, password, serveraddress }: RegistryCredentials): Docker.AuthConfigObject {
+  return { username, password, serveraddress };
+}
+
+/** Removes a password from the message of a failed pull. It quotes the registry's answer, and becomes an event. */
+function hidePassword(message: string, credentials: RegistryCredentials | undefined): string {
+  if (credentials === undefined) return message;
+  const { username, password } = credentials;
+  const hidden = message.replaceAll(Buffer.from(`${username}:${password}`).toString('base64'), '[redacted]');
+  return password.length < minHiddenLength ? hidden : hidden.replaceAll(password, '[redacted]');
 }

@@ -37,6 +37,18 @@ export function parseImageAddress(image: string): RegistryAddress {
   return { host, path: host === 'docker.io' && path.lastIndexOf('/') === 0 ? `/library${path}` : path };
 }
 
+/** Returns the name of an image with its host. Docker shortens the names of images on Docker Hub. */
+export function fullImageName(image: string): string {
+  const { host, path } = parseImageAddress(image);
+  return `${host}${path}`;
+}
+
+/** Returns the full name of an image without its tag and digest. */
+export function repositoryOf(image: string): string {
+  const { host, path } = parseImageAddress(image);
+  return `${host}${path.split(/[:@]/, 1)[0]}`;
+}
+
 /** Reports whether credentials for this address apply to an image. */
 export function matchesRegistryOfImage(address: RegistryAddress, image: string): boolean {
   const { host, path } = parseImageAddress(image);

@@ -1,11 +1,19 @@
 import type { Secret } from '@wherry/api';
-import { matchesRegistryOfImage, parseRegistryAddress, type RegistryAddress } from './registry-address.ts';
+import {
+  matchesRegistryOfImage,
+  parseImageAddress,
+  parseRegistryAddress,
+  type RegistryAddress,
+} from './registry-address.ts';
 
-/** The credentials that Docker sends to a registry. */
+/** Credentials from a Secret for the registry of an image. */
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
+  /** The image's registry. With its containerd image store, Docker sends credentials only to exactly this host. */
   readonly serveraddress: string;
+  /** The Secret, as namespace/name/uid. */
+  readonly secret: string;
 }
 
 /** Credentials for one registry in a Docker configuration file, before validation. */
@@ -22,12 +30,16 @@ interface Entry {
  */
 export function findRegistryCredentials(image: string, secrets: readonly Secret[]): RegistryCredentials[] {
   const found: { readonly address: RegistryAddress; readonly credentials: RegistryCredentials }[] = [];
+  const { host } = parseImageAddress(image);
+  const serveraddress = host === 'docker.io' ? 'https://index.docker.io/v1/' : host;
   for (const secret of secrets) {
+    const { namespace = '', name, uid = '' } = secret.metadata;
     for (const [text, entry] of Object.entries(entriesOf(secret))) {
       const address = parseRegistryAddress(text);
       if (!matchesRegistryOfImage(address, image)) continue;
-      const credentials = credentialsOf(text, entry);
-      if (credentials !== undefined) found.push({ address, credentials });
+      const login = loginOf(entry);
+      if (login !== undefined)
+        found.push({ address, credentials: { ...login, serveraddress, secret: `${namespace}/${name}/${uid}` } });
     }
   }
   return found.toSorted((a, b) => compareSpecific(a.address, b.address)).map(({ credentials }) => credentials);
@@ -59,7 +71,7 @@ function objectOf(value: unknown): object {
   return typeof value === 'object' && value !== null ? value : {};
 }
 
-function credentialsOf(address: string, value: unknown): RegistryCredentials | undefined {
+function loginOf(value: unknown): Pick<RegistryCredentials, 'username' | 'password'> | undefined {
   const { username, password, auth }: Entry = objectOf(value);
   let userAndPassword = [username, password];
   if (typeof auth === 'string' && auth !== '') {
@@ -70,5 +82,5 @@ function credentialsOf(address: string, value: unknown): RegistryCredentials | u
   }
   const [user, secret = ''] = userAndPassword;
   if (typeof user !== 'string' || typeof secret !== 'string' || user === '') return undefined;
-  return { username: user, password: secret, serveraddress: address };
+  return { username: user, password: secret };
 }

@@ -28,7 +28,7 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
     delete history.pulled[key];
     return pulled;
   }
-  const found = await parts.images.findLocally(image, wanted.pullPolicy);
+  const found = await parts.images.findLocally(image, wanted.pullPolicy, () => pullSecrets(worker, pod));
   if (found.outcome === 'present') {
     const message = `Container image "${image}" already present on machine and can be accessed by the pod`;
     wanted.record('Normal', 'Pulled', message);

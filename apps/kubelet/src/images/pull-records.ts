@@ -1,0 +1,228 @@
+import { createHmac, randomBytes } from 'node:crypto';
+import { isDeepStrictEqual } from 'node:util';
+import type { Secret } from '@wherry/api';
+import { readFileIfPresent, writeSecretFile } from '@wherry/pki';
+import type Docker from 'dockerode';
+import { engineStatusCode } from '../docker/engine-error.ts';
+import type { Logger } from '../logger.ts';
+import { withDefaultTag } from './image-name.ts';
+import { fullImageName, repositoryOf } from './registry-address.ts';
+import { findRegistryCredentials, type RegistryCredentials } from './registry-credentials.ts';
+
+/** The part of Docker's description of an image that identifies it. */
+export interface NamedImage {
+  readonly Id: string;
+  readonly RepoTags?: readonly string[] | null | undefined;
+  readonly RepoDigests?: readonly string[] | null | undefined;
+}
+
+/** Credentials that a registry has accepted for a repository. Without `login`, it has answered an anonymous pull. */
+interface Grant {
+  readonly repository: string;
+  readonly login?: { readonly secret: string; readonly hash: string } | undefined;
+}
+
+/** A pull with credentials whose result is not recorded yet. */
+interface PullIntent {
+  readonly image: string;
+  /** Ids of the images that were on the node before the pull. */
+  readonly before: readonly string[];
+}
+
+interface RecordsFile {
+  readonly version: 1;
+  /** Key of the hashes, so that equal passwords have different hashes on each node. */
+  readonly salt: string;
+  readonly images: readonly { readonly id: string; readonly grants: readonly Grant[] }[];
+  readonly intents: readonly PullIntent[];
+}
+
+/** Maximum number of grants for one repository of an image. Pods with older ones are verified by the registry again. */
+const maxGrants = 100;
+/** A login that no pod has. It marks a repository from which an image was pulled with unknown credentials. */
+const unknownLogin = { secret: '', hash: '' };
+
+/**
+ * Records which images this kubelet has pulled with credentials, and which credentials the registry has accepted for
+ * them (KEP-2535). Other pods must pull such an image themselves before they use it. Images that came to the node in
+ * any other way have no record, and all pods can use them.
+ *
+ * Records belong to the id of an image, so they apply to every way of naming it. A pull is written down before it
+ * begins, so that its image is protected even if the kubelet is killed.
+ */
+export class PullRecords {
+  readonly #docker: Docker;
+  readonly #file: string;
+  readonly #salt: string;
+  readonly #grants: Map<string, readonly Grant[]>;
+  readonly #running = new Set<PullIntent>();
+  /** Pulls that have ended, possibly in an earlier run of the kubelet, and whose image was not looked up. */
+  readonly #unsettled: Set<PullIntent>;
+  #writing: Promise<void> = Promise.resolve();
+
+  private constructor(docker: Docker, file: string, { salt, images, intents }: RecordsFile) {
+    this.#docker = docker;
+    this.#file = file;
+    this.#salt = salt;
+    this.#grants = new Map(images.map(({ id, grants }) => [id, grants]));
+    this.#unsettled = new Set(intents);
+  }
+
+  /**
+   * Reads the records.
+   * @param pulledIds all images that this kubelet has pulled. If the file is damaged, each must be verified again.
+   */
+  static async open(docker: Docker, file: string, log: Logger, pulledIds: readonly string[]): Promise<PullRecords> {
+    const empty: RecordsFile = { version: 1, salt: randomBytes(16).toString('hex'), images: [], intents: [] };
+    const text = await readFileIfPresent(file);
+    try {
+      return new PullRecords(docker, file, text === undefined ? empty : parseRecords(text));
+    } catch (error) {
+      log.error({ path: file, err: error }, 'pull records not read, so pulled images are verified again');
+      return new PullRecords(docker, file, { ...empty, images: pulledIds.map((id) => ({ id, grants: [] })) });
+    }
+  }
+
+  /**
+   * Reports whether a pod can use an image of this node without a pull.
+   * @param reference the name of the image in the pod's spec
+   * @param readSecrets returns the pod's imagePullSecrets; it is called only for protected images
+   */
+  async allows(reference: string, image: NamedImage, readSecrets: () => Promise<readonly Secret[]>): Promise<boolean> {
+    await this.#settle();
+    const grants = this.#grants.get(image.Id);
+    const intents = [...this.#running, ...this.#unsettled];
+    if (grants === undefined) return !intents.some((intent) => mayHaveBrought(intent, image));
+    const ofName = grants.filter(({ repository }) => repository === repositoryOf(reference));
+    // A tag in a repository from which the kubelet has not pulled the image was made by an administrator of the node.
+    const isPulled = ofName.length > 0 || intents.some((one) => repositoryOf(one.image) === repositoryOf(reference));
+    if (!isPulled && grants.length > 0 && hasTag(image, reference)) return true;
+    const candidates = ofName.length > 0 ? ofName : grants;
+    if (candidates.some(({ login }) => login === undefined)) return true;
+    const secrets = await readSecrets();
+    for (const repository of new Set(candidates.map((grant) => grant.repository))) {
+      const known = candidates.filter((grant) => grant.repository === repository);
+      const offered = findRegistryCredentials(repository, secrets).map((one) => this.#grantOf(repository, one));
+      // As in upstream, a copy of the Secret is accepted, and so is the same Secret after a change of its password.
+      const accepted = offered.find(({ login }) =>
+        known.some((grant) => grant.login?.hash === login?.hash || grant.login?.secret === login?.secret),
+      );
+      if (accepted === undefined) continue;
+      if (this.#add(image.Id, accepted)) await this.#write();
+      return true;
+    }
+    return false;
+  }
+
+  /** Runs a pull and records its result. */
+  async record(image: string, credentials: RegistryCredentials | undefined, pull: () => Promise<void>): Promise<void> {
+    const grant = this.#grantOf(repositoryOf(image), credentials);
+    if (credentials === undefined) {
+      await pull();
+      const id = await this.#idOf(image);
+      if (id !== undefined && this.#add(id, grant)) await this.#write();
+      return;
+    }
+    const intent = { image, before: await this.#listImages() };
+    this.#running.add(intent);
+    try {
+      await this.#write();
+      await pull();
+      await this.#protect(intent, grant);
+    } catch (error) {
+      // Docker may have the image although its answer was lost.
+      this.#unsettled.add(intent);
+      throw error;
+    } finally {
+      this.#running.delete(intent);
+    }
+    await this.#write();
+  }
+
+  /** Removes the protection of an image, because somebody has loaded it into Docker. */
+  async forget(id: string): Promise<void> {
+    if (this.#grants.delete(id)) await this.#write();
+  }
+
+  async #settle(): Promise<void> {
+    if (this.#unsettled.size === 0) return;
+    for (const intent of this.#unsettled) {
+      await this.#protect(intent, { repository: repositoryOf(intent.image), login: unknownLogin });
+      this.#unsettled.delete(intent);
+    }
+    await this.#write();
+  }
+
+  /** Creates the record of the image that a pull has brought. An image that was on the node before gets none. */
+  async #protect({ image, before }: PullIntent, grant: Grant): Promise<void> {
+    const id = await this.#idOf(image);
+    if (id === undefined) return;
+    if (!this.#grants.has(id) && !before.includes(id)) this.#grants.set(id, []);
+    this.#add(id, grant);
+  }
+
+  /** Adds a grant to the record of an image, if it has one. Returns whether the record has changed. */
+  #add(id: string, grant: Grant): boolean {
+    const grants = this.#grants.get(id);
+    if (grants === undefined || grants.some((known) => isDeepStrictEqual(known, grant))) return false;
+    const dropped = new Set(grants.filter(({ repository }) => repository === grant.repository).slice(0, 1 - maxGrants));
+    this.#grants.set(id, [...grants.filter((known) => !dropped.has(known)), grant]);
+    return true;
+  }
+
+  #grantOf(repository: string, credentials: RegistryCredentials | undefined): Grant {
+    if (credentials === undefined) return { repository };
+    const { username, password, secret } = credentials;
+    const hash = createHmac('sha256', this.#salt)
+      .update(JSON.stringify([username, password]))
+      .digest('hex');
+    return { repository, login: { secret, hash } };
+  }
+
+  /** Returns the ids of the node's images, and drops the records of images that were removed. */
+  async #listImages(): Promise<string[]> {
+    await this.#settle();
+    const recorded = [...this.#grants.keys()];
+    const ids = new Set((await this.#docker.listImages({ all: true })).map(({ Id: id }) => id));
+    for (const id of recorded) if (!ids.has(id)) this.#grants.delete(id);
+    return [...ids];
+  }
+
+  async #idOf(image: string): Promise<string | undefined> {
+    try {
+      return (await this.#docker.getImage(withDefaultTag(image)).inspect()).Id;
+    } catch (error) {
+      if (engineStatusCode(error) === 404) return undefined;
+      throw error;
+    }
+  }
+
+  /** Writes the file. Writes run one after another, and each replaces the file atomically. */
+  #write(): Promise<void> {
+    const written = this.#writing.then(() => {
+      const images = [...this.#grants].map(([id, grants]) => ({ id, grants }));
+      const intents = [...this.#running, ...this.#unsettled];
+      const content: RecordsFile = { version: 1, salt: this.#salt, images, intents };
+      return writeSecretFile(this.#file, `${JSON.stringify(content)}\n`);
+    });
+    // The caller receives the error. The next write must still run.
+    this.#writing = written.catch(() => undefined);
+    return written;
+  }
+}
+
+function parseRecords(text: string): RecordsFile {
+  const found = JSON.parse(text) as Omit<RecordsFile, 'version'> & { readonly version: unknown };
+  if (found.version !== 1) throw new Error(`unknown version ${String(found.version)}`);
+  return { ...found, version: 1 };
+}
+
+function mayHaveBrought({ image, before }: PullIntent, { Id: id, RepoTags, RepoDigests }: NamedImage): boolean {
+  const names = [...(RepoTags ?? []), ...(RepoDigests ?? [])];
+  return !before.includes(id) && names.some((name) => repositoryOf(name) === repositoryOf(image));
+}
+
+function hasTag({ RepoTags }: NamedImage, reference: string): boolean {
+  const name = fullImageName(withDefaultTag(reference));
+  return (RepoTags ?? []).some((tag) => fullImageName(tag) === name);
+}

@@ -55,6 +55,7 @@ export const kubeletFlags = {
     4 * 3_600_000,
     { min: 1_000 },
   ),
+  enableSystemLogHandler: booleanFlag("Serve the files in /var/log at the path /logs/ of the kubelet's API", true),
   clusterDns: listFlag("IP addresses of the cluster's DNS server, for pods with dnsPolicy ClusterFirst", [], {
     flag: 'cluster-dns',
   }),

@@ -9,6 +9,8 @@ export function configz(options: KubeletOptions, { cgroupDriver }: Pick<EngineFe
   return {
     kubeletconfig: {
       enableServer: true,
+      enableSystemLogHandler: options.enableSystemLogHandler,
+      enableSystemLogQuery: false,
       readOnlyPort: 0,
       streamingConnectionIdleTimeout: formatDuration(options.streamingConnectionIdleTimeout),
       makeIPTablesUtilChains: true,

@@ -52,16 +52,16 @@ export async function serveExec(
 export async function serveAttach(
   docker: Docker,
   containerId: string,
-  { tty, stdinOnce }: { readonly tty: boolean; readonly stdinOnce: boolean },
+  tty: boolean,
   options: StreamOptions,
   session: RemoteSession,
 ): Promise<void> {
   const container = docker.getContainer(containerId);
   const open = (): Promise<Duplex> => openAttach(docker, containerId, options);
   const resize = ({ width: w, height: h }: TerminalSize): Promise<unknown> => container.resize({ w, h });
-  // Without stdinOnce, the input of the container stays open after the client has disconnected. If it were closed,
-  // Docker would end the output too.
-  await connectStreams(open, resize, tty, session, () => Promise.resolve(successStatus), stdinOnce);
+  // At the end of the client's input, Docker closes the input of a container with stdinOnce and without a terminal. For
+  // other containers, it ends the session and leaves their input open, as upstream's runtimes do.
+  await connectStreams(open, resize, tty, session, () => Promise.resolve(successStatus));
 }
 
 /**
@@ -92,7 +92,6 @@ async function connectStreams(
   tty: boolean,
   session: RemoteSession,
   outcome: () => Promise<SessionStatus>,
-  endsInput = true,
 ): Promise<void> {
   let stream: Duplex | undefined;
   let size: TerminalSize | undefined;
@@ -112,7 +111,7 @@ async function connectStreams(
     stream.on('error', () => undefined);
     if (session.disconnected.aborted) disconnect();
     applySize();
-    session.stdin?.pipe(stream, { end: endsInput });
+    session.stdin?.pipe(stream);
     await forward(stream, tty, session);
     await session.finish(await outcome());
   } catch (error) {

@@ -57,6 +57,8 @@ const subresourcesByPath = {
   stats: ['stats'],
   healthz: ['healthz', 'proxy'],
   pods: ['pods', 'proxy'],
+  runningpods: ['pods', 'proxy'],
+  logs: ['log'],
   configz: ['configz', 'proxy'],
   flagz: ['configz'],
   statusz: ['statusz'],

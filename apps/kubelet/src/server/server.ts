@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import type { ContainerStatus } from '@wherry/api';
+import type { ContainerStatus, Pod } from '@wherry/api';
 import { KEEP_ALIVE_MS, secureTls } from '@wherry/daemon';
 import {
   portForwardProtocol,
@@ -20,10 +20,12 @@ import { serveAttach, serveExec } from './exec.ts';
 import { KubeletAuth } from './kubelet-auth.ts';
 import { parseLogOptions, readLogs } from './logs.ts';
 import { MonitoringEndpoints, type MonitoringOptions } from './monitoring.ts';
+import { serveNodeLogs } from './node-logs.ts';
 import { PodDialer } from './pod-dialer.ts';
 import { forwardChannels, parseForwardedPorts, PortForwardPairs, type ForwardedPod } from './port-forward.ts';
 import { HttpError } from './http-error.ts';
 import { createChannelSession, SpdyStreams, parseStreamOptions, type RemoteSession } from './remote-session.ts';
+import { runningPods } from './running-pods.ts';
 import { upgradeKind, Upgrader } from './upgrade.ts';
 
 export interface KubeletServerOptions extends MonitoringOptions {
@@ -39,6 +41,9 @@ export interface KubeletServerOptions extends MonitoringOptions {
 
 const debuggingPaths = ['/configz', '/healthz', '/metrics', '/pods', '/stats'];
 const containerVerbs = new Set(['containerLogs', 'exec', 'attach']);
+/** Maximum size of the URL and the headers of a request, as in upstream. The command of exec is in the URL. */
+const maxHeaderSize = 1 << 20;
+const nodeLogsDir = '/var/log';
 
 /** The kubelet's HTTPS API: logs, exec, attach and port-forward for the apiserver, and metrics. */
 export class KubeletServer {
@@ -58,7 +63,7 @@ export class KubeletServer {
     this.#certificate = options.cert;
     // Client certificates are verified after the TLS handshake, so that the client receives an error message.
     const tls = { ...this.#tlsSettings(options), requestCert: true, rejectUnauthorized: false };
-    this.#server = createServer(tls, (request, response) => void this.#answer(request, response));
+    this.#server = createServer({ ...tls, maxHeaderSize }, (request, response) => void this.#answer(request, response));
     this.#server.on('upgrade', (request, socket: Duplex, head) => void this.#upgrade(request, socket, head));
     this.#server.maxConnections = 1_000;
     this.#server.keepAliveTimeout = KEEP_ALIVE_MS;
@@ -107,7 +112,7 @@ export class KubeletServer {
       await this.#route(request, response);
     } catch (error) {
       const code = error instanceof HttpError ? error.code : 500;
-      if (code === 500) this.#options.log.warn({ url: request.url, err: error }, 'request failed');
+      if (code === 500) this.#options.log.warn({ path: pathOf(request), err: error }, 'request failed');
       if (response.headersSent) response.destroy();
       else send(response, code, 'text/plain; charset=utf-8', `${(error as Error).message}\n`);
     }
@@ -130,7 +135,7 @@ export class KubeletServer {
     } catch (error) {
       const { code, headers = {} } =
         error instanceof HttpError ? (error as HttpError & { headers?: object }) : { code: 500 };
-      if (code === 500) this.#options.log.warn({ url: request.url, err: error }, 'stream failed');
+      if (code === 500) this.#options.log.warn({ path: pathOf(request), err: error }, 'stream failed');
       const body = (error as Error).message;
       const lines = [
         `HTTP/1.1 ${code} Refused`,
@@ -145,7 +150,7 @@ export class KubeletServer {
 
   /** Serves exec and attach. */
   async #execOrAttach(request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const { verb, query, name, instance, tty, stdinOnce } = this.#findTarget(request);
+    const { verb, query, name, instance, tty } = this.#findTarget(request);
     if (verb !== 'exec' && verb !== 'attach') throw new HttpError(404, '404 page not found');
     if (instance?.state !== 'running') throw new HttpError(404, `container not found ("${name}")`);
     const options = parseStreamOptions(query);
@@ -153,7 +158,7 @@ export class KubeletServer {
     const serve = (session: RemoteSession): Promise<void> =>
       verb === 'exec'
         ? serveExec(patient, instance.id, query.getAll('command'), options, session)
-        : serveAttach(patient, instance.id, { tty, stdinOnce }, options, session);
+        : serveAttach(patient, instance.id, tty, options, session);
     if (upgradeKind(request) === 'websocket') {
       this.#upgrader.webSocket(request, socket, head, remoteCommandProtocols, (channels, protocol) => {
         this.#handleFailure(verb, socket, serve(createChannelSession(channels, protocol, options)));
@@ -233,7 +238,6 @@ export class KubeletServer {
     name: string;
     instance: ObservedContainer | undefined;
     tty: boolean;
-    stdinOnce: boolean;
   } {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const [, verb = '', namespace = '', pod = '', name = ''] = url.pathname.split('/').map(decodeURIComponent);
@@ -243,8 +247,7 @@ export class KubeletServer {
     const container = allContainers(worker.pod).find((candidate) => candidate.name === name);
     if (container === undefined) throw new HttpError(404, `container not found in pod: ${name}`);
     const instance = newestInstance(this.#options.parts.containerCache.pod(worker.uid), name);
-    const { tty = false, stdinOnce = false } = container;
-    return { verb, query: url.searchParams, worker, name, instance, tty, stdinOnce };
+    return { verb, query: url.searchParams, worker, name, instance, tty: container.tty ?? false };
   }
 
   async #route(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -256,15 +259,14 @@ export class KubeletServer {
       ? await health.answer(url.href)
       : await health.zPages?.answer({ path: pathname, accept: request.headers.accept, paths: debuggingPaths });
     if (page !== undefined) return send(response, page.status, page.contentType, page.body);
-    if (pathname === '/pods' || pathname === '/pods/') {
-      const items = manager.pods.map((pod) => ({ ...pod, apiVersion: 'v1', kind: 'Pod' }));
-      return send(
+    if (pathname === '/pods' || pathname === '/pods/')
+      return sendPods(
         response,
-        200,
-        'application/json',
-        JSON.stringify({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items }),
+        manager.pods.map((pod) => ({ ...pod, apiVersion: 'v1', kind: 'Pod' })),
       );
-    }
+    if (pathname === '/runningpods' || pathname === '/runningpods/')
+      return sendPods(response, runningPods(parts.containerCache));
+    if (pathname === '/logs' || pathname.startsWith('/logs/')) return this.#nodeLogs(request, response);
     if (pathname === '/images') {
       return send(response, 200, 'application/json', JSON.stringify(await listNodeImages(parts.patient)));
     }
@@ -276,6 +278,14 @@ export class KubeletServer {
       return sendPieces(response, body);
     }
     await this.#logs(request, response);
+  }
+
+  async #nodeLogs(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (!this.#options.configuration.enableSystemLogHandler) throw new HttpError(405, 'logs endpoint is disabled.');
+    const { containerCache: cache } = this.#options.parts;
+    const containerLogs = (): string[] =>
+      cache.podUids().flatMap((uid) => cache.pod(uid).containers.flatMap(({ logPath }) => logPath ?? []));
+    await serveNodeLogs({ dir: nodeLogsDir, containerLogs }, request, response);
   }
 
   async #logs(request: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -330,6 +340,15 @@ function whyNoLogs(worker: PodWorker, name: string, previous: boolean): string {
   const image = ['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName'].includes(reason);
   if (image) return `container "${name}" in pod "${pod}" is waiting to start: trying and failing to pull image`;
   return `container "${name}" in pod "${pod}" is waiting to start: ${reason === '' ? message : reason}`;
+}
+
+/** Returns the path of a request for the log. The query is left out, because commands of exec can contain passwords. */
+function pathOf({ url = '' }: IncomingMessage): string {
+  return url.slice(0, 1_024).split('?', 1)[0] ?? '';
+}
+
+function sendPods(response: ServerResponse, items: readonly Pod[]): void {
+  send(response, 200, 'application/json', JSON.stringify({ kind: 'PodList', apiVersion: 'v1', metadata: {}, items }));
 }
 
 function send(response: ServerResponse, code: number, contentType: string, body: string): void {

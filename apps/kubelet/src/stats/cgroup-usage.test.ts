@@ -29,6 +29,7 @@ test('in cgroup version 2, inactive files do not count as working set', async ()
     cpuNanoseconds: 1_500_000,
     memoryBytes: 1000,
     workingSetBytes: 700,
+    rssBytes: 500,
   });
 });
 
@@ -37,12 +38,13 @@ test('in cgroup version 1, inactive files do not count as working set', async ()
     'proc/7/cgroup': '4:memory:/docker/a\n2:cpu,cpuacct:/docker/a\n0::/',
     'sys/fs/cgroup/cpuacct/docker/a/cpuacct.usage': '1500000',
     'sys/fs/cgroup/memory/docker/a/memory.usage_in_bytes': '1000',
-    'sys/fs/cgroup/memory/docker/a/memory.stat': 'inactive_file 200\ntotal_inactive_file 300',
+    'sys/fs/cgroup/memory/docker/a/memory.stat': 'inactive_file 200\ntotal_inactive_file 300\ntotal_rss 400',
   });
   expect(readCgroupUsage({ pid: 7 }, root)).toEqual({
     cpuNanoseconds: 1_500_000,
     memoryBytes: 1000,
     workingSetBytes: 700,
+    rssBytes: 400,
   });
 });
 
@@ -55,19 +57,20 @@ test('only the root cgroup of a container has a limit', async () => {
     'sys/fs/cgroup/memory/memory.usage_in_bytes': '600',
     'sys/fs/cgroup/memory/memory.stat': 'total_inactive_file 100',
   });
-  expect(await readRootMemory(root)).toEqual({ limitBytes: 1000, memoryBytes: 600, workingSetBytes: 500 });
+  expect(await readRootMemory(root)).toEqual({ limitBytes: 1000, memoryBytes: 600, workingSetBytes: 500, rssBytes: 0 });
   await write({ 'sys/fs/cgroup/memory.max': 'max' });
   expect(await readRootMemory(root)).toBeUndefined();
   await write({
     'sys/fs/cgroup/memory.max': '2000',
     'sys/fs/cgroup/memory.current': '700',
-    'sys/fs/cgroup/memory.stat': 'inactive_file 0',
+    'sys/fs/cgroup/memory.stat': 'anon 600\ninactive_file 0',
     'proc/meminfo': 'MemTotal: 1000 kB\nMemFree: 900 kB',
   });
   expect(await readNodeMemory(root)).toEqual({
     totalBytes: 2000,
     usageBytes: 700,
     workingSetBytes: 700,
+    rssBytes: 600,
     availableBytes: 1300,
   });
 });

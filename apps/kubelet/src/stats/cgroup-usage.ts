@@ -6,12 +6,18 @@ export interface CgroupUsage {
   readonly memoryBytes: number;
   /** Memory usage without inactive page cache, which the kernel frees first. */
   readonly workingSetBytes: number;
+  /** Anonymous memory, which has no file behind it. */
+  readonly rssBytes: number;
 }
 
 /** The first process of a container. The kubelet creates a new object when the container has been started again. */
 export interface ContainerProcess {
   readonly pid: number;
 }
+
+/** Names of the values in the file memory.stat. */
+const v1Keys = { inactive: 'total_inactive_file', rss: 'total_rss' };
+const v2Keys = { inactive: 'inactive_file', rss: 'anon' };
 
 /** The cgroups of the measured containers. They do not change while a container runs. */
 const knownPaths = new WeakMap<ContainerProcess, ReadonlyMap<string, string>>();
@@ -54,21 +60,21 @@ export async function readRootMemory(
   root = '',
 ): Promise<(Omit<CgroupUsage, 'cpuNanoseconds'> & { readonly limitBytes: number }) | undefined> {
   const layouts = [
-    { limit: 'memory.max', usage: 'memory.current', stat: 'memory.stat', inactive: 'inactive_file' },
+    { limit: 'memory.max', usage: 'memory.current', stat: 'memory.stat', keys: v2Keys },
     {
       limit: 'memory/memory.limit_in_bytes',
       usage: 'memory/memory.usage_in_bytes',
       stat: 'memory/memory.stat',
-      inactive: 'total_inactive_file',
+      keys: v1Keys,
     },
   ];
-  for (const { limit, usage, stat, inactive } of layouts) {
+  for (const { limit, usage, stat, keys } of layouts) {
     try {
       const read = (file: string): Promise<string> => readFile(`${root}/sys/fs/cgroup/${file}`, 'utf8');
       const limitBytes = Number(await read(limit));
       // Without a limit, the value is "max" in cgroup v2, and a number larger than any memory in v1.
       if (!Number.isSafeInteger(limitBytes)) return undefined;
-      return { limitBytes, ...memoryOf(await read(usage), numberAfter(inactive, await read(stat))) };
+      return { limitBytes, ...memoryOf(await read(usage), await read(stat), keys) };
     } catch (error) {
       if (!isProcessGone(error)) throw error;
     }
@@ -106,22 +112,27 @@ function usageV2(dir: string): CgroupUsage {
     readFileSync(`${dir}/${file}`, 'utf8'),
   );
   const cpuNanoseconds = numberAfter('usage_usec', cpu) * 1000;
-  return { cpuNanoseconds, ...memoryOf(memory, numberAfter('inactive_file', stat)) };
+  return { cpuNanoseconds, ...memoryOf(memory, stat, v2Keys) };
 }
 
 function usageV1(groups: string, cpuPath: string, memoryPath: string): CgroupUsage {
   const dir = `${groups}/memory${memoryPath}`;
   const files = [`${groups}/cpuacct${cpuPath}/cpuacct.usage`, `${dir}/memory.usage_in_bytes`, `${dir}/memory.stat`];
   const [cpu, memory, stat] = files.map((file) => readFileSync(file, 'utf8'));
-  return { cpuNanoseconds: Number(cpu), ...memoryOf(memory, numberAfter('total_inactive_file', stat)) };
+  return { cpuNanoseconds: Number(cpu), ...memoryOf(memory, stat, v1Keys) };
 }
 
-function memoryOf(usage: string | undefined, inactiveFileBytes: number): Omit<CgroupUsage, 'cpuNanoseconds'> {
+function memoryOf(
+  usage: string | undefined,
+  stat: string | undefined,
+  keys: typeof v1Keys,
+): Omit<CgroupUsage, 'cpuNanoseconds'> {
   const memoryBytes = Number(usage);
-  return { memoryBytes, workingSetBytes: Math.max(0, memoryBytes - inactiveFileBytes) };
+  const workingSetBytes = Math.max(0, memoryBytes - numberAfter(keys.inactive, stat));
+  return { memoryBytes, workingSetBytes, rssBytes: numberAfter(keys.rss, stat) };
 }
 
 /** Returns the number after a name in a file with one name and number on each line. */
-function numberAfter(name: string, text: string | undefined): number {
+export function numberAfter(name: string, text: string | undefined): number {
   return Number(new RegExp(`^${name} (\\d+)$`, 'm').exec(text ?? '')?.[1] ?? 0);
 }

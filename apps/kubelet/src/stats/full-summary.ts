@@ -8,7 +8,7 @@ import { CpuRates } from './cpu-rates.ts';
 import { logBytes } from './disk-usage.ts';
 import { readFilesystem, type FilesystemUsage } from './filesystem.ts';
 import { readNetworkStats, type InterfaceStats } from './network-stats.ts';
-import { readCpuSeconds, readNodeMemory, readProcessCount } from './node-usage.ts';
+import { readCpuSeconds, readNodeMemory, readPageFaults, readProcessCount } from './node-usage.ts';
 import type {
   ContainerSummary,
   FsUsage,
@@ -52,8 +52,8 @@ export class SummaryReader {
 
   async #readNode(pods: readonly FullPodSummary[], measured: Measured): Promise<NodeSummary> {
     const { nowMs, time, nodeFs, imageFs } = measured;
-    const [memory, processes] = await Promise.all([readNodeMemory(), readProcessCount()]);
-    const { availableBytes, usageBytes, workingSetBytes } = memory;
+    const [memory, faults, processes] = await Promise.all([readNodeMemory(), readPageFaults(), readProcessCount()]);
+    const { availableBytes, usageBytes, workingSetBytes, rssBytes } = memory;
     const nanoseconds = Math.round(readCpuSeconds() * 1e9);
     const startTime = new Date(nowMs - uptime() * 1000).toISOString();
     const fs = fsUsage(imageFs, time);
@@ -69,7 +69,7 @@ export class SummaryReader {
         usageNanoCores: this.#rates.update(nodeId, nanoseconds, nowMs),
         usageCoreNanoSeconds: nanoseconds,
       },
-      memory: { time, availableBytes, usageBytes, workingSetBytes },
+      memory: { time, availableBytes, usageBytes, workingSetBytes, rssBytes, ...faults },
       network: networkUsage(readNetworkStats('self'), time),
       fs: fsUsage(nodeFs, time),
       runtime: { imageFs: fs, containerFs: fs },

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
-import { readRootMemory } from './cgroup-usage.ts';
+import { numberAfter, readRootMemory } from './cgroup-usage.ts';
 
 export interface NodeMemory {
   readonly totalBytes: number;
@@ -8,6 +8,8 @@ export interface NodeMemory {
   /** Memory usage without inactive page cache, which the kernel frees first. */
   readonly workingSetBytes: number;
   readonly availableBytes: number;
+  /** Anonymous memory, which has no file behind it. */
+  readonly rssBytes: number;
 }
 
 /** Parses /proc/meminfo. The values are computed as in upstream. */
@@ -17,7 +19,13 @@ export function parseMeminfo(text: string): NodeMemory {
   const totalBytes = bytes('MemTotal');
   const usageBytes = totalBytes - bytes('MemFree');
   const workingSetBytes = Math.max(usageBytes - bytes('Inactive\\(file\\)'), 0);
-  return { totalBytes, usageBytes, workingSetBytes, availableBytes: totalBytes - workingSetBytes };
+  return {
+    totalBytes,
+    usageBytes,
+    workingSetBytes,
+    availableBytes: totalBytes - workingSetBytes,
+    rssBytes: bytes('AnonPages'),
+  };
 }
 
 /**
@@ -28,13 +36,20 @@ export async function readNodeMemory(root = ''): Promise<NodeMemory> {
   const machine = parseMeminfo(await readFile(`${root}/proc/meminfo`, 'utf8'));
   const container = await readRootMemory(root);
   if (container === undefined || container.limitBytes >= machine.totalBytes) return machine;
-  const { limitBytes, memoryBytes, workingSetBytes } = container;
+  const { limitBytes, memoryBytes, workingSetBytes, rssBytes } = container;
   return {
     totalBytes: limitBytes,
     usageBytes: memoryBytes,
     workingSetBytes,
+    rssBytes,
     availableBytes: Math.max(Math.min(limitBytes - workingSetBytes, machine.availableBytes), 0),
   };
+}
+
+/** Returns the number of page faults on this host since its start. */
+export async function readPageFaults(): Promise<{ readonly pageFaults: number; readonly majorPageFaults: number }> {
+  const text = await readFile('/proc/vmstat', 'utf8');
+  return { pageFaults: numberAfter('pgfault', text), majorPageFaults: numberAfter('pgmajfault', text) };
 }
 
 /** Returns the number of processes and threads on this host, and the maximum. */

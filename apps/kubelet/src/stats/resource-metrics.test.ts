@@ -12,7 +12,7 @@ import type { ResourceSummary } from './summary.ts';
 const time = '2026-01-01T12:00:00.250Z';
 const usageOf = (seconds: number, mebibytes: number) => ({
   cpu: { time, usageCoreNanoSeconds: seconds * 1e9 },
-  memory: { time, usageBytes: 2 ** 30, workingSetBytes: mebibytes * 2 ** 20 },
+  memory: { time, usageBytes: 2 ** 30, workingSetBytes: mebibytes * 2 ** 20, rssBytes: 0 },
 });
 const startTime = '2026-01-01T11:00:00.500Z';
 

@@ -30,6 +30,7 @@ interface ResourceUsage {
     readonly usageBytes: number;
     /** Memory usage without inactive page cache, which the kernel frees first. */
     readonly workingSetBytes: number;
+    readonly rssBytes: number;
   };
 }
 
@@ -50,11 +51,11 @@ export async function readResourceSummary(parts: KubeletComponents, pods: readon
 }
 
 async function nodeSummary(nodeName: string, time: string): Promise<ResourceSummary['node']> {
-  const { availableBytes, usageBytes, workingSetBytes } = await readNodeMemory();
+  const { availableBytes, usageBytes, workingSetBytes, rssBytes } = await readNodeMemory();
   return {
     nodeName,
     cpu: { time, usageCoreNanoSeconds: Math.round(readCpuSeconds() * 1e9) },
-    memory: { time, availableBytes, usageBytes, workingSetBytes },
+    memory: { time, availableBytes, usageBytes, workingSetBytes, rssBytes },
   };
 }
 
@@ -63,7 +64,7 @@ function podSummary({ containerCache }: KubeletComponents, pod: Pod, time: strin
   const { name, namespace = '', uid = '' } = pod.metadata;
   const observed = containerCache.pod(uid);
   const containers: PodSummary['containers'][number][] = [];
-  const total = { cpuNanoseconds: 0, memoryBytes: 0, workingSetBytes: 0 };
+  const total = { cpuNanoseconds: 0, memoryBytes: 0, workingSetBytes: 0, rssBytes: 0 };
   for (const container of allContainers(pod)) {
     const instance = newestInstance(observed, container.name);
     const usage = instance?.state === 'running' ? readCgroupUsage(instance) : undefined;
@@ -71,6 +72,7 @@ function podSummary({ containerCache }: KubeletComponents, pod: Pod, time: strin
     total.cpuNanoseconds += usage.cpuNanoseconds;
     total.memoryBytes += usage.memoryBytes;
     total.workingSetBytes += usage.workingSetBytes;
+    total.rssBytes += usage.rssBytes;
     const startTime = new Date(instance.startedAtMs).toISOString();
     containers.push({ name: container.name, startTime, ...resourceUsage(usage, time) });
   }
@@ -81,9 +83,12 @@ function podSummary({ containerCache }: KubeletComponents, pod: Pod, time: strin
   };
 }
 
-function resourceUsage({ cpuNanoseconds, memoryBytes, workingSetBytes }: CgroupUsage, time: string): ResourceUsage {
+function resourceUsage(
+  { cpuNanoseconds, memoryBytes, workingSetBytes, rssBytes }: CgroupUsage,
+  time: string,
+): ResourceUsage {
   return {
     cpu: { time, usageCoreNanoSeconds: cpuNanoseconds },
-    memory: { time, usageBytes: memoryBytes, workingSetBytes },
+    memory: { time, usageBytes: memoryBytes, workingSetBytes, rssBytes },
   };
 }

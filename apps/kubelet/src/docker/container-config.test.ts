@@ -1,4 +1,5 @@
 import type { Container, Pod, PodSpec } from '@wherry/api';
+import type { ContainerInspectInfo } from 'dockerode';
 import { expect, test } from 'vitest';
 import {
   createContainerConfig,
@@ -7,6 +8,7 @@ import {
   type NodeContainerSettings,
 } from './container-config.ts';
 import type { EngineFeatures } from './engine-features.ts';
+import { parseInspection } from './inspected-container.ts';
 
 const owner = { home: '/h', node: 'n' };
 const engine: EngineFeatures = {
@@ -195,4 +197,28 @@ test('sysctls are set in the sandbox, under names with dots', () => {
   ];
   const config = createSandboxConfig(owner, podOf({ securityContext: { sysctls } }), 0, 'pause', 'p');
   expect(config.HostConfig?.Sysctls).toEqual({ 'net.ipv4.tcp_syncookies': '0', 'kernel.shm_rmid_forced': '1' });
+});
+
+test('an AppArmor profile of the type Localhost cannot turn AppArmor off', () => {
+  const securityContext = { appArmorProfile: { type: 'Localhost', localhostProfile: 'unconfined' } };
+  expect(() => configOf({ securityContext })).toThrow('apparmor profile not found unconfined');
+});
+
+test('a variable with a nul byte is refused without its value', () => {
+  expect(() => configOf({}, {}, { env: new Map([['KEY', 'hunter2\0']]) })).toThrow(
+    /^invalid environment variable "KEY": the value contains a nul byte$/,
+  );
+});
+
+test.each([
+  ['the command', { command: ['$(X)'] }, undefined, 'exec: "$(X)": no such file or directory'],
+  ['the first argument', { args: ['/bin/$(X)'] }, undefined, 'exec: "/bin/$(X)": no such file or directory'],
+  ['an argument of an entrypoint', { args: ['$(X)'] }, ['/y'], 'exec: "y": stat y: no such file or directory: unknown'],
+])('the start error names a program without values of variables, if a variable is in %s', (_, fields, ofImage, end) => {
+  const { Labels, Entrypoint = ofImage } = configOf(fields);
+  const State = { Error: 'runc create failed: exec: "y": stat y: no such file or directory: unknown' };
+  const info = { State, Config: { Labels, Entrypoint }, HostConfig: {} } as ContainerInspectInfo;
+  expect(parseInspection(info, '', undefined)).toMatchObject({
+    container: { startError: `runc create failed: ${end}` },
+  });
 });

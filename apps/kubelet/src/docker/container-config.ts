@@ -1,5 +1,6 @@
 import type { Container, Pod } from '@wherry/api';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
+import { EnvError } from '../env/container-env.ts';
 import { expandVariables, processBudget } from '../env/expand.ts';
 import { specHash } from '../pod/pod-properties.ts';
 import { sysctlName } from '../pod/sysctls.ts';
@@ -8,6 +9,7 @@ import { dockerName, containerLabels, podLabels, type ContainerOwner } from './l
 import { createMountSettings, type BindMount } from './mount-settings.ts';
 import { oomScore, createResourceSettings } from './resource-settings.ts';
 import { securityOptions } from './security-options.ts';
+import { programLabels } from './start-error-message.ts';
 
 export type { BindMount } from './mount-settings.ts';
 
@@ -111,7 +113,7 @@ export function createContainerConfig(input: ContainerInput): ContainerCreateOpt
     ...optional('Cmd', expandAll(container.args)),
     ...optional('WorkingDir', container.workingDir),
     ...optional('User', input.user),
-    Env: [...env].map(([name, value]) => `${name}=${value}`),
+    Env: [...env].map(formatVariable),
     Tty: container.tty ?? false,
     OpenStdin: container.stdin ?? false,
     StdinOnce: container.stdinOnce ?? false,
@@ -127,6 +129,7 @@ export function createContainerConfig(input: ContainerInput): ContainerCreateOpt
       ...optional(containerLabels.round, input.round?.toString()),
       [containerLabels.hash]: specHash(container),
       [containerLabels.image]: container.image ?? '',
+      ...programLabels(container, env),
       [containerLabels.messageFile]: input.messageFile,
       [containerLabels.messagePolicy]: container.terminationMessagePolicy ?? 'File',
     },
@@ -165,6 +168,12 @@ function hostConfig(input: ContainerInput): HostConfig {
     ...placementSettings(input.placement),
     ...createResourceSettings(pod, container),
   };
+}
+
+/** @throws {EnvError} for a value that the runtime would refuse with a message that quotes it */
+function formatVariable([name, value]: readonly [string, string]): string {
+  if (value.includes('\0')) throw new EnvError(`invalid environment variable "${name}": the value contains a nul byte`);
+  return `${name}=${value}`;
 }
 
 function placementSettings({ runtime, cgroupParent }: SandboxPlacement): HostConfig {

@@ -14,7 +14,13 @@ export function createDockerClient(endpoint: string, timeoutMs?: number): Docker
   // through them, and the next engine would have to stop these again. An Agent without keep-alive is no alternative:
   // for each call, the library formats it with all its sockets for a debug message.
   const headers = { Connection: 'close' };
-  return new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
+  const client = new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
+  // The library would repeat all settings of a new container in the URL, which Docker and proxies write to their logs.
+  // The environment variables contain values of Secrets.
+  const create = client.createContainer.bind(client) as (options: object) => Promise<Docker.Container>;
+  client.createContainer = ({ name, ...settings }: Docker.ContainerCreateOptions) =>
+    create({ _query: name === undefined ? {} : { name }, _body: settings });
+  return client;
 }
 
 /**

@@ -2,6 +2,7 @@ import type { LinuxContainerUser } from '@wherry/api';
 import type { ContainerInspectInfo } from 'dockerode';
 import type { ObservedContainer, ResourceSettings } from '../pod/observed-pod.ts';
 import { containerLabels } from './labels.ts';
+import { startErrorMessage } from './start-error-message.ts';
 
 /**
  * The state in Docker of a container that this kubelet created: the sandbox of a pod, or one of its containers. The
@@ -54,7 +55,7 @@ export function parseInspection(
     const sandbox = { id: info.Id, attempt, running, pid: state.Pid, createdAtMs, hostNetwork };
     return { kind: 'sandbox', podUid, sandbox, labels: found };
   }
-  const startError = (state as { Error?: string }).Error ?? '';
+  const startError = startErrorMessage(info);
   const startedAtMs = timeMs(state.StartedAt);
   const neverStarted = startedAtMs === 0 && startError === '';
   const container: ObservedContainer = {

@@ -19,6 +19,8 @@ export const containerLabels = {
   grace: 'annotation.io.kubernetes.pod.terminationGracePeriod',
   image: 'io.wherry.container.image',
   round: 'io.wherry.container.round',
+  firstOfCommand: 'io.wherry.container.first-of-command',
+  firstOfArgs: 'io.wherry.container.first-of-args',
   messageFile: 'io.wherry.container.termination-file',
   messagePolicy: 'annotation.io.kubernetes.container.terminationMessagePolicy',
 } as const;

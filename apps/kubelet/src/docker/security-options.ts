@@ -31,7 +31,7 @@ export function securityOptions(
   else if (seccomp !== 'RuntimeDefault') options.push('seccomp=unconfined');
   const profile = appArmorProfile(pod, container);
   if (profile?.type === 'Unconfined' && appArmor) options.push('apparmor=unconfined');
-  if (profile?.type === 'Localhost') options.push(`apparmor=${profile.localhostProfile}`);
+  if (profile?.type === 'Localhost') options.push(localAppArmorOption(profile.localhostProfile ?? ''));
   const labels = container.securityContext?.seLinuxOptions ?? pod.spec.securityContext?.seLinuxOptions ?? {};
   for (const name of ['user', 'role', 'type', 'level'] as const) {
     if (labels[name]) options.push(`label=${name}:${labels[name]}`);
@@ -46,6 +46,15 @@ export function requiresAppArmor(pod: Pod): boolean {
     const type = appArmorProfile(pod, container)?.type;
     return type !== undefined && type !== 'Unconfined';
   });
+}
+
+/**
+ * @throws {Error} for the name `unconfined`. No profile has this name, but Docker and the kernel would turn AppArmor
+ * off, which Pod Security admission does not expect of the type Localhost.
+ */
+function localAppArmorOption(name: string): string {
+  if (name.split(/[\s\0:&/]/).includes('unconfined')) throw new Error(`apparmor profile not found ${name}`);
+  return `apparmor=${name}`;
 }
 
 function seccompProfile(pod: Pod, container: Container) {

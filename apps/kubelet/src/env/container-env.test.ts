@@ -103,3 +103,8 @@ test.each<[string, Partial<Container>]>([
 ])('variables that %s are rejected when no process could have them', (_, container) => {
   expect(() => env(container)).toThrow('the environment variables of the container exceed 6 MiB');
 });
+
+test('a key with the name of a property of JavaScript objects is missing like any other', () => {
+  const valueFrom = { secretKeyRef: { name: 'sec', key: 'constructor' } };
+  expect(() => env({ env: [{ name: 'A', valueFrom }] })).toThrow("couldn't find key constructor in Secret default/sec");
+});

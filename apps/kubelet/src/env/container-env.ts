@@ -111,7 +111,7 @@ function valueFrom(
     const { name = '', key, optional } = source.configMapKeyRef;
     const found = objects.configMap(name);
     if (found === undefined && !optional) throw new EnvError(`configmap "${name}" not found`);
-    const value = found?.data?.[key];
+    const value = valueOf(found, key);
     if (value === undefined && !optional) throw new EnvError(missingKey(key, 'ConfigMap', pod, name));
     return value;
   }
@@ -119,7 +119,7 @@ function valueFrom(
     const { name = '', key, optional } = source.secretKeyRef;
     const found = objects.secret(name);
     if (found === undefined && !optional) throw new EnvError(`secret "${name}" not found`);
-    const value = found?.data?.[key];
+    const value = valueOf(found, key);
     if (value === undefined && !optional) throw new EnvError(missingKey(key, 'Secret', pod, name));
     return value === undefined ? undefined : decode(value);
   }
@@ -138,6 +138,11 @@ function fileValue({ volumeName, path, key, optional }: FileKeySelector, objects
   if (value) return value;
   if (optional) return undefined;
   throw new EnvError(`environment variable key "${key}" not found in file "${path}"`);
+}
+
+/** Returns the value of a key. Names such as `constructor` are ordinary keys. */
+function valueOf(object: ConfigMap | Secret | undefined, key: string): string | undefined {
+  return Object.hasOwn(object?.data ?? {}, key) ? object?.data?.[key] : undefined;
 }
 
 function missingKey(key: string, kind: string, pod: Pod, name: string): string {

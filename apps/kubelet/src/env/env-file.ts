@@ -1,6 +1,7 @@
 import { constants } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import type { Container } from '@wherry/api';
+import { pathOnly } from '../volumes/open-flags.ts';
 import { processBudget } from './expand.ts';
 
 export interface EnvFile {
@@ -14,8 +15,6 @@ export type EnvFileLookup = (volumeName: string, path: string) => EnvFile | unde
 
 const maxFileBytes = 1 << 20;
 const maxPathLength = 4096;
-/** The flag O_PATH of Linux, which opens a path only as a reference, without access to the content. */
-const pathOnly = 0o10000000;
 
 /**
  * Reads the files that the environment variables of a container refer to (fileKeyRef).

@@ -139,3 +139,10 @@ test('/etc/hosts has the pod’s full name before the short one, and its aliases
   expect(createHostsFile(pod, '10.244.0.5', namesOf({}))).toMatch(/\n10\.244\.0\.5\tp\n$/);
   expect(createHostNetworkHostsFile(withAliases, '127.0.0.1 localhost\n')).toContain('localhost\n\n# Entries added');
 });
+
+test('a DNS option cannot add lines to resolv.conf', () => {
+  const options = [{ name: 'edns0\nnameserver 192.0.2.1' }, { name: 'timeout', value: '1\nsearch evil' }];
+  const { text, warnings } = resolverOf({ dnsConfig: { options } });
+  expect(text).toBe(ofCluster);
+  expect(warnings.map(({ reason }) => reason)).toEqual(['DNSConfigForming', 'DNSConfigForming']);
+});

@@ -40,7 +40,10 @@ export function createPodResolvConf(pod: Pod, input: PodDnsInput): PodResolvConf
   const warn = (message: string): number => warnings.push({ reason: 'DNSConfigForming', message });
   const nameservers = fitNameservers(unique([...base.nameservers, ...(config?.nameservers ?? [])]), warn);
   const searches = fitSearches(unique([...base.searches, ...(config?.searches ?? [])]), warn);
-  const options = config === undefined ? base.options : mergeOptions(base.options, config.options ?? []);
+  const options =
+    config === undefined
+      ? base.options
+      : mergeOptions(base.options, config.options ?? []).filter((option) => isOneLine(option, warn));
   const lines = [
     ...(searches.length > 0 ? [`search ${searches.join(' ')}`] : []),
     ...nameservers.map((server) => `nameserver ${server}`),
@@ -94,6 +97,13 @@ function fitSearches(searches: readonly string[], warn: (message: string) => voi
     );
   }
   return kept;
+}
+
+/** The API accepts any text in an option. A line break would add other settings to the file. */
+function isOneLine(option: string, warn: (message: string) => void): boolean {
+  if (!/[\0\n\r]/.test(option)) return true;
+  warn(`DNS option ${JSON.stringify(option.slice(0, 100))} has been omitted, because it is not a single line`);
+  return false;
 }
 
 /** Merges the options of resolv.conf. Options in the pod's dnsConfig replace options with the same name. */

@@ -53,3 +53,15 @@ test("the jumps come last, so that the host's rules can refuse traffic of pods",
   const { filter } = podNetworkRules('10.244.1.0/24', '10.244.0.0/16', 'vxlan', []);
   expect(filter?.jumps.map(({ chain, place }) => `${chain} ${place}`)).toEqual(['FORWARD last']);
 });
+
+test.each(['example.com', '::1', '10.0.0.1,0.0.0.0', '1.2.3.4 -j ACCEPT'])(
+  'the hostIP %j reaches no rule',
+  (hostIp) => {
+    const port = { protocol: 'tcp', hostPort: 8080, containerPort: 80, address: '10.244.1.7' } as const;
+    const ports = [hostIp, '192.0.2.1'].map((ip) => ({ ...port, hostIp: ip }));
+    const { nat } = podNetworkRules('10.244.1.0/24', '10.244.0.0/16', 'none', ports);
+    expect(nat?.chains.find(({ name }) => name === 'WHERRY-HOSTPORTS')?.rules.map(renderRule)).toEqual([
+      '-d 192.0.2.1/32 -p tcp -m tcp --dport 8080 -j DNAT --to-destination 10.244.1.7:80',
+    ]);
+  },
+);

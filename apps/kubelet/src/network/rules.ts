@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import {
   accept,
   diff,
@@ -112,7 +113,7 @@ export function podNetworkRules(
               : []),
           ],
         },
-        { name: 'WHERRY-HOSTPORTS', rules: ports.map(hostPortRule) },
+        { name: 'WHERRY-HOSTPORTS', rules: ports.filter(isIPv4Port).map(hostPortRule) },
       ],
       jumps: [
         ...(['PREROUTING', 'OUTPUT'] as const).map((chain) => ({
@@ -128,6 +129,14 @@ export function podNetworkRules(
       ],
     },
   };
+}
+
+/**
+ * The API accepts any text as a hostIP. As in upstream, a port with an IPv6 address or another text is not opened. One
+ * such rule would make iptables refuse the rules of all pods.
+ */
+function isIPv4Port({ hostIp }: PortMapping): boolean {
+  return hostIp === undefined || isIPv4(hostIp);
 }
 
 function hostPortRule({ protocol: name, hostPort, hostIp, containerPort, address }: PortMapping): Rule {

@@ -3,6 +3,9 @@ import { quantityValue } from '@wherry/apimachinery';
 import type { Volume } from '@wherry/api';
 import { mountTmpfs } from './mounts.ts';
 
+const setGid = 0o2000;
+const sticky = 0o1000;
+
 /**
  * Creates the directory of an emptyDir volume if it does not exist. Every user can write to it. If the pod has an
  * fsGroup, new files belong to that group.
@@ -16,5 +19,6 @@ export async function prepareEmptyDir(
   const isMounted = medium === 'Memory' && (await mountTmpfs(dir, quantityValue(sizeLimit ?? '0')));
   if (!isNew && !isMounted) return;
   if (group !== undefined) await chown(dir, 0, group);
-  await chmod(dir, group === undefined ? 0o777 : 0o2777);
+  // As in upstream, a volume in memory keeps the sticky bit of a new tmpfs.
+  await chmod(dir, 0o777 | (group === undefined ? 0 : setGid) | (medium === 'Memory' ? sticky : 0));
 }

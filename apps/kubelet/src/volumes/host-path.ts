@@ -19,6 +19,16 @@ export async function prepareHostPath(path: string, type: string | undefined): P
   if (expected !== undefined) throw new VolumeError(`hostPath type check failed: ${path} is not ${expected}`);
 }
 
+/**
+ * Creates the directory of a hostPath without a type if nothing has this path, as upstream's container runtimes do. Call
+ * this only before a container starts: the path of a running pod can be a socket that is missing for a moment.
+ */
+export async function createMissingHostPath(path: string): Promise<void> {
+  await mkdir(path, { recursive: true, mode: 0o755 }).catch((error: NodeJS.ErrnoException) => {
+    if (error.code !== 'EEXIST') throw error;
+  });
+}
+
 type Found = Awaited<ReturnType<typeof stat>> | undefined;
 
 function expectedType(type: string, found: Found): string | undefined {

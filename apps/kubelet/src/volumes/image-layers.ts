@@ -1,7 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { runProgram } from '../network/run-program.ts';
-import { isMounted } from './mounts.ts';
+import { isMounted, mount } from './mounts.ts';
 
 /**
  * Returns the directories of an image's layers, highest layer first. Returns undefined if Docker does not use its
@@ -29,5 +28,5 @@ export async function mountLayers(dir: string, layers: readonly string[]): Promi
   const root = dirname(dirname(first));
   const lower = await Promise.all(layers.map(async (layer) => readFile(join(dirname(layer), 'link'), 'utf8')));
   const options = `ro,lowerdir=${[empty, ...lower.map((link) => `l/${link.trim()}`)].join(':')}`;
-  await runProgram('env', ['-C', root, 'mount', '-t', 'overlay', '-o', options, 'overlay', dir]);
+  await mount({ flags: ['-t', 'overlay', '-o', options], source: 'overlay', dir, relativeTo: root });
 }

@@ -21,11 +21,13 @@ async function replaceMount(script: string): Promise<void> {
   await chmod(join(dir, 'mount'), 0o755);
 }
 
-test('a share is mounted with the options of its volume', async () => {
+test('mount gets the options of the volume, and its success counts only if something is mounted', async () => {
   await replaceMount(`echo "$@" > ${dir}/arguments`);
   const share = { server: 'fd00::1', path: '/data', readOnly: true };
-  expect(await mountNfs(share, join(dir, 'v'), ['vers=4.1', 'hard'])).toBe(join(dir, 'v'));
-  expect(await readFile(join(dir, 'arguments'), 'utf8')).toBe(`-t nfs -o ro,vers=4.1,hard [fd00::1]:/data ${dir}/v\n`);
+  await expect(mountNfs(share, join(dir, 'v'), ['vers=4.1', 'hard'])).rejects.toThrow('nothing is mounted at');
+  expect(await readFile(join(dir, 'arguments'), 'utf8')).toBe(
+    `-t nfs -o ro,vers=4.1,hard -- [fd00::1]:/data ${dir}/v\n`,
+  );
 });
 
 test("a failure has upstream's message and leaves no directory", async () => {
@@ -36,3 +38,12 @@ test("a failure has upstream's message and leaves no directory", async () => {
   );
   expect(await readdir(dir)).toEqual(['mount']);
 });
+
+test.each(['-V', '--bind', '-osuid', '/etc', 'LABEL=root', 'a b', 'a,b', 'a\n', '[-V]', 'files:/other', ''])(
+  'the server %j does not reach the program mount',
+  async (server) => {
+    await replaceMount(`echo "$@" > ${dir}/arguments`);
+    await expect(mountNfs({ server, path: '/data' }, join(dir, 'v'), [])).rejects.toThrow('host name or an IP address');
+    expect(await readdir(dir)).toEqual(['mount']);
+  },
+);

@@ -1,7 +1,8 @@
 import { mkdir, rmdir } from 'node:fs/promises';
+import { isIPv6 } from 'node:net';
 import type { Volume } from '@wherry/api';
-import { ProgramError, runProgram } from '../network/run-program.ts';
-import { isMounted } from './mounts.ts';
+import { ProgramError } from '../network/run-program.ts';
+import { isMounted, mount } from './mounts.ts';
 import { VolumeError } from './volume-files.ts';
 
 /**
@@ -20,20 +21,30 @@ export async function mountNfs(
   dir: string,
   mountOptions: readonly string[],
 ): Promise<string> {
+  const source = `${hostOf(server)}:${path}`;
   await mkdir(dir, { recursive: true, mode: 0o750 });
   if (await isMounted(dir)) return dir;
   const options = [...(readOnly === true ? ['ro'] : []), ...mountOptions];
-  // mount requires brackets around IPv6 addresses.
-  const host = server.includes(':') && !server.startsWith('[') ? `[${server}]` : server;
-  const args = ['-t', 'nfs', ...(options.length === 0 ? [] : ['-o', options.join(',')]), `${host}:${path}`, dir];
+  const flags = ['-t', 'nfs', ...(options.length === 0 ? [] : ['-o', options.join(',')])];
   try {
-    await runProgram('mount', args, '', timeoutMs);
+    await mount({ flags, source, dir, timeoutMs });
   } catch (error) {
     await rmdir(dir);
     if (!(error instanceof ProgramError)) throw error;
     const status = error.exitCode === null ? 'signal: killed' : `exit status ${error.exitCode}`;
-    const command = `Mounting command: mount\nMounting arguments: ${args.join(' ')}`;
+    const command = `Mounting command: mount\nMounting arguments: ${[...flags, source, dir].join(' ')}`;
     throw new VolumeError(`mount failed: ${status}\n${command}\nOutput: ${error.errorOutput}\n`, { cause: error });
   }
   return dir;
+}
+
+/**
+ * Returns the server in the form that mount requires, with brackets around an IPv6 address.
+ * @throws {VolumeError} unless the server is a host name or an IP address; the API accepts any text
+ */
+function hostOf(server: string): string {
+  const address = server.replace(/^\[(.*)\]$/s, '$1');
+  if (isIPv6(address)) return `[${address}]`;
+  if (/^\w[\w.-]*$/.test(server)) return server;
+  throw new VolumeError(`the NFS server must be a host name or an IP address: ${JSON.stringify(server)}`);
 }

@@ -13,12 +13,9 @@ import {
   type FileHandle,
 } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { runProgram } from '../network/run-program.ts';
-import { isMounted } from './mounts.ts';
+import { isMounted, mount, unmount } from './mounts.ts';
+import { pathOnly } from './open-flags.ts';
 import { VolumeError } from './volume-files.ts';
-
-/** The flag O_PATH of Linux, which opens a path only as a reference, without access to the content. */
-const pathOnly = 0o10000000;
 
 export interface SubPathOptions {
   /** Whether to create missing directories. They get the mode and the group of the volume's root directory. */
@@ -37,9 +34,7 @@ export async function bindSubPath(
   mountPoint: string,
   { create }: SubPathOptions = { create: true },
 ): Promise<string> {
-  if (subPath.startsWith('/') || subPath.split('/').includes('..')) {
-    throw new VolumeError(`subPath must be a relative path within the volume: ${subPath}`);
-  }
+  checkSubPath(subPath);
   const root = await realpath(volume);
   const inside = await resolveInside(root, subPath);
   await using handle = await openWithoutLinks(root, inside, create);
@@ -48,11 +43,22 @@ export async function bindSubPath(
     const bound = await stat(mountPoint);
     if (bound.dev === target.dev && bound.ino === target.ino) return mountPoint;
     // The file was replaced since the container last started, for example by a new version of a ConfigMap.
-    await runProgram('umount', [mountPoint]);
+    await unmount(mountPoint);
   }
   await prepareMountPoint(mountPoint, target.isDirectory());
-  await runProgram('mount', ['--no-canonicalize', '--bind', `/proc/${process.pid}/fd/${handle.fd}`, mountPoint]);
+  await mount({
+    flags: ['--no-canonicalize', '--bind'],
+    source: `/proc/${process.pid}/fd/${handle.fd}`,
+    dir: mountPoint,
+  });
   return mountPoint;
+}
+
+/** @throws {VolumeError} if the path is absolute or contains `..` */
+export function checkSubPath(subPath: string): void {
+  if (subPath.startsWith('/') || subPath.split('/').includes('..')) {
+    throw new VolumeError(`subPath must be a relative path within the volume: ${subPath}`);
+  }
 }
 
 /** Creates the directory or the empty file on which the subPath is mounted. */

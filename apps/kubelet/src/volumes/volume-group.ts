@@ -1,12 +1,15 @@
-import { chmod, lchown, lstat, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { constants } from 'node:fs';
+import { chmod, chown, lstat, open, readdir, type FileHandle } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
+import { pathOnly } from './open-flags.ts';
 
 type GroupPolicy = NonNullable<Pod['spec']['securityContext']>['fsGroupChangePolicy'];
 
 const setGid = 0o2000;
 const groupAccess = 0o660;
 const folderAccess = setGid | groupAccess | 0o110;
+/** Each level keeps a file open. No path that fits into PATH_MAX has more levels. */
+const maxDepth = 2_048;
 
 /**
  * Sets the group of a volume and all its files to the pod's fsGroup, and lets the group read and write them. With the
@@ -18,20 +21,24 @@ export async function setVolumeGroup(root: string, group: number, policy: GroupP
     const { gid, mode } = await lstat(root);
     if (gid === group && (mode & folderAccess) === folderAccess) return;
   }
-  const folders = [root];
-  for (let folder = folders.pop(); folder !== undefined; folder = folders.pop()) {
-    for (const entry of await ifPresent(readdir(folder, { withFileTypes: true }), [])) {
-      const path = join(folder, entry.name);
-      if (entry.isDirectory()) folders.push(path);
-      else await ifPresent(setGroup(path, group), undefined);
-    }
-    await ifPresent(setGroup(folder, group), undefined);
-  }
+  await using handle = await open(root, pathOnly);
+  await setGroupOfTree(handle, group, 0);
 }
 
-async function setGroup(path: string, group: number): Promise<void> {
-  const found = await lstat(path);
-  if (found.gid !== group) await lchown(path, found.uid, group);
+/**
+ * Changes a file, or a directory with its content. Another pod that uses the volume could replace a part of a path with
+ * a symbolic link to files of the host. So each entry is opened without following links, and changed through its handle.
+ */
+async function setGroupOfTree(handle: FileHandle, group: number, depth: number): Promise<void> {
+  if (depth > maxDepth) throw new Error(`the volume has more than ${maxDepth} levels of directories`);
+  const path = `/proc/self/fd/${handle.fd}`;
+  const found = await handle.stat();
+  for (const name of found.isDirectory() ? await ifPresent(readdir(path), []) : []) {
+    await using entry = await ifPresent(open(`${path}/${name}`, pathOnly | constants.O_NOFOLLOW), undefined);
+    if (entry !== undefined) await setGroupOfTree(entry, group, depth + 1);
+  }
+  // For the handle of a symbolic link, this changes the link itself.
+  if (found.gid !== group) await chown(path, found.uid, group);
   if (found.isSymbolicLink()) return;
   const mode = found.mode & 0o7777;
   const wanted = mode | (found.isDirectory() ? folderAccess : groupAccess);

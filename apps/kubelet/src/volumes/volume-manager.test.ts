@@ -1,12 +1,14 @@
-import { lstat, mkdir, mkdtemp, readdir, readFile, readlink, rm, symlink } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { lstat, mkdir, mkdtemp, readdir, readFile, readlink, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Pod } from '@wherry/api';
+import { inspect } from 'node:util';
+import { localPath, volumeAnnotations, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { isSafeVolumePath, writeVolumeFiles } from './atomic-writer.ts';
 import { prepareHostPath } from './host-path.ts';
 import { overlayLayers } from './image-layers.ts';
-import { parseMounts } from './mounts.ts';
+import { mountsBelow, parseMounts } from './mounts.ts';
 import { VolumeError, createVolumeFiles } from './volume-files.ts';
 import { VolumeManager } from './volume-manager.ts';
 
@@ -158,4 +160,64 @@ test('an engine without overlay2 mounts the image of a volume itself', async () 
   const images = new Map([['v', { id: 'sha256:1', path: undefined }]]);
   const mounts = await new VolumeManager(dir).mounts(pod, container, new Map(), new Map(), images);
   expect(mounts).toEqual([{ source: 'sha256:1', imageSubPath: 'bin', target: '/v', readOnly: true }]);
+});
+
+/** Sets up one volume. The returned function prepares the mounts of a container. */
+async function setUp(source: Omit<Volume, 'name'>, found?: PersistentVolume): Promise<() => Promise<unknown>> {
+  const container = { name: 'c', volumeMounts: [{ name: 'v', mountPath: '/v' }] };
+  const withVolume = { ...pod, spec: { containers: [container], volumes: [{ name: 'v', ...source }] } };
+  const manager = new VolumeManager(join(dir, 'kubelet'));
+  const paths = await manager.setUp(withVolume, { ...objects, persistentVolume: () => found! }, context);
+  return () => manager.mounts(withVolume, container, paths, new Map(), new Map());
+}
+
+test('a missing hostPath without a type is created when a container mounts it', async () => {
+  const path = join(dir, 'not/there');
+  const mount = await setUp({ hostPath: { path, type: '' } });
+  expect(existsSync(path)).toBe(false);
+  await mount();
+  expect((await lstat(path)).mode).toBe(0o40755);
+});
+
+test('a hostPath without a type can be a file', async () => {
+  await writeFile(join(dir, 'file'), 'text');
+  const mount = await setUp({ hostPath: { path: join(dir, 'file') } });
+  await mount();
+  expect(await readFile(join(dir, 'file'), 'utf8')).toBe('text');
+});
+
+test.each([
+  ['is created', {}, true],
+  [
+    'is not created again if a provisioner made it',
+    { [volumeAnnotations.provisionedBy]: localPath.provisioner },
+    false,
+  ],
+])('the missing hostPath of a PersistentVolume without a type %s', async (_, annotations, isCreated) => {
+  const path = join(dir, 'data');
+  await mkdir(path);
+  const found = { metadata: { name: 'data', annotations }, spec: { hostPath: { path } } };
+  const mount = await setUp({ persistentVolumeClaim: { claimName: 'data' } }, found);
+  await rm(path, { recursive: true });
+  await mount();
+  expect(existsSync(path)).toBe(isCreated);
+});
+
+test.each([
+  ['leads out of the volume', '../hunter2'],
+  ['is below a file', 'file/hunter2'],
+  ['is too long', 'hunter2'.repeat(100)],
+])('the error for a subPathExpr that %s does not contain the value of the variable', async (_, value) => {
+  await writeFile(join(dir, 'file'), '');
+  const container = { name: 'c', volumeMounts: [{ name: 'v', mountPath: '/v', subPathExpr: '$(PASSWORD)' }] };
+  const env = new Map([['PASSWORD', value]]);
+  const mounts = new VolumeManager(dir).mounts(pod, container, new Map([['v', dir]]), env, new Map());
+  const error: unknown = await mounts.catch((thrown: unknown) => thrown);
+  expect(inspect(error)).toContain('failed to prepare subPath');
+  expect(inspect(error)).not.toContain('hunter2');
+});
+
+test('mounts are found below a path that contains a symbolic link', async () => {
+  await symlink('/', join(dir, 'link'));
+  expect(await mountsBelow(join(dir, 'link/proc'))).toContain(join(dir, 'link/proc'));
 });

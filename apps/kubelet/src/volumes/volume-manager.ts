@@ -1,7 +1,15 @@
 import { existsSync } from 'node:fs';
 import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { volumeClaimNameOf, type Container, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
+import {
+  volumeAnnotations,
+  volumeClaimNameOf,
+  type Container,
+  type PersistentVolume,
+  type Pod,
+  type Volume,
+  type VolumeMount,
+} from '@wherry/api';
 import type { BindMount } from '../docker/container-config.ts';
 import { expandVariables, findMissingVariables, processBudget } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
@@ -9,14 +17,14 @@ import type { SizeBudget } from '../size-budget.ts';
 import { writeVolumeFiles } from './atomic-writer.ts';
 import type { PersistentVolumeLookup } from './claim-resolver.ts';
 import { prepareEmptyDir } from './empty-dir.ts';
-import { prepareHostPath } from './host-path.ts';
+import { createMissingHostPath, prepareHostPath } from './host-path.ts';
 import { mountLayers } from './image-layers.ts';
 import { mountsBelow, mountTmpfs, unmount } from './mounts.ts';
 import { mountNfs } from './nfs.ts';
 import { VolumeError, createVolumeFiles, volumeFilesBudget, type VolumeObjects } from './volume-files.ts';
 import { preparePersistentVolume } from './persistent-volume.ts';
 import { PodPaths } from './pod-paths.ts';
-import { bindSubPath } from './sub-path.ts';
+import { bindSubPath, checkSubPath } from './sub-path.ts';
 import { setVolumeGroup } from './volume-group.ts';
 import { VolumeRecords } from './volume-records.ts';
 
@@ -49,6 +57,8 @@ export class VolumeManager {
   readonly #mounted: VolumeObserver;
   /** Paths of the volumes of each pod, by uid and by name of the volume. */
   readonly #paths = new Map<string, ReadonlyMap<string, string>>();
+  /** Names of the volumes of each pod that are a hostPath without a type, by uid. */
+  readonly #untyped = new Map<string, ReadonlySet<string>>();
 
   /** @param mounted called after each attempt to set up a volume */
   constructor(rootDir: string, mounted: VolumeObserver = () => undefined) {
@@ -93,6 +103,8 @@ export class VolumeManager {
       }),
     );
     this.#paths.set(pod.metadata.uid ?? '', paths);
+    const untyped = (pod.spec.volumes ?? []).filter((volume) => isUntypedHostPath(pod, volume, objects));
+    this.#untyped.set(pod.metadata.uid ?? '', new Set(untyped.map(({ name }) => name)));
     return paths;
   }
 
@@ -178,15 +190,21 @@ export class VolumeManager {
       const subPath = mount.subPathExpr === undefined ? mount.subPath : expandPath(mount.subPathExpr, env, budget);
       const image = images.get(mount.name);
       if (image !== undefined && image.path === undefined) {
+        try {
+          checkSubPath(subPath ?? '');
+        } catch (error) {
+          throw subPathError(error, mount, container.name);
+        }
         mounts.push({ source: image.id, imageSubPath: subPath ?? '', target: mount.mountPath, readOnly: true });
         continue;
       }
       const volume = image?.path ?? paths.get(mount.name);
       if (volume === undefined) throw new VolumeError(`no volume named ${mount.name}`);
+      if (!subPath && this.#untyped.get(pod.metadata.uid ?? '')?.has(mount.name)) await createMissingHostPath(volume);
       const mountPoint = `${this.dirs(pod).root}/volume-subpaths/${mount.name}/${container.name}/${index}`;
       const source = subPath
         ? await bindSubPath(volume, subPath, mountPoint, { create: image === undefined }).catch((error: unknown) => {
-            throw subPathError(error, mount.name, container.name);
+            throw subPathError(error, mount, container.name);
           })
         : volume;
       mounts.push({
@@ -202,6 +220,7 @@ export class VolumeManager {
   /** Removes the volumes of a pod that has ended. Only the termination messages of its containers stay. */
   async release(podUid: string): Promise<void> {
     this.#paths.delete(podUid);
+    this.#untyped.delete(podUid);
     const { root } = new PodPaths(this.#rootDir, podUid);
     await removeTree(`${root}/volume-subpaths`);
     await removeTree(`${root}/volumes`);
@@ -210,6 +229,7 @@ export class VolumeManager {
   /** Unmounts all volumes of a pod and removes its directory. */
   async remove(podUid: string): Promise<void> {
     this.#paths.delete(podUid);
+    this.#untyped.delete(podUid);
     await removeTree(new PodPaths(this.#rootDir, podUid).root);
   }
 }
@@ -219,6 +239,15 @@ async function removeTree(root: string): Promise<void> {
   // If a volume is still mounted, deleting the directory would delete files of the host or of a file server.
   if ((await mountsBelow(root)).length > 0) throw new Error(`volumes below ${root} are still mounted`);
   await rm(root, { recursive: true, force: true });
+}
+
+function isUntypedHostPath(pod: Pod, volume: Volume, objects: VolumeSources): boolean {
+  const isClaim = volumeClaimNameOf(pod, volume) !== undefined;
+  const found = isClaim ? objects.persistentVolume(volume.name) : undefined;
+  // An empty directory must never replace the lost data of a provisioned volume.
+  if (found?.metadata.annotations?.[volumeAnnotations.provisionedBy] !== undefined) return false;
+  const { hostPath } = found?.spec ?? volume;
+  return hostPath !== undefined && !hostPath.type;
 }
 
 /** Returns the name of upstream's volume plugin for a volume, for metrics. */
@@ -248,11 +277,15 @@ function isReadOnly(pod: Pod, name: string): boolean {
   );
 }
 
-/** Returns the error for a failed subPath. The details are only in the log, because they describe files of the host. */
-function subPathError(error: unknown, mount: string, container: string): unknown {
-  if (!(error instanceof VolumeError)) return error;
-  const message = `failed to prepare subPath for volumeMount "${mount}" of container "${container}"`;
-  return new VolumeError(message, { cause: error });
+/**
+ * Returns the error for a failed subPath. The details are only in the log, because they describe files of the host. A
+ * subPathExpr has no details at all, because its path can contain the value of a Secret.
+ */
+function subPathError(error: unknown, { name, subPathExpr }: VolumeMount, container: string): unknown {
+  const message = `failed to prepare subPath for volumeMount "${name}" of container "${container}"`;
+  if (!subPathExpr) return error instanceof VolumeError ? new VolumeError(message, { cause: error }) : error;
+  const { code } = error as NodeJS.ErrnoException;
+  return new VolumeError(code === undefined ? message : `${message}: ${code}`);
 }
 
 function expandPath(path: string, env: ReadonlyMap<string, string>, budget: SizeBudget): string {

@@ -207,7 +207,9 @@ async function startCreated(
     if (isConnectionError(error)) throw error;
     await failIfSandboxEnded(worker, sandboxId, id);
     await containerCache.refresh(id);
-    throw new ContainerStartError(startFailed, engineMessage(error));
+    // The cached message has no values of variables.
+    const failed = containerCache.pod(worker.uid).containers.find((one) => one.id === id);
+    throw new ContainerStartError(startFailed, failed?.startError || engineMessage(error));
   }
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Started', 'Container started');
   await containerCache.refresh(id);

@@ -190,6 +190,37 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await cleaner.clean(udp)).toBe(0);
   });
 
+  it.skipIf(!hasConntrack)('move an active UDP client to a new target port of the same endpoint', async () => {
+    const ask = (): Promise<string> => network.pod1.ask('udp', clusterIP, 7, 5_000, 5556);
+    const cleaner = new UdpFlowCleaner(prefix, () => [nodeIP]);
+    await network.pod2.serve('udp', 7008, 'new');
+    const { service, slices } = web({}, ['pod2']);
+    await sync({ service, slices });
+    expect(await ask()).toMatch(/^pod2 /);
+    views = [
+      { service, slices: slices.map((one) => ({ ...one, ports: [{ name: 'echo', port: 7008, protocol: 'UDP' }] })) },
+    ];
+    await cleaner.clean((await proxier.sync(false)).udp);
+    expect(await ask()).toMatch(/^new /);
+  });
+
+  it('are the only ones that answer at their address from the pool', async () => {
+    const pool = '192.168.77.200';
+    network.node.run('ip', 'address', 'add', `${pool}/32`, 'dev', 'eth0');
+    await network.node.serve('tcp', 6443, 'host');
+    await network.node.serve('udp', 6443, 'host');
+    const { service, slices } = web({ type: 'LoadBalancer' }, ['pod2']);
+    const metadata = { ...service.metadata, annotations: { 'wherry.io/load-balancer-addresses': 'pool' } };
+    await sync({ service: { ...service, metadata, status: { loadBalancer: { ingress: [{ ip: pool }] } } }, slices });
+    for (const client of [network.outside, network.pod1, network.node]) {
+      expect(await client.ask('tcp', pool, 80)).toMatch(/^pod2 /);
+      expect(await client.ask('tcp', nodeIP, 6443)).toMatch(/^host /);
+      for (const port of [6443, 30080]) await expect(client.ask('tcp', pool, port)).rejects.toThrow('ECONNREFUSED');
+    }
+    await expect(network.outside.ask('udp', pool, 6443)).rejects.toThrow('ECONNREFUSED');
+    expect((await proxier.sync(true)).input).toBe('');
+  });
+
   it('restore rules that another program has removed, in the next full sync', async () => {
     await sync(web({}, ['pod2']));
     const before = rulesNow();

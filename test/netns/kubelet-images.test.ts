@@ -1,22 +1,25 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
-import { nodes } from '@wherry/api';
+import { nodes, secrets, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, netns, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const host = '127.0.0.1:5000';
+const privateHost = '127.0.0.1:5001';
 let node: KubeletNode;
-let registry: ChildProcess | undefined;
+let registries: ChildProcess[] = [];
 
 beforeAll(async () => {
   node = await startKubeletNode(['--minimum-image-ttl-duration=0s']);
   const program = new URL('registry.ts', import.meta.url).pathname;
-  const command = [`--net=/run/netns/${netns}`, process.execPath, program, join(node.rootDir, 'image.tar'), '5000'];
-  registry = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...command], { stdio: 'inherit' });
+  const command = [`--net=/run/netns/${netns}`, process.execPath, program, join(node.rootDir, 'image.tar')];
+  registries = [['5000'], ['5001', 'owner:hunter2']].map((args) =>
+    spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...command, ...args], { stdio: 'inherit' }),
+  );
   await node.startKubelet();
 });
 afterAll(async () => {
-  registry?.kill();
+  for (const registry of registries) registry.kill();
   await node?.close();
 });
 
@@ -29,6 +32,51 @@ async function remove(name: string): Promise<void> {
   await node.client.raw({ method: 'DELETE', path: `/api/v1/namespaces/default/pods/${name}` });
   await node.gone(name);
 }
+
+test('an image that was pulled with a Secret runs only in pods with its credentials, until it is loaded', async () => {
+  const image = `${privateHost}/private:1`;
+  const auths = { '127.0.0.*:5001': { username: 'owner', password: 'hunter2' } };
+  await node.client.resource(secrets).create({
+    metadata: { name: 'login', namespace: 'default' },
+    type: 'kubernetes.io/dockerconfigjson',
+    stringData: { '.dockerconfigjson': JSON.stringify({ auths }) },
+  });
+  const imagePullSecrets = [{ name: 'login' }];
+  const using = (name: string, imagePullPolicy = 'IfNotPresent', more = {}): Partial<PodSpec> => ({
+    containers: [{ name: 'app', image: name, imagePullPolicy, command: ['sleep', '1000'], ...more }],
+  });
+  const isRunning = (pod: Pod): boolean => pod.status?.phase === 'Running';
+  await node.create('owner', { ...using(image), imagePullSecrets });
+  await node.pod('owner', isRunning);
+  await node.killKubelet();
+  await node.startKubelet();
+  const [id = '', digest = ''] = (await node.docker('inspect', '-f', '{{.Id}} {{index .RepoDigests 0}}', image)).split(
+    ' ',
+  );
+  const strangers = {
+    tag: using(image),
+    never: using(image, 'Never'),
+    digest: using(digest),
+    id: using(id, 'Never'),
+    volume: {
+      ...using(node.image, 'Never', { volumeMounts: [{ name: 'v', mountPath: '/v' }] }),
+      volumes: [{ name: 'v', image: { reference: image } }],
+    },
+  };
+  for (const [name, spec] of Object.entries(strangers)) await node.create(name, spec);
+  for (const name of Object.keys(strangers)) {
+    await node.pod(name, (pod) => /Pull/.test(pod.status?.containerStatuses?.[0]?.state?.waiting?.reason ?? ''));
+  }
+  await node.create('colleague', { ...using(digest, 'Never'), imagePullSecrets });
+  await node.pod('colleague', isRunning);
+  await Promise.all(['tag', 'digest', 'id', 'volume'].map(remove));
+
+  const archive = join(node.rootDir, 'private.tar');
+  await node.docker('save', '-o', archive, image);
+  await node.docker('load', '-i', archive);
+  await node.pod('never', isRunning);
+  await Promise.all(['owner', 'colleague', 'never'].map(remove));
+}, 180_000);
 
 test('a full disk costs the unused images that the kubelet pulled, and none that somebody else has', async () => {
   await eventually('the registry answers', () => node.docker('pull', `${host}/before:1`));

@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdir, readFile, symlink } from 'node:fs/promises';
-import { events, pods, runtimeClasses, type Container, type PodSpec } from '@wherry/api';
+import { events, pods, runtimeClasses, secrets, type Container, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
@@ -18,9 +18,16 @@ beforeAll(async () => {
   engineEvents = spawn('docker', args, { stdio: ['ignore', 'pipe', 'inherit'] });
   engineEvents.stdout?.on('data', (chunk: Buffer) => (containerIds += chunk.toString()));
   await node.startKubelet();
-  await node.create('neighbor', withContainer({ ports: [{ containerPort: 80, hostPort }] }));
+  // A hostIP that is no address must not keep the node from writing its rules.
+  const ports = [
+    { containerPort: 80, hostPort },
+    { containerPort: 81, hostPort: hostPort - 1, hostIP: 'no address' },
+  ];
+  await node.create('neighbor', withContainer({ ports }));
   await node.pod('neighbor', (pod) => pod.status?.phase === 'Running');
   await node.client.resource(runtimeClasses).create({ metadata: { name: 'gvisor' }, handler: 'runsc' });
+  const stringData = { text: 'hunter2', bytes: 'hunter2\0' };
+  await node.client.resource(secrets).create({ metadata: { name: 'password', namespace }, stringData });
   await mkdir(`${node.rootDir}/shared`);
   await symlink('/etc', `${node.rootDir}/shared/outside`);
 });
@@ -31,6 +38,10 @@ afterAll(async () => {
 
 function withContainer(fields: Partial<Container>, spec: Partial<PodSpec> = {}): Partial<PodSpec> {
   return { ...spec, containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'], ...fields }] };
+}
+
+function fromSecret(key: string): NonNullable<Container['env']>[number] {
+  return { name: 'PASSWORD', valueFrom: { secretKeyRef: { name: 'password', key } } };
 }
 
 function withVolume(volume: object, mount: object = {}): Partial<PodSpec> {
@@ -58,6 +69,15 @@ function impossiblePods(): Record<string, [spec: Partial<PodSpec>, event: string
       withVolume({ hostPath: { path: '/dev/none', type: 'CharDevice' } }),
       `${setUpFailed}hostPath type check failed: /dev/none is not a character device`,
     ],
+    'nfs-option': [
+      withVolume({ nfs: { server: '-V', path: '/export' } }),
+      `${setUpFailed}the NFS server must be a host name or an IP address: "-V"`,
+    ],
+    'secret-command': [
+      withContainer({ command: ['$(PASSWORD)'], env: [fromSecret('text')] }),
+      'exec: "$(PASSWORD)": executable file not found in $PATH',
+    ],
+    'secret-bytes': [withContainer({ env: [fromSecret('bytes')] }), 'invalid environment variable "PASSWORD"'],
     'sub-path': [
       withVolume({ hostPath: { path: `${rootDir}/shared` } }, { subPath: 'outside/x' }),
       'Failed Error: failed to prepare subPath for volumeMount "data" of container "app"',
@@ -120,9 +140,14 @@ async function stateOfNode(podUids: readonly string[]): Promise<Record<string, s
 test('pods that cannot run get an event with the reason, and leave nothing behind', async () => {
   const before = await stateOfNode([]);
   expect(before['cgroups']).not.toEqual([]);
+  expect(before['rules']?.join()).toContain(`--dport ${hostPort} `);
   const impossible = Object.entries(impossiblePods());
   const created = await Promise.all(impossible.map(([name, [spec]]) => node.create(name, spec)));
   for (const [name, [, event]] of impossible) await eventOf(name, event);
+  const shown = await Promise.all(
+    ['events', 'pods'].map((kind) => node.client.raw({ method: 'GET', path: `/api/v1/${kind}` })),
+  );
+  expect(shown.map(({ body }) => body.toString()).join()).not.toContain('hunter2');
   for (const [name] of impossible) await node.client.resource(pods).delete(name, { namespace });
   for (const [name] of impossible) await node.gone(name);
   expect(await stateOfNode(created.map(({ metadata }) => metadata.uid ?? ''))).toEqual(before);

@@ -1,6 +1,6 @@
-import { readdir, readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 let node: KubeletNode;
@@ -35,6 +35,23 @@ test('log collectors find the log of a container until its pod is deleted', asyn
   expect(JSON.parse(settings)).toEqual({ 'max-file': '5', 'max-size': '65536' });
 });
 
+test('the kubelet lists its running pods and the log files of the node', async () => {
+  expect(JSON.parse(await get('runningpods/'))).toMatchObject({
+    kind: 'PodList',
+    items: [
+      { metadata: { name: 'talks', namespace: 'default' }, spec: { containers: [{ name: 'app', image: node.image }] } },
+    ],
+  });
+  const [name = ''] = await logFiles();
+  const dir = await mkdtemp('/var/log/kubelet-test-');
+  onTestFinished(() => rm(dir, { recursive: true }));
+  await symlink(join(node.rootDir, 'logs/containers', name), join(dir, 'container.log'));
+  await symlink(node.kubeconfig, join(dir, 'kubeconfig'));
+  expect(await get('logs/')).toContain(`>${basename(dir)}/</a>`);
+  expect(await get(`logs/${basename(dir)}/container.log`)).toContain('hello');
+  await expect(get(`logs/${basename(dir)}/kubeconfig`)).rejects.toMatchObject({ code: 404 });
+});
+
 test('monitoring tools read containers, probes, the configuration and the summary', async () => {
   const readinessProbe = { exec: { command: ['true'] }, periodSeconds: 1 };
   await node.create('measured', {
@@ -56,9 +73,12 @@ test('monitoring tools read containers, probes, the configuration and the summar
   expect(await get('flagz')).toContain('container-log-max-size=64Ki');
   expect(await get('statusz')).toContain('kubelet statusz');
   expect(await get('healthz/log')).toBe('ok');
-  const { pods } = JSON.parse(await get('stats/summary')) as {
+  const { pods, node: ofNode } = JSON.parse(await get('stats/summary')) as {
+    node: { memory: { rssBytes: number; pageFaults: number } };
     pods: { podRef: { name: string }; volume: unknown[]; process_stats: { process_count: number } }[];
   };
+  expect(ofNode.memory.rssBytes).toBeGreaterThan(0);
+  expect(ofNode.memory.pageFaults).toBeGreaterThan(0);
   const measured = pods.find(({ podRef }) => podRef.name === 'measured');
   expect(measured).toMatchObject({
     containers: [{ name: 'app', rootfs: { usedBytes: 0 } }],

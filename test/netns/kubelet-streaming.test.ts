@@ -137,6 +137,18 @@ describe.each(versions)('kubectl %s', (version) => {
     await said;
   });
 
+  test('attach ends with its input, and the container can read more', async () => {
+    for (const line of [`first of ${version}`, `second of ${version}`]) {
+      expect(await run(version, ['attach', '-i', 'app'], `${line}\n`)).toMatchObject({ code: 0 });
+      await eventually('the answer', async () => expect(await node.logs('app')).toContain(`got ${line}\n`));
+    }
+  });
+
+  test('exec runs a command of 100,000 characters', async () => {
+    const command = ['exec', 'app', '--', 'sh', '-c', 'echo ${#0}', 'a'.repeat(100_000)];
+    expect(await run(version, command)).toMatchObject({ code: 0, out: '100000\n' });
+  });
+
   test('port-forward reaches the loopback address of the pod, with several connections at the same time', async () => {
     const { child, said } = kubectl(version, ['port-forward', 'pod/app', `:${PORT}`]);
     const [first] = (await once(child.stdout!, 'data')) as [Buffer];

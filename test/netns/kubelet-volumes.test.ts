@@ -52,6 +52,30 @@ test.each([
   expect(await logOf(name, 'written\n')).toContain(expected);
 });
 
+test('an emptyDir in memory and a new subPath in it have the sticky bit', async () => {
+  const volumeMounts = [
+    { name: 'data', mountPath: '/whole' },
+    { name: 'data', mountPath: '/sub', subPath: 'new' },
+  ];
+  await node.create('sticky', {
+    securityContext: { fsGroup: 123 },
+    containers: [
+      { name: 'app', image: node.image, command: ['sh', '-c', 'ls -ld /whole /sub; sleep 1000'], volumeMounts },
+    ],
+    volumes: [{ name: 'data', emptyDir: { medium: 'Memory' } }],
+  });
+  expect((await logOf('sticky', '/whole\n')).match(/^\S{10}/gm)).toEqual(['drwxrwsrwt', 'drwxrwsrwt']);
+});
+
+test('a missing hostPath without a type is created', async () => {
+  const volumeMounts = [{ name: 'data', mountPath: '/data' }];
+  await node.create('untyped', {
+    containers: [{ name: 'app', image: node.image, command: ['sh', '-c', 'ls -lnd /data; sleep 1000'], volumeMounts }],
+    volumes: [{ name: 'data', hostPath: { path: `${node.rootDir}/not/there` } }],
+  });
+  expect(await logOf('untyped', '/data\n')).toContain('drwxr-xr-x 2 0 0');
+});
+
 test('a user other than root writes to a new subPath of a claim', async () => {
   const { client, image, rootDir } = node;
   const resources = { requests: { storage: '1Mi' } };

@@ -132,11 +132,10 @@ test('cp copies a directory in both directions', async () => {
 test('debug adds a container to a running pod and attaches to it, and the container is not restarted', async () => {
   const { image } = node;
   const script = 'echo here; read l; echo "got $l"; exit 3';
-  const said = await run(
-    ['debug', 'app', '-i', `--image=${image}`, '-c', 'debug', '--', 'sh', '-c', script],
-    'typed\n',
-  );
-  expect(said).toMatchObject({ code: 0, out: expect.stringContaining('got typed\n') as string });
+  const { child, said } = start(['debug', 'app', '-i', `--image=${image}`, '-c', 'debug', '--', 'sh', '-c', script]);
+  // The input stays open, because its end would end the session before the answer.
+  child.stdin!.write('typed\n');
+  expect(await said).toMatchObject({ code: 0, out: expect.stringContaining('got typed\n') as string });
   const pod = await node.pod('app', ({ status }) => {
     return status?.ephemeralContainerStatuses?.[0]?.state?.terminated !== undefined;
   });

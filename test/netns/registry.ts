@@ -3,9 +3,9 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { gzipSync } from 'node:zlib';
 
-// A registry for tests: `registry.ts ARCHIVE PORT`. Each name stands for an image of its own with the files of the
-// archive.
-const [, , archive = '', port = ''] = process.argv;
+// A registry for tests: `registry.ts ARCHIVE PORT [USER:PASSWORD]`. Each name stands for an image of its own with the
+// files of the archive.
+const [, , archive = '', port = '', login] = process.argv;
 const files = readFileSync(archive);
 const blobs = new Map<string, Buffer>();
 
@@ -38,6 +38,10 @@ function manifestOf(name: string): Buffer {
 }
 
 createServer((request, response) => {
+  if (login !== undefined && request.headers.authorization !== `Basic ${btoa(login)}`) {
+    response.writeHead(401, { 'www-authenticate': 'Basic realm="test"' }).end();
+    return;
+  }
   const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(.+)$/.exec(request.url ?? '') ?? [];
   const isManifest = kind === 'manifests';
   const content = isManifest ? manifestOf(name) : blobs.get(reference);

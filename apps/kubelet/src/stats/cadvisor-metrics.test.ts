@@ -10,7 +10,7 @@ const node: MeasuredNode = {
   cores: 2,
   cpuSeconds: 99,
   bootedAtMs: 1_000,
-  memory: { totalBytes: 900, usageBytes: 500, workingSetBytes: 400, availableBytes: 500 },
+  memory: { totalBytes: 900, usageBytes: 500, workingSetBytes: 400, rssBytes: 0, availableBytes: 500 },
   interfaces: [{ name: 'ens3', received: traffic, sent: traffic }],
   filesystems: new Map([['/dev/sda1', filesystem]]),
   containerDevice: '/dev/sda1',

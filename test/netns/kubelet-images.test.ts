@@ -57,6 +57,7 @@ test('an image that was pulled with a Secret runs only in pods with its credenti
     tag: using(image),
     never: using(image, 'Never'),
     digest: using(digest),
+    always: using(digest, 'Always'),
     id: using(id, 'Never'),
     volume: {
       ...using(node.image, 'Never', { volumeMounts: [{ name: 'v', mountPath: '/v' }] }),
@@ -67,15 +68,17 @@ test('an image that was pulled with a Secret runs only in pods with its credenti
   for (const name of Object.keys(strangers)) {
     await node.pod(name, (pod) => /Pull/.test(pod.status?.containerStatuses?.[0]?.state?.waiting?.reason ?? ''));
   }
+  await node.create('puller', { ...using(digest, 'Always'), imagePullSecrets });
+  await node.pod('puller', isRunning);
   await node.create('colleague', { ...using(digest, 'Never'), imagePullSecrets });
   await node.pod('colleague', isRunning);
-  await Promise.all(['tag', 'digest', 'id', 'volume'].map(remove));
+  await Promise.all(['tag', 'digest', 'always', 'id', 'volume'].map(remove));
 
   const archive = join(node.rootDir, 'private.tar');
   await node.docker('save', '-o', archive, image);
   await node.docker('load', '-i', archive);
   await node.pod('never', isRunning);
-  await Promise.all(['owner', 'colleague', 'never'].map(remove));
+  await Promise.all(['owner', 'puller', 'colleague', 'never'].map(remove));
 }, 180_000);
 
 test('a full disk costs the unused images that the kubelet pulled, and none that somebody else has', async () => {

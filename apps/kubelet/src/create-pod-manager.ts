@@ -58,7 +58,7 @@ export async function createPodManager(
   );
   const pulled = await PulledImages.open(patient, join(options.rootDir, 'pulled-images.json'), log, now());
   const pulledIds = pulled.all.map(({ id }) => id);
-  const pullRecords = await PullRecords.open(patient, join(options.rootDir, 'image-pull-records.json'), log, pulledIds);
+  const pullRecords = await PullRecords.open(docker, join(options.rootDir, 'image-pull-records.json'), log, pulledIds);
   const kubeletMetrics = new KubeletMetrics(metrics);
   for (const engine of [docker, patient])
     measureEngineRequests(engine, (...result) => kubeletMetrics.runtimeOperation(...result));

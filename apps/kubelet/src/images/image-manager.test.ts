@@ -25,11 +25,16 @@ class FakeEngine {
   /** Runs when the image is on the node, before the pull ends. */
   duringPull = (): Promise<unknown> => Promise.resolve();
 
-  async pull(name: string, { authconfig }: { authconfig?: Docker.AuthConfigObject }): Promise<Readable> {
+  async askRegistry({ authconfig }: { authconfig?: Docker.AuthConfigObject }): Promise<void> {
     const user = authconfig?.username;
     this.requested.push(user);
     if (!this.accepted.includes(user))
       throw new Error(`${user ?? 'anonymous'}: ${authconfig?.password ?? 'no login'} is wrong`);
+  }
+
+  async pull(name: string, options: object): Promise<Readable> {
+    // Like Docker, the fake has a copy of the manifest.
+    if (name !== byDigest || this.tags.length === 0) await this.askRegistry(options);
     this.tags.push(name);
     await this.duringPull();
     return Readable.from(['{"status":"Pulling"}\n']);
@@ -39,10 +44,13 @@ class FakeEngine {
     return this.tags.length === 0 ? [] : [{ Id: id }];
   }
 
-  getImage(name: string): { inspect(): Promise<object> } {
+  getImage(name: string): object {
     const isPresent = this.tags.length > 0 && [id, id.slice(0, 12), byDigest, ...this.tags].includes(name);
     const found = { Id: id, RepoTags: this.tags, RepoDigests: [byDigest] };
-    return { inspect: () => (isPresent ? Promise.resolve(found) : Promise.reject(notFound)) };
+    return {
+      inspect: () => (isPresent ? Promise.resolve(found) : Promise.reject(notFound)),
+      distribution: (options: object) => this.askRegistry(options),
+    };
   }
 }
 const notFound = Object.assign(new Error('no such image'), { statusCode: 404 });
@@ -106,6 +114,16 @@ describe('an image that was pulled with credentials', () => {
       expect(await outcome(name, owner)).toBe('present');
     },
   );
+
+  test('cannot be pulled by digest without credentials that the registry accepts', async () => {
+    expect(await images.pull(byDigest, [])).toMatchObject({ error: 'anonymous: no login is wrong' });
+    const other = secretOf('other');
+    expect(await images.pull(byDigest, findRegistryCredentials(image, [other]))).toMatchObject({
+      error: 'other: [redacted] is wrong',
+    });
+    expect([await outcome(image), await outcome(image, other)]).toEqual(['pull', 'pull']);
+    expect(await images.pull(byDigest, findRegistryCredentials(image, [owner]))).toBeUndefined();
+  });
 
   test('counts as missing for other pods with the policy Never', async () => {
     expect(await images.findLocally(image, 'Never', async () => [])).toMatchObject({ reason: 'ErrImageNeverPull' });
@@ -192,4 +210,11 @@ test('an image is protected if the answer to its pull was lost', async () => {
   engine.duringPull = () => Promise.reject(new Error('socket hang up'));
   expect(await pull(owner)).toMatchObject({ error: 'socket hang up' });
   expect(await outcome(image)).toBe('pull');
+});
+
+test('an image that is built after a failed pull of its name is present for all pods', async () => {
+  await pull(secretOf('other'));
+  engine.tags = [image];
+  images = await startManager();
+  expect(await outcome(image)).toBe('present');
 });

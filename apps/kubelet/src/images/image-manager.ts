@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import { engineMessage, engineStatusCode, findStreamError } from '../docker/engine-error.ts';
 import { nextBackOff, type BackOff } from '../pod/back-off.ts';
 import type { ImageAccounts } from '../docker/container-groups.ts';
-import type { RegistryCredentials } from './registry-credentials.ts';
+import { pullOptions, type RegistryCredentials } from './registry-credentials.ts';
 import { readImageAccounts } from './image-accounts.ts';
 import { isImageName, pullPolicyOf, withDefaultTag } from './image-name.ts';
 import type { NamedImage, PullRecords } from './pull-records.ts';
@@ -164,8 +164,7 @@ export class ImageManager {
   }
 
   async #fetch(image: string, credentials: RegistryCredentials | undefined): Promise<void> {
-    const auth = credentials === undefined ? {} : { authconfig: authConfigOf(credentials) };
-    const stream = (await this.#docker.pull(withDefaultTag(image), auth)) as Readable;
+    const stream = (await this.#docker.pull(withDefaultTag(image), pullOptions(credentials))) as Readable;
     let tail = '';
     let timer: NodeJS.Timeout | undefined;
     const restartTimer = () => {
@@ -184,10 +183,6 @@ export class ImageManager {
     const failure = findStreamError(tail);
     if (failure !== undefined) throw new Error(failure);
   }
-}
-
-function authConfigOf({ username, password, serveraddress }: RegistryCredentials): Docker.AuthConfigObject {
-  return { username, password, serveraddress };
 }
 
 /** Removes a password from the message of a failed pull. It quotes the registry's answer, and becomes an event. */

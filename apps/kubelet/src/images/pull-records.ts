@@ -7,7 +7,7 @@ import { engineStatusCode } from '../docker/engine-error.ts';
 import type { Logger } from '../logger.ts';
 import { withDefaultTag } from './image-name.ts';
 import { fullImageName, repositoryOf } from './registry-address.ts';
-import { findRegistryCredentials, type RegistryCredentials } from './registry-credentials.ts';
+import { findRegistryCredentials, pullOptions, type RegistryCredentials } from './registry-credentials.ts';
 
 /** The part of Docker's description of an image that identifies it. */
 export interface NamedImage {
@@ -114,29 +114,38 @@ export class PullRecords {
     return false;
   }
 
-  /** Runs a pull and records its result. */
+  /**
+   * Runs a pull and records its result.
+   * @throws {Error} if the pull fails, or if the registry does not accept the credentials for a protected image
+   */
   async record(image: string, credentials: RegistryCredentials | undefined, pull: () => Promise<void>): Promise<void> {
     const grant = this.#grantOf(repositoryOf(image), credentials);
     if (credentials === undefined) {
       await pull();
-      const id = await this.#idOf(image);
+      const id = await this.#verify(image);
       if (id !== undefined && this.#add(id, grant)) await this.#write();
       return;
     }
     const intent = { image, before: await this.#listImages() };
     this.#running.add(intent);
+    let isRefused = false;
     try {
       await this.#write();
-      await pull();
-      await this.#protect(intent, grant);
+      await pull().catch((error: unknown) => {
+        isRefused = engineStatusCode(error) !== undefined;
+        throw error;
+      });
+      this.#protect(intent, await this.#verify(image, credentials, intent), grant);
     } catch (error) {
       // Docker may have the image although its answer was lost.
-      this.#unsettled.add(intent);
+      if (!isRefused) this.#unsettled.add(intent);
       throw error;
     } finally {
       this.#running.delete(intent);
+      await this.#write();
+      // An image with this name that is built or loaded later must not be taken for the result of the pull.
+      await this.#settle();
     }
-    await this.#write();
   }
 
   /** Removes the protection of an image, because somebody has loaded it into Docker. */
@@ -144,18 +153,34 @@ export class PullRecords {
     if (this.#grants.delete(id)) await this.#write();
   }
 
+  /**
+   * Returns the id of an image after its pull. Docker answers a pull by digest from its own copy of the manifest, so
+   * for a protected image the registry is asked separately.
+   * @param own the intent of this pull
+   */
+  async #verify(image: string, credentials?: RegistryCredentials, own?: PullIntent): Promise<string | undefined> {
+    const found = await this.#inspect(image);
+    if (found === undefined || !image.includes('@')) return found?.Id;
+    const others = [...this.#running, ...this.#unsettled].filter((intent) => intent !== own);
+    if (this.#grants.has(found.Id) || others.some((intent) => mayHaveBrought(intent, found))) {
+      await this.#docker.getImage(image).distribution(pullOptions(credentials));
+    }
+    return found.Id;
+  }
+
   async #settle(): Promise<void> {
     if (this.#unsettled.size === 0) return;
     for (const intent of this.#unsettled) {
-      await this.#protect(intent, { repository: repositoryOf(intent.image), login: unknownLogin });
+      const found = await this.#inspect(intent.image);
+      const grant = { repository: repositoryOf(intent.image), login: unknownLogin };
+      if (found !== undefined && mayHaveBrought(intent, found)) this.#protect(intent, found.Id, grant);
       this.#unsettled.delete(intent);
     }
     await this.#write();
   }
 
   /** Creates the record of the image that a pull has brought. An image that was on the node before gets none. */
-  async #protect({ image, before }: PullIntent, grant: Grant): Promise<void> {
-    const id = await this.#idOf(image);
+  #protect({ before }: PullIntent, id: string | undefined, grant: Grant): void {
     if (id === undefined) return;
     if (!this.#grants.has(id) && !before.includes(id)) this.#grants.set(id, []);
     this.#add(id, grant);
@@ -188,9 +213,9 @@ export class PullRecords {
     return [...ids];
   }
 
-  async #idOf(image: string): Promise<string | undefined> {
+  async #inspect(image: string): Promise<NamedImage | undefined> {
     try {
-      return (await this.#docker.getImage(withDefaultTag(image)).inspect()).Id;
+      return await this.#docker.getImage(withDefaultTag(image)).inspect();
     } catch (error) {
       if (engineStatusCode(error) === 404) return undefined;
       throw error;
@@ -217,9 +242,9 @@ function parseRecords(text: string): RecordsFile {
   return { ...found, version: 1 };
 }
 
-function mayHaveBrought({ image, before }: PullIntent, { Id: id, RepoTags, RepoDigests }: NamedImage): boolean {
-  const names = [...(RepoTags ?? []), ...(RepoDigests ?? [])];
-  return !before.includes(id) && names.some((name) => repositoryOf(name) === repositoryOf(image));
+/** A pulled image has a digest in the repository of the pull. In Docker's classic store, other images have none. */
+function mayHaveBrought({ image, before }: PullIntent, { Id: id, RepoDigests }: NamedImage): boolean {
+  return !before.includes(id) && (RepoDigests ?? []).some((name) => repositoryOf(name) === repositoryOf(image));
 }
 
 function hasTag({ RepoTags }: NamedImage, reference: string): boolean {

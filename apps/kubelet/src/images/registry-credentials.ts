@@ -1,4 +1,5 @@
 import type { Secret } from '@wherry/api';
+import type { AuthConfigObject } from 'dockerode';
 import {
   matchesRegistryOfImage,
   parseImageAddress,
@@ -43,6 +44,13 @@ export function findRegistryCredentials(image: string, secrets: readonly Secret[
     }
   }
   return found.toSorted((a, b) => compareSpecific(a.address, b.address)).map(({ credentials }) => credentials);
+}
+
+/** Returns the options with which Docker contacts a registry. */
+export function pullOptions(credentials: RegistryCredentials | undefined): { authconfig?: AuthConfigObject } {
+  if (credentials === undefined) return {};
+  const { username, password, serveraddress } = credentials;
+  return { authconfig: { username, password, serveraddress } };
 }
 
 function compareSpecific(a: RegistryAddress, b: RegistryAddress): number {

@@ -1,9 +1,7 @@
-import type { IncomingMessage } from 'node:http';
-import type { IdentifiedRequest } from '../access/identify.ts';
 import type { AuditMetrics } from './audit-metrics.ts';
-import type { AuditEventQueue } from './event-queue.ts';
+import type { AuditBackend } from './event-queue.ts';
 import { compileAuditPolicy, type AuditPolicy } from './policy.ts';
-import { RequestAudit, type AuditEventSink } from './request-audit.ts';
+import { RequestAudit, type AuditedRequest, type AuditEventSink } from './request-audit.ts';
 
 /**
  * Creates audit events (audit.k8s.io/v1) for the requests that the audit policy selects, and passes them to the
@@ -12,10 +10,10 @@ import { RequestAudit, type AuditEventSink } from './request-audit.ts';
 export class Auditor implements AuditEventSink, AsyncDisposable {
   readonly isBlocking: boolean;
   readonly #configOf: ReturnType<typeof compileAuditPolicy>;
-  readonly #queues: readonly AuditEventQueue[];
+  readonly #queues: readonly AuditBackend[];
   readonly #metrics: AuditMetrics;
 
-  constructor(policy: AuditPolicy, queues: readonly AuditEventQueue[], metrics: AuditMetrics) {
+  constructor(policy: AuditPolicy, queues: readonly AuditBackend[], metrics: AuditMetrics) {
     this.#configOf = compileAuditPolicy(policy);
     this.#queues = queues;
     this.#metrics = metrics;
@@ -23,22 +21,17 @@ export class Auditor implements AuditEventSink, AsyncDisposable {
   }
 
   /** Starts the audit of a request. Returns undefined if the policy selects no events for it. */
-  audit(
-    request: IncomingMessage,
-    seen: IdentifiedRequest,
-    auditId: string,
-    arrivedAt: number,
-  ): RequestAudit | undefined {
-    const config = this.#configOf(seen.info, seen.sender);
+  audit(request: AuditedRequest): RequestAudit | undefined {
+    const config = this.#configOf(request.seen.info, request.seen.sender);
     this.#metrics.countRequest(config.level);
-    return config.level === 'None' ? undefined : new RequestAudit(this, config, request, seen, auditId, arrivedAt);
+    return config.level === 'None' ? undefined : new RequestAudit(this, config, request);
   }
 
-  write(event: string): Promise<boolean> | undefined {
+  write(event: string, outsider: string | undefined): Promise<boolean> | undefined {
     this.#metrics.countEvent();
     let waiting: Promise<boolean>[] | undefined;
     for (const queue of this.#queues) {
-      const stored = queue.add(event);
+      const stored = queue.add(event, outsider);
       if (stored !== undefined) (waiting ??= []).push(stored);
     }
     return waiting && Promise.all(waiting).then((results) => !results.includes(false));

@@ -120,3 +120,11 @@ test('blocking-strict rejects requests until the backend works again', async () 
   expect(await events.add('c')).toBe(true);
   expect(stored).toEqual(['a', 'b', 'c']);
 });
+
+test('clients without rights can fill only half of the buffer', async () => {
+  const events = queue({ bufferSize: 4, maxBatchSize: 10 });
+  for (const letter of 'xxxx') void events.add(letter, 'outsider');
+  await add(events, 'ab');
+  await events.close();
+  expect([stored, lost]).toEqual([['xxab'], 2]);
+});

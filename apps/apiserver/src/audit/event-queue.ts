@@ -5,6 +5,20 @@ export const auditModes = ['batch', 'blocking', 'blocking-strict'] as const;
  */
 export type AuditMode = (typeof auditModes)[number];
 
+/** A place where audit events are stored. */
+export interface AuditBackend {
+  readonly mode: AuditMode;
+  /**
+   * Adds an event.
+   * @param line the event as JSON with a line break at the end
+   * @param outsider the client, if it has needed no rights for the request
+   * @returns undefined if the request need not wait. Otherwise, the promise resolves when the event is stored or lost.
+   * Its value is false if the request must be rejected.
+   */
+  add(line: string, outsider?: string): Promise<boolean> | undefined;
+  close(): Promise<void>;
+}
+
 export interface AuditEventQueueOptions {
   readonly mode: AuditMode;
   /** Maximum number of waiting events. Further events are dropped. */
@@ -35,7 +49,7 @@ const BACKOFF_FACTOR = 1.5;
  * Stores audit events in batches, one batch at a time. In the blocking modes, all events that arrive while a batch is
  * being stored form the next batch.
  */
-export class AuditEventQueue {
+export class AuditEventQueue implements AuditBackend {
   readonly #options: AuditEventQueueOptions;
   /** The batches that wait to be stored. New events are added to the last one. */
   readonly #batches: Batch[] = [];
@@ -56,15 +70,11 @@ export class AuditEventQueue {
     return this.#options.mode;
   }
 
-  /**
-   * Adds an event to the queue.
-   * @param line the event as JSON with a line break at the end
-   * @returns undefined if the request need not wait. Otherwise, the promise resolves when the event is stored or lost.
-   * Its value is false if the request must be rejected.
-   */
-  add(line: string): Promise<boolean> | undefined {
+  add(line: string, outsider?: string): Promise<boolean> | undefined {
     const { mode, bufferSize, maxBatchSize, maxWaitMs, dropped } = this.#options;
-    if (this.#waiting >= bufferSize || this.#waitingBytes + line.length > MAX_BYTES) {
+    // Clients without rights must not displace the events of others.
+    const share = outsider === undefined ? 1 : 0.5;
+    if (this.#waiting >= bufferSize * share || this.#waitingBytes + line.length > MAX_BYTES * share) {
       dropped(1, new Error('audit buffer queue blocked'));
       return mode === 'blocking-strict' ? Promise.resolve(false) : undefined;
     }

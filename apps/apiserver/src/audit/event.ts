@@ -1,4 +1,5 @@
 import type { Status } from '@wherry/apimachinery';
+import { MAX_NAME, MAX_TEXT, OMITTED, truncate } from '../request/recorded-text.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { quotePlainText, quoteJson } from './quote-json.ts';
 
@@ -26,7 +27,8 @@ export function isPlainUri(uri: string): boolean {
  */
 export function formatObjectRef(info: RequestInfo, isPlain: boolean, body: RequestBodyReference | undefined): string {
   const { resource, namespace, name, group, version, subresource } = info;
-  const show = isPlain ? quotePlainText : quoteJson;
+  const quote = isPlain ? quotePlainText : quoteJson;
+  const show = (value: string): string => quote(truncate(value, MAX_NAME));
   let text = `,"objectRef":{"resource":${show(resource)}`;
   if (namespace !== '') text += `,"namespace":${show(namespace)}`;
   else if (body !== undefined && body.namespace !== '') text += `,"namespace":${quoteJson(body.namespace)}`;
@@ -41,8 +43,23 @@ export function formatObjectRef(info: RequestInfo, isPlain: boolean, body: Reque
   return `${text}}`;
 }
 
-/** Returns the field `responseStatus` of an event as JSON. */
-export function formatResponseStatus(status: Partial<Status>, code: number): string {
-  const { status: outcome, message, reason, details } = status;
-  return JSON.stringify({ metadata: {}, status: outcome, message, reason, details, code });
+/** Returns the field `responseStatus` of an event as JSON. Long texts are truncated, and large details are omitted. */
+export function formatResponseStatus({ status, message, reason, details }: Partial<Status>, code: number): string {
+  return JSON.stringify({
+    metadata: {},
+    status,
+    message: message && truncate(message, MAX_TEXT),
+    reason: reason && truncate(reason, MAX_NAME),
+    details: JSON.stringify(details ?? {}).length > MAX_TEXT ? undefined : details,
+    code,
+  });
+}
+
+/** Reasons of the apiserver. A webhook can send any text as its reason. */
+const knownReason =
+  /^(AlreadyExists|BadRequest|Conflict|Expired|Forbidden|InternalError|Invalid|NotFound|RequestEntityTooLarge|ServiceUnavailable|Timeout|TooManyRequests|Unauthorized)$/;
+
+/** Returns a failure without the parts that can quote the objects of its request. */
+export function withoutQuotes({ reason = '' }: Partial<Status>): Partial<Status> {
+  return { status: 'Failure', message: OMITTED, ...(knownReason.test(reason) ? { reason } : {}) };
 }

@@ -1,4 +1,4 @@
-import { booleanFlag, durationFlag, integerFlag, stringFlag } from '@wherry/daemon';
+import { booleanFlag, durationFlag, integerFlag, stringFlag, type FlagValues } from '@wherry/daemon';
 import { auditModes } from './event-queue.ts';
 
 const MODE =
@@ -32,3 +32,5 @@ export const auditFlags = {
     10_000,
   ),
 };
+
+export type AuditFlags = FlagValues<typeof auditFlags>;

@@ -6,6 +6,8 @@ import { OldLogs, type OldLogOptions } from './old-logs.ts';
 export interface LogFileOptions extends OldLogOptions {
   /** Size at which the file is rotated. 0 means no limit. */
   readonly maxBytes: number;
+  /** Called when a new file has begun. */
+  onRotated?(): void;
 }
 
 /**
@@ -69,6 +71,7 @@ export class LogFile {
     await this.#file.close();
     this.#file = file;
     this.#bytes = 0;
+    this.#options.onRotated?.();
     this.#oldLogs.tidy();
   }
 }

@@ -1,16 +1,13 @@
-import type { FlagValues, Logger } from '@wherry/daemon';
+import type { Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
 import { AuditMetrics } from './audit-metrics.ts';
 import { Auditor } from './auditor.ts';
-import { AuditEventQueue, type AuditMode } from './event-queue.ts';
-import type { auditFlags } from './flags.ts';
-import { LogFile } from './log-file.ts';
+import { AuditEventQueue, type AuditBackend, type AuditMode } from './event-queue.ts';
+import type { AuditFlags } from './flags.ts';
+import { openAuditLog } from './open-log.ts';
 import { readAuditPolicy } from './read-policy.ts';
 import { openAuditWebhook } from './webhook.ts';
 
-export type AuditFlags = FlagValues<typeof auditFlags>;
-
-const MEGABYTE = 1024 * 1024;
 /** Number of attempts to send a batch to the webhook before it is dropped, as in upstream. */
 const WEBHOOK_ATTEMPTS = 5;
 const WEBHOOK_TIMEOUT_MS = 30_000;
@@ -38,46 +35,10 @@ export async function openAuditor(flags: AuditFlags, log: Logger, metrics: Regis
   const policy = await readAuditPolicy(auditPolicyFile, (text) => log.warn(text));
   if (auditLogPath === undefined && auditWebhookConfigFile === undefined) return undefined;
   const counts = new AuditMetrics(metrics, log);
-  const queues: AuditEventQueue[] = [];
+  const queues: AuditBackend[] = [];
   if (auditWebhookConfigFile !== undefined) queues.push(await openWebhookQueue(flags, auditWebhookConfigFile, counts));
-  if (auditLogPath !== undefined) queues.push(await openLog(flags, auditLogPath, log, counts));
+  if (auditLogPath !== undefined) queues.push(await openAuditLog(flags, auditLogPath, log, counts));
   return new Auditor(policy, queues, counts);
-}
-
-async function openLog(flags: AuditFlags, path: string, log: Logger, counts: AuditMetrics): Promise<AuditEventQueue> {
-  counts.addPlugin('log');
-  return new AuditEventQueue({
-    mode: flags.auditLogMode as AuditMode,
-    bufferSize: flags.auditLogBatchBufferSize,
-    maxBatchSize: flags.auditLogBatchMaxSize,
-    maxWaitMs: flags.auditLogBatchMaxWait,
-    attempts: 1,
-    initialBackoffMs: 0,
-    dropped: (count, error) => counts.countLost('log', count, error),
-    ...(path === '-' ? { store: writeToOutput } : await openFile(flags, path, log)),
-  });
-}
-
-async function openFile(flags: AuditFlags, path: string, log: Logger) {
-  try {
-    const file = await LogFile.open({
-      path,
-      maxBytes: flags.auditLogMaxsize * MEGABYTE,
-      maxBackups: flags.auditLogMaxbackup,
-      maxAgeDays: flags.auditLogMaxage,
-      compress: flags.auditLogCompress,
-      onError: (error) => log.error({ err: error }, 'old audit logs could not be removed or compressed'),
-    });
-    return { store: (lines: Buffer) => file.write(lines), close: () => file.close() };
-  } catch (error) {
-    throw new Error(`ensureLogFile: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-function writeToOutput(lines: Buffer): Promise<void> {
-  return new Promise((resolve, reject) => {
-    process.stdout.write(lines, (error) => (error ? reject(error) : resolve()));
-  });
 }
 
 async function openWebhookQueue(flags: AuditFlags, path: string, counts: AuditMetrics): Promise<AuditEventQueue> {

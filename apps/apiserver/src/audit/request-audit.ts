@@ -1,13 +1,23 @@
 import type { IncomingMessage } from 'node:http';
 import { internalError, isMap, type Status } from '@wherry/apimachinery';
-import type { IdentifiedRequest } from '../access/identify.ts';
+import type { Authorizer } from '../access/authorization/authorizer.ts';
+import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
 import type { Answer, AuditNotes, Response } from '../request/context.ts';
+import { hasSecretValues, MAX_NAME, MAX_TEXT, OMITTED, truncate } from '../request/recorded-text.ts';
 import { isLongRunning } from '../request/request-info.ts';
-import { formatObjectRef, formatResponseStatus, isPlainUri, type RequestBodyReference } from './event.ts';
+import {
+  formatObjectRef,
+  formatResponseStatus,
+  isPlainUri,
+  withoutQuotes,
+  type RequestBodyReference,
+} from './event.ts';
 import { formatAuditObject, bodyObjectAsJson, withJoinedBody, type NonStreamingAnswer } from './object-json.ts';
+import { clientWithoutRights } from './log-shares.ts';
 import type { RequestAuditConfig, AuditStage } from './policy.ts';
 import { quotePlainText, quoteJson } from './quote-json.ts';
 import { formatSender, formatUser, type FormattedSender } from './sender.ts';
+import { remoteAddress } from './source-ips.ts';
 import { formatMicroTime } from './timestamp.ts';
 
 /** Receives the audit events of all requests. */
@@ -17,11 +27,23 @@ export interface AuditEventSink {
   /**
    * Stores an event. Returns a promise only if the request must wait. Its value is false if the request must be
    * rejected.
+   * @param outsider the client, if it has needed no rights for the request
    */
-  write(event: string): Promise<boolean> | undefined;
+  write(event: string, outsider: string | undefined): Promise<boolean> | undefined;
   countRejected(): void;
   /** Reports that the body of a response cannot be converted to JSON. The event is then stored without the object. */
   reportIncomplete(error: unknown): void;
+}
+
+/** A request whose sender is known. */
+export interface AuditedRequest {
+  readonly request: IncomingMessage;
+  readonly seen: IdentifiedRequest;
+  readonly authorizer: Authorizer;
+  /** The audit ID. It must not contain characters that JSON escapes. */
+  readonly auditId: string;
+  /** The arrival time of the request, as a value of performance.now(). */
+  readonly arrivedAt: number;
 }
 
 /**
@@ -36,7 +58,9 @@ export class RequestAudit implements AuditNotes {
    * The user and addresses of the client. They are read in the constructor, because a closed connection has no address.
    */
   readonly #from: FormattedSender;
+  readonly #address: string;
   readonly #seen: IdentifiedRequest;
+  readonly #authorizer: Authorizer;
   readonly #auditId: string;
   readonly #received: string;
   #body: RequestBodyReference | undefined;
@@ -49,23 +73,18 @@ export class RequestAudit implements AuditNotes {
   #isStarted = false;
   #isComplete = false;
 
-  /**
-   * @param auditId the audit ID. It must not contain characters that JSON escapes.
-   * @param arrivedAt the arrival time of the request, as a value of performance.now()
-   */
   constructor(
     sink: AuditEventSink,
     config: RequestAuditConfig,
-    request: IncomingMessage,
-    seen: IdentifiedRequest,
-    auditId: string,
-    arrivedAt: number,
+    { request, seen, authorizer, auditId, arrivedAt }: AuditedRequest,
   ) {
     this.#sink = sink;
     this.#config = config;
     this.#uri = request.url ?? '';
     this.#from = formatSender(request, seen.sender);
+    this.#address = remoteAddress(request);
     this.#seen = seen;
+    this.#authorizer = authorizer;
     this.#auditId = auditId;
     this.#received = formatMicroTime(arrivedAt);
   }
@@ -91,6 +110,10 @@ export class RequestAudit implements AuditNotes {
     this.#annotations[key] ??= value;
   }
 
+  recordable(text: string): string {
+    return this.#hidesQuotes() ? OMITTED : truncate(text, MAX_TEXT);
+  }
+
   sent(body: unknown): void {
     const { info } = this.#seen;
     if (!info.isResource) return;
@@ -114,7 +137,8 @@ export class RequestAudit implements AuditNotes {
   answer(answer: Answer): Answer | Promise<Answer> {
     if ('stream' in answer) return isLongRunning(this.#seen.info) ? this.#observeStart(answer) : answer;
     this.#code = answer.status;
-    this.#status = statusOf(answer);
+    const status = statusOf(answer);
+    this.#status = status && this.#formatStatus(status, answer.status);
     if (this.#config.level === 'RequestResponse' && this.#seen.info.isResource) return this.#recordObject(answer);
     return this.#storeFirst(answer);
   }
@@ -124,7 +148,7 @@ export class RequestAudit implements AuditNotes {
     if (this.#isComplete) return;
     const message = `APIServer panic'd: ${error instanceof Error ? error.message : String(error)}`;
     this.#code = 500;
-    this.#status = formatResponseStatus({ status: 'Failure', message, reason: 'InternalError' }, 500);
+    this.#status = this.#formatStatus({ status: 'Failure', message, reason: 'InternalError' }, 500);
     this.#isComplete = true;
     void this.#write('Panic');
   }
@@ -142,6 +166,20 @@ export class RequestAudit implements AuditNotes {
    */
   complete({ headersSent, statusCode }: Pick<Response, 'headersSent' | 'statusCode'>): void {
     void this.#complete(headersSent ? statusCode : this.#code);
+  }
+
+  #formatStatus(status: Partial<Status>, code: number): string {
+    return formatResponseStatus(
+      status.status === 'Failure' && this.#hidesQuotes() ? withoutQuotes(status) : status,
+      code,
+    );
+  }
+
+  /** Whether the texts about this request can quote secret values, which its level does not record. */
+  #hidesQuotes(): boolean {
+    const { info } = this.#seen;
+    // The body of a request that is not allowed is never read.
+    return this.#config.level === 'Metadata' && hasSecretValues(info) && isAllowed(this.#seen);
   }
 
   #complete(code: number | undefined): Promise<boolean> | undefined {
@@ -206,7 +244,7 @@ export class RequestAudit implements AuditNotes {
     const from = this.#from;
     const isPlain = isPlainUri(this.#uri);
     const show = isPlain ? quotePlainText : quoteJson;
-    let event = `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${level}","auditID":"${this.#auditId}","stage":"${stage}","requestURI":${show(this.#uri)},"verb":${quoteJson(info.verb)},"user":${from.user}`;
+    let event = `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${level}","auditID":"${this.#auditId}","stage":"${stage}","requestURI":${show(truncate(this.#uri, MAX_TEXT))},"verb":${quoteJson(truncate(info.verb, MAX_NAME))},"user":${from.user}`;
     if (user !== sender && user !== undefined && !isReceived) event += `,"impersonatedUser":${formatUser(user)}`;
     event += from.client;
     if (info.isResource) event += formatObjectRef(info, isPlain, this.#body);
@@ -215,7 +253,8 @@ export class RequestAudit implements AuditNotes {
     if (this.#responseObject !== undefined) event += `,"responseObject":${this.#responseObject}`;
     const reached = isReceived ? this.#received : formatMicroTime(performance.now());
     event += `,"requestReceivedTimestamp":"${this.#received}","stageTimestamp":"${reached}"`;
-    return this.#sink.write(`${event}${this.#formatAnnotations()}}\n`);
+    const outsider = clientWithoutRights(this.#seen, this.#address, this.#authorizer);
+    return this.#sink.write(`${event}${this.#formatAnnotations()}}\n`, outsider);
   }
 
   #formatAnnotations(): string {
@@ -223,18 +262,18 @@ export class RequestAudit implements AuditNotes {
     const others = this.#annotations === undefined ? '' : JSON.stringify(this.#annotations).slice(1, -1);
     if (decision === undefined) return others === '' ? '' : `,"annotations":{${others}}`;
     const verdict = decision.allowed ? 'allow' : 'forbid';
-    const reason = quoteJson(decision.reason);
+    const reason = quoteJson(truncate(decision.reason, MAX_TEXT));
     return `,"annotations":{"authorization.k8s.io/decision":"${verdict}","authorization.k8s.io/reason":${reason}${others === '' ? '' : `,${others}`}}`;
   }
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string' ? value : '';
+  return typeof value === 'string' ? truncate(value, MAX_NAME) : '';
 }
 
-/** Returns the `responseStatus` if the body of a response is a Status, and undefined otherwise. */
-function statusOf({ status: code, contentType, body }: NonStreamingAnswer): string | undefined {
+/** Returns the body of a response if it is a Status. */
+function statusOf({ contentType, body }: NonStreamingAnswer): Status | undefined {
   if (typeof body !== 'string' || contentType !== 'application/json' || !body.startsWith('{"kind":"Status"'))
     return undefined;
-  return formatResponseStatus(JSON.parse(body) as Status, code);
+  return JSON.parse(body) as Status;
 }

@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { User } from '../request/context.ts';
+import { MAX_NAME, truncate } from '../request/recorded-text.ts';
 import { quoteJson } from './quote-json.ts';
 import { remoteAddress, sourceIps } from './source-ips.ts';
 
@@ -33,7 +34,7 @@ export function formatSender(request: IncomingMessage, sender: User | undefined)
     const found = known.get(socket);
     if (found !== undefined && found.userAgent === userAgent && isSameUser(found.sender, sender)) return found;
   }
-  const shown = userAgent.length > MAX_USER_AGENT ? `${userAgent.slice(0, MAX_USER_AGENT)}...TRUNCATED` : userAgent;
+  const shown = truncate(userAgent, MAX_USER_AGENT);
   const addresses = JSON.stringify(sourceIps(headers, remoteAddress(request)));
   const client = `,"sourceIPs":${addresses}${shown === '' ? '' : `,"userAgent":${quoteJson(shown)}`}`;
   const described = { user: formatUser(sender), client, userAgent, sender };
@@ -51,7 +52,7 @@ function isSameUser(a: User | undefined, b: User | undefined): boolean {
 export function formatUser(user: User | undefined): string {
   if (user === undefined) return '{}';
   const { name, uid, groups, extra } = user;
-  let text = `{"username":${quoteJson(name)}`;
+  let text = `{"username":${quoteJson(truncate(name, MAX_NAME))}`;
   if (uid !== undefined && uid !== '') text += `,"uid":${quoteJson(uid)}`;
   if (groups.length > 0) text += `,"groups":${JSON.stringify(groups)}`;
   if (extra !== undefined && Object.keys(extra).length > 0) text += `,"extra":${JSON.stringify(extra)}`;

@@ -1,6 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 
+/** Maximum number of addresses that are read from X-Forwarded-For. The nearest proxies are at its end. */
+const MAX_FORWARDED = 16;
+
 /**
  * Returns the IP address of the client or proxy that opened the connection. IPv4 addresses have no `::ffff:` prefix.
  */
@@ -17,9 +20,15 @@ export function sourceIps(headers: IncomingMessage['headers'], address: string):
   const found: string[] = [];
   const forwarded = headers['x-forwarded-for'];
   if (forwarded !== undefined)
-    for (const part of String(forwarded).split(',')) if (isIP(part.trim()) !== 0) found.push(part.trim());
+    for (const part of String(forwarded).split(',').slice(-MAX_FORWARDED))
+      if (isAddress(part.trim())) found.push(part.trim());
   const real = headers['x-real-ip'];
-  if (typeof real === 'string' && isIP(real) !== 0 && !found.includes(real)) found.push(real);
+  if (typeof real === 'string' && isAddress(real) && !found.includes(real)) found.push(real);
   if (address !== '' && found.at(-1) !== address) found.push(address);
   return found;
+}
+
+/** As in upstream, an address with a zone is not accepted. A zone can be any text. */
+function isAddress(text: string): boolean {
+  return isIP(text) !== 0 && !text.includes('%');
 }

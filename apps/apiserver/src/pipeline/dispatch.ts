@@ -103,7 +103,8 @@ export class Dispatcher {
         const identified = identify(request, this.#options.registry);
         seen = identified instanceof Promise ? await identified : identified;
         if (this.#options.tracer.isRead) trace = this.#options.tracer.request(request, seen, started);
-        audit = this.#options.auditor?.audit(request, seen, auditId, started);
+        const { authorizer } = this.#options.registry;
+        audit = this.#options.auditor?.audit({ request, seen, authorizer, auditId, arrivedAt: started });
         const begun = audit?.begin();
         if (begun !== undefined) await begun;
         const fault =

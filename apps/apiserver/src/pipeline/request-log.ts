@@ -1,6 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from '@wherry/daemon';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
+import { errorForLog, MAX_NAME, MAX_TEXT, truncate } from '../request/recorded-text.ts';
+import { parseRequestInfo } from '../request/request-info.ts';
 import { waitingTimeMs } from '../request/waiting-time.ts';
 import type { ApiserverMetrics } from './metrics.ts';
 
@@ -23,7 +25,7 @@ export class RequestLog {
     auditId: string,
   ): void {
     if (seen === undefined) return;
-    const { info, query, user } = seen;
+    const { info, query } = seen;
     const isApply = info.verb === 'patch' && request.headers['content-type']?.startsWith(APPLY) === true;
     const dryRun = query.size > 0 && writes.has(info.verb) ? dryRunOf(query) : '';
     this.#metrics.requests.observe({
@@ -36,17 +38,13 @@ export class RequestLog {
       dryRun,
     });
     if (!this.#log.isLevelEnabled('debug')) return;
-    const { verb, path } = info;
-    this.#log.debug(
-      { verb, path, user: user?.name, code, durationMs: Math.round(durationMs * 100) / 100, auditId },
-      'request',
-    );
+    this.#log.debug({ ...fieldsOf(seen), code, durationMs: Math.round(durationMs * 100) / 100, auditId }, 'request');
   }
 
   /** Records an upgrade, whose connection stays open. */
   upgraded(seen: IdentifiedRequest | undefined, code: number, auditId: string): void {
     if (seen === undefined) return;
-    const { info, user } = seen;
+    const { info } = seen;
     this.#metrics.requests.observe({
       info,
       code,
@@ -56,7 +54,7 @@ export class RequestLog {
       isApply: false,
       dryRun: '',
     });
-    this.#log.debug({ verb: info.verb, path: info.path, user: user?.name, code, auditId }, 'upgrade');
+    this.#log.debug({ ...fieldsOf(seen), code, auditId }, 'upgrade');
   }
 
   /** Counts a request that was rejected because the apiserver was too busy. */
@@ -65,8 +63,13 @@ export class RequestLog {
   }
 
   failed(method: string, url: string, error: unknown): void {
-    this.#log.error({ method, url, err: error }, 'request failed');
+    const err = errorForLog(parseRequestInfo(method, url.split('?', 1)[0]!, undefined), error);
+    this.#log.error({ method: truncate(method, MAX_NAME), url: truncate(url, MAX_TEXT), err }, 'request failed');
   }
+}
+
+function fieldsOf({ info, user }: IdentifiedRequest): object {
+  return { verb: truncate(info.verb, MAX_NAME), path: truncate(info.path, MAX_TEXT), user: user?.name };
 }
 
 /** The beginning of the media types of server-side apply: YAML or CBOR. */

@@ -12,6 +12,8 @@ export type { User };
 export interface AuditNotes {
   /** Adds an annotation. If a key is added twice, its first value is kept. */
   annotate(key: string, value: string): void;
+  /** Returns a text of a webhook or a policy as an annotation may contain it: without secret values, and truncated. */
+  recordable(text: string): string;
   /**
    * Records the body of the request: the parsed value, or the bytes that the client has sent if they were not parsed.
    */

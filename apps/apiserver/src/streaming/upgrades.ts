@@ -78,7 +78,7 @@ export async function handleUpgrade(
   upgraded++;
   try {
     seen = await identify(request, options.registry);
-    audit = options.auditor?.audit(request, seen, auditId, arrivedAt);
+    audit = options.auditor?.audit({ request, seen, authorizer: options.registry.authorizer, auditId, arrivedAt });
     await audit?.begin();
     authorizeUpgrade(allow(seen, options.registry), seen.info, options.registry.authorizer);
     if (upgraded > MAX_UPGRADED)

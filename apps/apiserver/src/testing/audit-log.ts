@@ -5,8 +5,8 @@ import type { JsonMap } from '@wherry/apimachinery';
 import { createLogger, type Logger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import type { Auditor } from '../audit/auditor.ts';
-import { auditFlags } from '../audit/flags.ts';
-import { openAuditor, type AuditFlags } from '../audit/open-auditor.ts';
+import { auditFlags, type AuditFlags } from '../audit/flags.ts';
+import { openAuditor } from '../audit/open-auditor.ts';
 import type { AuditPolicy } from '../audit/policy.ts';
 
 /** An audit event, as far as tests look at it. */

@@ -4,6 +4,7 @@ import { quoteJson } from '../audit/quote-json.ts';
 import { formatMicroTime } from '../audit/timestamp.ts';
 import type { Entry } from '../cache/entry.ts';
 import type { WatchEventType } from '../cache/watcher.ts';
+import { MAX_NAME, truncate } from '../request/recorded-text.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 
 /** The client that has sent a request or opened a watch. */
@@ -35,6 +36,7 @@ export interface AnsweredRequest {
 }
 
 const MAX_USER_AGENT = 256;
+const MAX_PATH = 8_192;
 
 /**
  * Formats a request as a line of JSON. The text is built without JSON.stringify(), which would delay the request for
@@ -44,10 +46,10 @@ export function formatRequestMessage(request: AnsweredRequest): string {
   const { info, subject, written, code } = request;
   let text = `{"type":"REQUEST","time":"${formatMicroTime(request.startedAt)}","endTime":"${formatMicroTime(request.endedAt)}"`;
   text += formatClient(request.client);
-  text += `,"verb":${quoteJson(info.verb)},"code":${code}`;
-  if (!info.isResource) return `${text},"path":${quoteJson(info.path)}}\n`;
+  text += `,"verb":${quoteName(info.verb)},"code":${code}`;
+  if (!info.isResource) return `${text},"path":${quoteJson(truncate(info.path, MAX_PATH))}}\n`;
   text += formatSubject(subject);
-  if (info.subresource !== '') text += `,"subresource":${quoteJson(info.subresource)}`;
+  if (info.subresource !== '') text += `,"subresource":${quoteName(info.subresource)}`;
   return `${text}${written === undefined ? '' : formatEntry(subject, written)}}\n`;
 }
 
@@ -84,10 +86,15 @@ function formatClient({ user, userAgent, from }: TraceClient): string {
 }
 
 function formatSubject({ group, kind, namespace, name }: TraceSubject): string {
-  let text = group === '' ? '' : `,"group":${quoteJson(group)}`;
+  let text = group === '' ? '' : `,"group":${quoteName(group)}`;
   text += `,"kind":${quoteJson(kind)}`;
-  if (namespace !== '') text += `,"namespace":${quoteJson(namespace)}`;
-  return name === '' ? text : `${text},"name":${quoteJson(name)}`;
+  if (namespace !== '') text += `,"namespace":${quoteName(namespace)}`;
+  return name === '' ? text : `${text},"name":${quoteName(name)}`;
+}
+
+/** Quotes a part of a request. One long URL must not fill the buffer of a reader. */
+function quoteName(text: string): string {
+  return quoteJson(truncate(text, MAX_NAME));
 }
 
 /** The object that was formatted last. Many watches deliver the same event, one after the other. */

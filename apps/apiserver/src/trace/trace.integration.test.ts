@@ -71,6 +71,12 @@ test('a generated name and a rejected request are reported', async () => {
   expect(await trace.next()).toMatchObject({ verb: 'get', name: 'missing', code: 404 });
 });
 
+test('a long name is truncated', async () => {
+  await using trace = await readTrace(cluster.client, { kind: 'ConfigMap' });
+  await refusal(cluster.client.resource(configMaps).get('a'.repeat(10_000), inDefault));
+  expect(await trace.next()).toMatchObject({ name: `${'a'.repeat(512)}...TRUNCATED` });
+});
+
 test('an object is reported with its owners', async () => {
   await using trace = await readTrace(cluster.client, { kind: 'Pod', name: 'owned' });
   const owner = { apiVersion: 'apps/v1', kind: 'ReplicaSet', name: 'web-1', uid: 'u-1', controller: true };

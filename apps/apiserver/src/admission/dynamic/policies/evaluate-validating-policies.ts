@@ -2,6 +2,7 @@ import type { ValidatingAdmissionPolicyBinding } from '@wherry/api';
 import { forbidden, type StatusError } from '@wherry/apimachinery';
 import { groupResource } from '../../../registry/object-meta.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
+import { loggable, recordAnnotations } from '../record.ts';
 import type { CompiledValidatingPolicy } from './compile.ts';
 import { evaluateValidatingPolicy, type ValidationFailure } from './evaluate-policy.ts';
 import { findPolicyInvocations, createExpressionInput, type PolicyInvocation } from './invocations.ts';
@@ -77,9 +78,7 @@ class PolicyEvaluation {
     const { failures, annotations } = await evaluateValidatingPolicy(this.#compiled, input);
     const { name } = this.#compiled.policy.metadata;
     for (const failure of failures) this.#act(invocation.binding, failure);
-    const texts = Object.entries(annotations).map(([key, value]) => [`${name}/${key}`, value] as const);
-    if (texts.length > 0) this.#registry.log.info(Object.fromEntries(texts), 'audit annotations of a policy');
-    for (const [key, text] of texts) this.#request.context?.audit?.annotate(key, text);
+    recordAnnotations(this.#request, this.#registry, { kind: 'policy', name }, annotations);
   }
 
   #act(binding: Binding, failure: ValidationFailure): void {
@@ -92,9 +91,13 @@ class PolicyEvaluation {
         `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${name}': ${message}`,
       );
     if (validationActions.includes('Audit')) {
-      const value = { message, policy, binding: name, expressionIndex: index, validationActions };
-      this.#registry.log.info({ [VALIDATION_FAILURE]: [value] }, 'audit annotations of a policy');
-      this.#audited.push(value);
+      const value = { policy, binding: name, expressionIndex: index, validationActions };
+      this.#registry.log.info(
+        { [VALIDATION_FAILURE]: [{ message: loggable(this.#request, message), ...value }] },
+        'audit annotations of a policy',
+      );
+      const audit = this.#request.context?.audit;
+      if (audit !== undefined) this.#audited.push({ message: audit.recordable(message), ...value });
     }
   }
 }

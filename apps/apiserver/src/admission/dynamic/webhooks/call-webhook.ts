@@ -7,6 +7,7 @@ import { groupResource } from '../../../registry/object-meta.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import type { StoredExpression } from '../expressions.ts';
 import { matchRequest } from '../match-rules.ts';
+import { loggable, recordAnnotations } from '../record.ts';
 import { admissionReviewRequest, versionedAttributes, type VersionedAttributes } from '../versioned-attributes.ts';
 import {
   webhookDenialError,
@@ -83,15 +84,14 @@ export async function callAdmissionWebhook(
     if (request.context?.signal.aborted) throw timeout('request did not complete within requested timeout');
     if (webhook.failurePolicy !== 'Ignore')
       throw internalError(`failed calling webhook ${JSON.stringify(name)}: ${message}`);
-    registry.log.warn({ webhook: name, reason: message }, 'admission webhook failed and was ignored');
+    registry.log.warn(
+      { webhook: name, reason: loggable(request, message) },
+      'admission webhook failed and was ignored',
+    );
     return undefined;
   }
   for (const text of verdict.warnings) request.warn?.(text);
-  const annotations = Object.entries(verdict.auditAnnotations).map(
-    ([key, value]) => [`${name}/${key}`, value] as const,
-  );
-  if (annotations.length > 0) registry.log.info(Object.fromEntries(annotations), 'audit annotations of a webhook');
-  for (const [key, value] of annotations) request.context?.audit?.annotate(key, value);
+  recordAnnotations(request, registry, { kind: 'webhook', name }, verdict.auditAnnotations);
   if (!verdict.allowed) throw webhookDenialError(name, verdict.status);
   return verdict;
 }

@@ -1,1 +1,2 @@
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
+export { trustAnchors, type TrustAnchors } from './trust-anchors.ts';

@@ -1,4 +1,5 @@
 import { createSecureContext, type SecureContext } from 'node:tls';
+import { trustAnchors } from '@wherry/basics';
 
 /** Addresses and credentials for connecting to an apiserver. Certificates and keys are PEM texts, never paths. */
 export interface ClientConfig {
@@ -55,7 +56,7 @@ export interface TlsIdentity {
 export function tlsIdentity(config: ClientConfig): TlsIdentity {
   return {
     secureContext: createSecureContext({
-      ...(config.ca === undefined ? {} : { ca: config.ca }),
+      ...trustAnchors(config.ca),
       ...(config.cert === undefined ? {} : { cert: config.cert }),
       ...(config.key === undefined ? {} : { key: config.key }),
       minVersion: 'TLSv1.2',

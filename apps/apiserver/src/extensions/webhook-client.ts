@@ -2,6 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Service, WebhookClientConfig } from '@wherry/api';
 import { parseExactJson, type JsonMap } from '@wherry/apimachinery';
+import { trustAnchors, type TrustAnchors } from '@wherry/basics';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
 import { pickReadyEndpoint } from '../registry/services/endpoints.ts';
 
@@ -32,7 +33,7 @@ export async function callWebhook(registry: Registry, config: WebhookClientConfi
   const late = AbortSignal.timeout(call.timeoutSeconds * 1_000);
   try {
     const address = config.service ? endpointOf(registry, config.service) : {};
-    return await post(url, { ...address, ca: authorities(config) }, call, late);
+    return await post(url, { ...address, ...trustAnchors(authorities(config)) }, call, late);
   } catch (error) {
     const why = late.aborted ? 'context deadline exceeded' : (error as Error).message;
     if (error instanceof BadAnswer) throw error;
@@ -68,11 +69,10 @@ function authorities({ caBundle = '' }: WebhookClientConfig): string | undefined
   return caBundle === '' ? undefined : Buffer.from(caBundle, 'base64').toString();
 }
 
-interface Connection {
+interface Connection extends TrustAnchors {
   readonly hostname?: string;
   readonly port?: number;
   readonly servername?: string;
-  readonly ca: string | undefined;
 }
 
 async function post(url: URL, connection: Connection, { body, signal }: Call, late: AbortSignal): Promise<unknown> {

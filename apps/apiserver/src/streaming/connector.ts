@@ -1,6 +1,7 @@
 import type { ClientRequest, OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
+import { trustAnchors, type TrustAnchors } from '@wherry/basics';
 import { http } from '../request/node-http.ts';
 
 export interface KubeletIdentity {
@@ -26,14 +27,10 @@ export interface BackendEndpoint {
 }
 
 /** TLS settings for a backend. Certificates and keys are PEM texts. */
-export interface BackendTls {
+export interface BackendTls extends TrustAnchors {
   cert?: string;
   key?: string;
-  /** If undefined, the public certificate authorities are trusted. */
-  ca?: string;
   rejectUnauthorized: boolean;
-  /** Whether to trust all certificates in `ca`, even if they are not root certificates, as Go does. */
-  allowPartialTrustChain: boolean;
 }
 
 export interface BackendRequest {
@@ -54,7 +51,7 @@ const MAX_IDLE_SOCKETS = 16;
 
 /** The apiserver's connections to kubelets, pods and services. Redirects are never followed. */
 export class BackendConnector {
-  readonly #tls: { cert?: string; key?: string; ca?: string; rejectUnauthorized: boolean };
+  readonly #tls: BackendTls;
   readonly #kubelets: Agent;
   readonly #insecureKubelets: Agent;
   readonly #plain = new http.Agent({ keepAlive: false });
@@ -69,7 +66,7 @@ export class BackendConnector {
     const ca = identity?.ca;
     this.#tls = {
       ...(identity ? { cert: identity.cert, key: identity.key } : {}),
-      ...(ca === undefined ? {} : { ca }),
+      ...trustAnchors(ca),
       rejectUnauthorized: ca !== undefined,
     };
     const kept = { keepAlive: true, maxFreeSockets: MAX_IDLE_SOCKETS, timeout: 60_000 };

@@ -108,6 +108,7 @@ it('verifies the certificate of the extender', async () => {
   expect(await schedule(extender)).toMatch(/certificate/);
   const caData = Buffer.from(ca.cert).toString('base64');
   expect(await schedule({ ...extender, tlsConfig: { caData } })).toMatch(/^[abc]$/);
+  expect(await schedule({ ...extender, tlsConfig: { caData: btoa(identity.cert) } })).toMatch(/^[abc]$/);
   expect(await schedule({ ...extender, tlsConfig: { insecure: true } })).toMatch(/^[abc]$/);
 });
 

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import { trustAnchors } from '@wherry/basics';
 import type { ExtenderSettings } from '../configuration/configuration.ts';
 
 /** Maximum size of a response. The nodes of a large cluster take about 50 MB. */
@@ -24,7 +25,7 @@ export async function connectExtender(settings: ExtenderSettings): Promise<PostJ
     return file ? readFile(file, 'utf8') : undefined;
   };
   const tls = {
-    ca: await pem(tlsConfig.caData, tlsConfig.caFile),
+    ...trustAnchors(await pem(tlsConfig.caData, tlsConfig.caFile)),
     cert: await pem(tlsConfig.certData, tlsConfig.certFile),
     key: await pem(tlsConfig.keyData, tlsConfig.keyFile),
     ...(tlsConfig.serverName ? { servername: tlsConfig.serverName } : {}),

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, connectivityState, credentials, type ServiceError, status } from '@grpc/grpc-js';
+import { trustAnchors } from '@wherry/basics';
 import type { GrpcMethod } from '@wherry/store/etcd-proto';
 import { CliError, duration, list, string } from '@wherry/command-line';
 import { ETCD_CLIENT_URLS } from '../daemons/control-plane.ts';
@@ -146,7 +147,8 @@ export class EtcdClient implements Disposable {
     const { host, hostname } = new URL(endpoint);
     const name = hostname.replace(/^\[(.*)\]$/, '$1');
     const verify = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(name, peer) };
-    const made = new Client(host, credentials.createSsl(ca, key, cert, verify), {
+    const context = createSecureContext({ ...trustAnchors(ca), key, cert });
+    const made = new Client(host, credentials.createFromSecureContext(context, verify), {
       // IP addresses are not allowed as TLS server names, so a placeholder is sent. `checkServerIdentity` verifies the
       // real address.
       ...(isIP(name) === 0 ? {} : { 'grpc.ssl_target_name_override': 'localhost' }),

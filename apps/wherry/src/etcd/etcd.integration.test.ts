@@ -46,6 +46,15 @@ it('lists the members as a table and as JSON', async () => {
   expect((await wherry('member list -o yaml')).err).toContain('unable to match a printer');
 });
 
+it('trusts a certificate that is given instead of its issuer', async () => {
+  using connection = new EtcdClient({
+    pki: etcd.pki,
+    endpoints: [etcd.endpoint],
+    cacert: join(etcd.pki, 'etcd/server.crt'),
+  });
+  expect(await connection.call(maintenanceService.status, {})).toHaveProperty('leader');
+});
+
 it('uses the next endpoint if one is unreachable, and fails if all are', async () => {
   expect((await wherry('member list', `127.0.0.1:1,${etcd.endpoint}`)).code).toBe(0);
   const none = await wherry('member list --command-timeout=300ms', '127.0.0.1:1');

@@ -195,6 +195,8 @@ describe('the gRPC transport', () => {
     await expect(fetchMembers(a.url, { ...other, ca: tls.ca })).rejects.toThrow();
     await expect(fetchMembers(a.url, { ...tls, ca: other.ca })).rejects.toThrow();
     expect(await fetchMembers(a.url, tls)).toEqual(Buffer.of(1));
+    // The bundle can hold the certificate of the peer instead of its issuer.
+    expect(await fetchMembers(a.url, { ...tls, ca: tls.cert })).toEqual(Buffer.of(1));
   });
 
   it('accepts a certificate only for its own address', async () => {

@@ -1,6 +1,7 @@
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, credentials, ServerCredentials } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
+import { trustAnchors } from '@wherry/basics';
 import { grpcClientOptions } from './peer-service.ts';
 
 /**
@@ -44,12 +45,12 @@ export function connectToPeer(url: string, tls: PeerTls | undefined): Client {
   const target = `${version === 0 ? 'dns' : `ipv${version}`}:${hostname}:${port}`;
   if (tls === undefined) return new Client(target, credentials.createInsecure(), grpcClientOptions);
 
-  const pem = [Buffer.from(tls.ca), Buffer.from(tls.key), Buffer.from(tls.cert)] as const;
-  if (version === 0) return new Client(target, credentials.createSsl(...pem), grpcClientOptions);
+  const context = createSecureContext({ ...trustAnchors(Buffer.from(tls.ca)), key: tls.key, cert: tls.cert });
+  if (version === 0) return new Client(target, credentials.createFromSecureContext(context), grpcClientOptions);
   const verify = {
     checkServerIdentity: (_: string, certificate: PeerCertificate) => checkServerIdentity(address, certificate),
   };
-  return new Client(target, credentials.createSsl(...pem, verify), {
+  return new Client(target, credentials.createFromSecureContext(context, verify), {
     ...grpcClientOptions,
     'grpc.ssl_target_name_override': sniForIpAddresses,
   });

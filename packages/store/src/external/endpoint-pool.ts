@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkServerIdentity, type PeerCertificate } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 import {
   Client,
   connectivityState,
@@ -10,6 +10,7 @@ import {
   type ClientDuplexStream,
   type ServiceError,
 } from '@grpc/grpc-js';
+import { trustAnchors } from '@wherry/basics';
 import { kvService, type EtcdId } from '../etcd-proto/index.ts';
 import { StorageError } from '../interface/storage.ts';
 import { toStorageError } from './errors.ts';
@@ -243,8 +244,12 @@ function createClient(endpoint: string, tls: ExternalStoreOptions['tls']): Clien
 }
 
 function tlsCredentials(host: string, tls: ExternalStoreOptions['tls']): ChannelCredentials {
-  const bytes = (pem: string | undefined): Buffer | null => (pem === undefined ? null : Buffer.from(pem));
-  return credentials.createSsl(bytes(tls?.ca), bytes(tls?.key), bytes(tls?.cert), {
+  const { ca, key, cert } = tls ?? {};
+  if ((key === undefined) !== (cert === undefined))
+    throw new Error('the client certificate for etcd and its key must be given together');
+  // Node would replace an empty string, but not an empty buffer, with the public certificate authorities.
+  const trusted = trustAnchors(ca === undefined ? undefined : Buffer.from(ca));
+  return credentials.createFromSecureContext(createSecureContext({ ...trusted, key, cert }), {
     checkServerIdentity: (_name: string, certificate: PeerCertificate) => checkServerIdentity(host, certificate),
   });
 }

@@ -40,6 +40,11 @@ test('the server needs a certificate for its address from the given CA, and requ
     await using store = await attempt('127.0.0.1', tls);
     await write(store, put('/a', '1'));
   }
+  {
+    // The bundle can hold the certificate of the server instead of its issuer.
+    await using store = await attempt('127.0.0.1', { ...tls, ca: tls.cert });
+    await write(store, put('/a', '2'));
+  }
   const unavailable = { code: 'unavailable' };
   await expect(attempt('localhost', tls)).rejects.toMatchObject(unavailable);
   await expect(attempt('127.0.0.1', { ...tls, ca: other.ca })).rejects.toMatchObject(unavailable);

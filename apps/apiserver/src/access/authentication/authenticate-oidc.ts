@@ -1,6 +1,7 @@
 import { createPublicKey } from 'node:crypto';
 import { get } from 'node:https';
 import { getOwn, isMap, type JsonMap } from '@wherry/apimachinery';
+import { trustAnchors } from '@wherry/basics';
 import {
   isSignedBy,
   parseJwt,
@@ -213,7 +214,7 @@ const MAX_BYTES = 1024 * 1024;
 export function fetchJson(url: string, ca: string | undefined): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    const request = get(url, { ...(ca === undefined ? {} : { ca }), agent: false, signal }, (response) => {
+    const request = get(url, { ...trustAnchors(ca), agent: false, signal }, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {

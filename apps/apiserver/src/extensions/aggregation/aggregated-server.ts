@@ -1,5 +1,6 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { APIService, Service } from '@wherry/api';
+import { trustAnchors } from '@wherry/basics';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { findCachedObject } from '../../registry/registry.ts';
 import { resolveProxyableAddress } from '../../registry/services/proxyable-addresses.ts';
@@ -39,9 +40,8 @@ export class AggregatedServer {
     this.#reference = reference;
     this.#trust = {
       ...options.identity,
-      ...(caBundle ? { ca: Buffer.from(caBundle, 'base64').toString() } : {}),
+      ...trustAnchors(caBundle ? Buffer.from(caBundle, 'base64').toString() : undefined),
       rejectUnauthorized: insecureSkipTLSVerify !== true,
-      allowPartialTrustChain: true,
     };
   }
 

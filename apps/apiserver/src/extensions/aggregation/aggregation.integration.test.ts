@@ -33,6 +33,7 @@ const widgets = {
 
 const schema = { properties: { spec: { type: 'object', description: 'Of a widget.' } } };
 const documents: Record<string, object> = {
+  [`/apis/${group}/v7`]: { ...widgets, groupVersion: `${group}/v7` },
   '/openapi/v2': {
     paths: {
       [`${base}/widgets`]: { get: { responses: { 200: { schema: { $ref: '#/definitions/Widget' } } } } },
@@ -48,6 +49,7 @@ let cluster: TestApiserver;
 let admin: RawClient;
 let backend: Server;
 let authority: KeyPair;
+let servingCert: string;
 let seen: Seen[] = [];
 let answer: Answer;
 
@@ -61,6 +63,7 @@ beforeAll(async () => {
     issue(proxyCa, { commonName: 'front-proxy-client', usages: ['client'] }),
     issue(ca, { commonName: 'shop', dnsNames: ['shop.default.svc'], usages: ['server'] }),
   ]);
+  servingCert = serving.cert;
   backend = createServer({ ...serving, ca: proxyCa.cert, requestCert: true, rejectUnauthorized: false });
   backend.on('request', (incoming, response) => void serve(incoming, response));
   backend.on('upgrade', (incoming: IncomingMessage, socket: TLSSocket) => {
@@ -295,4 +298,11 @@ test('priorities order versions and groups, and deleting an APIService removes i
     expect([at, versions]).toEqual([last, ['v1']]);
   });
   expect((await admin.send('GET', `/apis/${group}/v2/widgets`)).status).toBe(404);
+});
+
+test('the caBundle can hold the certificate of the server instead of its issuer', async () => {
+  const client = cluster.client.resource(apiServices);
+  await client.create(apiService('v7', { caBundle: btoa(servingCert) }));
+  expect((await available('v7', 'True')).reason).toBe('Passed');
+  await client.delete(`v7.${group}`);
 });

@@ -58,6 +58,8 @@ test('the permissions of a token decide which paths of the kubelet it can access
   expect(await send('/logs/syslog')).toMatch(/^403 .*=\[log\]/);
   expect(await send('/metrics/../logs/')).toMatch(/^403 .*=\[log\]/);
   expect(await send(`/metrics?command=${'a'.repeat(100_000)}`)).toMatch(/^200/);
+  expect(await send('/flagz')).toMatch(/^403 .*=\[configz\]/);
+  expect(await send('/statusz')).toMatch(/^403 .*=\[statusz\]/);
   expect(await send('/metrics', scraper, 'POST')).toMatch(/^403 .* verb=create,/);
   expect(await send('/metrics', 'made-up')).toBe('401 Unauthorized\n');
   // The permission for metrics must not allow port forwarding.

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { ContainerStatus, Pod } from '@wherry/api';
-import { KEEP_ALIVE_MS, secureTls } from '@wherry/daemon';
+import { KEEP_ALIVE_MS, secureTls, type HealthResponse } from '@wherry/daemon';
 import {
   portForwardProtocol,
   portForwardProtocols,
@@ -254,10 +254,7 @@ export class KubeletServer {
     const url = new URL(request.url ?? '/', 'https://kubelet');
     const { pathname } = url;
     const { manager, parts } = this.#options;
-    const { health } = this.#options;
-    const page = pathname.startsWith('/healthz')
-      ? await health.answer(url.href)
-      : await health.zPages?.answer({ path: pathname, accept: request.headers.accept, paths: debuggingPaths });
+    const page = await this.#statusPage(url, request);
     if (page !== undefined) return send(response, page.status, page.contentType, page.body);
     if (pathname === '/pods' || pathname === '/pods/')
       return sendPods(
@@ -286,6 +283,13 @@ export class KubeletServer {
     const containerLogs = (): string[] =>
       cache.podUids().flatMap((uid) => cache.pod(uid).containers.flatMap(({ logPath }) => logPath ?? []));
     await serveNodeLogs({ dir: nodeLogsDir, containerLogs }, request, response);
+  }
+
+  async #statusPage({ pathname: path, href }: URL, { headers }: IncomingMessage): Promise<HealthResponse | undefined> {
+    const { health } = this.#options;
+    if (path.startsWith('/healthz')) return health.answer(href);
+    if (path !== '/statusz' && path !== '/flagz') return undefined;
+    return health.zPages?.answer({ path, accept: headers.accept, paths: debuggingPaths });
   }
 
   async #logs(request: IncomingMessage, response: ServerResponse): Promise<void> {

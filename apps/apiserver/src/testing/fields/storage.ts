@@ -6,7 +6,7 @@ const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts
 const scheduler = testsIn('apps/scheduler/src/volume-binding.integration.test.ts');
 const kubelet = testsIn('apps/kubelet/src/volumes/claim-resolver.integration.test.ts');
 
-const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('a share is mounted with the options of its volume');
+const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
 const bestFit = binder('of those that fit, the one with the fewest further access modes, then the smallest');
 const reclaimed = volumes('a released volume is retained, left to who provisioned it, or failed');

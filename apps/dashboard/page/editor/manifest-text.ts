@@ -1,4 +1,5 @@
 import { isMap, isScalar, type Document, LineCounter, type Node, parseAllDocuments, stringify } from 'yaml';
+import { yamlToData } from '@wherry/client/yaml-data';
 import { yamlOptions } from '@wherry/client/yaml-options';
 import type { FieldPath } from './field-path.ts';
 
@@ -44,7 +45,7 @@ export function parseManifests(text: string): { documents: readonly ManifestDocu
     const [from, to] = [document.range?.[0] ?? 0, document.range?.[1] ?? text.length];
     for (const { pos, message } of document.errors) problems.push({ from: pos[0], to: pos[1], message });
     if (document.errors.length > 0) continue;
-    const value = readValue(document, from, problems);
+    const value = readValue(document, lineCounter, from, problems);
     if (value === undefined || value === null) continue;
     if (typeof value !== 'object' || Array.isArray(value)) {
       problems.push({ from, to, message: 'A manifest must be a map with apiVersion, kind and metadata.' });
@@ -53,9 +54,9 @@ export function parseManifests(text: string): { documents: readonly ManifestDocu
   return { documents, problems };
 }
 
-function readValue(document: Document, from: number, problems: Problem[]): unknown {
+function readValue(document: Document, lines: LineCounter, from: number, problems: Problem[]): unknown {
   try {
-    return document.toJS({ maxAliasCount: 100 });
+    return yamlToData(document.contents, { lineAt: (offset) => lines.linePos(offset).line }).value;
   } catch (error) {
     problems.push({ from, to: from, message: (error as Error).message });
     return undefined;

@@ -44,6 +44,19 @@ test('the error for an invalid object contains the file name', () => {
   expect(() => names('- 1')).toThrow('a manifest must be a map');
 });
 
+test('an anchor may be used any number of times, if the result is not too large', () => {
+  const keys = Array.from({ length: 30_000 }, (_, index) => `  key${index}: *value`);
+  const [manifest] = parseManifests(`${map('a')}data:\n  first: &value text\n${keys.join('\n')}\n`, 'x');
+  expect(Object.values(manifest?.object['data'] as object)).toEqual(Array(30_001).fill('text'));
+  const levels = Array.from({ length: 30 }, (_, index) => `k${index + 1}: &a${index + 1} [*a${index}, *a${index}]`);
+  const bomb = `k0: &a0 ${'x'.repeat(10_000)}\n${levels.join('\n')}\n`;
+  expect(() => names(bomb)).toThrow('yaml: document contains excessive aliasing');
+});
+
+test('the error for a duplicate key names its line', () => {
+  expect(() => names(`${map('a')}kind: Secret\n`)).toThrow('yaml: line 4: key "kind" already set in map');
+});
+
 const directory = mkdtempSync(join(tmpdir(), 'wherry-manifests-'));
 afterAll(() => rmSync(directory, { recursive: true }));
 

@@ -1,7 +1,8 @@
 import { readdir, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
 import { parseExactJson } from '@wherry/apimachinery';
-import { parseAllDocuments } from 'yaml';
+import { LineCounter, parseAllDocuments } from 'yaml';
+import { yamlToData } from '@wherry/client/yaml-data';
 import { exactYamlOptions } from '@wherry/client/yaml-options';
 import { CliError, type Io, readInput } from '@wherry/command-line';
 import { fieldAt, isUnstructured, type Unstructured } from './unstructured.ts';
@@ -12,6 +13,8 @@ export interface Manifest {
   readonly source: string;
 }
 
+/** A List holds many objects, so a document may be larger than a request. */
+const MAX_EXPANDED_BYTES = 16 * 1024 * 1024;
 const extensions = ['.json', '.yaml', '.yml'];
 
 /** Reads all objects from files, folders (in alphabetical order) and standard input (`-`). */
@@ -66,15 +69,20 @@ function parseValues(text: string, source: string): unknown[] {
       // YAML can start with a brace too. If the text is neither JSON nor YAML, the YAML parser reports the error.
     }
   }
-  const documents = parseAllDocuments(text, { ...exactYamlOptions, uniqueKeys: true });
-  return (Array.isArray(documents) ? documents : []).flatMap((document) => {
-    const [problem] = document.errors;
-    if (problem) {
-      const line = problem.linePos?.[0].line;
-      const reason = `yaml: ${line === undefined ? '' : `line ${line}: `}${problem.message.split('\n')[0]?.replace(/ at line \d+, column \d+:$/, '')}`;
-      throw new CliError(`error parsing ${source}: error converting YAML to JSON: ${reason}`);
-    }
-    const value: unknown = document.toJS({ maxAliasCount: 100 });
+  const lineCounter = new LineCounter();
+  const lineAt = (offset: number): number => lineCounter.linePos(offset).line;
+  const invalid = (reason: string) =>
+    new CliError(`error parsing ${source}: error converting YAML to JSON: yaml: ${reason}`);
+  const documents = parseAllDocuments(text, {
+    ...exactYamlOptions,
+    uniqueKeys: false,
+    prettyErrors: false,
+    lineCounter,
+  });
+  return (Array.isArray(documents) ? documents : []).flatMap(({ errors: [problem], contents }) => {
+    if (problem) throw invalid(`line ${lineAt(problem.pos[0])}: ${problem.message.split('\n')[0]}`);
+    const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: MAX_EXPANDED_BYTES });
+    if (duplicates[0] !== undefined) throw invalid(duplicates[0]);
     return value === null || value === undefined ? [] : [value];
   });
 }

@@ -1,6 +1,7 @@
 import { resolve } from 'node:path';
 import { readTextFile } from '@wherry/basics';
-import { parse } from 'yaml';
+import { yamlToData } from '@wherry/client/yaml-data';
+import { LineCounter, parseDocument } from 'yaml';
 import { exactIntegerTags } from '@wherry/client/yaml-options';
 import { CliError, defineCommand, fileErrorReason, isStatusReason, string, throwCollected } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
@@ -47,7 +48,7 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     const text = flags.patch || (await readPatchFile(flags['patch-file'], io.cwd));
     let body: unknown;
     try {
-      body = parse(text, { maxAliasCount: 100, customTags: exactIntegerTags });
+      body = parsePatch(text);
     } catch (error) {
       throw new CliError(`unable to parse ${JSON.stringify(text)}: ${(error as Error).message.split('\n')[0]}`);
     }
@@ -81,6 +82,15 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
 function unsupported(error: unknown, contentType: string, { resource }: ResourceInfo): CliError {
   const kind = `${apiVersionOf(resource)}, Kind=${resource.kind}`;
   return new CliError(`${contentType} is not supported by ${kind}: ${(error as Error).message}`);
+}
+
+function parsePatch(text: string): unknown {
+  const lineCounter = new LineCounter();
+  const { errors, contents } = parseDocument(text, { customTags: exactIntegerTags, uniqueKeys: false, lineCounter });
+  if (errors[0] !== undefined) throw errors[0];
+  const { value, duplicates } = yamlToData(contents, { lineAt: (offset) => lineCounter.linePos(offset).line });
+  if (duplicates[0] !== undefined) throw new Error(duplicates[0]);
+  return value;
 }
 
 async function readPatchFile(path: string, cwd: string): Promise<string> {

@@ -127,7 +127,7 @@ const orStringArray: AnySchema & Typed<JSONSchemaProps | string[]> = {
 };
 
 export const JSONSchemaProps: ObjectSchema & Typed<JSONSchemaProps> = object(`${prefix}.JSONSchemaProps`, {
-  $ref: optional(string, 'Reference to another schema. It is not allowed in a CustomResourceDefinition.'),
+  $ref: pointer(string, 'Reference to another schema. It is not allowed in a CustomResourceDefinition.'),
   $schema: optional(string, 'Version of JSON Schema.'),
   additionalItems: optional(orBool, 'Schema of further list items. It is not allowed in a CustomResourceDefinition.'),
   additionalProperties: optional(orBool, 'Schema of the values of a map.'),

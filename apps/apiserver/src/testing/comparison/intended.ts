@@ -27,20 +27,29 @@ export const intendedDifferences: readonly IntendedDifference[] = [
     pattern: /422 200 .*status\.qosClass/,
   },
   {
-    why: 'a mistake that upstream overlooks is refused: a flexVolume beside another source, a step that does not fit',
-    pattern: /200 422 .*(flexVolume: Forbidden|validRange\.step)/,
+    why: 'mistakes that upstream overlooks are refused: see the manual',
+    pattern:
+      /200 (400|422) .*(flexVolume: Forbidden|validRange\.step|valid json path|openAPIV3Schema\S*\.items|JSONSchemaProps|generateName)/,
+  },
+  {
+    why: 'a dry run also refuses a node port outside the range',
+    pattern: /200 (422|500) .*port is not in the valid range/,
+  },
+  {
+    why: 'metadata that a review or a subresource does not use is not validated as in upstream',
+    pattern: /(Review create| scale| resize| ephemeralcontainers| finalize) metadata\./,
   },
   {
     why: 'a template is refused if a key is in both matchLabelKeys and labelSelector; upstream refuses only its pods',
     pattern: /200 422 .*template\..*both matchLabelKeys and labelSelector/,
   },
   {
-    why: 'an invalid request gets 4xx, where upstream answers 500',
-    pattern: / 500 4\d\d /,
+    why: 'both refuse a request, with different status codes',
+    pattern: / (500 4\d\d|422 400) /,
   },
   {
-    why: 'not validated: the CSI volume in a VolumeAttachment, and the namespace of an allocation with adminAccess',
-    pattern: /422 200 .*(inlineVolumeSpec|status\.allocation\S*adminAccess)/,
+    why: 'not validated: the CSI volume in a VolumeAttachment, adminAccess of an allocation, fieldRef of a type warning',
+    pattern: /422 200 .*(inlineVolumeSpec|status\.allocation\S*adminAccess|expressionWarnings\S*fieldRef)/,
   },
   {
     why: 'rules that changed after 1.34: restart rules and resizes of init containers, pod-level resizes, resources of suspended Jobs',

@@ -22,6 +22,7 @@ import { cacheKey, type Served } from '../../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../../request/context.ts';
 import { deleteObject } from '../../writes/delete.ts';
 import { updateObject } from '../../writes/update.ts';
+import { checkDeleteOptions } from '../check-options.ts';
 import { isDryRun, writeOptionsOf } from '../create.ts';
 import { decodeAs } from '../decode-object.ts';
 import { admissionRequestFor } from './admission-request.ts';
@@ -48,6 +49,7 @@ export async function evict(context: RequestContext, registry: ServerRegistry, s
 }
 
 function checkOptions({ deleteOptions }: Eviction, name: string): void {
+  checkDeleteOptions(deleteOptions ?? {});
   if (deleteOptions?.ignoreStoreReadErrorWithClusterBreakingPotential !== true) return;
   const field = 'deleteOptions.ignoreStoreReadErrorWithClusterBreakingPotential';
   const why = 'can not be set for pod eviction, try after removing the option';

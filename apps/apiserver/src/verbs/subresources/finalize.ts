@@ -1,11 +1,12 @@
 import type { Namespace } from '@wherry/api';
-import { clone } from '@wherry/apimachinery';
+import { clone, invalid } from '@wherry/apimachinery';
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
 import { selectView } from '../../encoding/views/select-view.ts';
 import { cacheKey, type Served } from '../../registry/served.ts';
 import { noSideEffects } from '../../registry/strategy.ts';
 import { encodedJsonAnswer, type Answer, type RequestContext } from '../../request/context.ts';
+import { updateErrors } from '../../writes/update-errors.ts';
 import { updateObject } from '../../writes/update.ts';
 import { writeOptionsOf } from '../create.ts';
 import { decodeObject } from '../decode-object.ts';
@@ -27,6 +28,8 @@ export async function finalizeNamespace(
     const about = { served, namespace: '', name, object: namespace, old, effects: noSideEffects() };
     const request = { ...options, ...about, operation: 'UPDATE' } as const;
     await mutate(registry, request);
+    const errors = await updateErrors(served, namespace, old, 'finalize');
+    if (errors.length > 0) throw invalid(served.resource, name, errors);
     await validate(registry, request);
     namespace.metadata.resourceVersion = sent.metadata.resourceVersion;
     return namespace;

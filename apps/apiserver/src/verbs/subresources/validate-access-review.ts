@@ -6,7 +6,14 @@ import type {
   SelfSubjectAccessReviewSpec,
   SubjectAccessReviewSpec,
 } from '@wherry/api';
-import { fieldInvalid, fieldRequired, type FieldError, type ObjectMeta } from '@wherry/apimachinery';
+import {
+  fieldInvalid,
+  fieldRequired,
+  isLabelValue,
+  isQualifiedName,
+  type FieldError,
+  type ObjectMeta,
+} from '@wherry/apimachinery';
 
 type Findings = Generator<FieldError>;
 
@@ -58,7 +65,14 @@ function* validateChoice({ resourceAttributes, nonResourceAttributes }: SelfSubj
 function* validateAttributes(asked: ResourceAttributes | undefined): Findings {
   const field = 'spec.resourceAttributes';
   if (asked?.fieldSelector !== undefined) yield* validateSelector(asked.fieldSelector, `${field}.fieldSelector`);
-  if (asked?.labelSelector !== undefined) yield* validateSelector(asked.labelSelector, `${field}.labelSelector`);
+  if (asked?.labelSelector === undefined) return;
+  yield* validateSelector(asked.labelSelector, `${field}.labelSelector`);
+  for (const [index, { key, values = [] }] of (asked.labelSelector.requirements ?? []).entries()) {
+    const at = `${field}.labelSelector.requirements[${index}]`;
+    if (key !== '') for (const why of isQualifiedName(key)) yield fieldInvalid(`${at}.key`, key, why);
+    for (const [i, value] of values.entries())
+      for (const why of isLabelValue(value)) yield fieldInvalid(`${at}.values[${i}]`, value, why);
+  }
 }
 
 function* validateSelector(selector: FieldSelectorAttributes | LabelSelectorAttributes, field: string): Findings {

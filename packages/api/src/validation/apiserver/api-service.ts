@@ -5,9 +5,10 @@ import { invalidWithMessages, isPathSegmentName, validateDns1123Subdomain, type 
 export function* validateApiService({ metadata, spec }: APIService): FieldErrors {
   const { group = '', version = '' } = spec;
   const name = `${version}.${group}`;
-  if (metadata.name && isPathSegmentName(metadata.name).length === 0 && metadata.name !== name) {
-    const detail = `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`;
-    yield fieldInvalid('metadata.name', metadata.name, detail);
+  for (const field of ['generateName', 'name'] as const) {
+    const value = metadata[field];
+    if (!value || isPathSegmentName(value).length > 0 || value === name) continue;
+    yield fieldInvalid(`metadata.${field}`, value, `must be \`spec.version+"."+spec.group\`: ${JSON.stringify(name)}`);
   }
   if (group !== '') yield* validateDns1123Subdomain(group, 'spec.group');
   else if (version !== 'v1') {

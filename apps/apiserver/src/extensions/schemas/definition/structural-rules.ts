@@ -139,7 +139,6 @@ const forbidden: readonly (readonly [keyof JSONSchemaProps, string])[] = [
   ['title', 'must be empty to be structural'],
   ['description', 'must be empty to be structural'],
   ['nullable', 'must be false to be structural'],
-  ['externalDocs', 'must be undefined to be structural'],
   ['x-kubernetes-preserve-unknown-fields', 'must be false to be structural'],
   ['x-kubernetes-embedded-resource', 'must be false to be structural'],
   ['x-kubernetes-int-or-string', 'must be false to be structural'],
@@ -157,7 +156,7 @@ function nested(props: JSONSchemaProps, path: string, errors: FieldError[], skip
   for (const [name, inner] of Object.entries(props.properties ?? {}))
     nested(inner, `${path}.properties[${name}]`, errors);
   for (const [keyword, detail] of forbidden) {
-    if (props[keyword] !== undefined && props[keyword] !== false && props[keyword] !== '')
+    if (props[keyword] !== undefined && props[keyword] !== false)
       errors.push(fieldForbidden(`${path}.${keyword}`, detail));
   }
   if (getOwn(props.properties, 'metadata') !== undefined)

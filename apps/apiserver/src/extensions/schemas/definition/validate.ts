@@ -27,8 +27,10 @@ const approval = 'api-approved.kubernetes.io';
 export function validateDefinition(definition: CustomResourceDefinition): FieldError[] {
   const { metadata, spec } = definition;
   const errors: FieldError[] = [];
-  if (metadata.name !== `${spec.names.plural}.${spec.group}`)
-    errors.push(fieldInvalid('metadata.name', metadata.name, 'must be spec.names.plural+"."+spec.group'));
+  for (const field of metadata.generateName ? (['generateName', 'name'] as const) : (['name'] as const)) {
+    if (metadata[field] !== `${spec.names.plural}.${spec.group}`)
+      errors.push(fieldInvalid(`metadata.${field}`, metadata[field], 'must be spec.names.plural+"."+spec.group'));
+  }
   errors.push(...specErrors(spec), ...approvalErrors(definition));
   if (spec.preserveUnknownFields === true) {
     const detail =
@@ -56,11 +58,15 @@ export function validateDefinitionUpdate(
       'cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead';
     errors.push(fieldInvalid('spec.preserveUnknownFields', true, detail));
   }
-  return [...errors, ...validateDefinitionStatus(definition)];
+  return [...errors, ...validateDefinitionStatus(definition), ...storedVersionsErrors(definition)];
 }
 
-export function validateDefinitionStatus({ spec, status }: CustomResourceDefinition): FieldError[] {
-  const errors = status?.acceptedNames ? namesErrors(status.acceptedNames, 'status.acceptedNames') : [];
+export function validateDefinitionStatus({ status }: CustomResourceDefinition): FieldError[] {
+  return status?.acceptedNames ? namesErrors(status.acceptedNames, 'status.acceptedNames') : [];
+}
+
+function storedVersionsErrors({ spec, status }: CustomResourceDefinition): FieldError[] {
+  const errors: FieldError[] = [];
   const stored = status?.storedVersions ?? [];
   if (stored.length === 0)
     errors.push(fieldInvalid('status.storedVersions', stored, 'must have at least one stored version'));
@@ -250,7 +256,9 @@ function approvalErrors({ metadata, spec }: CustomResourceDefinition): FieldErro
 function namesErrors(names: CustomResourceDefinitionNames, path: string): FieldError[] {
   const errors: FieldError[] = [];
   const check = (value: string | undefined, field: string, mixedCase = false) => {
-    if (!value || errors.length > maxFieldErrors) return;
+    if (errors.length > maxFieldErrors) return;
+    // An empty name is reported as a missing one, except in a list.
+    if (value === undefined || (value === '' && !field.endsWith(']'))) return;
     const messages = isDns1035Label(mixedCase ? value.toLowerCase() : value);
     const prefix = mixedCase ? 'may have mixed case, but should otherwise match: ' : '';
     if (messages.length > 0) errors.push(fieldInvalid(`${path}.${field}`, value, prefix + messages.join(',')));

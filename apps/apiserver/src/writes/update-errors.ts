@@ -1,5 +1,5 @@
 import { applyDefaults } from '@wherry/api/defaults';
-import { clone, deepEqual, type FieldError, type KubeObject } from '@wherry/apimachinery';
+import { clone, deepEqual, maxFieldErrors, type FieldError, type KubeObject } from '@wherry/apimachinery';
 import { loadValidation, type ValidationModule } from '../registry/load-validation.ts';
 import type { Served } from '../registry/served.ts';
 
@@ -17,6 +17,7 @@ export async function updateErrors(
     strategy.subresources?.[subresource]?.validate(object, before, rules) ?? validateWhole(resource, object, before);
   const errors = validate(old);
   if (errors.length === 0) return errors;
+  if (resource.rules && changesOnlyMetadata(object, old)) return rules.validateMetadataChange(resource, object, old);
   // A default that the stored object lacks is no change of an immutable field.
   const defaulted = clone(old);
   applyDefaults(resource, defaulted);
@@ -38,11 +39,16 @@ async function customResourceErrors(
   const errors = (isStatus ? rules.validateStatusUpdate : rules.validateUpdate)(resource, object, old);
   await resource.rules?.evaluateExpressions?.(object, old, errors);
   if (errors.length === 0) return errors;
-  if (deepEqual({ ...object, metadata: old.metadata }, old)) return rules.validateMetadataChange(resource, object, old);
-  if (!isStatus) return errors;
+  if (changesOnlyMetadata(object, old)) return rules.validateMetadataChange(resource, object, old);
+  // The evaluation stops after the first errors, so a longer list could hide new ones.
+  if (!isStatus || errors.length > maxFieldErrors) return errors;
   const stored: FieldError[] = [];
   await resource.rules?.evaluateExpressions?.(old, undefined, stored);
   // Rules that could not be evaluated, for example because of their cost, excuse nothing.
   const violations = stored.filter(({ detail }) => !detail.includes('no further validation rules will be run'));
   return [...rules.addedErrors(errors, object, () => violations, old)];
+}
+
+function changesOnlyMetadata(object: KubeObject, old: KubeObject): boolean {
+  return deepEqual({ ...object, metadata: old.metadata }, old);
 }

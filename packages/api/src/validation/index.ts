@@ -2,6 +2,7 @@ import {
   firstFieldErrors,
   isDns1123Label,
   isDns1123Subdomain,
+  maxFieldErrors,
   type FieldError,
   type KubeObject,
 } from '@wherry/apimachinery';
@@ -299,26 +300,44 @@ export function validateCreate(
 /** Validates an update of an object, including changes to immutable fields. Errors that `old` has too are left out. */
 export function validateUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
   const { rules } = resource;
+  if (rules)
+    return withoutErrorsOfOld(
+      rules.validateUpdate(object, old),
+      () => rules.validateUpdate(old, old),
+      resource,
+      object,
+      old,
+    );
   const { create, update = create } = findValidator(resource);
-  return validateChange(resource, object, old, (next) =>
-    rules ? rules.validateUpdate(next, old) : (update?.(next as never, old as never) ?? []),
-  );
+  return validateChange(resource, object, old, (next) => update?.(next as never, old as never) ?? []);
 }
 
 /** Validates an update through the subresource status. Errors that `old` has too are left out. */
 export function validateStatusUpdate(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
   const { rules } = resource;
   const { status } = findValidator(resource);
-  return validateChange(resource, object, old, (next) => {
-    if (rules === undefined) return status?.(next as never, old as never) ?? [];
-    // The schema of a custom resource skips unchanged values, so only the rules for new objects show the errors of `old`.
-    return next === old && resource.custom ? rules.validateCreate(old) : rules.validateStatusUpdate(next, old);
-  });
+  if (rules === undefined)
+    return validateChange(resource, object, old, (next) => status?.(next as never, old as never) ?? []);
+  // The schema of a custom resource skips unchanged values, so only the rules for new objects show the errors of `old`.
+  const errorsOfOld = () => (resource.custom ? rules.validateCreate(old) : rules.validateStatusUpdate(old, old));
+  return withoutErrorsOfOld(rules.validateStatusUpdate(object, old), errorsOfOld, resource, object, old);
 }
 
 /** Validates an update of the metadata alone. Errors that `old` has too are left out. */
 export function validateMetadataChange(resource: ValidatedResource, object: KubeObject, old: KubeObject): FieldError[] {
   return validateChange(resource, object, old, () => []);
+}
+
+/** The rules of a resource stop after the first errors. New errors could follow them, so then none is left out. */
+function withoutErrorsOfOld(
+  errors: readonly FieldError[],
+  errorsOfOld: () => FieldErrors,
+  resource: ValidatedResource,
+  object: KubeObject,
+  old: KubeObject,
+): FieldError[] {
+  const isComplete = errors.length <= maxFieldErrors;
+  return validateChange(resource, object, old, (next) => (next === object ? errors : isComplete ? errorsOfOld() : []));
 }
 
 function validateChange(

@@ -1,12 +1,20 @@
-import { clone, formatFieldError, type KubeObject } from '@wherry/apimachinery';
+import { clone, fieldRequired, formatFieldError, maxFieldErrors, type KubeObject } from '@wherry/apimachinery';
 import { describe, expect, test } from 'vitest';
 import { controllerRevisions, deployments, pods, replicaSets, statefulSets, type Resource } from '../index.ts';
-import { container, decodeWithDefaults, metadata, podFixture, updateErrors } from '../testing/validation.ts';
+import {
+  container,
+  createErrors,
+  decodeWithDefaults,
+  metadata,
+  podFixture,
+  updateErrors,
+} from '../testing/validation.ts';
 import {
   validateCreate,
   validatePodEphemeralContainersUpdate,
   validatePodResize,
   validateStatusUpdate,
+  validateUpdate,
 } from './index.ts';
 import type { Pod } from '../types/core/pod.ts';
 
@@ -45,6 +53,25 @@ describe('an update of an object with errors', () => {
     expect(updateErrors(deployments, before, withServers('worse'))).toHaveLength(1);
   });
 
+  test('may reorder the items whose conflict is the error', () => {
+    const sources = ['a', 'b'].map((name) => ({ secret: { name, items: [{ key: 'k', path: 'same' }] } }));
+    const spread = {
+      maxSkew: 1,
+      topologyKey: 'zone',
+      whenUnsatisfiable: 'DoNotSchedule',
+      labelSelector: { matchLabels: labels },
+    };
+    const inOrder = (order: <T>(list: T[]) => T[]) =>
+      workload({
+        containers: [container],
+        volumes: [{ name: 'v', projected: { sources: order(sources) } }],
+        topologySpreadConstraints: [{ ...spread, matchLabelKeys: order(['app', 'other']) }],
+      });
+    const [before, after] = [inOrder((list) => list), inOrder((list) => list.toReversed())];
+    expect(createErrors(deployments, before)).toHaveLength(2);
+    expect(updateErrors(deployments, before, after)).toEqual([]);
+  });
+
   test('may mount an invalid volume, but not add a volume with its name', () => {
     const before = workload({ containers: [container], volumes: [flocker] });
     const containers = [{ ...container, volumeMounts: [{ name: 'v', mountPath: '/v' }] }];
@@ -55,11 +82,26 @@ describe('an update of an object with errors', () => {
   });
 
   test('is refused for a new error after more old errors than a response can contain', () => {
-    const many = Array.from({ length: 300 }, (_, index) => unmasked(`c${index}`));
+    const many = Array.from({ length: 3 * maxFieldErrors }, (_, index) => unmasked(`c${index}`));
     expect(updateErrors(deployments, withContainers(...many), withContainers(...many.toReversed()))).toEqual([]);
     expect(updateErrors(deployments, withContainers(...many), withContainers(...many, unmasked('new')))).toEqual([
       procMountError(`spec.template.spec.containers[${many.length}]`),
     ]);
+  });
+
+  test('is refused if the rules of its resource stop before they reach a new error', () => {
+    const errorsWith = (count: number) => {
+      const validate = () => Array.from({ length: count }, (_, index) => fieldRequired(`spec.field${index}`));
+      const rules = {
+        applyDefaults() {},
+        validateCreate: validate,
+        validateUpdate: validate,
+        validateStatusUpdate: validate,
+      };
+      return validateUpdate({ ...deployments, rules }, { metadata }, { metadata });
+    };
+    expect(errorsWith(maxFieldErrors)).toEqual([]);
+    expect(errorsWith(maxFieldErrors + 1)).toHaveLength(maxFieldErrors + 1);
   });
 
   test('may not change immutable fields', () => {

@@ -7,6 +7,7 @@ import type { FieldErrors } from './rules.ts';
 
 const followUps = new WeakSet<FieldError>();
 const ofNewerRules = new WeakSet<FieldError>();
+const subjects = new WeakMap<FieldError, string>();
 
 /** Marks errors that only repeat another error of the object, such as the mount of an invalid volume. */
 export function asFollowUp(errors: FieldErrors): FieldErrors {
@@ -20,6 +21,12 @@ export function asFollowUp(errors: FieldErrors): FieldErrors {
  */
 export function asNewerRule(errors: FieldErrors): FieldErrors {
   return marked(errors, ofNewerRules);
+}
+
+/** Sets what identifies an error, if its value depends on the order of a list. */
+export function withSubject(error: FieldError, subject: string): FieldError {
+  subjects.set(error, subject);
+  return error;
 }
 
 export function* errorsOfNewerRules(errors: FieldErrors): FieldErrors {
@@ -90,7 +97,9 @@ function identify(error: FieldError, object: unknown): string {
  * Describes an error without its path. A list, its length or an object as the value is left out, because it also
  * changes with parts that are valid. An error without a value or a detail is described by the name of its field.
  */
-function describe({ type, field, detail, badValue }: FieldError): string {
+function describe(error: FieldError): string {
+  const { type, field, detail } = error;
+  const badValue = subjects.get(error) ?? error.badValue;
   const isScalar = ['string', 'number', 'bigint', 'boolean'].includes(typeof badValue) && type !== 'FieldValueTooMany';
   const subject = isScalar ? String(badValue as string) : detail === '' ? /\w*$/.exec(field.slice(-64))?.[0] : '';
   return `${type}\n${detail}\n${subject}`;
@@ -102,7 +111,7 @@ const maxNameLength = 253;
 function pathWithoutIndexes(field: string, object: unknown): string {
   let value = object;
   return field.replaceAll(/\[(\d+)\]|[^.[\]]+/g, (step, index: string | undefined) => {
-    if (index === undefined || isMap(value)) {
+    if (index === undefined || (isMap(value) && Object.hasOwn(value, index))) {
       value = isMap(value) ? getOwn(value, index ?? step) : undefined;
       return step;
     }

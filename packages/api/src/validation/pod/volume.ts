@@ -22,7 +22,7 @@ import {
 import { validateCsiDriverName } from '../storage/csi.ts';
 import { validateLegacyVolumeSource } from '../storage/legacy-volume-sources.ts';
 import { validatePersistentVolumeClaimSpec } from '../storage/persistent-volume-claim.ts';
-import { asNewerRule } from '../stored-errors.ts';
+import { asNewerRule, withSubject } from '../stored-errors.ts';
 import { validateObjectFieldSelector, validateResourceFieldSelector } from './container-env.ts';
 
 export function* validatePathNoBacksteps(path: string, field: string): FieldErrors {
@@ -225,7 +225,8 @@ function* validateUniqueProjectedPaths(sources: readonly VolumeProjection[], fie
     for (const source of [secret, configMap, downwardAPI]) {
       for (const { path } of source?.items ?? []) {
         const value = source !== undefined && 'name' in source ? source.name : path;
-        if (path !== '' && paths.has(path)) yield fieldInvalid(field, value, 'conflicting duplicate paths');
+        if (path !== '' && paths.has(path))
+          yield withSubject(fieldInvalid(field, value, 'conflicting duplicate paths'), path);
         paths.add(path);
       }
     }

@@ -9,7 +9,7 @@ export interface Disk extends DiskReader {
   batch(operations: DiskOperation[], options: { sync: boolean }): Promise<void>;
   /** Returns a consistent view of the current content, which later writes do not change. */
   snapshot(): DiskReader & { close(): Promise<void> };
-  /** Frees the space of deleted and replaced records. */
+  /** Removes deleted and replaced records from the files. */
   defragment(): Promise<void>;
   close(): Promise<void>;
 }

@@ -5,6 +5,8 @@ import { corruptDiskError, type Disk, DiskError, type DiskOperation, type DiskRe
 import { findDamagedTable } from './level-tables.ts';
 
 const pageEntries = 1000;
+const lowestKey = '\0';
+const highestKey = '\uffff';
 
 type Snapshot = ReturnType<Level<string, Buffer>['snapshot']>;
 
@@ -102,7 +104,12 @@ class LevelDisk implements Disk {
       // The package `level` has types for all platforms. On Node the database is always classic-level, which has this
       // method.
       const db = this.#db as unknown as { compactRange(start: string, end: string): Promise<void> };
-      await db.compactRange('', '\uffff');
+      // LevelDB rewrites a table of its last level only if a newer table overlaps it. The first round may create such a
+      // table from the records in memory, deleted ones included. Deleting two unused keys overlaps all tables.
+      for (let round = 0; round < 2; round++) {
+        await this.#db.batch([lowestKey, highestKey].map((key) => ({ type: 'del', key })));
+        await db.compactRange(lowestKey, highestKey);
+      }
     } catch (error) {
       throw toDiskError(error, 'write', this.#errorLocation);
     }

@@ -32,6 +32,7 @@ const maxDelayFactor = 4;
 export class LogCompactor {
   readonly #log: DiskLog;
   #flushed = 0;
+  #requested = 0;
   #flushing: Promise<number> | undefined;
   /**
    * The last index and the size of all appended entries at the last attempt to compact the log. If only little could be
@@ -43,6 +44,11 @@ export class LogCompactor {
   constructor(log: DiskLog, limits: Partial<CompactionLimits> = {}) {
     this.#log = log;
     this.#limits = { ...defaults, ...limits };
+  }
+
+  /** Requests the removal of all entries up to `index`, however short the log is. The state on disk must have them. */
+  request(index: number): void {
+    this.#requested = Math.max(this.#requested, index);
   }
 
   shouldFlush(applied: number): boolean {
@@ -80,6 +86,7 @@ export class LogCompactor {
     const flushed = this.#flushed;
     const { compacted, bytes } = this.#log;
     const { maxEntries, maxBytes, keptEntries, keptBytes } = this.#limits;
+    if (this.#requested > compacted.index) return this.#requested;
     if (flushed - compacted.index <= keptEntries && bytes <= maxBytes) return undefined;
     this.#flushed = 0;
     const held = [...needs];

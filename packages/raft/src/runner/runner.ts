@@ -23,6 +23,9 @@ import type { Clock, RaftLogger, StateMachine, Transport } from './types.ts';
 const applyBytes = 256 << 10;
 /** A leader transfers its leadership if a disk write takes longer than this. */
 const diskStallMs = 3000;
+/** The time that other members get to receive entries before the leader erases them. */
+const catchUpMs = 2000;
+const erasePollMs = 10;
 
 export interface RaftRunnerOptions {
   id: NodeId;
@@ -145,6 +148,24 @@ export class RaftRunner {
     const index = this.#reads.add(this.#now());
     this.#workNextTurn();
     return index;
+  }
+
+  /**
+   * Removes all applied entries from the log and from its files, because they may contain secrets that the state no
+   * longer has. A member that still needs one of them after `catchUpMs` gets a snapshot.
+   */
+  async eraseAppliedEntries(): Promise<void> {
+    const { machine, dataDirectory, clock } = this.#options;
+    const flushed = await machine.flush();
+    const isNeeded = (): boolean => this.#raft.status().progress.some(({ match, active }) => active && match < flushed);
+    const deadlineMs = this.#now() + catchUpMs;
+    while (this.#log.compacted.index < flushed) {
+      if (this.#stopped !== undefined) throw this.#stopped;
+      if (!isNeeded() || this.#now() >= deadlineMs) this.#compaction.request(flushed);
+      this.#workNextTurn();
+      await new Promise<void>((resolve) => clock.after(erasePollMs, resolve));
+    }
+    await dataDirectory.log.defragment();
   }
 
   transferLeadership(to: NodeId): void {

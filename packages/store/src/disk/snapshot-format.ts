@@ -37,6 +37,11 @@ interface SnapshotEnd {
   checksum: number;
 }
 
+/** Whether the first bytes of a file are those of a snapshot. */
+export function startsLikeSnapshot(head: Buffer): boolean {
+  return head.subarray(0, snapshotMagic.length).equals(snapshotMagic);
+}
+
 /** Yields a snapshot in chunks of at most 256 KiB, which the consumer may keep. */
 export async function* exportSnapshot(reader: DiskReader): AsyncGenerator<Uint8Array, void> {
   const end: SnapshotEnd = { records: 0, bytes: 0, checksum: 0 };

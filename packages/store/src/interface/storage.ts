@@ -34,6 +34,15 @@ export interface ListOptions {
   revision?: number;
   /** The maximum number of items; 0 or absent for no limit. */
   limit?: number;
+  /**
+   * The size of the values after which the list may end before `limit`, with `more`. An external etcd ignores it.
+   */
+  maxBytes?: number;
+  /**
+   * Whether `count` may be too low if the list has `more` items. Counting visits all keys, so reading many pages with it
+   * takes quadratic time.
+   */
+  skipCount?: boolean;
   /** The first key to return, instead of the first one with the prefix. */
   startKey?: string;
   consistency?: Consistency;
@@ -75,6 +84,11 @@ export interface TxnRequest {
   compares: Compare[];
   success: Operation[];
   failure?: Operation[];
+  /**
+   * Whether a full store accepts the puts. The caller must limit such writes itself, and compact their history. An
+   * external etcd ignores it.
+   */
+  ignoreQuota?: boolean;
 }
 
 export interface TxnResult {

@@ -11,8 +11,6 @@ export interface MemberMaintenanceConfig {
   state(): State;
   /** The checksum of all changes up to the state's revision. */
   chain(): number;
-  bytes(): number;
-  quotaBytes: number;
   isLeader(): boolean;
   /** Proposes a command. Resolves on success and on failure, and never rejects. */
   propose(command: Command): Promise<void>;
@@ -20,12 +18,10 @@ export interface MemberMaintenanceConfig {
 
 const checkEveryMs = 1000;
 const verifyEveryMs = 10_000;
-/** The share of the quota that must be free before the alarm noSpace is cleared. */
-const requiredFreeShare = 0.1;
 
 /**
- * Proposes the periodic commands of a member. The member announces its name and client URLs, and clears its alarm
- * noSpace when there is space again. The leader also proposes to compare the content of all members.
+ * Proposes the periodic commands of a member. The member announces its name and client URLs, and clears its
+ * replicated alarm noSpace. The leader also proposes to compare the content of all members.
  */
 export class MemberMaintenance {
   readonly #config: MemberMaintenanceConfig;
@@ -79,10 +75,14 @@ export class MemberMaintenance {
     return { type: 'verify', revision, chain: chain() };
   }
 
+  /**
+   * Earlier versions raised noSpace in the replicated state, where it forbids all puts, also those that a deletion
+   * needs. The member's own check of the quota replaces it.
+   */
   #clearAlarm(): Command | undefined {
-    const { memberId, state, bytes, quotaBytes } = this.#config;
+    const { memberId, state } = this.#config;
     const raised = ({ member, type }: Alarm): boolean => member === memberId && type === 'noSpace';
-    if (!state().alarms.some(raised) || bytes() > quotaBytes * (1 - requiredFreeShare)) return undefined;
+    if (!state().alarms.some(raised)) return undefined;
     return { type: 'alarm', action: 'clear', alarm: { member: memberId, type: 'noSpace' } };
   }
 }

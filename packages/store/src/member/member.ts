@@ -189,8 +189,6 @@ class RunningMember {
         state,
         isLeader: () => this.#leads(),
         chain: () => this.#replica.chain,
-        bytes: () => this.#replica.size.bytes,
-        quotaBytes: this.#limits.quotaBytes,
         propose: (command) => this.#propose(command),
       }),
     );

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +22,45 @@ describe('three members', () => {
     for (const store of [a, b, c]) expect(await dump(store, '/k/')).toEqual(['/k/0=of 0', '/k/1=of 1', '/k/2=of 2']);
     const [one, ...others] = await Promise.all([a, b, c].map((store) => store.hash(0)));
     expect(others).toEqual([one, one]);
+  });
+
+  it('have the same content although one of them is full', async () => {
+    const [a, b, c] = await three();
+    a.setQuota({ bytes: 1000 });
+    await write(b, put('/large', 'x'.repeat(3000)));
+    await a.linearize();
+    await expect(write(a, put('/refused', '1'))).rejects.toMatchObject({ code: 'no-space' });
+    await a.txn({ compares: [], success: [put('/needed', '1')], ignoreQuota: true });
+    await Promise.all([a, b, c].map((store) => store.linearize()));
+    expect(await read(c, '/needed')).toBe('1');
+    const [one, ...others] = await Promise.all([a, b, c].map((store) => store.hash(0)));
+    expect(others).toEqual([one, one]);
+  });
+
+  it('remove compacted values from all files when they are defragmented, and still open', async () => {
+    const { open, stores, folder } = await threeByName();
+    const filesWith = (text: string): string[] =>
+      readdirSync(folder, { recursive: true, withFileTypes: true })
+        .filter((entry) => entry.isFile())
+        .map((entry) => join(entry.parentPath, entry.name))
+        .filter((path) => readFileSync(path).includes(text));
+    const first = stores.get('a') as Store;
+    // The second round has tables on disk, which the first does not have.
+    for (const secret of ['first plain value', 'second plain value']) {
+      await write(first, put('/secret', secret));
+      const { revision } = await write(first, put('/secret', 'encrypted'));
+      expect(filesWith(secret)).not.toEqual([]);
+      await first.compact(revision);
+      for (const store of stores.values()) {
+        await store.linearize();
+        await store.defragment();
+      }
+      expect(filesWith(secret)).toEqual([]);
+    }
+    await first[Symbol.asyncDispose]();
+    const again = await open('a');
+    await eventually(async () => void (await write(again, put('/later', '1'))));
+    expect(await dump(again, '/')).toEqual(['/later=1', '/secret=encrypted']);
   });
 
   it('continue if the leader stops, which catches up after its restart', async () => {

@@ -8,8 +8,8 @@ import type { ReplicaLimits } from './replica.ts';
 
 export interface Limits extends RequestLimits, ProposerLimits, ReplicaLimits {
   /**
-   * The maximum size of all change records on disk. Above it the alarm `noSpace` is raised and puts fail with
-   * `no-space`.
+   * The maximum size of all change records on disk. Near it, the member reports the alarm `noSpace`, and puts fail
+   * with `no-space`.
    */
   quotaBytes: number;
 }

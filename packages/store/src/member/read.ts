@@ -23,6 +23,9 @@ export interface CurrentState {
   readonly values: ValueReader;
 }
 
+/** A range read with the options of ListOptions that etcd does not have. */
+type SizedRangeRequest = RangeRequest & { maxBytes?: number | undefined; skipCount?: boolean | undefined };
+
 /** Reads the applied state. */
 export class StateReader {
   readonly #current: CurrentState;
@@ -45,7 +48,7 @@ export class StateReader {
     return { kv: version && values.keyValue(key, version), revision: at };
   }
 
-  async range(request: RangeRequest): Promise<RangeResult & { revision: number }> {
+  async range(request: SizedRangeRequest): Promise<RangeResult & { revision: number }> {
     if (isSingleKey(request)) {
       const { kv, revision } = this.get(request.key, request.revision);
       const kvs = kv === undefined ? [] : [kv];
@@ -67,11 +70,12 @@ export class StateReader {
     return Math.min(Number.POSITIVE_INFINITY, ...this.#revisionsInUse.values());
   }
 
-  async #range(request: RangeRequest, revision: number): Promise<RangeResult & { revision: number }> {
-    const { key, rangeEnd = '', limit = 0, countOnly = false } = request;
+  async #range(request: SizedRangeRequest, revision: number): Promise<RangeResult & { revision: number }> {
+    const { key, rangeEnd = '', limit = 0, countOnly = false, maxBytes = Number.POSITIVE_INFINITY } = request;
     const { state, values } = this.#current;
     const kvs: KeyValue[] = [];
     let count = 0;
+    let bytes = 0;
     let from: string | undefined = key;
     while (from !== undefined) {
       const start: string = from;
@@ -87,9 +91,10 @@ export class StateReader {
         const version = versionAt(history, revision);
         if (version === undefined) return true;
         count++;
-        if (countOnly || (limit > 0 && kvs.length >= limit)) return true;
+        if (countOnly || (limit > 0 && kvs.length >= limit) || bytes >= maxBytes) return !request.skipCount;
         const kv = values.keyValue(history.key, version);
         kvs.push(kv);
+        bytes += kv.value.length;
         micros += readMicros + kv.value.length / bytesPerMicro;
         return true;
       });

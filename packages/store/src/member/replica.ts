@@ -184,8 +184,13 @@ export class Replica implements StateMachine {
     while (this.#mayTrim()) await this.flush();
   }
 
-  /** Frees unused space on disk. */
+  /** Deletes the compacted versions, and frees unused space on disk. */
   async defragment(): Promise<void> {
+    const { clock } = this.#config;
+    const { compactedRevision } = this.#state;
+    // A running range read keeps the versions that it needs. Later reads cannot start below the compacted revision.
+    while (this.reader.oldestNeeded() < compactedRevision) await clock.turn();
+    await this.waitUntilTrimmed();
     await this.flush();
     await this.#disk.disk.defragment();
   }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDataDirectory, type DiskOperation, type DataDirectory } from '@wherry/raft/disk';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { changeKey, encodeWithChecksum, summaryKey } from '../disk/record.ts';
 import type { Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -115,6 +115,34 @@ describe('limits', () => {
     await until(() => store.stats().bytes < 3500 && store.alarms().length === 0);
     await write(store, put('/d', big));
     expect((await store.list('/')).items.map(({ key }) => key)).toEqual(['/c', '/d']);
+  });
+
+  it('let a full store accept leases and transactions that ignore the quota', async () => {
+    await using store = await openMemoryStore();
+    await write(store, put('/a', 'x'.repeat(3000)));
+    store.setQuota({ bytes: 1000 });
+    await expect(write(store, put('/b', 'x'))).rejects.toMatchObject({ code: 'no-space' });
+    await expect(store.grantLeaseWithId(0, 60)).rejects.toMatchObject({ code: 'no-space' });
+    await store.grantLease(60);
+    await store.txn({ compares: [], success: [put('/a', 'y')], ignoreQuota: true });
+    expect(await read(store, '/a')).toBe('y');
+    expect(store.status().errors).toEqual([expect.stringContaining('alarm:NOSPACE')]);
+  });
+
+  it('clear the alarm that an earlier version has raised in the state, although the store is still full', async () => {
+    await using store = await openMemoryStore();
+    await write(store, put('/a', 'x'.repeat(3000)));
+    store.setQuota({ bytes: 1000 });
+    await store.raiseAlarm({ member: store.status().memberId, type: 'noSpace' });
+    await vi.waitFor(() => store.txn({ compares: [], success: [put('/a', 'y')], ignoreQuota: true }), 30_000);
+    expect(store.alarms()).toHaveLength(1);
+  });
+
+  it('end a list after maxBytes of values', async () => {
+    await using store = await openMemoryStore();
+    for (const key of ['/a', '/b', '/c']) await write(store, put(key, 'x'.repeat(100)));
+    const { items, more, count } = await store.list('/', { maxBytes: 150 });
+    expect({ keys: items.map(({ key }) => key), more, count }).toEqual({ keys: ['/a', '/b'], more: true, count: 3 });
   });
 
   it('refuse a transaction with too many operations', async () => {

@@ -33,6 +33,7 @@ import {
 import type { Membership } from './membership.ts';
 import type { Limits } from './options.ts';
 import type { Proposer } from './proposer.ts';
+import { Quota, type QuotaSettings } from './quota.ts';
 import type { Replica } from './replica.ts';
 
 /** The state of a member in numbers, for metrics and health checks. */
@@ -56,6 +57,8 @@ export interface StoreStats {
   /** The number of proposals that were rejected or whose outcome is unknown, since the start. */
   proposalsFailed: number;
   quotaBytes: number;
+  /** True if the member refuses writes that add data. */
+  isFull: boolean;
 }
 
 export interface StoreConfig {
@@ -76,10 +79,12 @@ export interface StoreConfig {
  */
 export class Store implements Storage, EtcdStore {
   readonly #config: StoreConfig;
+  readonly #quota: Quota;
   #closing: Promise<void> | undefined;
 
   constructor(config: StoreConfig) {
     this.#config = config;
+    this.#quota = new Quota(config.limits, () => config.replica.size.bytes);
   }
 
   // Methods of Storage: text keys and prefixes
@@ -100,19 +105,21 @@ export class Store implements Storage, EtcdStore {
     await this.#ensureConsistency(options.consistency);
     const { rangeEnd, key } = prefixRange(toByteString(prefix));
     const start = options.startKey === undefined ? key : toByteString(options.startKey);
-    const { revision, limit } = options;
+    const { revision, limit, maxBytes, skipCount } = options;
     const found = await this.#config.replica.reader.range({
       key: start > key ? start : key,
       rangeEnd,
       revision,
       limit,
+      maxBytes,
+      skipCount,
     });
     const { kvs, ...rest } = found;
     return { ...rest, items: kvs.map(fromEtcdKeyValue) };
   }
 
   async txn(request: TxnRequest): Promise<TxnResult> {
-    const { succeeded, revision, results } = await this.transact(toEtcdTxn(request));
+    const { succeeded, revision, results } = await this.#transact(toEtcdTxn(request), request.ignoreQuota ?? false);
     return { succeeded, revision, results: results.map(fromEtcdResult) };
   }
 
@@ -124,7 +131,7 @@ export class Store implements Storage, EtcdStore {
   }
 
   async grantLease(ttlSeconds: number): Promise<Lease> {
-    return this.grantLeaseWithId(0, ttlSeconds);
+    return this.#grantLease(0, ttlSeconds);
   }
 
   async keepAliveLease(id: number): Promise<Lease> {
@@ -157,10 +164,7 @@ export class Store implements Storage, EtcdStore {
   }
 
   async transact(request: EtcdTxnRequest): Promise<EtcdTxnResult> {
-    const bytes = checkTransaction(request, this.#config.limits);
-    const answer = await this.#propose({ type: 'txn', request }, bytes);
-    if (answer.type !== 'txn') throw new Error(`a transaction was answered with ${answer.type}`);
-    return answer;
+    return this.#transact(request, false);
   }
 
   async compactTo(revision: number, { physical }: { physical: boolean }): Promise<void> {
@@ -176,9 +180,8 @@ export class Store implements Storage, EtcdStore {
   }
 
   async grantLeaseWithId(id: number, ttlSeconds: number): Promise<Lease> {
-    checkNonNegativeInteger('lease', id);
-    checkTtl(ttlSeconds);
-    return leaseOf(await this.#propose({ type: 'leaseGrant', id, ttlSeconds }, 0));
+    this.#quota.check(0);
+    return this.#grantLease(id, ttlSeconds);
   }
 
   async lease(id: number): Promise<LeaseState | undefined> {
@@ -222,8 +225,12 @@ export class Store implements Storage, EtcdStore {
     return this.#config.membership.moveLeader(id);
   }
 
+  /** Returns the raised alarms, and noSpace for this member as long as it is full. */
   alarms(): Alarm[] {
-    return this.#config.replica.state.alarms;
+    const { id, replica } = this.#config;
+    const { alarms } = replica.state;
+    const isRaised = alarms.some(({ member, type }) => member === id && type === 'noSpace');
+    return this.#quota.isFull && !isRaised ? [...alarms, { member: id, type: 'noSpace' }] : alarms;
   }
 
   async raiseAlarm(alarm: Alarm): Promise<void> {
@@ -251,16 +258,19 @@ export class Store implements Storage, EtcdStore {
     }
   }
 
+  /** Frees unused space. Afterwards, no file of this member contains a value that was compacted before the call. */
   async defragment(): Promise<void> {
     this.#throwIfClosed();
-    await withStorageErrors(this.#config.replica.defragment());
+    const { replica, runner } = this.#config;
+    await withStorageErrors(replica.defragment());
+    await withStorageErrors(runner.eraseAppliedEntries());
   }
 
   status(): StoreStatus {
     const { id, replica, runner } = this.#config;
     const { state, size } = replica;
     const raft = runner.status();
-    const errors = state.alarms.map(({ member, type }) => `memberID:${member} alarm:${alarmNames[type]} `);
+    const errors = this.alarms().map(({ member, type }) => `memberID:${member} alarm:${alarmNames[type]} `);
     return {
       clusterId: state.clusterId,
       memberId: id,
@@ -277,10 +287,15 @@ export class Store implements Storage, EtcdStore {
     };
   }
 
-  // Status and end of the store
+  // Quota, status and end of the store
+
+  /** Replaces the quota with which this member was opened. */
+  setQuota(settings: QuotaSettings): void {
+    this.#quota.settings = settings;
+  }
 
   stats(): StoreStats {
-    const { replica, runner, proposer, limits } = this.#config;
+    const { replica, runner, proposer } = this.#config;
     const { state, watchers, size } = replica;
     const raft = runner.status();
     return {
@@ -297,7 +312,8 @@ export class Store implements Storage, EtcdStore {
       appliedIndex: raft.applied,
       proposalsPending: proposer.pending,
       proposalsFailed: proposer.failed,
-      quotaBytes: limits.quotaBytes,
+      quotaBytes: this.#quota.settings.bytes,
+      isFull: this.#quota.isFull,
     };
   }
 
@@ -318,22 +334,24 @@ export class Store implements Storage, EtcdStore {
 
   async #propose(command: Command, bytes: number): Promise<Exclude<CommandResult, { type: 'error' }>> {
     this.#throwIfClosed();
-    if (bytes > 0) await this.#throwIfFull(bytes);
     const answer = await this.#config.proposer.propose(command, bytes);
     if (answer.type === 'error') throw new StorageError(answer.code, answer.message);
     return answer;
   }
 
-  /**
-   * Throws `no-space` if the write would exceed the quota. Raises the alarm noSpace, so that all members reject puts.
-   * Deletes and compaction stay possible.
-   */
-  async #throwIfFull(bytes: number): Promise<void> {
-    const { id, replica, proposer, limits } = this.#config;
-    if (replica.size.bytes + proposer.queuedBytes + bytes <= limits.quotaBytes) return;
-    const alarm: Alarm = { member: id, type: 'noSpace' };
-    await proposer.propose({ type: 'alarm', action: 'raise', alarm }, 0);
-    throw new StorageError('no-space', `database space exceeded: the quota is ${limits.quotaBytes} bytes`);
+  async #transact(request: EtcdTxnRequest, ignoreQuota: boolean): Promise<EtcdTxnResult> {
+    const bytes = checkTransaction(request, this.#config.limits);
+    this.#throwIfClosed();
+    if (bytes > 0 && !ignoreQuota) this.#quota.check(this.#config.proposer.queuedBytes + bytes);
+    const answer = await this.#propose({ type: 'txn', request }, bytes);
+    if (answer.type !== 'txn') throw new Error(`a transaction was answered with ${answer.type}`);
+    return answer;
+  }
+
+  async #grantLease(id: number, ttlSeconds: number): Promise<Lease> {
+    checkNonNegativeInteger('lease', id);
+    checkTtl(ttlSeconds);
+    return leaseOf(await this.#propose({ type: 'leaseGrant', id, ttlSeconds }, 0));
   }
 
   #throwIfClosed(): void {

@@ -8,6 +8,7 @@ import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { createStorageEncoding } from './cache/entry.ts';
 import { CacheHub } from './cache/hub.ts';
 import { WatchCache, type CacheIndex } from './cache/watch-cache.ts';
+import { WriteTimes, type WriteTimesOptions } from './cache/write-times/write-times.ts';
 import { definitionRules } from './extensions/schemas/definition/rules.ts';
 import { completeAuthenticationOptions, type ApiserverOptions } from './options.ts';
 import { EventLeases } from './registry/event-leases.ts';
@@ -20,6 +21,7 @@ import { clusterIpRanges } from './registry/services/service-cidrs.ts';
 import { autoscalingV1Conversion } from './registry/strategies/autoscaler.ts';
 import { eventsV1Conversion } from './registry/strategies/event-conversion.ts';
 import { createStrategies } from './registry/strategies/strategies.ts';
+import { Capacity, type CapacityOptions } from './storage/capacity/capacity.ts';
 
 /**
  * Creates the registry: the served resources with their watch caches, admission plugins and authorizers. The caches are
@@ -33,6 +35,8 @@ export function registryFromOptions(
   const { log } = options;
   return buildRegistry({
     storage: options.storage,
+    capacity: options.capacity,
+    history: { retentionMs: options.compactionRetentionMs, recentMs: options.compactionIntervalMs || Infinity },
     serviceIps,
     nodePorts: parsePortRange(options.serviceNodePortRange),
     eventTtlSeconds: options.eventTtlSeconds,
@@ -57,6 +61,8 @@ function parsePortRange(text: string): PortRange {
 
 interface RegistryOptions {
   storage: Storage;
+  capacity: CapacityOptions | undefined;
+  history: Pick<WriteTimesOptions, 'retentionMs' | 'recentMs'>;
   serviceIps: IpRange;
   nodePorts: PortRange;
   eventTtlSeconds: number;
@@ -87,6 +93,8 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
   const hub = new CacheHub(options.storage, options.onError);
   const { now: nowMs = Date.now } = options;
   const now = (): Date => new Date(nowMs());
+  const writeTimes = new WriteTimes({ hub, now: nowMs, ...options.history });
+  hub.observe(writeTimes);
   const caches = new Map<string, WatchCache>();
   const addresses = new ClusterIps(cacheOf(ipAddresses as Resource, hub, caches), now);
   const ranges = clusterIpRanges(options.serviceIps, cacheOf(serviceCidrs as Resource, hub, caches));
@@ -110,6 +118,8 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     served,
     admission: selectAdmissionPlugins(options),
     eventLeases,
+    capacity: options.capacity && new Capacity(options.capacity, options.storage, () => hub.memoryBytes, options.log),
+    writeTimes,
     authenticator,
     ...authorization,
     log: options.log,

@@ -4,10 +4,13 @@ import type { Registry as MetricsRegistry } from 'prom-client';
 import type { AuthenticationOptions } from './access/authentication/authenticator.ts';
 import type { Auditor } from './audit/auditor.ts';
 import type { FaultInjector } from './request/faults.ts';
+import type { CapacityOptions } from './storage/capacity/capacity.ts';
 
 /** Options of an apiserver. Certificates and keys are PEM texts. */
 export interface ApiserverOptions {
   storage: Storage;
+  /** The limits of the store's size, and its member in this process. Without them, only the store's quota applies. */
+  capacity?: CapacityOptions | undefined;
   /**
    * Registers a listener for the availability of the store. It is called with false when the store has had no leader
    * for several seconds, and with true when the store has a leader again.
@@ -51,7 +54,10 @@ export interface ApiserverOptions {
   enablePriorityAndFairness: boolean;
   requestTimeoutMs: number;
   eventTtlSeconds: number;
-  /** Interval between compactions, which delete old revisions from the store; 0 disables them. */
+  /**
+   * Interval between compactions, which delete old revisions from the store; 0 disables them. It is also the lifetime
+   * of continue tokens, and the age of the history that every user may read.
+   */
   compactionIntervalMs: number;
   /**
    * Time for which old revisions are kept. If it is shorter than the interval between compactions, they are kept for

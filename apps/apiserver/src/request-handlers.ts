@@ -1,7 +1,6 @@
 import { cachedFlowControlConfiguration, FlowControl } from './access/flow-control/flow-control.ts';
 import { InFlightLimiter } from './access/flow-control/in-flight-limiter.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
-import type { WriteTimes } from './cache/write-times/write-times.ts';
 import { Discovery, createOpenApiLoader } from './discovery/discovery.ts';
 import { GroupVersions } from './discovery/group-versions.ts';
 import { Aggregator } from './extensions/aggregation/aggregator.ts';
@@ -11,6 +10,7 @@ import { listen, type Listener } from './pipeline/listen.ts';
 import type { ApiserverMetrics, GaugeSources } from './pipeline/metrics.ts';
 import { RequestLog } from './pipeline/request-log.ts';
 import { findServed, type Registry } from './registry/registry.ts';
+import type { HistoryEraser } from './storage/history-eraser.ts';
 import { isStreamingRequest, StreamingHandlers } from './streaming/streaming.ts';
 import { isWatchOverWebSocket, watchOverWebSocket } from './streaming/watch-over-web-socket.ts';
 import { Tracer } from './trace/tracer.ts';
@@ -30,7 +30,7 @@ interface RequestHandlers {
 interface RequestHandlerOptions {
   readonly options: ApiserverOptions;
   readonly registry: ServerRegistry;
-  readonly writeTimes: WriteTimes;
+  readonly eraser: HistoryEraser;
   readonly metrics: ApiserverMetrics;
   readonly limits: RequestLimits;
   /** Returns the port of the server. It is known only after the server has started to listen. */
@@ -39,7 +39,7 @@ interface RequestHandlerOptions {
 }
 
 export function createRequestHandlers(given: RequestHandlerOptions): RequestHandlers {
-  const { options, registry, writeTimes, metrics, limits, port, stopping } = given;
+  const { options, registry, eraser, metrics, limits, port, stopping } = given;
   const requestLog = new RequestLog(options.log, metrics);
   const streaming = new StreamingHandlers({
     identity: options.kubelet,
@@ -80,7 +80,8 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
       advertised,
       serviceAccounts: options.authentication?.serviceAccounts,
       tracer,
-      writeTimes,
+      writeTimes: registry.writeTimes,
+      eraser,
     },
     auditor: options.auditor,
     tracer,

@@ -7,6 +7,7 @@ import type { Store } from '@wherry/store';
 import type { apiserverFlags } from './flags.ts';
 import { defaults } from './options.ts';
 import { startApiserver } from './server.ts';
+import { detectUsableMemory } from './storage/capacity/usable-memory.ts';
 import { openEncryption } from './storage/encryption/open-encryption.ts';
 import { addEtcdChecks } from './storage/external-etcd.ts';
 import { addStoreChecks, LeaderWatch, waitForLeader } from './storage/leader-watch.ts';
@@ -39,6 +40,12 @@ export async function runApiserver(context: ApiserverContext): Promise<void> {
   const stopped = whenAborted(signal);
   const starting = startApiserver({
     storage: encrypted,
+    capacity: {
+      member,
+      name: flags.etcdName,
+      quotaBytes: flags.etcdQuotaBackendBytes,
+      memoryBytes: detectUsableMemory(flags.maxMemoryMib, log),
+    },
     bindAddress: flags.bindAddress,
     securePort: flags.securePort,
     permitPortSharing: flags.permitPortSharing,

@@ -7,14 +7,14 @@ import { createMissingIpAddresses } from './controllers/cluster-ips.ts';
 import { LiveApiservers } from './controllers/live-apiservers.ts';
 import { addStartupChecks, SystemObjects } from './controllers/system-objects.ts';
 import { addApiServiceMetrics } from './extensions/aggregation/availability-metrics.ts';
-import { WriteTimes } from './cache/write-times/write-times.ts';
 import { CustomResourceController } from './extensions/custom-resources/controller.ts';
+import { maintainStore } from './maintain-store.ts';
 import type { ApiserverOptions } from './options.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseIpRange } from './registry/services/ip-range.ts';
 import { createRequestHandlers, createRequestLimits, gaugeSources, listenForRequests } from './request-handlers.ts';
-import { retryWhileUnavailable, runPeriodically } from './storage/background-tasks.ts';
-import { createCompactor } from './storage/compaction.ts';
+import { retryWhileUnavailable, runAtStart, runPeriodically } from './storage/background-tasks.ts';
+import { HistoryEraser } from './storage/history-eraser.ts';
 
 export interface Apiserver {
   readonly url: string;
@@ -34,11 +34,6 @@ const RECONCILE_MS = 10_000;
  * for the warnings, which appear in the status.
  */
 const POLICY_MS = 1_000;
-/**
- * Interval at which the times of writes are saved in the store, for reads at a past time. A crash loses the times since
- * the last save.
- */
-const RECORD_TIMES_MS = 5_000;
 /** How long the last save of the write times may delay the shutdown, if the store does not respond. */
 const LAST_RECORD_MS = 1_000;
 
@@ -49,9 +44,8 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const modes = parseAuthorizationModes(options.authorizationMode);
   const rbac = modes.includes('RBAC');
   const registry = registryFromOptions(options, serviceIps, modes);
-  const { compactionIntervalMs, compactionRetentionMs: retentionMs, compactionRetentionBytes: maxBytes } = options;
-  const writeTimes = new WriteTimes({ hub: registry.hub, now: () => registry.now().getTime(), retentionMs });
-  registry.hub.observe(writeTimes);
+  const { writeTimes, capacity } = registry;
+  const eraser = new HistoryEraser(storage, options.capacity?.member);
   const shutdown = new AbortController();
   const stopping = shutdown.signal;
 
@@ -65,7 +59,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const handlers = createRequestHandlers({
     options,
     registry,
-    writeTimes,
+    eraser,
     metrics,
     limits,
     port: () => port,
@@ -82,8 +76,9 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   });
 
   await retryWhileUnavailable('watch-caches', log, stopping, () => registry.hub.start());
+  if (capacity) await runAtStart('capacity', log, stopping, () => capacity.update());
   // This must be complete before the port opens, so that no Service gets an address that is in use.
-  await retryWhileUnavailable('cluster-ips', log, stopping, () => createMissingIpAddresses(registry, registry.now()));
+  await runAtStart('cluster-ips', log, stopping, () => createMissingIpAddresses(registry, registry.now()));
   void registry.authenticator.prepare();
   await retryWhileUnavailable('custom-resources', log, stopping, () => customResources.start());
   await aggregator.reconcile();
@@ -100,11 +95,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   runPeriodically(POLICY_MS, 'admission-policies', log, stopping, () =>
     updatePolicyTypeChecks(registry, registry.now()),
   );
-  runPeriodically(RECORD_TIMES_MS, 'write-times', log, stopping, () => writeTimes.record());
-  if (compactionIntervalMs > 0) {
-    const compact = createCompactor(storage, () => writeTimes.oldestNeeded(retentionMs, maxBytes));
-    runPeriodically(compactionIntervalMs, 'compaction', log, stopping, compact);
-  }
+  maintainStore(options, registry, eraser, stopping);
   log.info({ address: options.bindAddress, port }, 'serving');
 
   return {

@@ -1,5 +1,5 @@
 import { isAscii } from 'node:buffer';
-import { internalError, parseExactJson, type KubeObject, type StatusError } from '@wherry/apimachinery';
+import { internalError, parseExactJson, StatusError, type KubeObject } from '@wherry/apimachinery';
 import type { KeyValue } from '@wherry/store';
 import type { CopyableBytes } from './body-piece.ts';
 import { MemoryLimit, type ReleasableObject } from './memory-limit.ts';
@@ -86,6 +86,11 @@ export class Entry implements ReleasableObject, CopyableBytes {
     return this.#bytes.length;
   }
 
+  /** The size of the value in the store, which has no resourceVersion. */
+  get storedLength(): number {
+    return this.#bytes.length - versionField(this.revision).length;
+  }
+
   /**
    * The parsed object. It is shared, so callers must not change it. A later access can return another copy, because
    * unused objects are released and parsed again.
@@ -133,6 +138,7 @@ export class Entry implements ReleasableObject, CopyableBytes {
    * Must be called when the entry is added to a cache. From then on, the parsed object is released if it is not used.
    */
   keep(): void {
+    if (this.#kept) return;
     this.#kept = true;
     if (this.#object !== undefined) parsed.add(this);
   }
@@ -197,12 +203,12 @@ export function objectOfPendingWrite(fullKey: string, value: Uint8Array): KubeOb
   return write !== undefined && Buffer.compare(write.value, value) === 0 ? write.object : undefined;
 }
 
-/**
- * Creates the error for an object whose stored value cannot be decrypted, with upstream's message.
- * @param key the key in the store
- */
-export function unreadableObjectError(key: string, why: string): StatusError {
-  return internalError(`unable to transform key ${JSON.stringify(key)}: ${why}`);
+/** The error for an object whose stored value cannot be decrypted, with upstream's message. */
+export class UnreadableObjectError extends StatusError {
+  /** @param key the key in the store */
+  constructor(key: string, why: string) {
+    super(internalError(`unable to transform key ${JSON.stringify(key)}: ${why}`).status);
+  }
 }
 
 /**
@@ -210,7 +216,7 @@ export function unreadableObjectError(key: string, why: string): StatusError {
  * @throws {StatusError} if the value cannot be decrypted
  */
 export function entryFromKeyValue(kv: KeyValue, encoding: StorageEncoding): Entry {
-  if (kv.unreadable !== undefined) throw unreadableObjectError(kv.key, kv.unreadable);
+  if (kv.unreadable !== undefined) throw new UnreadableObjectError(kv.key, kv.unreadable);
   return entryFromStorage(kv.key.slice(encoding.keyPrefix.length), kv.modRevision, kv.value, encoding);
 }
 

@@ -7,8 +7,9 @@ import type { WatchCache } from './watch-cache.ts';
 import type { CacheEvent } from './watcher.ts';
 
 const ROOT = '/registry/';
-/** Maximum number of past events for one watch. If there are more, the client must list again. */
+/** Maximum number and size of the past events for one watch. If there are more, the client must list again. */
 const MAX_EVENTS = 20_000;
+const MAX_EVENT_BYTES = 32 * 1024 * 1024;
 const TIMEOUT_MS = 10_000;
 
 export interface EventHistory {
@@ -23,6 +24,8 @@ interface Reader {
   readonly prefix: string;
   readonly from: number;
   readonly events: CacheEvent[];
+  /** The size of the objects in `events`. */
+  bytes: number;
   finish(outcome: Error | number): void;
   isOver(): boolean;
 }
@@ -54,7 +57,7 @@ export function readEventHistory(
   const timer = setTimeout(() => finish(expired('the history could not be read in time')), TIMEOUT_MS);
   let replays = replaysOf.get(hub);
   if (replays === undefined) replaysOf.set(hub, (replays = new Replays(hub)));
-  replays.join({ cache, prefix, from, events, finish, isOver: () => over });
+  replays.join({ cache, prefix, from, events, bytes: 0, finish, isOver: () => over });
   return promise;
 }
 
@@ -140,6 +143,7 @@ async function deliver(
 
 function take(reader: Reader, event: WatchEvent, seen: Map<WatchCache, CacheEvent | undefined>): void {
   const { cache, events } = reader;
+  if (reader.isOver()) return;
   try {
     if (!seen.has(cache)) seen.set(cache, toCacheEvent(cache, event));
   } catch (error) {
@@ -147,8 +151,10 @@ function take(reader: Reader, event: WatchEvent, seen: Map<WatchCache, CacheEven
     return;
   }
   const found = seen.get(cache);
-  if (found !== undefined) events.push(found);
-  if (events.length > MAX_EVENTS) reader.finish(expired('too many changes since'));
+  if (found === undefined) return;
+  events.push(found);
+  reader.bytes += found.entry.byteLength + (found.previous?.byteLength ?? 0);
+  if (events.length > MAX_EVENTS || reader.bytes > MAX_EVENT_BYTES) reader.finish(expired('too many changes since'));
 }
 
 function toCacheEvent(cache: WatchCache, event: WatchEvent): CacheEvent | undefined {

@@ -6,6 +6,8 @@ import type { WatchCache } from './watch-cache.ts';
 
 const ROOT = '/registry/';
 const PAGE = 500;
+/** Maximum size of a page. Pages of large objects would otherwise need as much memory as all caches. */
+const PAGE_BYTES = 8 * 1024 * 1024;
 /** Maximum time that a read waits until the cache reaches a revision, as in upstream. */
 const WAIT_MS = 3_000;
 const REFILL_MS = 1_000;
@@ -83,6 +85,11 @@ export class CacheHub {
 
   get ready(): boolean {
     return this.#ready;
+  }
+
+  /** Estimated memory of the objects in all caches. */
+  get memoryBytes(): number {
+    return this.#caches.values().reduce((sum, cache) => sum + cache.memoryBytes, 0);
   }
 
   add(storageName: string, cache: WatchCache): void {
@@ -208,6 +215,8 @@ export class CacheHub {
       const page = await this.storage.list(prefix, {
         ...(revision > 0 ? { revision } : {}),
         limit: PAGE,
+        maxBytes: PAGE_BYTES,
+        skipCount: true,
         ...(startKey === undefined ? {} : { startKey }),
       });
       for (const kv of page.items) {
@@ -304,7 +313,7 @@ export class CacheHub {
 /** Decodes an object. Returns a function that adds it to the cache. */
 function prepareLoad(cache: WatchCache, key: string, { modRevision, value, unreadable }: KeyValue): () => void {
   if (unreadable !== undefined) return () => cache.markUnreadable(key, modRevision, unreadable);
-  const entry = entryFromStorage(key, modRevision, value, cache.encoding);
+  const entry = cache.entryAt(key, modRevision) ?? entryFromStorage(key, modRevision, value, cache.encoding);
   return () => cache.load(entry);
 }
 

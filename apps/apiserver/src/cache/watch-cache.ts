@@ -2,7 +2,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { KeyIndex } from '@wherry/store/key-index';
 import {
   entryFromStorage,
-  unreadableObjectError,
+  UnreadableObjectError,
   objectOfPendingWrite,
   type StorageEncoding,
   type Entry,
@@ -16,6 +16,10 @@ const RING_BYTES = 2 * 1024 * 1024;
 /** Maximum time for sending events before other tasks get a turn. */
 const SLICE_MS = 8;
 const SLICE_WATCHERS = 16;
+/** Estimated memory of an entry with its key and its place in the indexes, in addition to its bytes. */
+const ENTRY_BYTES = 450;
+/** Observers keep parsed objects or data that they derive from them, which need this many times their bytes. */
+const OBSERVED_FACTOR = 5;
 
 export interface CacheIndex {
   readonly field: string;
@@ -40,6 +44,7 @@ export class WatchCache {
   readonly encoding: StorageEncoding;
   readonly index: CacheIndex | undefined;
   #entries = new KeyIndex<Entry>();
+  #entryBytes = 0;
   /**
    * Objects whose newest value cannot be decrypted, with the reason. Reads must fail for them, because the
    * objects exist.
@@ -68,6 +73,21 @@ export class WatchCache {
     return this.#entries.size;
   }
 
+  /** Estimated memory of all objects. */
+  get memoryBytes(): number {
+    return this.memoryOf(this.#entryBytes, this.size);
+  }
+
+  /** Estimates the memory of `count` objects of this cache, whose JSON has a total size of `bytes`. */
+  memoryOf(bytes: number, count: number): number {
+    return (bytes + count * ENTRY_BYTES) * (this.#observers.length > 0 ? OBSERVED_FACTOR : 1);
+  }
+
+  /** True if the newest value of an object cannot be decrypted. */
+  get hasUnreadable(): boolean {
+    return this.#unreadable.size > 0;
+  }
+
   get ringFloor(): number {
     return this.#ringFloor;
   }
@@ -87,6 +107,12 @@ export class WatchCache {
   get(key: string): Entry | undefined {
     if (this.#unreadable.size > 0) this.#throwIfUnreadable((lost) => lost === key);
     return this.#entries.get(key);
+  }
+
+  /** Returns the entry of an object if it has this revision, so that the caller needs no second copy of it. */
+  entryAt(key: string, revision: number): Entry | undefined {
+    const entry = this.#entries.get(key);
+    return entry?.revision === revision ? entry : undefined;
   }
 
   /**
@@ -153,6 +179,7 @@ export class WatchCache {
     for (const observer of this.#observers) observer.reset();
     this.#labels.reset();
     this.#entries = new KeyIndex();
+    this.#entryBytes = 0;
     this.#unreadable.clear();
     this.#byIndex.clear();
     this.#ring = [];
@@ -166,6 +193,7 @@ export class WatchCache {
     const { key } = entry;
     entry.keep();
     this.#entries.insert(entry);
+    this.#entryBytes += entry.byteLength;
     this.#reindex(key, undefined, entry);
     for (const observer of this.#observers) observer.changed(key, entry, undefined);
   }
@@ -187,6 +215,7 @@ export class WatchCache {
     entry.keep();
     if (previous === undefined) this.#entries.insert(entry);
     else this.#entries.replace(entry);
+    this.#entryBytes += entry.byteLength - (previous?.byteLength ?? 0);
     this.#reindex(key, previous, entry);
     this.#labels.changed(key, entry, previous);
     for (const observer of this.#observers) observer.changed(key, entry, previous);
@@ -253,6 +282,7 @@ export class WatchCache {
 
   #remove(key: string, previous: Entry): void {
     this.#entries.remove(key);
+    this.#entryBytes -= previous.byteLength;
     this.#reindex(key, previous, undefined);
     this.#labels.changed(key, undefined, previous);
     for (const observer of this.#observers) observer.changed(key, undefined, previous);
@@ -260,7 +290,7 @@ export class WatchCache {
 
   #throwIfUnreadable(concerns: (key: string) => boolean): void {
     for (const [key, reason] of this.#unreadable)
-      if (concerns(key)) throw unreadableObjectError(this.encoding.keyPrefix + key, reason);
+      if (concerns(key)) throw new UnreadableObjectError(this.encoding.keyPrefix + key, reason);
   }
 
   #publish(event: CacheEvent): void {

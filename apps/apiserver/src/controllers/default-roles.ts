@@ -52,5 +52,5 @@ async function commit(registry: Registry, writes: readonly RbacObjectWrite[], no
     const metadata = { uid: randomUUID(), creationTimestamp: formatMetaTime(now), ...object.metadata };
     success.push({ type: 'put', key, value: encodeForStorage(served.cache.encoding, { ...object, metadata }) });
   }
-  await registry.hub.storage.txn({ compares, success });
+  await registry.hub.storage.txn({ compares, success, ignoreQuota: true });
 }

@@ -39,7 +39,11 @@ export class LiveApiservers {
     const { kv } = await this.#storage.get(key);
     if (kv?.lease === this.#lease) return;
     const value = Buffer.from(JSON.stringify(this.#self));
-    await this.#storage.txn({ compares: [], success: [{ type: 'put', key, value, lease: this.#lease }] });
+    await this.#storage.txn({
+      compares: [],
+      success: [{ type: 'put', key, value, lease: this.#lease }],
+      ignoreQuota: true,
+    });
   }
 
   /** Returns the running apiservers, sorted by port and then by address. */

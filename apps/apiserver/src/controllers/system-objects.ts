@@ -3,7 +3,7 @@ import type { Health, HealthCheck, Logger } from '@wherry/daemon';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { IpRange } from '../registry/services/ip-range.ts';
-import { retryWhileUnavailable } from '../storage/background-tasks.ts';
+import { runAtStart } from '../storage/background-tasks.ts';
 import { ensureClusterObjects, ensureSystemNamespaces } from './cluster-objects.ts';
 import { reconcileDefaultRoles } from './default-roles.ts';
 import { reconcileKubernetesService } from './kubernetes-service.ts';
@@ -25,26 +25,28 @@ interface SystemObjectsOptions {
  */
 export class SystemObjects {
   readonly #options: SystemObjectsOptions;
+  #areRolesPending = false;
 
   constructor(options: SystemObjectsOptions) {
     this.#options = options;
   }
 
   /**
-   * Creates the missing objects at the start. Retries while the store has no leader.
+   * Creates the missing objects at the start. Retries while the store has no leader. If the store is full, the start
+   * continues, and reconcile() creates them later.
    * @param rbac true if the default roles are needed
    * @param done is updated after each step
    */
   async create(rbac: boolean, done: StartupProgress, stopping: AbortSignal): Promise<void> {
     const { registry, serviceIps, log } = this.#options;
-    const persisting = (name: string, task: () => Promise<void>) => retryWhileUnavailable(name, log, stopping, task);
-    const namespacesWritten = persisting('namespaces', () => ensureSystemNamespaces(registry, registry.now()));
-    const rolesWritten = rbac
-      ? persisting('roles', () => reconcileDefaultRoles(registry, registry.now()))
-      : Promise.resolve();
-    await Promise.all([namespacesWritten, rolesWritten.then(() => (done.roles = true))]);
-    await persisting('kubernetes-service', () => this.#publishApiservers());
-    await persisting('cluster-objects', () => ensureClusterObjects(registry, serviceIps.cidr, registry.now()));
+    await runAtStart('system-objects', log, stopping, async () => {
+      const namespacesWritten = ensureSystemNamespaces(registry, registry.now());
+      const rolesWritten = rbac ? this.#reconcileRoles() : Promise.resolve();
+      await Promise.all([namespacesWritten, rolesWritten.then(() => (done.roles = true))]);
+      await this.#publishApiservers();
+      await ensureClusterObjects(registry, serviceIps.cidr, registry.now());
+    });
+    done.roles = true;
     done.systemObjects = true;
   }
 
@@ -52,6 +54,7 @@ export class SystemObjects {
   async reconcile(): Promise<void> {
     const { registry, serviceIps } = this.#options;
     await ensureSystemNamespaces(registry, registry.now());
+    if (this.#areRolesPending) await this.#reconcileRoles();
     await this.#publishApiservers();
     await ensureClusterObjects(registry, serviceIps.cidr, registry.now());
   }
@@ -71,6 +74,13 @@ export class SystemObjects {
       log.warn({ err: error }, 'apiserver was not removed from the endpoints'),
     );
     await Promise.race([tried, sleep(LEAVE_MS, undefined, { ref: false })]);
+  }
+
+  async #reconcileRoles(): Promise<void> {
+    const { registry } = this.#options;
+    this.#areRolesPending = true;
+    await reconcileDefaultRoles(registry, registry.now());
+    this.#areRolesPending = false;
   }
 
   async #publishApiservers(): Promise<void> {

@@ -4,7 +4,7 @@ import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { configMap, refusal } from '../testing/objects.ts';
-import { HISTORY_PATH } from './history.ts';
+import { HISTORY_PATH } from '../verbs/past.ts';
 
 const minute = 60_000;
 let cluster: TestApiserver;

@@ -3,16 +3,29 @@ import { parseDuration } from '@wherry/daemon';
 import type { WriteMoment } from '../cache/write-times/timeline.ts';
 import type { WriteTimes } from '../cache/write-times/write-times.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
+import type { HistoryEraser } from '../storage/history-eraser.ts';
 
-export const HISTORY_PATH = '/debug/wherry/history';
+/** Time that a DELETE request waits for the members of the store. It is less than the timeout of requests. */
+const ERASE_WAIT_MS = 25_000;
 
 /**
  * Answers GET requests for HISTORY_PATH, which converts times to resource versions. With the parameter `at`, returns
  * the last write at or before this time. Without it, returns the first and the last write whose state can still be
- * read.
+ * read. A DELETE request erases the history.
  * @throws {StatusError} 410 if the time is too old, and 400 if it is invalid
  */
-export async function answerHistory({ method, query, now }: RequestContext, times: WriteTimes): Promise<Answer> {
+export async function answerHistory(
+  { method, query, now, signal }: RequestContext,
+  times: WriteTimes,
+  eraser: HistoryEraser,
+): Promise<Answer> {
+  if (method === 'DELETE') {
+    if (query.has('dryRun')) throw badRequest('dryRun is not supported for this path');
+    const { revision, pendingMembers } = await eraser.erase(
+      AbortSignal.any([signal, AbortSignal.timeout(ERASE_WAIT_MS)]),
+    );
+    return jsonAnswer(pendingMembers.length === 0 ? 200 : 202, { resourceVersion: String(revision), pendingMembers });
+  }
   if (method !== 'GET') throw methodNotAllowed();
   const text = query.get('at');
   if (text !== null) {

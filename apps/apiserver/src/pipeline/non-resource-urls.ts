@@ -5,8 +5,10 @@ import type { ServiceAccountKeys } from '../access/authentication/service-accoun
 import type { WriteTimes } from '../cache/write-times/write-times.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import type { OpenApiEndpoints } from '../discovery/openapi.ts';
+import type { HistoryEraser } from '../storage/history-eraser.ts';
 import { TRACE_PATH, type Tracer } from '../trace/tracer.ts';
-import { answerHistory, HISTORY_PATH } from './history.ts';
+import { HISTORY_PATH } from '../verbs/past.ts';
+import { answerHistory } from './history.ts';
 import { jsonAnswer, textAnswer, type Answer, type RequestContext } from '../request/context.ts';
 
 export interface NonResourceUrlOptions {
@@ -20,6 +22,7 @@ export interface NonResourceUrlOptions {
   serviceAccounts: ServiceAccountKeys | undefined;
   tracer: Tracer;
   writeTimes: WriteTimes;
+  eraser: HistoryEraser;
 }
 
 /**
@@ -42,7 +45,7 @@ export async function answerNonResourceUrl(context: RequestContext, options: Non
   }
   if (path === '/metrics/slis') return options.health.metrics();
   if (path === TRACE_PATH) return options.tracer.answer(context);
-  if (path === HISTORY_PATH) return answerHistory(context, options.writeTimes);
+  if (path === HISTORY_PATH) return answerHistory(context, options.writeTimes, options.eraser);
   if (path.startsWith('/api')) {
     const answer = await options.discovery.answer(context, options.advertised());
     if (answer) return toRead(context, answer);

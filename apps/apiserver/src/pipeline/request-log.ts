@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { Logger } from '@wherry/daemon';
+import { StorageError } from '@wherry/store';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
 import { errorForLog, MAX_NAME, MAX_TEXT, truncate } from '../request/recorded-text.ts';
 import { parseRequestInfo } from '../request/request-info.ts';
@@ -63,6 +64,8 @@ export class RequestLog {
   }
 
   failed(method: string, url: string, error: unknown): void {
+    // A full store is logged once, and not for each write that it refuses.
+    if (error instanceof StorageError && error.code === 'no-space') return;
     const err = errorForLog(parseRequestInfo(method, url.split('?', 1)[0]!, undefined), error);
     this.#log.error({ method: truncate(method, MAX_NAME), url: truncate(url, MAX_TEXT), err }, 'request failed');
   }

@@ -7,22 +7,34 @@ import {
   toStorageFormat,
   type Entry,
 } from '../cache/entry.ts';
+import type { Registry } from './registry.ts';
 import { convertEntry, storageKey, type Served } from './served.ts';
 import type { SideEffects } from './strategy.ts';
+import { writePriority } from './write-priority.ts';
 
 const none: SideEffects = { compares: [], operations: [] };
+
+export interface PutOptions {
+  readonly effects?: SideEffects | undefined;
+  readonly lease?: number | undefined;
+  /** See WriteFacts. */
+  readonly isBookkeeping: boolean;
+  /** Adds a Warning header to the response. */
+  readonly warn?: ((text: string) => void) | undefined;
+}
 
 /**
  * Writes an object and its side effects in one transaction, if the stored object is still `current` (undefined for a
  * new object). Returns undefined if another write came first; then nothing has changed.
+ * @throws {StorageError} `no-space` if the store is too full for this write
  */
 export async function commitPut(
-  storage: Storage,
+  { hub: { storage }, capacity }: Registry,
   served: Served,
   key: string,
   current: Entry | undefined,
   object: KubeObject,
-  options: { effects?: SideEffects | undefined; lease?: number | undefined } = {},
+  options: PutOptions,
 ): Promise<Entry | undefined> {
   const { encoding } = served.cache;
   const { converter } = served;
@@ -32,6 +44,18 @@ export async function commitPut(
   const converted = converter && (await convertEntry(converter, entryFromStorage(key, 0, value, encoding)));
   const effects = options.effects ?? none;
   const full = storageKey(served, key);
+  // `current` may have been converted to another version.
+  const before = current && (served.cache.entryAt(key, current.revision) ?? current);
+  const addedBytes = value.length - (before?.storedLength ?? 0);
+  const old = current && (() => current.object);
+  const priority = writePriority({
+    kind: encoding.kind,
+    object,
+    old,
+    addedBytes,
+    isBookkeeping: options.isBookkeeping,
+  });
+  capacity?.admit(priority, served.cache.memoryOf(addedBytes, current === undefined ? 1 : 0));
   registerPendingWrite(full, write);
   try {
     const result = await storage.txn({
@@ -40,8 +64,11 @@ export async function commitPut(
         { type: 'put', key: full, value, ...(options.lease === undefined ? {} : { lease: options.lease }) },
         ...effects.operations,
       ],
+      ignoreQuota: priority === 'essential' || (priority === 'upkeep' && capacity !== undefined),
     });
     if (!result.succeeded) return undefined;
+    const warning = priority === 'growth' ? capacity?.warning : undefined;
+    if (warning !== undefined) options.warn?.(warning);
     if (converted) return converted.at(result.revision);
     // Usually, the cache has already received the new entry.
     const cached = served.cache.get(key);

@@ -1,6 +1,8 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Logger } from '@wherry/daemon';
 import type { CacheHub } from '../cache/hub.ts';
+import type { WriteTimes } from '../cache/write-times/write-times.ts';
+import type { Capacity } from '../storage/capacity/capacity.ts';
 import type { EventLeases } from './event-leases.ts';
 import type { Served } from './served.ts';
 import type { ServedResources } from './served-resources.ts';
@@ -11,6 +13,9 @@ export interface Registry {
   /** The served versions of all resources, by `group/version/plural`. */
   readonly served: ServedResources;
   readonly eventLeases: EventLeases;
+  /** Undefined if only the store's own quota limits its size. */
+  readonly capacity: Capacity | undefined;
+  readonly writeTimes: WriteTimes;
   readonly log: Logger;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;

@@ -7,6 +7,7 @@ import {
   type Status,
 } from '@wherry/apimachinery';
 import { StorageError } from '@wherry/store';
+import { fullStoreRemedy } from '../storage/capacity/capacity.ts';
 import type { Answer } from './context.ts';
 
 /** Converts any error to the Status for the response. */
@@ -35,6 +36,7 @@ function ofStorage(error: StorageError): StatusError {
         retryAfterSeconds: 1,
       });
     case 'no-space':
+      return serviceUnavailable(`the store is full (${error.message}). ${fullStoreRemedy}`);
     case 'slow-consumer':
       return serviceUnavailable(`the store is not available: ${error.message}`);
     default:

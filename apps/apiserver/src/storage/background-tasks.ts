@@ -49,3 +49,21 @@ export async function retryWhileUnavailable<R>(
     await sleep(RETRY_MS, undefined, { signal });
   }
 }
+
+/**
+ * Like retryWhileUnavailable, for a task that writes at the start and is repeated periodically afterwards. A full store
+ * does not fail the start, because its owner needs the apiserver to make room.
+ */
+export async function runAtStart(
+  name: string,
+  log: Logger,
+  signal: AbortSignal,
+  task: () => Promise<void>,
+): Promise<void> {
+  try {
+    await retryWhileUnavailable(name, log, signal, task);
+  } catch (error) {
+    if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
+    log.warn({ err: error, task: name }, 'task is postponed because the store is full');
+  }
+}

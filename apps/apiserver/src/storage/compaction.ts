@@ -30,8 +30,13 @@ export function createCompactor(storage: Storage, oldestNeeded: () => Promise<nu
     before = await storage.currentRevision();
     // A full store rejects this write, but compaction must run anyway to free space.
     const target = await chooseTarget(intervalAgo).catch(unless('no-space', intervalAgo));
-    if (target > 0) await storage.compact(target).catch(unless('compacted', undefined));
+    await compactTo(storage, target);
   };
+}
+
+/** Compacts the store, unless `revision` is 0 or is compacted already. */
+export async function compactTo(storage: Storage, revision: number): Promise<void> {
+  if (revision > 0) await storage.compact(revision).catch(unless('compacted', undefined));
 }
 
 /** Returns an error handler that replaces errors with this code by a value, and throws all others. */

@@ -1,4 +1,5 @@
 import { durationFlag, integerFlag, listFlag, mapFlag, stringFlag } from '@wherry/daemon';
+import { MIN_MEMORY_MIB } from './capacity/usable-memory.ts';
 
 /**
  * Flags of the embedded store. Those that begin with --etcd correspond to etcd's own flags. With
@@ -36,8 +37,14 @@ export const storeFlags = {
   etcdServerKeyFile: stringFlag('Private key of --etcd-server-cert-file (PEM)'),
   etcdServerTrustedCaFile: stringFlag('CA bundle for verifying client certificates at the etcd v3 API (PEM)'),
   etcdQuotaBackendBytes: integerFlag(
-    'Size of the store on disk, in bytes, above which writes are rejected; 0 for the default of 8 GiB',
+    'Size of the store on disk, in bytes, above which it must not grow; 0 for a third of --max-memory-mib',
     0,
+  ),
+  maxMemoryMib: integerFlag(
+    "Memory that the apiserver may use, in MiB, which limits the size of the store; defaults to Node's heap limit, " +
+      "and to at most half of the host's memory",
+    0,
+    { min: MIN_MEMORY_MIB },
   ),
   backupInterval: durationFlag('Interval between scheduled backups of the embedded store; 0 disables them', 0),
   backupDir: stringFlag('Directory for scheduled backups', '/var/lib/wherry/backups'),

@@ -18,6 +18,22 @@ afterAll(() => cluster.close());
 
 const names = (list: { items: { metadata: { name: string } }[] }) => list.items.map(({ metadata }) => metadata.name);
 
+test('a page of large objects has fewer than the limit, from the cache and from the store', async () => {
+  const own = await startTestApiserver();
+  const client = own.client.resource(configMaps);
+  for (let i = 10; i < 50; i++) await client.create(configMap(`large-${i}`, { value: 'x'.repeat(1_000_000) }));
+  const first = await client.list({ ...inDefault, limit: 500 });
+  expect(first.items).toHaveLength(34);
+  expect(first.metadata.remainingItemCount).toBe(6);
+  await client.create(configMap('later'));
+  const { resourceVersion } = first.metadata;
+  const past = await client.list({ ...inDefault, limit: 500, resourceVersion, resourceVersionMatch: 'Exact' });
+  expect(names(past)).toEqual(names(first));
+  const rest = await client.list({ ...inDefault, limit: 500, continue: past.metadata.continue });
+  expect(names(rest)).toEqual([44, 45, 46, 47, 48, 49].map((i) => `large-${i}`));
+  await own.close();
+});
+
 test('pages are of one revision, whatever changes between them', async () => {
   const client = cluster.client.resource(configMaps);
   const first = await client.list({ ...inDefault, limit: 2 });

@@ -1,15 +1,18 @@
-import { badRequest, statusError, type ListMeta } from '@wherry/apimachinery';
-import { StorageError, type ListResult, type Storage } from '@wherry/store';
+import { badRequest, statusError, type ListMeta, type StatusError } from '@wherry/apimachinery';
+import { StorageError, type KeyValue, type ListResult, type Storage } from '@wherry/store';
+import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
 import { isTurnOver, nextTurn } from '../cache/turns.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
-import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
 import { integerParameter } from '../request/query-values.ts';
 import { checkListOptions } from './check-options.ts';
+import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
 import { selectPage, parseSelection, type Selection } from './selection.ts';
+
+const MAX_PAGE_BYTES = 32 * 1024 * 1024;
 
 interface Page {
   entries: Entry[];
@@ -18,7 +21,7 @@ interface Page {
   remaining?: number | undefined;
 }
 
-export async function list(context: RequestContext, registry: Registry, served: Served): Promise<Answer> {
+export async function list(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = await selectReadView(context, served, 'list');
   const { entries, meta } = await listEntries(context, registry, served);
   const { body, length } = await view.list(entries, meta);
@@ -28,7 +31,7 @@ export async function list(context: RequestContext, registry: Registry, served: 
 /** Returns the objects that the selectors, the page and the resource version of a request select. */
 export async function listEntries(
   context: RequestContext,
-  registry: Registry,
+  registry: ServerRegistry,
   served: Served,
 ): Promise<{ entries: Entry[]; meta: ListMeta }> {
   const selection = parseSelection(context, served);
@@ -47,7 +50,7 @@ export async function listEntries(
 
 async function readPage(
   context: RequestContext,
-  registry: Registry,
+  registry: ServerRegistry,
   served: Served,
   selection: Selection,
   limit: number,
@@ -60,16 +63,26 @@ async function readPage(
   checkListOptions(query);
   if (token !== '' && requested !== undefined && requested !== 0)
     throw badRequest('specifying resource version is not allowed when using continue');
-  if (token !== '') return continued(registry, served, selection, limit, decodeContinue(token));
-  if (match === 'Exact') {
-    await waitForRevision(hub, requested);
-    // Nothing has changed since that revision, so the cache has the same objects.
-    if (served.cache.lastChange <= requested!)
-      return fromCache(served, selection, limit, { revision: requested!, startKey: '' });
-    return atRevision(registry, served, selection, limit, { revision: requested!, startKey: '' });
+  if (token !== '') {
+    const next = decodeContinue(token);
+    if (next.revision >= 0) {
+      if ((next.listedAt ?? next.revision) < (await registry.writeTimes.oldestRecent())) throw expiredList(next);
+      await checkReadable(context, registry, next);
+    }
+    return continued(registry, served, selection, limit, next);
   }
   await waitForRevision(hub, requested);
-  return fromCache(served, selection, limit, { revision: hub.revision, startKey: '' });
+  if (match !== 'Exact') return fromCache(served, selection, limit, { revision: hub.revision, startKey: '' });
+  const first = { revision: requested!, startKey: '', listedAt: hub.revision };
+  await checkReadable(context, registry, first);
+  // If nothing has changed since that revision, the cache has the same objects.
+  if (served.cache.lastChange <= first.revision) return fromCache(served, selection, limit, first);
+  return atRevision(registry, served, selection, limit, first);
+}
+
+/** Throws 410 if the user may not read that revision. Tokens are checked too, because a client can make them up. */
+async function checkReadable(context: RequestContext, registry: ServerRegistry, token: Continue): Promise<void> {
+  if (token.revision < (await oldestReadable(context, registry))) throw expiredList(token);
 }
 
 /**
@@ -77,7 +90,7 @@ async function readPage(
  * history.
  */
 async function continued(
-  registry: Registry,
+  registry: ServerRegistry,
   served: Served,
   selection: Selection,
   limit: number,
@@ -91,22 +104,31 @@ async function continued(
   if (token.revision >= 0 && cache.lastChange > token.revision)
     return atRevision(registry, served, selection, limit, token);
   const revision = token.revision < 0 ? hub.revision : token.revision;
-  return fromCache(served, selection, limit, { revision, startKey: token.startKey });
+  return fromCache(served, selection, limit, { ...token, revision });
 }
 
 /** Reads a page from the cache, which must have the objects of the token's revision. */
 async function fromCache(served: Served, selection: Selection, limit: number, token: Continue): Promise<Page> {
   const { revision, startKey } = token;
   const { items, count } = await selectPage(served, selection, startKey, limit === 0 ? Infinity : limit + 1);
-  if (limit === 0 || count <= limit) return { entries: items, revision };
-  const next = encodeContinue({ revision, startKey: items.pop()!.key });
-  return { entries: items, revision, next, remaining: count - limit };
+  let length = 0;
+  for (let bytes = 0; length < items.length && !isPageFull(limit, length, bytes); length++)
+    bytes += items[length]!.byteLength;
+  if (length === count) return { entries: items, revision };
+  const next = encodeContinue({ ...token, startKey: items[length]!.key });
+  return { entries: items.slice(0, length), revision, next, remaining: count - length };
+}
+
+/** A client that sets a limit may get fewer objects, so that it never has to hold a page of hundreds of megabytes. */
+function isPageFull(limit: number, entries: number, bytes: number): boolean {
+  return limit > 0 && (entries >= limit || bytes >= MAX_PAGE_BYTES);
 }
 
 const STORE_PAGE = 500;
+const STORE_PAGE_BYTES = 8 * 1024 * 1024;
 
 async function atRevision(
-  registry: Registry,
+  registry: ServerRegistry,
   served: Served,
   selection: Selection,
   limit: number,
@@ -119,32 +141,44 @@ async function atRevision(
   const entries: Entry[] = [];
   let startKey = token.startKey === '' ? undefined : encoding.keyPrefix + token.startKey;
   let total: number | undefined;
+  let bytes = 0;
   for (;;) {
     const { revision } = token;
+    const options = { revision, limit: STORE_PAGE, maxBytes: STORE_PAGE_BYTES, skipCount: total !== undefined };
     const reading =
       selection.key === undefined
-        ? storage.list(prefix, { revision, limit: STORE_PAGE, ...(startKey === undefined ? {} : { startKey }) })
+        ? storage.list(prefix, startKey === undefined ? options : { ...options, startKey })
         : readOne(storage, encoding.keyPrefix + selection.key, revision);
-    const page = await reading.catch((error: unknown) => Promise.reject(expiredList(error, token)));
+    const page = await reading.catch((error: unknown) => {
+      throw error instanceof StorageError && error.code === 'compacted' ? expiredList(token) : error;
+    });
     total ??= page.count;
-    const converted =
-      served.converter &&
-      (await served.converter.convertEntries(page.items.map((kv) => entryFromKeyValue(kv, encoding))));
+    const converted = await served.converter?.convertEntries(page.items.map((kv) => pastEntry(served, kv)));
     for (const [i, kv] of page.items.entries()) {
       if (isTurnOver()) await nextTurn();
       const key = kv.key.slice(encoding.keyPrefix.length);
-      const entry = converted?.[i] ?? entryFromKeyValue(kv, encoding);
+      const entry = converted?.[i] ?? pastEntry(served, kv);
       if (selection.matches && !selection.matches(entry)) continue;
-      if (limit > 0 && entries.length === limit) {
-        const next = encodeContinue({ revision: token.revision, startKey: key });
+      if (isPageFull(limit, entries.length, bytes)) {
+        const next = encodeContinue({ ...token, startKey: key });
         return { entries, revision: token.revision, next, remaining: total - entries.length };
       }
       entries.push(entry);
+      bytes += entry.byteLength;
     }
     const last = page.items.at(-1);
     if (!page.more || last === undefined) return { entries, revision: token.revision };
     startKey = `${last.key}\0`;
   }
+}
+
+/** Returns the entry of a stored value. Objects that have not changed since are shared with the cache. */
+function pastEntry({ cache }: Served, kv: KeyValue): Entry {
+  const key = kv.key.slice(cache.encoding.keyPrefix.length);
+  if (kv.unreadable === undefined) return cache.entryAt(key, kv.modRevision) ?? entryFromKeyValue(kv, cache.encoding);
+  // This throws 500 if the present value of the object cannot be decrypted either.
+  cache.get(key);
+  throw unreadablePastError();
 }
 
 /** Reads a single object in the form of a list. */
@@ -155,11 +189,10 @@ async function readOne(storage: Storage, key: string, revision: number): Promise
 }
 
 /**
- * Returns the error for a list at a revision that was compacted. It contains a token with which the client can
- * continue, although the list is then inconsistent. Other errors are returned unchanged.
+ * Returns the error for a list at a revision that is too old. It contains a token with which the client can
+ * continue, although the list is then inconsistent.
  */
-function expiredList(error: unknown, token: Continue): unknown {
-  if (!(error instanceof StorageError) || error.code !== 'compacted') return error;
+function expiredList(token: Continue): StatusError {
   if (token.startKey === '')
     return statusError(410, 'Expired', 'The resourceVersion for the provided list is too old.');
   const message =
@@ -174,13 +207,13 @@ interface Continue {
   revision: number;
   /** The key of the first object on the next page, without the resource's prefix. */
   startKey: string;
+  /** The newest revision when the first page was read, for a list at a past revision. The token ages from then on. */
+  listedAt?: number | undefined;
 }
 
 /** Encodes a continue token, which is opaque to clients. The format is upstream's, so that errors are the same. */
-function encodeContinue(token: Continue): string {
-  return Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv: token.revision, start: token.startKey })).toString(
-    'base64url',
-  );
+function encodeContinue({ revision: rv, startKey: start, listedAt }: Continue): string {
+  return Buffer.from(JSON.stringify({ v: 'meta.k8s.io/v1', rv, start, listedAt })).toString('base64url');
 }
 
 /**
@@ -188,7 +221,7 @@ function encodeContinue(token: Continue): string {
  * @throws {StatusError} 400 if it is invalid
  */
 function decodeContinue(text: string): Continue {
-  let value: { v?: unknown; rv?: unknown; start?: unknown };
+  let value: { v?: unknown; rv?: unknown; start?: unknown; listedAt?: unknown };
   try {
     value = JSON.parse(Buffer.from(text, 'base64url').toString()) as typeof value;
   } catch {
@@ -199,7 +232,7 @@ function decodeContinue(text: string): Continue {
       'invalid continue token: continue key is not valid: server does not recognize this encoded version',
     );
   }
-  const { rv, start } = value;
+  const { rv, start, listedAt } = value;
   if (typeof rv !== 'number' || !Number.isSafeInteger(rv) || rv === 0) {
     throw badRequest(
       'invalid continue token: continue key is not valid: incorrect encoded start resourceVersion (version meta.k8s.io/v1)',
@@ -210,5 +243,5 @@ function decodeContinue(text: string): Continue {
       'invalid continue token: continue key is not valid: encoded start key empty or invalid (version meta.k8s.io/v1)',
     );
   }
-  return { revision: rv, startKey: start };
+  return { revision: rv, startKey: start, listedAt: typeof listedAt === 'number' ? listedAt : undefined };
 }

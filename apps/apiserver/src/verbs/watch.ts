@@ -1,6 +1,7 @@
 import { expired, statusError, type Status } from '@wherry/apimachinery';
+import type { ServerRegistry } from '../admission/plugin.ts';
 import { ConvertingWatcher, convertEvents, type ConvertEntries } from '../cache/converting-watcher.ts';
-import type { Entry } from '../cache/entry.ts';
+import { UnreadableObjectError, type Entry } from '../cache/entry.ts';
 import { readEventHistory } from '../cache/event-history.ts';
 import { isTurnOver, nextTurn } from '../cache/turns.ts';
 import { CacheWatcher, type CacheEvent, type WatchEventSink } from '../cache/watcher.ts';
@@ -14,6 +15,7 @@ import { errorToStatus } from '../request/error-status.ts';
 import type { WatchFaults } from '../request/faults.ts';
 import { booleanParameter, integerParameter } from '../request/query-values.ts';
 import { checkWatchOptions } from './check-options.ts';
+import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
 import { selectEntries, parseSelection, type Selection } from './selection.ts';
 import { injectWatchFaults } from './watch-faults.ts';
@@ -36,7 +38,7 @@ interface WatchOptions {
   timeoutMs: number;
 }
 
-export async function watch(context: RequestContext, registry: Registry, served: Served): Promise<Answer> {
+export async function watch(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
   const view = await selectReadView(context, served, 'watch');
   const selection = parseSelection(context, served);
   const options = optionsOf(context);
@@ -50,7 +52,8 @@ export async function watch(context: RequestContext, registry: Registry, served:
   const revision = fromNow ? hub.revision : options.revision!;
   const initial = fromNow && options.initialEvents !== false ? await selectEntries(served, selection) : [];
   const run = new WatchRun(context, registry, served, selection, view, options);
-  return { stream: (response, headers) => run.stream(response, initial, revision, headers) };
+  const oldest = !fromNow && revision < hub.revision ? await oldestReadable(context, registry) : 0;
+  return { stream: (response, headers) => run.stream(response, initial, { revision, oldest }, headers) };
 }
 
 /** The response to a watch: the initial state, past events, then new events. */
@@ -86,7 +89,14 @@ class WatchRun {
     this.#convert = converter && ((entries) => converter.convertEntries(entries));
   }
 
-  async stream(response: Response, initial: readonly Entry[], revision: number, headers?: object): Promise<void> {
+  /** @param start the revision after which events are sent, and the oldest revision that the user may read */
+  async stream(
+    response: Response,
+    initial: readonly Entry[],
+    start: { revision: number; oldest: number },
+    headers?: object,
+  ): Promise<void> {
+    const { revision, oldest } = start;
     const view = this.#view;
     response.writeHead(200, {
       ...headers,
@@ -100,12 +110,24 @@ class WatchRun {
     }
     let reached: number;
     try {
+      this.#checkReadable(revision, oldest);
       reached = await this.#catchUp(response, revision);
     } catch (error) {
       response.end(this.#view.failure(this.#tooOld(error, revision)));
       return;
     }
     await this.#join(response, reached);
+  }
+
+  /**
+   * Throws 410 if the watch would send events that its user may not read. As in upstream, a watch of objects that have
+   * not changed for a long time can start at an old revision.
+   */
+  #checkReadable(from: number, oldest: number): void {
+    const { cache } = this.#served;
+    if (from >= oldest) return;
+    const isHidden = (event: CacheEvent): boolean => event.revision <= oldest && cache.concerns(this.#bucket, event);
+    if (from < cache.ringFloor || cache.eventsAfter(from).some(isHidden)) throw expired('too old resource version');
   }
 
   /**
@@ -226,6 +248,8 @@ class WatchRun {
 
   #tooOld(error: unknown, revision: number): Status {
     const status = errorToStatus(error);
+    if (error instanceof UnreadableObjectError && !this.#served.cache.hasUnreadable)
+      return unreadablePastError().status;
     if (status.code !== 410) return status;
     return statusError(410, 'Expired', `too old resource version: ${revision} (${this.#served.cache.ringFloor})`)
       .status;

@@ -8,6 +8,7 @@ import {
   type StatusError,
 } from '@wherry/apimachinery';
 import type { KeyValue } from '@wherry/store';
+import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
@@ -100,7 +101,6 @@ async function tryCreate(
   effects: SideEffects,
   options: WriteOptions,
 ): Promise<Entry | undefined> {
-  const { hub } = registry;
   // The allocator writes into the object. A failed attempt must not keep these values.
   const object = served.strategy.allocator ? clone(wanted) : wanted;
   const key = cacheKey(served, object.metadata.namespace ?? '', object.metadata.name);
@@ -111,7 +111,8 @@ async function tryCreate(
       : dryRunEntry(served, key, 0, object);
   }
   const lease = isEvent(served) ? await registry.eventLeases.leaseFor(options.now) : undefined;
-  return commitPut(hub.storage, served, key, undefined, object, { effects, lease });
+  const isBookkeeping = options.user === apiserverUser;
+  return commitPut(registry, served, key, undefined, object, { effects, lease, isBookkeeping, warn: options.warn });
 }
 
 async function find(

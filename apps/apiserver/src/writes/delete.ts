@@ -65,7 +65,7 @@ export async function deleteObject(
             entry,
             addSideEffects(effects, served.strategy.allocator?.forDelete(old)),
           )
-        : await commitPut(hub.storage, served, key, entry, next, { effects });
+        : await commitPut(registry, served, key, entry, next, { effects, isBookkeeping: true });
     if (done) {
       by.context?.trace?.wrote(done);
       if (next !== undefined) return { entry: done, gone: false };

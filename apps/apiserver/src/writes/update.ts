@@ -1,4 +1,5 @@
 import { conflict, deepEqual, invalid, notFound, optimisticLockMessage, type KubeObject } from '@wherry/apimachinery';
+import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
@@ -177,7 +178,8 @@ async function write(
   }
   if (options.dryRun) return dryRunEntry(served, entry.key, entry.revision, object);
   const lease = isEvent(served) ? await registry.eventLeases.leaseFor(options.now) : undefined;
-  return commitPut(hub.storage, served, entry.key, entry, object, { effects, lease });
+  const isBookkeeping = options.subresource === 'status' || options.user === apiserverUser;
+  return commitPut(registry, served, entry.key, entry, object, { effects, lease, isBookkeeping, warn: options.warn });
 }
 
 /** Whether the update removes the last finalizer of a deleted object, which deletes it for good. */

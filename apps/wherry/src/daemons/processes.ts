@@ -39,13 +39,20 @@ const KUBELET_OPTIONS =
  * malloc arena replaces one for each thread. Apiservers keep free memory, because they soon need it again.
  * @param command command line of the daemon
  */
-export function daemonEnvironment([, main = '']: readonly string[]): DaemonEnvironment {
+export function daemonEnvironment([, main = '', ...args]: readonly string[]): DaemonEnvironment {
   const name = (['apiserver', 'kubelet'] as const).find((daemon) => main === programPath(daemon)) ?? 'other';
+  const own = { apiserver: heapOptions(args), kubelet: [KUBELET_OPTIONS], other: [] }[name];
   return {
-    NODE_OPTIONS: `--max-semi-space-size=${youngSpace[name]} --expose-gc${name === 'kubelet' ? ` ${KUBELET_OPTIONS}` : ''}`,
+    NODE_OPTIONS: [`--max-semi-space-size=${youngSpace[name]}`, '--expose-gc', ...own].join(' '),
     MALLOC_ARENA_MAX: '1',
     ...(name === 'apiserver' ? {} : returnMemory),
   };
+}
+
+/** Returns the option of Node.js for an apiserver's --max-memory-mib. A process cannot change its own heap limit. */
+function heapOptions(args: readonly string[]): string[] {
+  const mib = args.map((arg) => /^--max-memory-mib=(\d{3,7})$/.exec(arg)?.[1]).findLast((value) => value !== undefined);
+  return mib === undefined ? [] : [`--max-old-space-size=${mib}`];
 }
 
 /**

@@ -15,6 +15,8 @@ it('allows the restart of a member while the others have a quorum', () => {
   expect(problemOf(member('a'))).toBeUndefined();
   expect(problemOf(member('a'), member('b'), member('c'))).toBeUndefined();
   expect(problemOf(member('a', 'stopped'), member('b'), member('c'))).toBeUndefined();
+  const full = 'memberID:1 alarm:NOSPACE ';
+  expect(problemOf(member('a', full), member('b', full), member('c', full))).toBeUndefined();
   // Two members have no quorum without each other, so this cannot be avoided.
   expect(problemOf(member('a'), member('b'))).toBeUndefined();
   expect(problemOf(member('a'), member('b', 'slow', true))).toBeUndefined();

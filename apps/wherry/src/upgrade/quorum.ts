@@ -9,9 +9,14 @@ export function quorumProblem(members: readonly MemberHealth[], ownEndpoint: str
   const others = voters.filter(({ endpoint }) => endpoint !== ownEndpoint);
   // The only member has no quorum while it restarts in any case.
   if (others.length === 0) return undefined;
-  const unhealthy = others.filter(({ problem }) => problem !== undefined);
+  const unhealthy = others.filter(({ problem }) => problem !== undefined && !isOnlyFull(problem));
   const quorum = Math.floor(voters.length / 2) + 1;
   if (voters.length === 2 ? unhealthy.length === 0 : others.length - unhealthy.length >= quorum) return undefined;
   const names = unhealthy.map(({ name, id, problem }) => `${name || id}: ${problem}`).join('; ');
   return `the store would lose its quorum while this host restarts, because other members do not work (${names})`;
+}
+
+/** A member with the alarm NOSPACE still votes. */
+function isOnlyFull(problem: string): boolean {
+  return problem.split('; ').every((part) => part.includes('alarm:NOSPACE'));
 }

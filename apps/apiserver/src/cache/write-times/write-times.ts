@@ -43,6 +43,8 @@ export interface WriteTimesOptions {
   now(): number;
   /** The time for which the store keeps old revisions. */
   retentionMs: number;
+  /** The time for which a revision counts as recent after it was replaced; for ever if it is not set. */
+  recentMs?: number | undefined;
 }
 
 /**
@@ -55,6 +57,10 @@ export class WriteTimes implements WriteObserver {
   readonly #now: () => number;
   readonly #spacingMs: number;
   readonly #timeline = new WriteTimeline();
+  readonly #recentMs: number;
+  /** The stored moments of the last `#recentMs`, and one before them. Compaction does not remove them. */
+  readonly #recent = new WriteTimeline();
+  #hasReadRecords = false;
   /** The revision of the last stored record that the timeline contains. */
   #recordRevision = 0;
   /** Observed moments that are not stored yet. */
@@ -63,10 +69,11 @@ export class WriteTimes implements WriteObserver {
   #pendingSinceMs = 0;
   #recording: Promise<void> | undefined;
 
-  constructor({ hub, now, retentionMs }: WriteTimesOptions) {
+  constructor({ hub, now, retentionMs, recentMs = Infinity }: WriteTimesOptions) {
     this.#hub = hub;
     this.#storage = hub.storage;
     this.#now = now;
+    this.#recentMs = recentMs;
     this.#spacingMs = Math.max(MIN_SPACING_MS, Math.ceil(retentionMs / MAX_MOMENTS));
   }
 
@@ -97,7 +104,7 @@ export class WriteTimes implements WriteObserver {
   async record(): Promise<void> {
     // A recording in progress may not include the last write. Its error is reported to its own caller.
     await this.#recording?.catch(() => undefined);
-    this.#recording ??= this.#record().finally(() => (this.#recording = undefined));
+    this.#recording ??= this.#recordOrRead().finally(() => (this.#recording = undefined));
     return this.#recording;
   }
 
@@ -125,11 +132,31 @@ export class WriteTimes implements WriteObserver {
     return Math.max(byTime, this.#timeline.beforeLast(maxBytes)?.revision ?? 0);
   }
 
+  /** Returns the revision that was the newest one `recentMs` ago, or 0 if the store is not that old. */
+  async oldestRecent(): Promise<number> {
+    if (this.#recentMs === Infinity) return 0;
+    if (!this.#hasReadRecords) await this.record();
+    const sinceMs = this.#now() - this.#recentMs;
+    const pending = this.#pending.findLast(({ timeMs }) => timeMs <= sinceMs);
+    return Math.max(pending?.revision ?? 0, this.#recent.at(sinceMs)?.revision ?? 0);
+  }
+
   /** Updates the timeline, so that it contains every write that was acknowledged before the call. */
   async #update(): Promise<void> {
     await this.#hub.sync();
     await this.record();
     await this.#dropCompacted();
+  }
+
+  async #recordOrRead(): Promise<void> {
+    try {
+      await this.#record();
+    } catch (error) {
+      if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
+      // A full external etcd accepts no record. The moments stay pending, and its history can still be read.
+      await this.#readRecords((await this.#storage.get(KEY)).kv);
+    }
+    this.#hasReadRecords = true;
   }
 
   async #record(): Promise<void> {
@@ -139,6 +166,7 @@ export class WriteTimes implements WriteObserver {
         compares: [{ key: KEY, target: 'modRevision', op: '=', value: this.#recordRevision }],
         success: moments.length === 0 ? [] : [{ type: 'put', key: KEY, value: encodeWriteMoments(moments) }],
         failure: [{ type: 'get', key: KEY }],
+        ignoreQuota: true,
       });
       if (succeeded) {
         if (moments.length > 0) this.#add(moments, revision);
@@ -160,11 +188,18 @@ export class WriteTimes implements WriteObserver {
   #add(moments: readonly WriteMoment[], recordRevision: number): void {
     for (const moment of moments) this.#timeline.add(moment);
     this.#timeline.keepLast(MAX_TIMELINE);
+    if (this.#recentMs !== Infinity) this.#addRecent(moments);
     this.#recordRevision = recordRevision;
     const covered = moments.at(-1)?.revision ?? 0;
     // A moment of a cache fill is only needed if its revision is newer than the record. Otherwise, the record contains
     // the times of all writes up to it.
     this.#pending = this.#pending.filter(({ revision, isFill }) => revision > (isFill ? recordRevision : covered));
+  }
+
+  #addRecent(moments: readonly WriteMoment[]): void {
+    for (const moment of moments) this.#recent.add(moment);
+    this.#recent.dropBefore(this.#recent.at(this.#now() - this.#recentMs)?.revision ?? 0);
+    this.#recent.keepLast(MAX_TIMELINE);
   }
 
   /** Reads the records of other apiservers, from `newest` back to the last known one. */

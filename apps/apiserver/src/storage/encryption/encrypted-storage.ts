@@ -81,10 +81,10 @@ export class EncryptedStorage implements Storage {
   }
 
   async txn(request: TxnRequest): Promise<TxnResult> {
-    const { compares, success, failure } = request;
+    const { success, failure } = request;
     const seal = (operation: Operation): Operation => this.#seal(operation);
     const result = await this.#storage.txn({
-      compares,
+      ...request,
       success: success.map(seal),
       ...(failure === undefined ? {} : { failure: failure.map(seal) }),
     });

@@ -1,0 +1,61 @@
+import { Gauge } from '@wherry/daemon/metrics';
+import type { ApiserverOptions } from './options.ts';
+import type { Registry } from './registry/registry.ts';
+import { runPeriodically } from './storage/background-tasks.ts';
+import type { Capacity } from './storage/capacity/capacity.ts';
+import { compactTo, createCompactor } from './storage/compaction.ts';
+import type { HistoryEraser } from './storage/history-eraser.ts';
+
+/**
+ * Interval at which the times of writes are saved in the store, for reads at a past time. A crash loses the times since
+ * the last save.
+ */
+const RECORD_TIMES_MS = 5_000;
+/** Interval at which the store is measured, and at which this member looks for a request to erase its history. */
+const CHECK_MS = 1_000;
+
+/** Starts the periodic tasks that record, limit and erase the history of the store, and that measure its size. */
+export function maintainStore(
+  options: ApiserverOptions,
+  { writeTimes, capacity }: Registry,
+  eraser: HistoryEraser,
+  stopping: AbortSignal,
+): void {
+  const { storage, log, compactionIntervalMs, compactionRetentionMs, compactionRetentionBytes } = options;
+  runPeriodically(RECORD_TIMES_MS, 'write-times', log, stopping, () => writeTimes.record());
+  if (compactionIntervalMs > 0) {
+    const oldestNeeded = () => writeTimes.oldestNeeded(compactionRetentionMs, compactionRetentionBytes);
+    runPeriodically(compactionIntervalMs, 'compaction', log, stopping, createCompactor(storage, oldestNeeded));
+  }
+  if (capacity === undefined) return;
+  addCapacityMetrics(options, capacity);
+  runPeriodically(CHECK_MS, 'erase-history', log, stopping, () => eraser.eraseIfRequested());
+  runPeriodically(CHECK_MS, 'capacity', log, stopping, () => capacity.update());
+  let compacted = 0;
+  // This also runs if compaction is disabled, because nothing else limits the history of essential writes.
+  runPeriodically(CHECK_MS, 'early-compaction', log, stopping, async () => {
+    const limits = capacity.historyLimits;
+    const revision = limits === undefined ? 0 : await writeTimes.oldestNeeded(limits.durationMs, limits.bytes);
+    if (revision <= compacted) return;
+    await compactTo(storage, revision);
+    compacted = revision;
+  });
+}
+
+function addCapacityMetrics({ metrics }: ApiserverOptions, capacity: Capacity): void {
+  const gauge = (name: string, help: string, read: () => number): Gauge =>
+    new Gauge({
+      name,
+      help,
+      registers: [metrics],
+      collect() {
+        this.set(read());
+      },
+    });
+  gauge('wherry_store_memory_bytes', 'Estimated memory of the stored objects.', () => capacity.size.memoryBytes);
+  gauge(
+    'wherry_store_memory_limit_bytes',
+    'Memory that the stored objects may use.',
+    () => capacity.limits.memoryBytes,
+  );
+}

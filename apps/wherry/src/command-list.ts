@@ -67,6 +67,12 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./addons/addon-command.ts')).addonCommand,
   },
   {
+    name: 'backup',
+    group,
+    summary: 'Save the store, the keys and the settings of the cluster to one private file',
+    load: async () => (await import('./backup/backup-command.ts')).backupCommand,
+  },
+  {
     name: 'etcd',
     group,
     summary: 'Manage the data store of the cluster (etcd): members, backups and alarms',

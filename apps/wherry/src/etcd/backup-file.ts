@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { CliError } from '@wherry/command-line';
@@ -11,23 +11,38 @@ const HASH_BYTES = 32;
  * @returns the size of the file
  * @throws {CliError} if the snapshot is incomplete; then no file remains
  */
-export async function writeBackup(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
-  const part = `${path}.part`;
-  const file = await open(part, 'w', 0o600);
+export function writeBackup(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  return writePrivateFile(path, verifiedSnapshot(chunks));
+}
+
+/** Yields the chunks of a snapshot from the etcd v3 API. Throws CliError at the end if its checksum is wrong. */
+export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const hash = createHash('sha256');
+  let tail: Buffer = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    yield chunk;
+    const joined = Buffer.concat([tail, chunk]);
+    const hashed = Math.max(0, joined.length - HASH_BYTES);
+    hash.update(joined.subarray(0, hashed));
+    tail = joined.subarray(hashed);
+  }
+  if (!hash.digest().equals(tail))
+    throw new CliError('the received snapshot is incomplete or damaged (checksum mismatch); run the command again');
+}
+
+/**
+ * Replaces a file atomically by one that only its owner can read. Returns its size. If `chunks` throws, the earlier
+ * file stays.
+ */
+export async function writePrivateFile(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  const part = temporaryPath(path);
+  const file = await open(part, 'wx', 0o600);
   try {
-    const hash = createHash('sha256');
-    let tail: Buffer = Buffer.alloc(0);
     let bytes = 0;
     for await (const chunk of chunks) {
       await file.writeFile(chunk);
       bytes += chunk.length;
-      const joined = Buffer.concat([tail, chunk]);
-      const hashed = Math.max(0, joined.length - HASH_BYTES);
-      hash.update(joined.subarray(0, hashed));
-      tail = joined.subarray(hashed);
     }
-    if (!hash.digest().equals(tail))
-      throw new CliError('the received snapshot is incomplete or damaged (checksum mismatch); run the command again');
     await file.sync();
     await file.close();
     await rename(part, path);
@@ -41,11 +56,12 @@ export async function writeBackup(path: string, chunks: AsyncIterable<Uint8Array
   }
 }
 
+/** Returns a name beside `path` that nobody can guess, so that no other user can create the file or a link first. */
+export function temporaryPath(path: string): string {
+  return `${path}.${randomBytes(6).toString('hex')}.part`;
+}
+
 async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r');
-  try {
-    await folder.sync();
-  } finally {
-    await folder.close();
-  }
+  await using folder = await open(path, 'r');
+  await folder.sync();
 }

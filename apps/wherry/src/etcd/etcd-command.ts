@@ -1,5 +1,5 @@
 import type { CommandSpec } from '@wherry/command-line';
-import { alarmCommand, defragCommand, moveLeaderCommand, etcdStatusCommand } from './maintenance.ts';
+import { alarmCommand, compactCommand, defragCommand, moveLeaderCommand, etcdStatusCommand } from './maintenance.ts';
 import { memberCommand } from './members.ts';
 import { rewriteCommand } from './rewrite.ts';
 import { snapshotCommand } from './snapshot.ts';
@@ -18,6 +18,7 @@ host.`,
     memberCommand,
     snapshotCommand,
     moveLeaderCommand,
+    compactCommand,
     defragCommand,
     alarmCommand,
     rewriteCommand,

@@ -2,6 +2,7 @@ import {
   AlarmAction,
   AlarmType,
   clusterService,
+  kvService,
   maintenanceService,
   type alarmMember,
   type DecodedMessage,
@@ -11,6 +12,9 @@ import { CliError, type CommandSpec, defineCommand, throwCollected } from '@wher
 import { etcdConnectionFlags, EtcdClient } from './etcd-client.ts';
 import { outputFlags, formatBytes, formatMemberId, parseMemberId, printTable } from './output.ts';
 import { requireArguments, listEtcdMembers, isMemberStarted, type EtcdMember } from './members.ts';
+
+/** Compaction and defragmentation may rewrite all data, which takes longer than the default time limit. */
+const REWRITE_TIMEOUT_MS = 60_000;
 
 type Status = DecodedMessage<typeof statusResponse>;
 
@@ -116,14 +120,34 @@ export const moveLeaderCommand: CommandSpec = defineCommand({
   },
 });
 
+export const compactCommand: CommandSpec = defineCommand({
+  name: 'compact',
+  summary: 'Delete the history of the store now, so that deleted objects no longer count towards its quota',
+  usage: '[flags]',
+  flags: etcdConnectionFlags,
+  run: async (invocation) => {
+    requireArguments(invocation, []);
+    const timeout = Math.max(invocation.flags['command-timeout'], REWRITE_TIMEOUT_MS);
+    using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
+    const { header } = await etcd.call(kvService.range, { key: '/', countOnly: true });
+    const revision = header?.revision ?? 0;
+    try {
+      await etcd.call(kvService.compact, { revision, physical: true });
+    } catch (error) {
+      // An apiserver or an earlier run has compacted this revision already.
+      if (!(error as Error).message.includes('required revision has been compacted')) throw error;
+    }
+    invocation.out(`Compacted revision ${revision}\n`);
+  },
+});
+
 export const defragCommand: CommandSpec = defineCommand({
   name: 'defrag',
   summary: 'Release the disk space of deleted data, on one member at a time',
   usage: '[flags]',
   flags: etcdConnectionFlags,
   run: async (invocation) => {
-    // Defragmentation rewrites all data, which can take longer than the default time limit.
-    const timeout = Math.max(invocation.flags['command-timeout'], 60_000);
+    const timeout = Math.max(invocation.flags['command-timeout'], REWRITE_TIMEOUT_MS);
     using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
     const errors: unknown[] = [];
     for (const member of (await listEtcdMembers(etcd)).members.filter(isMemberStarted)) {

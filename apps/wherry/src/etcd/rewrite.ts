@@ -1,4 +1,13 @@
-import { CliError, defineCommand, int, type Invocation, isStatusReason, throwCollected } from '@wherry/command-line';
+import {
+  bool,
+  CliError,
+  defineCommand,
+  int,
+  type Invocation,
+  isStatusReason,
+  statusOf,
+  throwCollected,
+} from '@wherry/command-line';
 import {
   type ApiResource,
   qualifiedName,
@@ -8,7 +17,10 @@ import {
   type Unstructured,
 } from '@wherry/kubectl/resources';
 
-const flags = { 'chunk-size': int('Number of objects to list with each request', 500) };
+const flags = {
+  'chunk-size': int('Number of objects to list with each request', 500),
+  'keep-history': bool('Keep the history of the store, which contains the values from before the rewrite'),
+};
 const partialMetadataType = (kind: string): string => `application/json;as=${kind};g=meta.k8s.io;v=v1`;
 
 interface Page {
@@ -28,7 +40,10 @@ export const rewriteCommand = defineCommand({
 EncryptionConfiguration of the apiservers.
 
 Run the command after you have changed the primary key, or have turned encryption on or off. Run it again until it
-rewrites no more objects; then you can remove the old key from the configuration.`,
+rewrites no more objects; then you can remove the old key from the configuration.
+
+The command then erases the history of the whole store from the files of all members, because it contains the old values.
+Earlier backups still contain them.`,
   examples: `# Re-encrypt all Secrets and ConfigMaps after changing the primary key on every apiserver
 wherry etcd rewrite secrets,configmaps`,
   flags,
@@ -44,8 +59,27 @@ wherry etcd rewrite secrets,configmaps`,
       invocation.out(`${qualifiedName(resource)}: ${written} of ${all} rewritten\n`);
     }
     throwCollected(errors);
+    if (!invocation.flags['keep-history']) await eraseHistory(invocation);
   },
 });
+
+/** Erases the history of the store. Prints a warning if old values may remain in it. */
+async function eraseHistory({ session, io }: Invocation<typeof flags>): Promise<void> {
+  const warn = (reason: string) =>
+    io.stderr.write(`Warning: the history of the store still contains the old values: ${reason}\n`);
+  try {
+    const { pendingMembers } = await session.request<{ pendingMembers: string[] }>({
+      method: 'DELETE',
+      path: '/debug/wherry/history',
+    });
+    if (pendingMembers.length > 0) warn(`these members erase it as soon as they can: ${pendingMembers.join(', ')}`);
+  } catch (error) {
+    const code = statusOf(error)?.code;
+    if (code === 403) warn('erasing it needs the verb delete on the URL /debug/wherry/history');
+    else if (code === 404 || code === 405) warn('this version of the apiserver cannot erase it');
+    else throw error;
+  }
+}
 
 async function rewriteAll(
   { session, flags: { 'chunk-size': limit } }: Invocation<typeof flags>,

@@ -1,4 +1,4 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { maintenanceService } from '@wherry/store/etcd-proto';
@@ -22,7 +22,7 @@ const saveCommand = defineCommand({
   },
 });
 
-async function* snapshotChunks(etcd: EtcdClient): AsyncGenerator<Uint8Array, void, undefined> {
+export async function* snapshotChunks(etcd: EtcdClient): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const { blob } of etcd.stream(maintenanceService.snapshot, {})) yield blob;
 }
 
@@ -34,7 +34,8 @@ const statusCommand = defineCommand({
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
     const { snapshotStatus } = await import('@wherry/store/backup');
-    const found = await withCliErrors(snapshotStatus(createReadStream(resolve(invocation.io.cwd, file))));
+    const read = await withCliErrors(openSnapshot(resolve(invocation.io.cwd, file)));
+    const found = await withCliErrors(snapshotStatus(read()));
     const hash = found.hash.toString(16);
     printTable(invocation, {
       columns: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'],
@@ -53,7 +54,8 @@ const restoreCommand = defineCommand({
   name: 'restore',
   summary: 'Restore a backup to the data directory of a new member',
   usage: 'FILE --data-dir=DIR [flags]',
-  description: `Restore a backup to the data directory of a member of a new store.
+  description: `Restore a backup to the data directory of a member of a new store. The file is from "wherry backup", from
+"wherry etcd snapshot save", or a scheduled backup.
 
 Stop all members of the old store first. If the new store has several members, run this command for each of them with the
 same backup file and the same --initial-cluster, and start the apiservers with this --initial-cluster as well.`,
@@ -70,14 +72,23 @@ same backup file and the same --initial-cluster, and start the apiservers with t
     const { flags, io } = invocation;
     if (flags['data-dir'] === '') throw new UsageError('--data-dir is required');
     const { restoreStore } = await import('@wherry/store/backup');
-    const read = () => createReadStream(resolve(io.cwd, file));
     const path = resolve(io.cwd, flags['data-dir']);
     const initialCluster = parseInitialCluster(flags['initial-cluster']);
     const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
+    const read = await withCliErrors(openSnapshot(resolve(io.cwd, file)));
     const { revision, totalKeys } = await withCliErrors(restoreStore(read, options));
     invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
   },
 });
+
+/** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
+async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
+  const { isBackupFile, readStoreSnapshot, verifyBackup } = await import('../backup/archive.ts');
+  // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
+  if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
+  await verifyBackup(path);
+  return () => readStoreSnapshot(path);
+}
 
 /** @throws {UsageError} if an entry is not `name=URL` */
 function parseInitialCluster(texts: readonly string[]): Record<string, string[]> {

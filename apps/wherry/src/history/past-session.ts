@@ -30,8 +30,7 @@ export class PastSession extends Session {
       if (code === 404)
         throw new CliError('--at needs the history of a Wherry apiserver, which this server does not have');
       if (code !== 410) throw error;
-      const { earliest } = await session.request<{ earliest: Point }>({ method: 'GET', path });
-      throw new CliError(`the history begins at ${earliest.time}, which is after --at=${at}`);
+      throw new CliError(`the history begins ${await beginning(session)}, which is after --at=${at}`);
     }
   }
 
@@ -51,6 +50,16 @@ export class PastSession extends Session {
     if ((answer.kind === 'Table' ? answer.rows : answer.items)?.length) return onlyObject(answer) as T;
     const { notFound } = await import('@wherry/apimachinery');
     throw notFound(target, name);
+  }
+}
+
+async function beginning(session: Session): Promise<string> {
+  try {
+    return `at ${(await session.request<{ earliest: Point }>({ method: 'GET', path })).earliest.time}`;
+  } catch (error) {
+    // Nothing was written since the whole history was deleted.
+    if (statusOf(error)?.code === 410) return 'with the next write';
+    throw error;
   }
 }
 

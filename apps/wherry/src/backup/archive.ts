@@ -1,0 +1,154 @@
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { open } from 'node:fs/promises';
+import { pipeline } from 'node:stream';
+import { pipeline as pipe } from 'node:stream/promises';
+import { CliError } from '@wherry/command-line';
+import { extract, pack } from 'tar-stream';
+
+/*
+ * A backup is a tar archive of regular files, in this order:
+ *
+ *   wherry-backup.json  the BackupManifest
+ *   config/PATH         the configuration folder of the host: keys, certificates, kubeconfigs and settings
+ *   files/PATH          files outside that folder that flags of the daemons name, by their absolute paths
+ *   store.snapshot      the store, as "wherry etcd snapshot save" writes it
+ *   SHA256SUMS          the checksums of all other entries, as sha256sum prints them
+ *
+ * Readers ignore unknown entries and fields. A change that an older program would misread needs a new version.
+ */
+export const BACKUP_VERSION = 1;
+export const SNAPSHOT_ENTRY = 'store.snapshot';
+const MANIFEST_ENTRY = 'wherry-backup.json';
+const CHECKSUMS_ENTRY = 'SHA256SUMS';
+const MAX_TEXT_BYTES = 4 * 1024 * 1024;
+
+export interface BackupManifest {
+  version: number;
+  createdAt: string;
+  wherryVersion: string;
+  /** The command that set up the host. The settings are in config/host.json for `init`, else in config/settings.json. */
+  setup: 'init' | 'up';
+  nodeName: string;
+  /** The folders of the host, to which paths in the settings and kubeconfigs may refer. */
+  folders: { config: string; state: string };
+  /** The revision of the store. */
+  revision: number;
+}
+
+export interface BackupEntry {
+  name: string;
+  size: number;
+  content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+}
+
+/** Returns the bytes of a backup. All entries get the mode 600, so that they stay private when tar extracts them. */
+export function packBackup(manifest: BackupManifest, entries: readonly BackupEntry[]): AsyncIterable<Uint8Array> {
+  const archive = pack();
+  const header = { mode: 0o600, mtime: new Date(manifest.createdAt) };
+  const fill = async (): Promise<void> => {
+    let checksums = '';
+    for (const { name, size, content } of [
+      textEntry(MANIFEST_ENTRY, `${JSON.stringify(manifest, null, 2)}\n`),
+      ...entries,
+    ]) {
+      const hash = createHash('sha256');
+      const hashing = async function* (): AsyncGenerator<Uint8Array> {
+        for await (const chunk of content) {
+          hash.update(chunk);
+          yield chunk;
+        }
+      };
+      await pipe(hashing, archive.entry({ ...header, name, size }));
+      checksums += `${hash.digest('hex')}  ${name}\n`;
+    }
+    archive.entry({ ...header, name: CHECKSUMS_ENTRY }, checksums);
+    archive.finalize();
+  };
+  fill().catch((error: unknown) => archive.destroy(error as Error));
+  return archive as AsyncIterable<Uint8Array>;
+}
+
+/** Whether the first bytes of a file are those of a backup. A tar archive begins with the name of its first entry. */
+export function startsLikeBackup(head: Buffer): boolean {
+  return head.toString('latin1', 0, MANIFEST_ENTRY.length + 1) === `${MANIFEST_ENTRY}\0`;
+}
+
+export async function isBackupFile(path: string): Promise<boolean> {
+  await using file = await open(path, 'r');
+  const { buffer } = await file.read(Buffer.alloc(MANIFEST_ENTRY.length + 1));
+  return startsLikeBackup(buffer);
+}
+
+/**
+ * Verifies a whole backup, and returns its manifest.
+ * @throws {CliError} if it is damaged or has a newer version
+ */
+export async function verifyBackup(path: string): Promise<BackupManifest> {
+  let manifest: BackupManifest | undefined;
+  let expected: string | undefined;
+  let found = '';
+  try {
+    for await (const { name, content } of readEntries(path)) {
+      const isText = name === MANIFEST_ENTRY || name === CHECKSUMS_ENTRY;
+      const { checksum, text } = await digest(content, isText);
+      if (name === MANIFEST_ENTRY) manifest = parseManifest(path, text);
+      if (name === CHECKSUMS_ENTRY) expected = text;
+      else found += `${checksum}  ${name}\n`;
+    }
+    if (manifest === undefined || expected === undefined) throw new Error('it is incomplete');
+    if (found !== expected) throw new Error('a checksum is wrong');
+    return manifest;
+  } catch (error) {
+    if (error instanceof CliError) throw error;
+    throw new CliError(`the backup ${path} is damaged: ${(error as Error).message}`);
+  }
+}
+
+/** Yields the snapshot of the store in a backup. */
+export async function* readStoreSnapshot(path: string): AsyncGenerator<Uint8Array> {
+  for await (const { name, content } of readEntries(path)) {
+    if (name === SNAPSHOT_ENTRY) return yield* content;
+    await digest(content, false);
+  }
+  throw new CliError(`the backup ${path} has no ${SNAPSHOT_ENTRY}`);
+}
+
+/** Yields the entries of a tar archive. The caller must read the content of each before it asks for the next. */
+async function* readEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Uint8Array> }> {
+  const archive = extract();
+  // An error of either stream destroys the archive, and the loop throws it.
+  pipeline(createReadStream(path), archive, () => undefined);
+  for await (const entry of archive) yield { name: entry.header.name, content: entry as AsyncIterable<Uint8Array> };
+}
+
+async function digest(
+  content: AsyncIterable<Uint8Array>,
+  isText: boolean,
+): Promise<{ checksum: string; text: string }> {
+  const hash = createHash('sha256');
+  const chunks: Uint8Array[] = [];
+  let bytes = 0;
+  for await (const chunk of content) {
+    hash.update(chunk);
+    if (!isText) continue;
+    bytes += chunk.length;
+    if (bytes > MAX_TEXT_BYTES) throw new Error('its manifest or its list of checksums is too large');
+    chunks.push(chunk);
+  }
+  return { checksum: hash.digest('hex'), text: Buffer.concat(chunks).toString() };
+}
+
+function parseManifest(path: string, text: string): BackupManifest {
+  const manifest = JSON.parse(text) as BackupManifest;
+  if (manifest.version > BACKUP_VERSION)
+    throw new CliError(
+      `the backup ${path} has version ${manifest.version}, but this program reads only versions up to ${BACKUP_VERSION}; use a newer version of Wherry`,
+    );
+  return manifest;
+}
+
+function textEntry(name: string, text: string): BackupEntry {
+  const bytes = Buffer.from(text);
+  return { name, size: bytes.length, content: [bytes] };
+}

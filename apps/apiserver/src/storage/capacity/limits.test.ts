@@ -25,6 +25,6 @@ test('an upgraded store keeps its quota, and may grow beyond the memory that it 
   const inherited = { diskBytes: 600 * MIB, memoryBytes: 600 * MIB };
   const limits = limitsOf({ memoryBytes: 768 * MIB, quotaBytes: 0 }, inherited);
   expect(limits.diskBytes).toBe(8192 * MIB);
-  expect(limits.memoryBytes).toBeGreaterThan(650 * MIB);
+  expect(limits.memoryBytes).toBeGreaterThan(630 * MIB);
   expect(limitsOf({ memoryBytes: 768 * MIB, quotaBytes: 700 * MIB }, inherited).diskBytes).toBe(700 * MIB);
 });

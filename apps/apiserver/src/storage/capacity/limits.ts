@@ -9,8 +9,8 @@ const OBJECTS_SHARE = 0.75;
 const QUOTA_SHARE = 1 / 3;
 /** Share of a default limit from which a store of an earlier version keeps larger limits. */
 const INHERIT_SHARE = 0.8;
-/** A store of an earlier version may grow to this many times the memory that it had at the upgrade. */
-const INHERITED_GROWTH = 1.1;
+/** Share of the memory by which the objects of an earlier version may always grow after the upgrade. */
+const INHERITED_GROWTH_SHARE = 0.05;
 
 /** The size of a store, or the limits of that size. */
 export interface StoreSize {
@@ -37,7 +37,7 @@ export function limitsOf({ memoryBytes, quotaBytes }: CapacitySettings, inherite
     return { diskBytes: quotaBytes || Math.floor(memoryBytes * QUOTA_SHARE), memoryBytes: forObjects };
   return {
     diskBytes: quotaBytes || Math.max(defaultLimits.quotaBytes, Math.floor(memoryBytes * QUOTA_SHARE)),
-    memoryBytes: Math.max(forObjects, Math.ceil(inherited.memoryBytes * INHERITED_GROWTH)),
+    memoryBytes: Math.max(forObjects, Math.ceil(inherited.memoryBytes + memoryBytes * INHERITED_GROWTH_SHARE)),
   };
 }
 

@@ -18,8 +18,8 @@ const SLICE_MS = 8;
 const SLICE_WATCHERS = 16;
 /** Estimated memory of an entry with its key and its place in the indexes, in addition to its bytes. */
 const ENTRY_BYTES = 450;
-/** Observers keep parsed objects or data that they derive from them, which need this many times their bytes. */
-const OBSERVED_FACTOR = 5;
+/** The memory that an observer may keep for an object, as a multiple of the object's own. */
+export const MAX_KEPT_FACTOR = 12;
 
 export interface CacheIndex {
   readonly field: string;
@@ -34,6 +34,11 @@ export interface CacheObserver {
   /** Called when the cache has been emptied. It is then filled again. */
   reset(): void;
   changed(key: string, entry: Entry | undefined, previous: Entry | undefined): void;
+  /**
+   * Returns the estimated memory of the data that the observer keeps, if it grows with the objects.
+   * @param entriesBytes the memory of all entries of the cache
+   */
+  keptBytes?: ((entriesBytes: number) => number) | undefined;
 }
 
 /**
@@ -73,14 +78,16 @@ export class WatchCache {
     return this.#entries.size;
   }
 
-  /** Estimated memory of all objects. */
+  /** Estimated memory of all objects, with the data that observers keep for them. */
   get memoryBytes(): number {
-    return this.memoryOf(this.#entryBytes, this.size);
+    const entriesBytes = this.#entryBytes + this.size * ENTRY_BYTES;
+    return this.#observers.reduce((sum, { keptBytes }) => sum + (keptBytes?.(entriesBytes) ?? 0), entriesBytes);
   }
 
-  /** Estimates the memory of `count` objects of this cache, whose JSON has a total size of `bytes`. */
+  /** Returns an upper estimate of the memory of `count` new objects, whose JSON has a total size of `bytes`. */
   memoryOf(bytes: number, count: number): number {
-    return (bytes + count * ENTRY_BYTES) * (this.#observers.length > 0 ? OBSERVED_FACTOR : 1);
+    const isKept = this.#observers.some(({ keptBytes }) => keptBytes !== undefined);
+    return (bytes + count * ENTRY_BYTES) * (isKept ? 1 + MAX_KEPT_FACTOR : 1);
   }
 
   /** True if the newest value of an object cannot be decrypted. */

@@ -1,5 +1,6 @@
 import type { PersistentVolume, Pod, Role, RoleBinding, VolumeAttachment } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import { MAX_KEPT_FACTOR, type CacheObserver } from '../../cache/watch-cache.ts';
 import type { Served } from '../../registry/served.ts';
 import type { Authorizer } from './authorizer.ts';
 import { AuthorizerChain, alwaysAllow, alwaysDeny } from './authorizer-chain.ts';
@@ -48,6 +49,7 @@ function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {
     '/v1/pods',
     () => graph.clearPods(),
     (key, pod) => graph.setPod(key, pod),
+    () => graph.podBytes,
   );
   follow<PersistentVolume>(
     served,
@@ -66,12 +68,15 @@ function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {
 
 function feedRbac(rbac: RbacAuthorizer, served: ReadonlyMap<string, Served>): void {
   const prefix = 'rbac.authorization.k8s.io/v1/';
+  // The authorizer keeps the parsed objects, and an index entry for each subject.
+  const keptBytes = (entriesBytes: number): number => entriesBytes * MAX_KEPT_FACTOR;
   for (const plural of ['roles', 'clusterroles']) {
     follow<Role>(
       served,
       prefix + plural,
       () => rbac.clearRoles(),
       (key, role) => rbac.setRole(key, role),
+      keptBytes,
     );
   }
   for (const plural of ['rolebindings', 'clusterrolebindings']) {
@@ -80,6 +85,7 @@ function feedRbac(rbac: RbacAuthorizer, served: ReadonlyMap<string, Served>): vo
       prefix + plural,
       () => rbac.clearBindings(),
       (key, binding) => rbac.setBinding(key, binding),
+      keptBytes,
     );
   }
 }
@@ -89,8 +95,11 @@ function follow<T extends KubeObject>(
   id: string,
   reset: () => void,
   set: (key: string, object: T | undefined) => void,
+  keptBytes?: CacheObserver['keptBytes'],
 ): void {
-  served.get(id)?.cache.observe({ reset, changed: (key, entry) => set(key, entry?.object as T | undefined) });
+  served
+    .get(id)
+    ?.cache.observe({ reset, keptBytes, changed: (key, entry) => set(key, entry?.object as T | undefined) });
 }
 
 /** Parses --authorization-mode. Throws an Error for an unknown or repeated mode. */

@@ -82,6 +82,8 @@ export class CustomResourceController {
     this.#log = log;
     this.#stopping = stopping;
     this.#definitions.cache.observe({
+      // Each definition has a cache, and its schemas are parsed and compiled.
+      keptBytes: (entriesBytes) => 4 * entriesBytes,
       // Definitions that were deleted while the watch was disconnected cause no event, so all served ones are checked.
       reset: () => this.#wake(this.#opened.keys()),
       changed: (name) => this.#wake([name]),

@@ -1,7 +1,8 @@
-import { configMaps, leases, namespaces, pods } from '@wherry/api';
+import { configMaps, leases, namespaces, pods, roleBindings } from '@wherry/api';
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
+import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, type Store } from '@wherry/store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
@@ -19,6 +20,7 @@ const LITTLE_MEMORY = 72 * MIB;
 let store: Store;
 let cluster: TestApiserver | undefined;
 let client: RestClient;
+let metrics: Registry;
 beforeEach(async () => {
   store = await openMemoryStore();
 });
@@ -31,7 +33,8 @@ afterEach(async () => {
 async function restart(settings?: Partial<CapacityOptions>): Promise<void> {
   await stop();
   const capacity = settings && { member: store, name: 'default', memoryBytes: 1024 * MIB, quotaBytes: 0, ...settings };
-  cluster = await startTestApiserver({ storage: store, capacity });
+  metrics = new Registry();
+  cluster = await startTestApiserver({ storage: store, capacity, metrics });
   ({ client } = cluster);
 }
 
@@ -126,6 +129,23 @@ test.each([
   expect(await fill(data, atMost)).toBeGreaterThan(0);
   expect(store.stats()).toMatchObject({ quotaBytes: 1024 * MIB });
   expect(store.stats().bytes).toBeLessThan(6 * MIB);
+});
+
+test('the memory that the authorizers keep for bindings and for pods counts too', async () => {
+  await restart({});
+  const estimate = async (): Promise<number> =>
+    (await metrics.getSingleMetric('wherry_store_memory_bytes')!.get()).values[0]!.value;
+  const names = Array.from({ length: 5000 }, (_, i) => ({ name: `n${i}` }));
+  const roleRef = { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'view' };
+  const subjects = names.map(({ name }) => ({ kind: 'User', name }));
+  for (const write of [
+    () => client.resource(roleBindings).create({ metadata: { name: 'many', namespace }, roleRef, subjects }),
+    () => client.resource(pods).create(pod('many', { nodeName: 'node', imagePullSecrets: names })),
+  ]) {
+    const before = await estimate();
+    await write();
+    await vi.waitFor(async () => expect(await estimate()).toBeGreaterThan(before + names.length * 200), 30_000);
+  }
 });
 
 test('an upgrade warns about a store that is too large and accepts writes, until the store has shrunk', async () => {

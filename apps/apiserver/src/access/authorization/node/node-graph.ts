@@ -1,6 +1,9 @@
 import type { PersistentVolume, Pod, VolumeAttachment } from '@wherry/api';
 import { objectsReferencedByPod, referenceKey, secretsOfPersistentVolume } from './pod-references.ts';
 
+/** Estimated memory of one reference of a pod, with a long namespace. */
+const REFERENCE_BYTES = 250;
+
 interface BoundVolume {
   /** The key of the bound PersistentVolumeClaim (see referenceKey). */
   readonly claim: string;
@@ -18,6 +21,12 @@ export class NodeGraph {
   readonly #volumes = new Map<string, BoundVolume>();
   readonly #volumesOfSecret = new Map<string, Set<string>>();
   readonly #attachments = new Map<string, string>();
+  #references = 0;
+
+  /** Estimated memory of the references of all pods. */
+  get podBytes(): number {
+    return this.#references * REFERENCE_BYTES;
+  }
 
   setPod(key: string, pod: Pod | undefined): void {
     const old = this.#pods.get(key);
@@ -61,6 +70,7 @@ export class NodeGraph {
   clearPods(): void {
     this.#pods.clear();
     this.#byNode.clear();
+    this.#references = 0;
   }
 
   clearVolumes(): void {
@@ -92,6 +102,7 @@ export class NodeGraph {
   }
 
   #count(node: string, reference: string, change: number): void {
+    this.#references += change;
     let references = this.#byNode.get(node);
     if (references === undefined) this.#byNode.set(node, (references = new Map<string, number>()));
     const count = (references.get(reference) ?? 0) + change;

@@ -62,6 +62,7 @@ export interface Cache {
 /** Reads from the apiserver, for decisions that need current objects. */
 export interface LiveReader {
   get<T extends KubeObject>(resource: Resource<T>, namespace: string | undefined, name: string): Promise<T | undefined>;
+  /** The items of Secrets, ConfigMaps and custom resources have only their metadata. */
   list<T extends KubeObject>(resource: Resource<T>, namespace: string): Promise<KubeList<T>>;
   /** Creates an object that the apiserver answers but does not store, such as a SubjectAccessReview. */
   ask<T extends KubeObject>(resource: Resource<T>, question: T): Promise<T>;

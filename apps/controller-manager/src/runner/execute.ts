@@ -81,7 +81,12 @@ export class PlanExecution {
     for (const { resource, namespace } of plan.deleteCollection ?? []) {
       await this.#attempt('deleteCollection', resource, namespace, '', undefined, async () => {
         const client = this.#options.client.resource(this.#resource(resource, 'delete'));
-        await client.deleteCollection({ namespace, propagationPolicy: 'Background', signal: this.#signal });
+        await client.deleteCollection({
+          namespace,
+          propagationPolicy: 'Background',
+          metadataOnly: true,
+          signal: this.#signal,
+        });
       });
     }
     for (const step of plan.scale ?? []) await this.#scale(step);

@@ -1,6 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
-import { customResourceDefinitions, findResource, type CustomResourceDefinition, type Resource } from '@wherry/api';
+import { findResource, type Resource } from '@wherry/api';
 import { Informer, type Handler, type RestClient } from '@wherry/client';
+import { PAGE_SIZE, reductionOf } from './cached-form.ts';
 import type { Cache, DiscoveredResources } from './controller.ts';
 import { indexersOf } from './indexes.ts';
 import { resourceName } from './resource-name.ts';
@@ -8,19 +9,6 @@ import { resourceName } from './resource-name.ts';
 export interface InformersOptions {
   readonly client: RestClient;
   readonly onError: (resource: string, error: unknown, delayMs: number) => void;
-}
-
-/**
- * Functions that reduce objects before they are cached. CustomResourceDefinitions lose their large schemas, which no
- * controller reads.
- */
-const transforms = new Map([[resourceName(customResourceDefinitions), withoutSchemas]]);
-
-function withoutSchemas(object: KubeObject): KubeObject {
-  const { metadata, spec, ...rest } = object as CustomResourceDefinition;
-  const { annotations: _annotations, managedFields: _managedFields, ...kept } = metadata;
-  const versions = spec.versions.map(({ name, served, storage }) => ({ name, served, storage }));
-  return { ...rest, metadata: kept, spec: { ...spec, versions } } as KubeObject;
 }
 
 /** The informers of all controllers. Controllers that watch the same resource share its informer. */
@@ -44,7 +32,8 @@ export class Informers implements Cache {
     if (known !== undefined) return known;
     const informer = new Informer<KubeObject>(this.#options.client, resource, {
       indexers: indexersOf(resource),
-      transform: transforms.get(name),
+      pageSize: PAGE_SIZE,
+      transform: reductionOf(resource),
       onError: (error, delayMs) => this.#options.onError(name, error, delayMs),
     });
     this.#informers.set(name, informer);

@@ -1,8 +1,9 @@
 import { isNotFound, type KubeList, type KubeObject } from '@wherry/apimachinery';
 import type { Resource, Scale } from '@wherry/api';
-import type { RestClient } from '@wherry/client';
+import { listInPages, type RestClient } from '@wherry/client';
 import type { DiscoveredResources, LiveReader } from './controller.ts';
 import { AggregatedDiscovery } from './aggregated-discovery.ts';
+import { isListedAsMetadata, PAGE_SIZE } from './cached-form.ts';
 import { resourceOfGroupKind, resourceOfKind, versionsOf } from './discover.ts';
 import { resourceName } from './resource-name.ts';
 
@@ -31,7 +32,8 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
       }
     },
     list<T extends KubeObject>(resource: Resource<T>, namespace: string): Promise<KubeList<T>> {
-      return client.resource(resource).list({ namespace });
+      const metadataOnly = isListedAsMetadata(resource as Resource);
+      return listInPages(client.resource(resource), { namespace, limit: PAGE_SIZE, metadataOnly });
     },
     ask<T extends KubeObject>(resource: Resource<T>, question: T): Promise<T> {
       return client.resource(resource).create(question);

@@ -10,6 +10,7 @@ import {
   type InformerState,
 } from './informer-state.ts';
 import { ObjectStore, type Delta, type Indexers } from './object-store.ts';
+import { listInPages } from '../rest/list-in-pages.ts';
 import type { ResourceClient } from '../rest/resource-client.ts';
 import type { RestClient } from '../rest/rest-client.ts';
 
@@ -18,6 +19,8 @@ export interface InformerOptions<T> {
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
   readonly indexers?: Indexers<T> | undefined;
+  /** The number of objects to list with one request; all by default. */
+  readonly pageSize?: number | undefined;
   /** Changes each object before it is stored, for example to remove unused fields. */
   readonly transform?: ((object: T) => T) | undefined;
   /** Called for each failed list or watch. The informer retries after `delayMs`. */
@@ -136,18 +139,20 @@ export class Informer<T extends KubeObject> {
     const { namespace, labelSelector, fieldSelector } = this.#options;
     let list;
     try {
-      list = await this.#client.list({
+      const options = {
         namespace,
         labelSelector,
         fieldSelector,
         resourceVersion: resourceVersion === '' ? undefined : resourceVersion,
+        limit: this.#options.pageSize,
         signal,
-      });
+      };
+      list = await listInPages(this.#client, options, (item) => this.#prepare(item));
       if (list.metadata.resourceVersion === undefined) throw new Error('the list has no resourceVersion');
     } catch (error) {
       return { type: 'listFailed', failure: this.#classify(error) };
     }
-    await this.#notifyAll(this.#store.replace(list.items.map((item) => this.#prepare(item))));
+    await this.#notifyAll(this.#store.replace(list.items));
     if (!this.#hasSynced) {
       this.#hasSynced = true;
       this.#synced.resolve();

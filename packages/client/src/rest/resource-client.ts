@@ -20,6 +20,8 @@ export interface ListOptions extends SelectOptions {
   readonly continue?: string | undefined;
   readonly resourceVersion?: string | undefined;
   readonly resourceVersionMatch?: 'Exact' | 'NotOlderThan' | undefined;
+  /** Asks the server to omit everything but the metadata of the items. */
+  readonly metadataOnly?: boolean | undefined;
 }
 export interface WatchOptions extends SelectOptions {
   readonly resourceVersion?: string | undefined;
@@ -78,6 +80,7 @@ export class ResourceClient<T extends KubeObject> {
       method: 'GET',
       path: this.path(options.namespace),
       query: listQuery(options),
+      ...listAccept(options),
       signal: options.signal,
     });
     return this.#withItemTypes(list);
@@ -157,6 +160,7 @@ export class ResourceClient<T extends KubeObject> {
       method: 'DELETE',
       path: this.path(options.namespace),
       query: listQuery(options),
+      ...listAccept(options),
       body: deleteBody(options),
       signal: options.signal,
     });
@@ -237,6 +241,12 @@ function writeQuery(options: WriteOptions): Query {
     fieldManager: options.fieldManager,
     fieldValidation: options.fieldValidation,
   };
+}
+
+function listAccept({ metadataOnly }: ListOptions): { accept?: string } {
+  return metadataOnly
+    ? { accept: 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1,application/json' }
+    : {};
 }
 
 function deleteBody(options: DeleteOptions): unknown {

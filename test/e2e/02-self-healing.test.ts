@@ -1,9 +1,10 @@
+import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { eventually, get, kubectl, ok } from './run.ts';
+import { eventually, get, kubectl, ok, start } from './run.ts';
 import { sliceOf } from '../rotation.ts';
 import { suiteUp } from './suite.ts';
-import { type DaemonName, daemonNames, killDaemon } from './daemons.ts';
+import { type DaemonName, daemonNames, killDaemon, pidOf } from './daemons.ts';
 
 const docker = new Docker();
 
@@ -79,6 +80,22 @@ describe('self-healing', () => {
   });
 
   const single = sliceOf('daemons that are killed alone', daemonNames, 2);
+  it('restarts a daemon that hangs', async () => {
+    // A second watchdog with the command line of the one from `up` saves the test from waiting for two minutes.
+    const watchdogPid = readFileSync('/run/wherry/watchdog.pid', 'utf8').trim();
+    const [node = '', ...args] = readFileSync(`/proc/${watchdogPid}/cmdline`, 'utf8').split('\0').slice(0, -1);
+    const hanging = pidOf('kube-proxy')!;
+    process.kill(hanging, 'SIGSTOP');
+    const watchdog = start(node, [...args, '--liveness-timeout=15s']);
+    try {
+      await eventually('another kube-proxy runs', async () => ![hanging, undefined].includes(pidOf('kube-proxy')));
+    } finally {
+      watchdog.child.kill('SIGKILL');
+    }
+    expect(watchdog.output()).toContain('kube-proxy no longer answers on /livez and is restarted');
+    await eventually('it is healthy', async () => (await fetch('http://127.0.0.1:10256/healthz')).ok);
+  });
+
   describe.each([...single.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
     it('restarts no pod, loses no object and continues to work', async () => {
       await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);

@@ -12,6 +12,9 @@ import { programPath } from './program-path.ts';
 const STOP_TIMEOUT_MS = 15_000;
 const POLL_MS = 50;
 
+/** The process that restarts hanging daemons of `wherry up`: the name of its files, and its flag of `wherry supervise`. */
+export const WATCHDOG = { name: 'watchdog', flag: '--only-hanging' } as const;
+
 /** Environment variables of a daemon. */
 export interface DaemonEnvironment extends Readonly<Record<string, string>> {
   readonly NODE_OPTIONS: string;
@@ -125,8 +128,11 @@ export function findRunningProcess(
 }
 
 /** Stops a process with SIGTERM, or with SIGKILL if it does not exit in time. */
-export async function stopProcess(found: ProcessIdentity): Promise<void> {
-  for (const signal of ['SIGTERM', 'SIGKILL'] as const) {
+export async function stopProcess(
+  found: ProcessIdentity,
+  signals: readonly NodeJS.Signals[] = ['SIGTERM', 'SIGKILL'],
+): Promise<void> {
+  for (const signal of signals) {
     signalProcess(found.pid, signal);
     const deadline = Date.now() + STOP_TIMEOUT_MS;
     while (isAlive(found) && Date.now() < deadline) await sleep(POLL_MS);
@@ -141,6 +147,8 @@ export function removePidFile(paths: ClusterPaths, name: string): void {
 
 /** Stops all daemons of this cluster, in reverse start order. Returns the names of their programs. */
 export async function stopRunningDaemons(paths: ClusterPaths): Promise<string[]> {
+  const watchdog = findRunningProcess(paths, WATCHDOG.name, WATCHDOG.flag);
+  if (watchdog !== undefined) await stopProcess(watchdog, ['SIGKILL']);
   const running = findRunningDaemons(paths).toReversed();
   for (const daemon of running) await stopProcess(daemon);
   return [...new Set(running.map(({ app }) => app))];

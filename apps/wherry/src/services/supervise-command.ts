@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { runWatchdog } from './watchdog.ts';
 import { LIVENESS_TIMEOUT_MS } from './liveness-monitor.ts';
 import { Supervisor } from './supervisor.ts';
 
@@ -26,10 +27,12 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
       'Time without an answer on /livez after which a daemon is killed and restarted; the time starts when the daemon has opened its port',
       LIVENESS_TIMEOUT_MS,
     ),
+    'only-hanging': bool('Restart only the hanging daemons of "wherry up"', false, { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
   run: async ({ flags }) => {
     const paths = clusterPaths(flags.home || undefined);
+    if (flags['only-hanging']) return runWatchdog(paths, flags['liveness-timeout'], writeLogLine);
     using lock = await lockSupervisor(paths);
     if (lock === undefined) throw new CliError(`a supervisor is already running for the daemons in ${paths.home}`);
     const stop = new AbortController();

@@ -22,6 +22,7 @@ import { Progress } from '../host/progress.ts';
 import { mergeIntoUserKubeconfig } from '../host/user-kubeconfig.ts';
 import { failOnProblems, multiHostConflict } from '../init/host-checks.ts';
 import { ensureStoreMember, promoteStoreMember, describeStoreStatus } from '../join/join-store.ts';
+import { startWatchdog } from '../services/watchdog.ts';
 import type { Settings } from '../settings/settings.ts';
 import { buildAppImages } from './app-images.ts';
 import { readUpSettings, singleHostSettings, writeUpSettings } from './cluster-settings.ts';
@@ -91,6 +92,7 @@ export async function up(options: UpOptions): Promise<void> {
       return member === undefined ? result : `${result}, member ${formatMemberId(member.id)}`;
     });
   }
+  await startWatchdog(options.home);
   // Settings with which a daemon does not start are not used again.
   writeUpSettings(paths, chosen);
   if (planes.length > 1) await progress.step('store', () => describeStoreStatus(paths));

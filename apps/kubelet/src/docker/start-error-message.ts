@@ -1,6 +1,6 @@
 import type { Container } from '@wherry/api';
 import type { ContainerInspectInfo } from 'dockerode';
-import { expandVariables } from '../env/expand.ts';
+import { expandVariables, processBudget } from '../env/expand.ts';
 import { containerLabels } from './labels.ts';
 
 const reasons = ['executable file not found in $PATH', 'no such file or directory', 'permission denied'];
@@ -10,8 +10,9 @@ const reasons = ['executable file not found in $PATH', 'no such file or director
  * label is empty if its word refers to no variable.
  */
 export function programLabels({ command, args }: Container, env: ReadonlyMap<string, string>): Record<string, string> {
+  const budget = processBudget('the command and arguments');
   const ifVariable = (word = ''): string =>
-    expandVariables(word, env) === expandVariables(word, new Map()) ? '' : word;
+    expandVariables(word, env, budget) === expandVariables(word, new Map(), budget) ? '' : word;
   return {
     [containerLabels.firstOfCommand]: ifVariable(command?.[0]),
     [containerLabels.firstOfArgs]: ifVariable(args?.[0]),

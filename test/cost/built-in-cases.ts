@@ -236,6 +236,32 @@ const validation: Case[] = [
     },
   },
   {
+    name: 'sidecars with many different resources',
+    largest: 10_000,
+    status: 201,
+    prepare(n, scene) {
+      const initContainers = containersOf(n, { restartPolicy: 'Always' }).map((each) => ({
+        ...each,
+        resources: { limits: { [`a.b/${each.name}`]: '1' } },
+      }));
+      return dryRun(scene.path('pods'), pod({ initContainers, resources: { limits: { cpu: '1' } } }));
+    },
+  },
+  {
+    name: 'an update of a CSINode with many drivers',
+    largest: 12_000,
+    status: 200,
+    async prepare(n, scene) {
+      const { name } = scene;
+      const path = '/apis/storage.k8s.io/v1/csinodes';
+      await scene.add(path, {
+        metadata: { name },
+        spec: { drivers: times(n, (i) => ({ name: nameOf(i), nodeID: 'a' })) },
+      });
+      return request('PATCH', `${path}/${name}`, { metadata: { labels: { a: 'b' } } }, strategicPatch);
+    },
+  },
+  {
     name: 'a Service with many ports',
     largest: 30_000,
     status: 201,

@@ -200,6 +200,21 @@ const definitionCases: Case[] = [
     ),
   },
   {
+    name: 'a stored definition with many versions',
+    small: 100,
+    largest: 9_000,
+    status: 201,
+    async prepare(n, scene) {
+      const definition = scene.definition(text);
+      const schema = { openAPIV3Schema: { type: 'object' } };
+      definition.spec.versions.push(...times(n, (i) => ({ name: nameOf(i), served: true, storage: false, schema })));
+      await scene.add(definitions, definition);
+      const path = scene.path('things', `${scene.name}.example.com/v1`);
+      await scene.until({ method: 'GET', path }, ({ status }) => status === 200);
+      return dryRun(path, scene.thing('a'));
+    },
+  },
+  {
     name: 'a definition with many rules',
     largest: 45_000,
     status: 201,

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { JsonMap } from '@wherry/apimachinery';
 import type { Answer, MeasuredApiserver, Request } from './measured-apiserver.ts';
 
 /** A request whose input can have any size. */
@@ -86,7 +87,7 @@ export class Scene {
   }
 
   /** Returns a definition whose objects have a `spec` with this schema. */
-  definition(spec: object, version: object = {}): object {
+  definition(spec: object, version: object = {}): JsonMap & { spec: JsonMap & { versions: object[] } } {
     const schema = { openAPIV3Schema: { type: 'object', properties: { spec } } };
     return {
       metadata: { name: `things.${this.name}.example.com` },

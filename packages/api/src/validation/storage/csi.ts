@@ -16,6 +16,7 @@ import {
   validateQualifiedName,
   type FieldErrors,
 } from '../rules.ts';
+import { findByName } from '../lookups.ts';
 
 const maxDriverNameLength = 63;
 const maxNodeIdLength = 256;
@@ -98,10 +99,9 @@ function* validateCsiNodeDriver({ name, nodeID, allocatable }: CSINodeDriver, fi
 export function* validateCsiNodeUpdate(object: CSINode, old: CSINode): FieldErrors {
   yield* validateCsiNode(object);
   for (const oldDriver of old.spec.drivers) {
-    for (const driver of object.spec.drivers) {
-      if (driver.name !== oldDriver.name) continue;
-      const [a, b] = [driver, oldDriver].map((item) => ({ ...item, allocatable: undefined }));
-      if (!deepEqual(a, b)) yield fieldInvalid('spec.drivers', driver, 'field is immutable');
-    }
+    const driver = findByName(object.spec.drivers, oldDriver.name);
+    if (driver === undefined) continue;
+    const [a, b] = [driver, oldDriver].map((item) => ({ ...item, allocatable: undefined }));
+    if (!deepEqual(a, b)) yield fieldInvalid('spec.drivers', driver, 'field is immutable');
   }
 }

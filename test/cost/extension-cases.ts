@@ -277,10 +277,13 @@ async function evaluating(scene: Scene, spec: object, data: object = {}, kind = 
   return dryRun(scene.path('configmaps'), { metadata: { name: 'a' }, data }, json);
 }
 
+/** Makes an expression differ from those of earlier requests, which the apiserver has already compiled. */
+const uncached = (expression: string, { name }: Scene) => `${expression} // ${name}`;
+
 const validating =
   (expression: (n: number) => string, data?: (n: number) => object): Case['prepare'] =>
   (n, scene) =>
-    evaluating(scene, { validations: [{ expression: expression(n) }] }, data?.(n));
+    evaluating(scene, { validations: [{ expression: uncached(expression(n), scene) }] }, data?.(n));
 
 /** An expression whose cost is small, and whose value has 2^n numbers. */
 const shared = (n: number) => `[dyn(1)]${'.map(x, dyn([x, x]))'.repeat(n)}`;
@@ -356,7 +359,9 @@ const policies: Case[] = [
     largest: 20_000,
     status: 201,
     prepare: (n, scene) =>
-      evaluating(scene, { validations: times(n, (i) => ({ expression: `object.metadata.name != "${i}"` })) }),
+      evaluating(scene, {
+        validations: times(n, (i) => ({ expression: uncached(`object.metadata.name != "${i}"`, scene) })),
+      }),
   },
   {
     name: 'a mutation whose result contains one part many times',
@@ -364,7 +369,7 @@ const policies: Case[] = [
     largest: 200,
     status: 403,
     prepare(n, scene) {
-      const jsonPatch = { expression: `[JSONPatch{op: "add", path: "/other", value: ${shared(n)}}]` };
+      const jsonPatch = { expression: uncached(`[JSONPatch{op: "add", path: "/other", value: ${shared(n)}}]`, scene) };
       return evaluating(
         scene,
         { reinvocationPolicy: 'Never', mutations: [{ patchType: 'JSONPatch', jsonPatch }] },

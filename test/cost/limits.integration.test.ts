@@ -18,13 +18,12 @@ afterAll(() => server[Symbol.asyncDispose]());
 test.for(cases.filter(({ isCore }) => isSoak || isCore))(
   '/readyz is answered during $name',
   { timeout: 600_000 },
-  async ({ name, prepare, small = 300, largest, status, largestStatus = status }) => {
+  async ({ prepare, small = 300, largest, status, largestStatus = status }) => {
     // The first request loads modules.
     await server.send(await prepare(small, await Scene.create(server)));
     const { result, waitMs } = await server.longestWait(async () =>
       server.send(await prepare(largest, await Scene.create(server))),
     );
-    if (process.env['SHOW']) process.stderr.write(`${waitMs} ${result.status} ${name}\n`);
     expect(result.status, result.text.slice(0, 500)).toBe(largestStatus);
     if (result.status >= 400) expect(result.bytes).toBeLessThan(MAX_ERROR_BYTES);
     expect(waitMs).toBeLessThan(MAX_WAIT_MS);
@@ -50,7 +49,6 @@ test.for(isSoak ? crowds : crowds.slice(0, 1))(
     const { result, waitMs } = await server.longestWait(() =>
       Promise.all(times(isSoak ? 20 : 6, () => server.send(request))),
     );
-    if (process.env['SHOW']) process.stderr.write(`${waitMs} crowd ${name}\n`);
     expect(new Set(result.map((answer) => answer.status))).toEqual(new Set([status]));
     expect(waitMs).toBeLessThan(MAX_WAIT_MS);
   },

@@ -13,8 +13,8 @@ afterAll(() => server[Symbol.asyncDispose]());
 
 /** Sorting and the growth of lists and maps make ten times the input a little more than ten times the work. */
 const MAX_FACTOR = 20;
-/** Less work than this is not compared. It is about ten milliseconds, and timers of the apiserver can cause it too. */
-const NEGLIGIBLE: Work = { blocks: 300_000, items: 300_000, bytes: 20_000_000 };
+/** The work that timers and controllers of the apiserver can do during a request, about ten milliseconds. */
+const BACKGROUND: Work = { blocks: 300_000, items: 300_000, bytes: 20_000_000 };
 
 async function workOf({ prepare, status }: Case, size: number): Promise<Work> {
   const request = await prepare(size, await Scene.create(server));
@@ -31,9 +31,8 @@ test.for([...builtInCases, ...extensionCases])(
     // The first request loads modules.
     await server.send(await testCase.prepare(small, await Scene.create(server)));
     const [once, tenfold] = [await workOf(testCase, small), await workOf(testCase, 10 * small)];
-    if (process.env['SHOW']) process.stderr.write(`${testCase.name} ${JSON.stringify([once, tenfold])}\n`);
     expect(once.blocks).toBeGreaterThan(0);
     for (const measure of ['blocks', 'items', 'bytes'] as const)
-      expect(tenfold[measure], measure).toBeLessThan(Math.max(MAX_FACTOR * once[measure], NEGLIGIBLE[measure]));
+      expect(tenfold[measure], measure).toBeLessThan(MAX_FACTOR * once[measure] + BACKGROUND[measure]);
   },
 );

@@ -17,12 +17,12 @@ const ca = await createCa('webhook-ca');
 const pair = await issue(ca, { commonName: 'webhook', ipAddresses: ['127.0.0.1'], usages: ['server'] });
 const webhook = createServer(pair, (request, response) => {
   json(request).then(
-    (review) => response.end(JSON.stringify(judge(review as Review))),
+    (review) => response.end(JSON.stringify(decide(review as Review))),
     (error: Error) => response.destroy(error),
   );
 });
 
-function judge({ apiVersion, kind, request: { uid, object } }: Review) {
+function decide({ apiVersion, kind, request: { uid, object } }: Review) {
   const allowed = object.data?.['colour'] !== 'beige';
   return { apiVersion, kind, response: { uid, allowed, status: { message: 'not beige' } } };
 }
@@ -52,7 +52,7 @@ afterAll(async () => {
   webhook.close();
 });
 
-test('what the webhook refuses is not stored', async () => {
+test('an update that the webhook rejects is not stored', async () => {
   const client = cluster.client.resource(configMaps);
   await client.create({ metadata: { name: 'door', namespace }, data: { colour: 'red' } });
   await expect(client.patch('door', { data: { colour: 'beige' } }, { type: 'merge', namespace })).rejects.toThrow(

@@ -12,7 +12,7 @@ beforeAll(async () => {
 }, 30_000);
 afterAll(() => cluster.stop());
 
-/** Lets the operator work for two days. @returns how many backups there are then */
+/** Runs the operator for two days. @returns the number of backups */
 async function backupsOf(name: string, create: Create, losesAnswer = false): Promise<number> {
   await using client = new RestClient(await cluster.clientConfig(name, ['system:masters']));
   const stop = new AbortController();
@@ -38,6 +38,6 @@ test('a lost answer shows the bug: one backup too many', async () => {
   expect(await backupsOf('careless', createBackup, true)).toBe(3);
 });
 
-test('with names that say what they are for there is none', async () => {
+test('with the day in the name, a lost answer does no harm', async () => {
   expect(await backupsOf('careful', createBackupOnce, true)).toBe(2);
 });

@@ -7,7 +7,7 @@ export const label = 'example.com/backup';
 /** Creates the backup of one day. */
 export type Create = (client: RestClient, plan: ConfigMap, day: number, signal: AbortSignal) => Promise<void>;
 
-/** Every day it creates a Job for each ConfigMap with the label, and notes the day in the ConfigMap. */
+/** Creates a daily Job for each ConfigMap with the label, and records the day in the ConfigMap. */
 export async function runOperator(
   client: RestClient,
   create: Create,
@@ -43,7 +43,7 @@ export const createBackup: Create = async (client, plan, _day, signal) => {
   await client.resource(jobs).create(backupOf(plan, { generateName: `${plan.metadata.name}-` }), { signal });
 };
 
-/** The name says what the Job is for, so that there can be only one. */
+/** The name contains the day, so a second attempt cannot create a second Job. */
 export const createBackupOnce: Create = async (client, plan, day, signal) => {
   try {
     await client.resource(jobs).create(backupOf(plan, { name: `${plan.metadata.name}-${day}` }), { signal });

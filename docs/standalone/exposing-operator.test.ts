@@ -18,7 +18,7 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-test('a Deployment that says its port is reached through a Service', async () => {
+test('a Deployment with the annotation gets a Service', async () => {
   const labels = { app: 'shop' };
   await config.makeApiClient(AppsV1Api).createNamespacedDeployment({
     namespace,

@@ -2,7 +2,7 @@ import { AppsV1Api, CoreV1Api, makeInformer, type KubeConfig, type V1Deployment 
 
 const annotation = 'example.com/port';
 
-/** Makes a Service for each Deployment that says its port in an annotation. @returns how to end it */
+/** Creates a Service for each Deployment with a port in its annotations. @returns a function that stops it */
 export async function startExposing(config: KubeConfig, namespace: string): Promise<() => Promise<void>> {
   const core = config.makeApiClient(CoreV1Api);
   const apps = config.makeApiClient(AppsV1Api);
@@ -20,15 +20,15 @@ export async function startExposing(config: KubeConfig, namespace: string): Prom
     try {
       await core.createNamespacedService({ namespace, body });
     } catch (error) {
-      if ((error as { code?: number }).code !== 409) throw error; // It is there already.
+      if ((error as { code?: number }).code !== 409) throw error; // The Service exists already.
     }
   };
 
-  const told = (deployment: V1Deployment): void => {
+  const onChange = (deployment: V1Deployment): void => {
     expose(deployment).catch((error: unknown) => console.warn(`not exposed: ${String(error)}`));
   };
-  informer.on('add', told);
-  informer.on('update', told);
+  informer.on('add', onChange);
+  informer.on('update', onChange);
   await informer.start();
   return () => informer.stop();
 }

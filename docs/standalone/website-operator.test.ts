@@ -12,7 +12,7 @@ let operatorClient: RestClient;
 let operator: Promise<void>;
 
 beforeAll(async () => {
-  // Pods whose image is called broken cannot be pulled; all others run.
+  // The image `broken` cannot be pulled. All other pods run.
   cluster = await startCluster({
     nodes: {
       count: 3,
@@ -24,7 +24,7 @@ beforeAll(async () => {
   await cluster.waitFor(customResourceDefinitions, { name: definition.metadata.name }, (found) => {
     return getCondition(found?.status?.conditions, 'Established')?.status === 'True';
   });
-  // The operator has the rights that it will have in production, and no more.
+  // The operator has only the permissions that it has in production.
   await client.resource(clusterRoles).create({
     metadata: { name: user },
     rules: [
@@ -52,20 +52,20 @@ const website = (name: string, image: string, replicas: number): Website => ({
   spec: { image, replicas },
 });
 
-test('a Website becomes as many ready pods as it asks for', async () => {
+test('a Website gets the requested number of ready pods', async () => {
   await cluster.client.resource(websites).create(website('shop', 'shop:1', 3));
   await cluster.waitFor(websites, { name: 'shop', namespace }, (site) => site?.status?.ready === 3);
   await cluster.client.resource(websites).patch('shop', { spec: { replicas: 1 } }, { type: 'merge', namespace });
   await cluster.waitFor(websites, { name: 'shop', namespace }, (site) => site?.status?.ready === 1);
 });
 
-test('an image that cannot be pulled is told in its status', async () => {
+test('the status reports an image that cannot be pulled', async () => {
   await cluster.client.resource(websites).create(website('bad', 'broken', 1));
   const site = await cluster.waitFor(websites, { name: 'bad', namespace }, (found) => !!found?.status?.message);
   expect(site?.status).toMatchObject({ ready: 0, message: expect.stringContaining('has timed out progressing') });
 });
 
-test('a deleted Website takes its Deployment along', async () => {
+test('deleting a Website deletes its Deployment', async () => {
   await cluster.client.resource(websites).create(website('brief', 'brief:1', 1));
   await cluster.waitFor(deployments, { name: 'brief', namespace }, (found) => found?.status?.readyReplicas === 1);
   await cluster.client.resource(websites).delete('brief', { namespace });

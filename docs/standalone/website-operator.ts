@@ -45,7 +45,7 @@ export const definition: CustomResourceDefinition = {
   },
 };
 
-/** Makes a Deployment of the same name for each Website, and reports in its status how that fares. */
+/** Creates a Deployment for each Website, and reports its progress in the status of the Website. */
 export async function runOperator(client: RestClient, signal: AbortSignal): Promise<void> {
   const sites = new Informer(client, websites);
   const owned = new Informer(client, deployments, { labelSelector: `${group}/website` });
@@ -57,7 +57,7 @@ export async function runOperator(client: RestClient, signal: AbortSignal): Prom
 
   const reconcile = async (key: string): Promise<void> => {
     const site = sites.store.get(key);
-    if (site === undefined) return; // The garbage collector takes its Deployment along.
+    if (site === undefined) return; // The garbage collector deletes its Deployment.
     const { name, namespace } = site.metadata;
     const wanted = deploymentOf(site);
     const found = owned.store.get(key);

@@ -1,6 +1,7 @@
 export {
   booleanFlag,
   durationFlag,
+  flagName,
   integerFlag,
   listFlag,
   mapFlag,
@@ -13,7 +14,7 @@ export {
 export type { HealthResponse } from './health-response.ts';
 export { Health, type HealthCheck } from './health.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
-export { FlagError, parseFlags } from './parse-flags.ts';
+export { commonFlags, flagDefaultText, FlagError, parseFlags } from './parse-flags.ts';
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';
 export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './serve-health.ts';
 export { KEEP_ALIVE_MS, secureTls } from './server-settings.ts';

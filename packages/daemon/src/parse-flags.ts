@@ -128,9 +128,13 @@ function mergeRepeated(old: unknown, value: unknown): unknown {
 }
 
 function descriptionOf(spec: FlagTable[string]): string {
-  const fallback =
-    spec.type === 'duration' ? `${Number(spec.default) / 1000}s` : formatDefault(spec.default, spec.separator);
+  const fallback = flagDefaultText(spec);
   return fallback === '' ? spec.description : `${spec.description} (default ${fallback})`;
+}
+
+/** Returns the default of a flag as a user would type it, or an empty string if it has none. */
+export function flagDefaultText(spec: FlagTable[string]): string {
+  return spec.type === 'duration' ? `${Number(spec.default) / 1000}s` : formatDefault(spec.default, spec.separator);
 }
 
 function formatDefault(value: unknown, separator = '='): string {

@@ -149,7 +149,7 @@ test('a Secret made for a token gets one, and goes with its account', async () =
   expect([text('namespace'), text('ca.crt')]).toEqual(['default', 'PEM']);
   expect(filled.metadata.annotations).toMatchObject({ 'kubernetes.io/service-account.uid': account.metadata.uid });
   const jwt = parseJwt(text('token'))!;
-  expect(isSignedBy(text('token'), jwt, [verificationKey(privateKey)])).toBe(true);
+  expect(await isSignedBy(text('token'), jwt, [verificationKey(privateKey)])).toBe(true);
   expect(jwt.claims).toEqual({
     iss: 'kubernetes/serviceaccount',
     'kubernetes.io/serviceaccount/namespace': 'default',

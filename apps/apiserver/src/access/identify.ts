@@ -30,35 +30,26 @@ export interface IdentifiedRequest {
   decision: AuthorizationDecision | undefined;
 }
 
-/**
- * Authenticates a request and parses its attributes. Throws 400 for an invalid path. Returns a promise only if the
- * authenticator does, because a promise for each request costs time.
- */
-export function identify(
-  request: IncomingMessage,
-  access: AccessControl,
-): IdentifiedRequest | Promise<IdentifiedRequest> {
+/** Authenticates a request and parses its attributes. Throws 400 for an invalid path. */
+export async function identify(request: IncomingMessage, access: AccessControl): Promise<IdentifiedRequest> {
   const url = request.url ?? '/';
   const mark = url.indexOf('?');
   const path = mark < 0 ? url : url.slice(0, mark);
   const query = mark < 0 ? noQuery : new URLSearchParams(url.slice(mark + 1));
   const info = parseRequestInfo(request.method ?? 'GET', path, query);
   if (info === undefined) throw badRequest('the request path is malformed');
-  const sender = access.authenticator.authenticateRequest(request);
-  const identified = (user: User | undefined): IdentifiedRequest => {
-    const seen: IdentifiedRequest = { info, query, user, sender: user, refused: undefined, decision: undefined };
-    if (user !== undefined && actsAsAnother(request)) {
-      try {
-        seen.user = impersonate(user, request, info, access.authorizer);
-      } catch (error) {
-        // allow() throws the error, so that the audit log records the attempt.
-        seen.user = undefined;
-        seen.refused = error;
-      }
+  const sender = await access.authenticator.authenticateRequest(request);
+  const seen: IdentifiedRequest = { info, query, user: sender, sender, refused: undefined, decision: undefined };
+  if (sender !== undefined && actsAsAnother(request)) {
+    try {
+      seen.user = impersonate(sender, request, info, access.authorizer);
+    } catch (error) {
+      // allow() throws the error, so that the audit log records the attempt.
+      seen.user = undefined;
+      seen.refused = error;
     }
-    return seen;
-  };
-  return sender instanceof Promise ? sender.then(identified) : identified(sender);
+  }
+  return seen;
 }
 
 /** Authorizes a request and returns its user. Throws 401 for invalid credentials and 403 for a missing permission. */

@@ -100,8 +100,7 @@ export class Dispatcher {
     this.#active++;
     try {
       try {
-        const identified = identify(request, this.#options.registry);
-        seen = identified instanceof Promise ? await identified : identified;
+        seen = await identify(request, this.#options.registry);
         if (this.#options.tracer.isRead) trace = this.#options.tracer.request(request, seen, started);
         const { authorizer } = this.#options.registry;
         audit = this.#options.auditor?.audit({ request, seen, authorizer, auditId, arrivedAt: started });

@@ -8,7 +8,8 @@ import type { Plan } from '../runner/plan.ts';
 interface TokenView {
   readonly secret: Secret;
   readonly account: ServiceAccount | undefined;
-  readonly signingKey: KeyObject;
+  /** A new token, if the Secret has none and its service account exists. */
+  readonly token: string | undefined;
   /** The CA certificate in PEM format. */
   readonly rootCa: string | undefined;
 }
@@ -46,17 +47,18 @@ export function serviceAccountTokenController(
       }),
     ],
     outputs: { secrets: ['update', 'delete'] },
-    view(key, { cache }) {
+    async view(key, { cache }) {
       const secret = cache.get(secrets, key);
       if (secret?.type !== TYPE || secret.metadata.deletionTimestamp !== undefined) return undefined;
       const account = cache.get(serviceAccounts, `${secret.metadata.namespace ?? ''}/${accountName(secret)}`);
-      return { secret, account, signingKey, rootCa };
+      const needsToken = account !== undefined && (secret.data?.['token'] ?? '') === '';
+      return { secret, account, token: needsToken ? await legacyToken(signingKey, secret, account) : undefined, rootCa };
     },
     reconcile: reconcileToken,
   };
 }
 
-export function reconcileToken({ secret, account, signingKey, rootCa }: TokenView): Plan {
+function reconcileToken({ secret, account, token, rootCa }: TokenView): Plan {
   const { namespace = '', name, uid, annotations = {} } = secret.metadata;
   const owner = accountName(secret);
   if (owner === '') return {};
@@ -72,7 +74,7 @@ export function reconcileToken({ secret, account, signingKey, rootCa }: TokenVie
   const base64 = (text: string) => Buffer.from(text).toString('base64');
   if (rootCa !== undefined) data['ca.crt'] = base64(rootCa);
   if ((data['namespace'] ?? '') === '') data['namespace'] = base64(namespace);
-  if ((data['token'] ?? '') === '') data['token'] = base64(legacyToken(signingKey, namespace, name, owner, accountUid));
+  if (token !== undefined) data['token'] = base64(token);
   const known = secret.data ?? {};
   const same = annotations[UID] === accountUid && Object.entries(data).every(([key, value]) => known[key] === value);
   if (same) return {};
@@ -82,14 +84,15 @@ export function reconcileToken({ secret, account, signingKey, rootCa }: TokenVie
 }
 
 /** Creates a token without expiration and audience. It is valid as long as the Secret contains it. */
-function legacyToken(key: KeyObject, namespace: string, secret: string, account: string, uid: string): string {
+function legacyToken(key: KeyObject, secret: Secret, account: ServiceAccount): Promise<string> {
+  const { namespace = '', name, uid = '' } = account.metadata;
   return signJwt(key, {
     iss: 'kubernetes/serviceaccount',
     [`${CLAIM}/namespace`]: namespace,
-    [`${CLAIM}/secret.name`]: secret,
-    [`${CLAIM}/service-account.name`]: account,
+    [`${CLAIM}/secret.name`]: secret.metadata.name,
+    [`${CLAIM}/service-account.name`]: name,
     [`${CLAIM}/service-account.uid`]: uid,
-    sub: `system:serviceaccount:${namespace}:${account}`,
+    sub: `system:serviceaccount:${namespace}:${name}`,
   });
 }
 

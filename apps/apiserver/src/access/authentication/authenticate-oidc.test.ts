@@ -33,7 +33,7 @@ const claims = { iss: issuerUrl, aud: 'wherry', sub: 'ann', exp: now / 1_000 + 6
 async function verdict(more: object = {}, changed: Partial<OidcOptions> = {}, at = now) {
   const oidc = new OidcAuthenticator({ ...options, ...changed }, documents());
   await oidc.refresh(at);
-  return oidc.authenticate(signJwt(privateKey, { ...claims, ...more }), at);
+  return oidc.authenticate(await signJwt(privateKey, { ...claims, ...more }), at);
 }
 
 test('an ID token of the issuer authenticates its user and groups', async () => {
@@ -78,7 +78,7 @@ test('the first token that is signed with a new key of the issuer is accepted', 
   const { state, oidc } = issuer();
   await oidc.refresh(now);
   state.key = newKey();
-  const token = signJwt(state.key, claims);
+  const token = await signJwt(state.key, claims);
   const later = now + 20_000;
   const verdicts = await Promise.all([oidc.authenticate(token, later), oidc.authenticate(token, later)]);
   expect(verdicts).toEqual([{ user: expect.anything() }, { user: expect.anything() }]);
@@ -87,25 +87,25 @@ test('the first token that is signed with a new key of the issuer is accepted', 
 
 test('a token that arrives before the keys waits for them', async () => {
   const { oidc } = issuer();
-  expect(await oidc.authenticate(signJwt(privateKey, claims), now)).toHaveProperty('user');
+  expect(await oidc.authenticate(await signJwt(privateKey, claims), now)).toHaveProperty('user');
 });
 
 test('tokens with an unknown key fetch the keys once in ten seconds, and do not keep a new key out', async () => {
   const { state, oidc } = issuer();
-  const stale = signJwt(newKey(), claims);
+  const stale = await signJwt(newKey(), claims);
   const rejected = { error: 'oidc: failed to verify signature' };
   for (let second = 0; second < 10; second++)
     expect(await oidc.authenticate(stale, now + second * 1_000)).toEqual(rejected);
   expect(state.fetched).toBe(1);
   state.key = newKey();
-  expect(await oidc.authenticate(signJwt(state.key, claims), now + 9_500)).toHaveProperty('user');
+  expect(await oidc.authenticate(await signJwt(state.key, claims), now + 9_500)).toHaveProperty('user');
   expect(state.fetched).toBe(2);
 });
 
 test('keys are fetched once a second at most, however many unknown keys tokens name', async () => {
   const { state, oidc } = issuer();
   const pair = newKey();
-  const [, payload, signature] = signJwt(pair, claims).split('.');
+  const [, payload, signature] = (await signJwt(pair, claims)).split('.');
   for (let i = 0; i < 100; i++) {
     const header = Buffer.from(JSON.stringify({ alg: 'RS256', kid: `key-${i}` })).toString('base64url');
     await oidc.authenticate(`${header}.${payload}.${signature}`, now + i * 20);
@@ -117,13 +117,13 @@ test('a clock that is set back does not keep a new key out', async () => {
   const { state, oidc } = issuer();
   await oidc.refresh(now + 3_600_000);
   state.key = newKey();
-  expect(await oidc.authenticate(signJwt(state.key, claims), now)).toHaveProperty('user');
+  expect(await oidc.authenticate(await signJwt(state.key, claims), now)).toHaveProperty('user');
 });
 
 test('an expired token and one with another algorithm fetch no keys', async () => {
   const { state, oidc } = issuer({ signingAlgs: ['ES256', 'PS256'] });
-  expect(await oidc.authenticate(signJwt(newKey(), { ...claims, exp: 1 }), now)).toHaveProperty('error');
-  expect(await oidc.authenticate(signJwt(newKey(), claims), now)).toEqual({
+  expect(await oidc.authenticate(await signJwt(newKey(), { ...claims, exp: 1 }), now)).toHaveProperty('error');
+  expect(await oidc.authenticate(await signJwt(newKey(), claims), now)).toEqual({
     error:
       'oidc: verify token: oidc: id token signed with unsupported algorithm, expected ["ES256" "PS256"] got "RS256"',
   });
@@ -133,7 +133,7 @@ test('an expired token and one with another algorithm fetch no keys', async () =
 test('an issuer that cannot be reached is named as the reason', async () => {
   const oidc = new OidcAuthenticator(options, () => Promise.reject(new Error('no route')));
   const error = 'oidc: authenticator not initialized: no route';
-  expect(await oidc.authenticate(signJwt(privateKey, claims), now)).toEqual({ error });
+  expect(await oidc.authenticate(await signJwt(privateKey, claims), now)).toEqual({ error });
 });
 
 test.each(['RS384', 'RS512', 'PS256', 'PS384', 'PS512'])('%s is accepted when it is listed', async (algorithm) => {

@@ -63,23 +63,21 @@ export class OidcAuthenticator {
     this.#fetch = fetch;
   }
 
-  /**
-   * Authenticates an ID token. Returns a promise only if the issuer's keys must be downloaded first, for example
-   * because the issuer has rotated them.
-   */
-  authenticate(token: string, now: number): TokenAuthenticatorResult | Promise<TokenAuthenticatorResult> {
+  /** Authenticates an ID token. Downloads the issuer's keys if none fits, because the issuer may have rotated them. */
+  async authenticate(token: string, now: number): Promise<TokenAuthenticatorResult> {
     const { issuerUrl, signingAlgs } = this.#options;
     const jwt = parseJwt(token);
     if (jwt === undefined || getOwn(jwt.claims as JsonMap, 'iss') !== issuerUrl) return undefined;
     // The claims are checked before the signature, as in upstream, so that expired tokens cause no download of keys.
     const problem = problemOf(jwt, this.#options, now);
     if (problem !== undefined) return { error: `oidc: verify token: oidc: ${problem}` };
-    const isVerified = (): boolean => isSignedBy(token, jwt, this.#keys ?? [], signingAlgs);
-    if (isVerified()) return this.#accept(jwt);
+    const tried = this.#keys;
+    if (await isSignedBy(token, jwt, tried ?? [], signingAlgs)) return this.#accept(jwt);
     const { kid } = jwt.header;
-    const refreshed = this.#refreshFor(typeof kid === 'string' ? kid : '', now);
-    if (refreshed === undefined) return this.#reject();
-    return refreshed.then(() => (isVerified() ? this.#accept(jwt) : this.#reject()));
+    // Another request may have downloaded new keys in the meantime.
+    if (this.#keys === tried) await this.#refreshFor(typeof kid === 'string' ? kid : '', now);
+    const isVerified = this.#keys !== tried && (await isSignedBy(token, jwt, this.#keys ?? [], signingAlgs));
+    return isVerified ? this.#accept(jwt) : this.#reject();
   }
 
   /** Downloads the issuer's keys, unless the last download began less than REFRESH_MS ago. */

@@ -23,8 +23,8 @@ export class ServiceAccountAuthenticator {
     this.#lookUp = lookUp;
   }
 
-  authenticate(token: string, wanted: readonly string[], now: number): TokenAuthenticatorResult {
-    const claims = this.#verify(token);
+  async authenticate(token: string, wanted: readonly string[], now: number): Promise<TokenAuthenticatorResult> {
+    const claims = await this.#verify(token);
     if (claims === undefined || 'error' in claims) return claims;
     const { verified } = claims;
     const issuer = getOwn(verified, 'iss');
@@ -42,7 +42,7 @@ export class ServiceAccountAuthenticator {
     return 'error' in verdict ? verdict : { user: verdict.user, audiences };
   }
 
-  #verify(token: string): { verified: JsonMap } | { error: string } | undefined {
+  async #verify(token: string): Promise<{ verified: JsonMap } | { error: string } | undefined> {
     const hash = digest('sha256', token, 'base64');
     const known = this.#verified.get(hash);
     if (known !== undefined) {
@@ -54,7 +54,7 @@ export class ServiceAccountAuthenticator {
     if (jwt === undefined) return undefined;
     const issuer = getOwn(jwt.claims as JsonMap, 'iss');
     if (issuer !== LEGACY_TOKEN_ISSUER && !this.#keys.issuers.some((one) => one === issuer)) return undefined;
-    if (!isSignedBy(token, jwt, this.#keys.keys)) return { error: 'invalid signature' };
+    if (!(await isSignedBy(token, jwt, this.#keys.keys))) return { error: 'invalid signature' };
     const verified = jwt.claims as JsonMap;
     this.#verified.set(hash, verified);
     if (this.#verified.size > MAX_REMEMBERED) this.#verified.delete(this.#verified.keys().next().value!);

@@ -80,43 +80,38 @@ const sent = (headers: Record<string, string | string[]>) => {
   return { headers: lower as IncomingHttpHeaders, rawHeaders: raw };
 };
 const bearer = (token: string) => sent({ Authorization: `Bearer ${token}` });
-/** Returns the result, which is a promise only with OpenID Connect. */
-const atOnce = <T>(answer: T | Promise<T>): T => {
-  if (answer instanceof Promise) throw new Error('the answer is a promise');
-  return answer;
-};
 const who = (connection: Connection, request = sent({}), chain = authenticator()) =>
-  atOnce(chain.authenticateOn(connection, request));
+  chain.authenticateOn(connection, request);
 
 describe('a request', () => {
-  it('is anonymous without credentials, if that is enabled', () => {
-    expect(who(nobody)).toEqual({ name: 'system:anonymous', groups: ['system:unauthenticated'] });
-    expect(who(nobody, sent({}), authenticator({ anonymous: false }))).toBeUndefined();
-    expect(who(nobody, sent({ Authorization: 'Basic eDp5' }))?.name).toBe('system:anonymous');
+  it('is anonymous without credentials, if that is enabled', async () => {
+    expect(await who(nobody)).toEqual({ name: 'system:anonymous', groups: ['system:unauthenticated'] });
+    expect(await who(nobody, sent({}), authenticator({ anonymous: false }))).toBeUndefined();
+    expect((await who(nobody, sent({ Authorization: 'Basic eDp5' })))?.name).toBe('system:anonymous');
   });
 
-  it('is authenticated by a client certificate until it expires', () => {
-    expect(who({ certificate: jane })).toEqual({
+  it('is authenticated by a client certificate until it expires', async () => {
+    expect(await who({ certificate: jane })).toEqual({
       name: 'jane',
       uid: 'u-1',
       groups: ['dev', 'ops', 'system:authenticated'],
       extra: { 'authentication.kubernetes.io/credential-id': [`X509SHA256=${jane.fingerprint}`] },
     });
     const later = authenticator({}, now + 11 * 86_400_000);
-    expect(who({ certificate: jane }, sent({}), later)).toBeUndefined();
-    expect(who({ certificate: { ...jane, verified: false } })).toBeUndefined();
+    expect(await who({ certificate: jane }, sent({}), later)).toBeUndefined();
+    expect(await who({ certificate: { ...jane, verified: false } })).toBeUndefined();
     // The certificate of a front proxy authenticates no user of its own.
-    expect(who({ certificate: proxy })).toBeUndefined();
+    expect(await who({ certificate: proxy })).toBeUndefined();
   });
 
-  it('is authenticated by the headers of a front proxy, which are removed', () => {
+  it('is authenticated by the headers of a front proxy, which are removed', async () => {
     const request = sent({
       'X-Remote-User': 'eve',
       'X-Remote-Uid': 'u-9',
       'X-Remote-Group': ['a, b', 'c'],
       'X-Remote-Extra-Example.com%2Fscopes': ['x', 'y'],
     });
-    expect(who({ certificate: proxy }, request)).toEqual({
+    expect(await who({ certificate: proxy }, request)).toEqual({
       name: 'eve',
       uid: 'u-9',
       groups: ['a, b', 'c', 'system:authenticated'],
@@ -124,36 +119,36 @@ describe('a request', () => {
     });
     expect(request.headers).toEqual({});
     const headers = () => sent({ 'X-Remote-User': 'eve', 'X-Remote-Group': 'system:masters' });
-    expect(who({ certificate: jane }, headers())?.name).toBe('jane');
-    expect(who(nobody, headers())?.name).toBe('system:anonymous');
-    expect(who({ certificate: { ...proxy, subject: { CN: 'other' } } }, headers())).toBeUndefined();
+    expect((await who({ certificate: jane }, headers()))?.name).toBe('jane');
+    expect((await who(nobody, headers()))?.name).toBe('system:anonymous');
+    expect(await who({ certificate: { ...proxy, subject: { CN: 'other' } } }, headers())).toBeUndefined();
   });
 
-  it('is authenticated by a token of the token file', () => {
+  it('is authenticated by a token of the token file', async () => {
     const request = bearer('secret-token');
-    expect(who(nobody, request)).toEqual({ name: 'ann', uid: 'u-2', groups: ['dev', 'ops', 'system:authenticated'] });
+    expect(await who(nobody, request)).toEqual({ name: 'ann', uid: 'u-2', groups: ['dev', 'ops', 'system:authenticated'] });
     expect(request.headers).toEqual({});
-    expect(who(nobody, bearer('secret-toke'))).toBeUndefined();
-    expect(who({ certificate: proxy }, bearer('secret-token'))?.name).toBe('ann');
+    expect(await who(nobody, bearer('secret-toke'))).toBeUndefined();
+    expect((await who({ certificate: proxy }, bearer('secret-token')))?.name).toBe('ann');
   });
 
-  it('is authenticated by a token among the protocols of a WebSocket, which is removed', () => {
+  it('is authenticated by a token among the protocols of a WebSocket, which is removed', async () => {
     const protocol = (token: string) =>
       `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
     const socket = (protocols: string) =>
       sent({ Upgrade: 'websocket', Connection: 'Upgrade', 'Sec-WebSocket-Protocol': protocols });
     const request = socket(`v5.channel.k8s.io, ${protocol('secret-token')}`);
-    expect(who(nobody, request)?.name).toBe('ann');
+    expect((await who(nobody, request))?.name).toBe('ann');
     expect(request.headers['sec-websocket-protocol']).toBe('v5.channel.k8s.io');
-    expect(who(nobody, socket(protocol('secret-token')))).toBeUndefined();
-    expect(who(nobody, socket(`v5.channel.k8s.io, ${protocol('wrong')}`))).toBeUndefined();
-    expect(who(nobody, socket('v5.channel.k8s.io, base64url.bearer.authorization.k8s.io.%%%'))).toBeUndefined();
-    expect(who(nobody, socket('v5.channel.k8s.io'))?.name).toBe('system:anonymous');
+    expect(await who(nobody, socket(protocol('secret-token')))).toBeUndefined();
+    expect(await who(nobody, socket(`v5.channel.k8s.io, ${protocol('wrong')}`))).toBeUndefined();
+    expect(await who(nobody, socket('v5.channel.k8s.io, base64url.bearer.authorization.k8s.io.%%%'))).toBeUndefined();
+    expect((await who(nobody, socket('v5.channel.k8s.io')))?.name).toBe('system:anonymous');
   });
 });
 
 describe('a bootstrap token', () => {
-  const put = (data: Record<string, string>, type = 'bootstrap.kubernetes.io/token') => {
+  const putToken = (data: Record<string, string>, type = 'bootstrap.kubernetes.io/token') => {
     const all = {
       'token-id': 'abcdef',
       'token-secret': '0123456789abcdef',
@@ -169,21 +164,21 @@ describe('a bootstrap token', () => {
     return who(nobody, bearer('abcdef.0123456789abcdef'));
   };
 
-  it('authenticates a new node', () => {
-    expect(put({})).toEqual({
+  it('authenticates a new node', async () => {
+    expect(await putToken({})).toEqual({
       name: 'system:bootstrap:abcdef',
       groups: ['system:bootstrappers', 'system:authenticated'],
     });
-    expect(put({ 'auth-extra-groups': 'system:bootstrappers:z,system:bootstrappers:a' })?.groups).toEqual([
+    expect((await putToken({ 'auth-extra-groups': 'system:bootstrappers:z,system:bootstrappers:a' }))?.groups).toEqual([
       'system:bootstrappers',
       'system:bootstrappers:a',
       'system:bootstrappers:z',
       'system:authenticated',
     ]);
-    expect(put({ expiration: '2026-06-01T12:00:01Z' })?.name).toBe('system:bootstrap:abcdef');
+    expect((await putToken({ expiration: '2026-06-01T12:00:01Z' }))?.name).toBe('system:bootstrap:abcdef');
   });
 
-  it('is rejected if its Secret is invalid', () => {
+  it('is rejected if its Secret is invalid', async () => {
     for (const data of [
       { expiration: '2026-06-01T11:59:59Z' },
       { expiration: 'tomorrow' },
@@ -193,12 +188,12 @@ describe('a bootstrap token', () => {
       { 'token-id': 'ghijkl' },
       { 'auth-extra-groups': 'system:masters' },
     ]) {
-      expect(put(data as Record<string, string>)).toBeUndefined();
+      expect(await putToken(data as Record<string, string>)).toBeUndefined();
     }
-    expect(put({}, 'Opaque')).toBeUndefined();
-    put({});
+    expect(await putToken({}, 'Opaque')).toBeUndefined();
+    await putToken({});
     const off = authenticator({ bootstrapTokens: false });
-    expect(who(nobody, bearer('abcdef.0123456789abcdef'), off)).toBeUndefined();
+    expect(await who(nobody, bearer('abcdef.0123456789abcdef'), off)).toBeUndefined();
   });
 });
 
@@ -215,38 +210,38 @@ describe('a token of a service account', () => {
     'kubernetes.io': { namespace: 'ns', serviceaccount: { name: 'web', uid: 'u' } },
     ...more,
   });
-  const verdict = (more = {}, at = now) => {
+  const verdict = async (more = {}, at = now) => {
     world.set('/v1/serviceaccounts ns/web', account);
-    return authenticator({}, at).authenticateToken(signJwt(privateKey, claims(more)), [issuer]);
+    return authenticator({}, at).authenticateToken(await signJwt(privateKey, claims(more)), [issuer]);
   };
 
-  it('is valid in its time, with a tolerance of a minute', () => {
-    expect(verdict()).toMatchObject({ user: { name: 'system:serviceaccount:ns:web', uid: 'u' }, audiences: [issuer] });
-    expect(verdict({}, now + 659_000)).toHaveProperty('user');
-    expect(verdict({}, now + 661_000)).toEqual({ error: '[invalid bearer token, service account token has expired]' });
-    expect(verdict({}, now - 61_000)).toEqual({
+  it('is valid in its time, with a tolerance of a minute', async () => {
+    expect(await verdict()).toMatchObject({ user: { name: 'system:serviceaccount:ns:web', uid: 'u' }, audiences: [issuer] });
+    expect(await verdict({}, now + 659_000)).toHaveProperty('user');
+    expect(await verdict({}, now + 661_000)).toEqual({ error: '[invalid bearer token, service account token has expired]' });
+    expect(await verdict({}, now - 61_000)).toEqual({
       error: '[invalid bearer token, service account token is not valid yet]',
     });
-    expect(verdict({ exp: undefined })).toHaveProperty('error');
+    expect(await verdict({ exp: undefined })).toHaveProperty('error');
   });
 
-  it('is valid only for its audience', () => {
-    expect(verdict({ aud: issuer })).toHaveProperty('user');
-    for (const aud of [['vault'], [7], 'x']) expect(verdict({ aud })).toHaveProperty('error');
+  it('is valid only for its audience', async () => {
+    expect(await verdict({ aud: issuer })).toHaveProperty('user');
+    for (const aud of [['vault'], [7], 'x']) expect(await verdict({ aud })).toHaveProperty('error');
   });
 
-  it('of another issuer or with a forged signature is rejected', () => {
-    expect(verdict({ iss: 'https://other' })).toEqual({ error: 'invalid bearer token' });
+  it('of another issuer or with a forged signature is rejected', async () => {
+    expect(await verdict({ iss: 'https://other' })).toEqual({ error: 'invalid bearer token' });
     const other = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
-    const forged = signJwt(other.privateKey, claims());
-    expect(authenticator().authenticateToken(forged, [issuer])).toEqual({
+    const forged = await signJwt(other.privateKey, claims());
+    expect(await authenticator().authenticateToken(forged, [issuer])).toEqual({
       error: '[invalid bearer token, invalid signature]',
     });
   });
 
-  it('from a Secret is valid as long as the Secret contains it', () => {
+  it('from a Secret is valid as long as the Secret contains it', async () => {
     const part = (key: string) => `kubernetes.io/serviceaccount/${key}`;
-    const token = signJwt(privateKey, {
+    const token = await signJwt(privateKey, {
       iss: 'kubernetes/serviceaccount',
       [part('namespace')]: 'ns',
       [part('secret.name')]: 'kept',
@@ -262,14 +257,14 @@ describe('a token of a service account', () => {
         data: { token: Buffer.from(text).toString('base64') },
       } as KubeObject);
     put(token);
-    expect(chain.authenticateToken(token, [issuer])).toMatchObject({ user: { name: 'system:serviceaccount:ns:web' } });
+    expect(await chain.authenticateToken(token, [issuer])).toMatchObject({ user: { name: 'system:serviceaccount:ns:web' } });
     put('another');
-    expect(chain.authenticateToken(token, [issuer])).toHaveProperty('error');
+    expect(await chain.authenticateToken(token, [issuer])).toHaveProperty('error');
     world.delete('/v1/secrets ns/kept');
-    expect(chain.authenticateToken(token, [issuer])).toHaveProperty('error');
+    expect(await chain.authenticateToken(token, [issuer])).toHaveProperty('error');
   });
 
-  it('with random claims is rejected without a crash', () => {
+  it('with random claims is rejected without a crash', async () => {
     world.set('/v1/serviceaccounts ns/web', account);
     const chain = authenticator();
     const signed = fc
@@ -291,9 +286,9 @@ describe('a token of a service account', () => {
     );
     const made = fc.tuple(part, part, part).map((parts) => parts.join('.'));
     const known = 'system:serviceaccount:ns:web';
-    fc.assert(
-      fc.property(fc.oneof(signed, made, fc.string()), (token) => {
-        const verdict = atOnce(chain.authenticateToken(token, [issuer]));
+    await fc.assert(
+      fc.asyncProperty(fc.oneof(signed, made, fc.string()), async (token) => {
+        const verdict = await chain.authenticateToken(await token, [issuer]);
         if ('user' in verdict) expect(verdict.user.name).toBe(known);
         else expect(verdict.error).toContain('invalid bearer token');
       }),
@@ -302,7 +297,7 @@ describe('a token of a service account', () => {
   });
 });
 
-it('random headers never cause a crash', () => {
+it('random headers never cause a crash', async () => {
   const name = fc.constantFrom(
     'authorization',
     'upgrade',
@@ -326,9 +321,9 @@ it('random headers never cause a crash', () => {
     ),
   );
   const chain = authenticator();
-  fc.assert(
-    fc.property(fc.dictionary(name, value), fc.boolean(), (headers, behindProxy) => {
-      const user = who({ certificate: behindProxy ? proxy : undefined }, sent(headers), chain);
+  await fc.assert(
+    fc.asyncProperty(fc.dictionary(name, value), fc.boolean(), async (headers, behindProxy) => {
+      const user = await who({ certificate: behindProxy ? proxy : undefined }, sent(headers), chain);
       if (user === undefined) return;
       expect(user.groups).toContain(
         user.name === 'system:anonymous' ? 'system:unauthenticated' : 'system:authenticated',

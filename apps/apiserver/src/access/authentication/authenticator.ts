@@ -38,6 +38,12 @@ export type TokenAuthentication =
   | { readonly user: User; readonly audiences: readonly string[] | undefined }
   | { readonly error: string };
 
+type TokenAuthenticator = (
+  token: string,
+  audiences: readonly string[],
+  now: number,
+) => TokenAuthenticatorResult | Promise<TokenAuthenticatorResult>;
+
 const anonymous: User = { name: 'system:anonymous', groups: ['system:unauthenticated'] };
 const AUTHENTICATED = 'system:authenticated';
 
@@ -56,7 +62,7 @@ export class Authenticator {
   readonly #frontProxy: FrontProxyAuthenticator | undefined;
   readonly #certificates: CertificateAuthenticator;
   readonly #oidc: OidcAuthenticator | undefined;
-  readonly #tokens: readonly ((token: string, audiences: readonly string[], now: number) => TokenAuthenticatorResult)[];
+  readonly #tokens: readonly TokenAuthenticator[];
 
   /** @param tokenNow the clock for the expiry of tokens; by default the one for certificates */
   constructor(options: AuthenticationOptions, lookUp: FindCachedObject, now: () => number = Date.now, tokenNow = now) {
@@ -71,13 +77,11 @@ export class Authenticator {
       options.serviceAccounts && new ServiceAccountAuthenticator(options.serviceAccounts, options.audiences, lookUp);
     this.#oidc = options.oidc && new OidcAuthenticator(options.oidc);
     this.#tokens = [
-      ...(staticTokens ? [(token: string) => staticTokens.authenticate(token)] : []),
-      ...(accounts
-        ? [(token: string, audiences: readonly string[], at: number) => accounts.authenticate(token, audiences, at)]
-        : []),
-      ...(options.bootstrapTokens
-        ? [(token: string, _: readonly string[], at: number) => authenticateBootstrapToken(token, lookUp, at)]
-        : []),
+      (token) => staticTokens?.authenticate(token),
+      (token, audiences, at) => accounts?.authenticate(token, audiences, at),
+      (token, _, at) => (options.bootstrapTokens ? authenticateBootstrapToken(token, lookUp, at) : undefined),
+      // OpenID Connect comes last, so that other tokens never wait for its issuer.
+      (token, _, at) => this.#oidc?.authenticate(token, at),
     ];
   }
 
@@ -91,18 +95,17 @@ export class Authenticator {
   /**
    * Returns the user who sent a request, before impersonation. Removes the credentials from the headers, so that they
    * are never forwarded.
-   * @returns undefined for invalid credentials (401), and a promise only if the keys of the OpenID Connect issuer must
-   * be downloaded
+   * @returns undefined for invalid credentials (401)
    */
-  authenticateRequest(request: IncomingMessage): User | undefined | Promise<User | undefined> {
+  authenticateRequest(request: IncomingMessage): Promise<User | undefined> {
     return this.authenticateOn(connectionOf(request.socket as TLSSocket), request);
   }
 
   /** Authenticates a request that arrived on the given connection. Public for tests. */
-  authenticateOn(
+  async authenticateOn(
     connection: Connection,
     request: Pick<IncomingMessage, 'headers' | 'rawHeaders'>,
-  ): User | undefined | Promise<User | undefined> {
+  ): Promise<User | undefined> {
     const now = this.#now();
     let claimed = false;
     const known =
@@ -116,8 +119,8 @@ export class Authenticator {
     if (connection.certificate !== undefined) claimed = true;
     if (presented === 'malformed') claimed = true;
     else if (presented !== undefined) {
-      const verdict = this.authenticateToken(presented.token, this.options.audiences);
-      return verdict instanceof Promise ? verdict.then(userOf) : userOf(verdict);
+      const verdict = await this.authenticateToken(presented.token, this.options.audiences);
+      return 'user' in verdict ? verdict.user : undefined;
     }
     return claimed || !this.options.anonymous ? undefined : anonymous;
   }
@@ -126,38 +129,20 @@ export class Authenticator {
    * Authenticates the token of a request or a TokenReview. `error` contains the errors of all authenticators that
    * recognized the token.
    */
-  authenticateToken(token: string, audiences: readonly string[]): TokenAuthentication | Promise<TokenAuthentication> {
+  async authenticateToken(token: string, wanted: readonly string[]): Promise<TokenAuthentication> {
     const now = this.#tokenNow();
     const errors: string[] = [];
     for (const authenticate of this.#tokens) {
-      const known = this.#answerOf(authenticate(token, audiences, now), audiences, errors);
-      if (known !== undefined) return known;
+      const verdict = await authenticate(token, wanted, now);
+      if (verdict === undefined) continue;
+      if ('error' in verdict) {
+        errors.push(verdict.error);
+        continue;
+      }
+      const audiences = verdict.audiences ?? this.#agreed(wanted);
+      if (audiences !== undefined) return { user: withAuthenticated(verdict.user), audiences };
     }
-    const conclude = (verdict: TokenAuthenticatorResult): TokenAuthentication =>
-      this.#answerOf(verdict, audiences, errors) ?? {
-        error: errors.length === 0 ? 'invalid bearer token' : `[invalid bearer token, ${errors.join(', ')}]`,
-      };
-    // The OpenID Connect authenticator comes last, so that other tokens never wait for its issuer.
-    const verdict = this.#oidc?.authenticate(token, now);
-    return verdict instanceof Promise ? verdict.then(conclude) : conclude(verdict);
-  }
-
-  /**
-   * Converts the result of one authenticator to the response for the token. Returns undefined if the next authenticator
-   * must check the token.
-   */
-  #answerOf(
-    verdict: TokenAuthenticatorResult,
-    audiences: readonly string[],
-    errors: string[],
-  ): TokenAuthentication | undefined {
-    if (verdict === undefined) return undefined;
-    if ('user' in verdict) {
-      const agreed = verdict.audiences ?? this.#agreed(audiences);
-      return agreed && { user: withAuthenticated(verdict.user), audiences: agreed };
-    }
-    errors.push(verdict.error);
-    return undefined;
+    return { error: errors.length === 0 ? 'invalid bearer token' : `[invalid bearer token, ${errors.join(', ')}]` };
   }
 
   /**
@@ -169,10 +154,6 @@ export class Authenticator {
     const agreed = own.filter((audience) => wanted.includes(audience));
     return agreed.length > 0 || own.length === 0 ? agreed : undefined;
   }
-}
-
-function userOf(answer: TokenAuthentication): User | undefined {
-  return 'user' in answer ? answer.user : undefined;
 }
 
 function withAuthenticated(user: User): User {

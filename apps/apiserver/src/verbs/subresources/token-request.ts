@@ -10,7 +10,7 @@ import {
   type FieldError,
   type KubeObject,
 } from '@wherry/apimachinery';
-import { signJwtInBackground } from '@wherry/pki/jwt';
+import { signJwt } from '@wherry/pki/jwt';
 import { serviceAccountClaims, type TokenBinding } from '../../access/authentication/service-account-claims.ts';
 import { mutate, validate } from '../../admission/chain.ts';
 import type { ServerRegistry } from '../../admission/plugin.ts';
@@ -80,7 +80,7 @@ export async function createTokenRequest(
     now: context.now.getTime(),
   });
   request.status = {
-    token: await signJwtInBackground(keys.signingKey, { ...claims }),
+    token: await signJwt(keys.signingKey, { ...claims }),
     expirationTimestamp: formatMetaTime(new Date(context.now.getTime() + asked * 1_000)),
   };
   return jsonAnswer(201, request);

@@ -42,7 +42,7 @@ test('a request that was changed after signing is rejected', async () => {
   const at = der.indexOf('n1');
   der[at] = 'm'.charCodeAt(0);
   const forged = `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString('base64')}\n-----END CERTIFICATE REQUEST-----\n`;
-  await expect(readCertificateRequest(forged)).rejects.toThrow('not signed by its own key');
+  await expect(readCertificateRequest(forged)).rejects.toThrow('signature verification failure');
 });
 
 test('arbitrary data is rejected unless it is equivalent to the signed request', async () => {

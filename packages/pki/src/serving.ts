@@ -1,7 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import type { KeyPair } from './certificate.ts';
-import { selfSignedCertificate } from './self-signed.ts';
 
 /**
  * Returns the certificate for a daemon's HTTPS server, from --tls-cert-file and --tls-private-key-file. Without these
@@ -22,5 +21,8 @@ export async function loadServingCertificate(
     throw new Error('--tls-cert-file and --tls-private-key-file must be given together');
   }
   onSelfSigned();
-  return selfSignedCertificate({ commonName: hostname(), dnsNames: ['localhost'], ipAddresses: ['127.0.0.1'] });
+  // The X.509 library takes 30 MB, so it is loaded only here.
+  const { createCa, issue } = await import('./certificate.ts');
+  const names = { commonName: hostname(), dnsNames: ['localhost'], ipAddresses: ['127.0.0.1'] };
+  return issue(await createCa(`${hostname()}-ca`), { ...names, usages: ['server'] });
 }

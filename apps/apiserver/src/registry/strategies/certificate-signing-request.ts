@@ -1,6 +1,5 @@
 import type { CertificateSigningRequest, CertificateSigningRequestCondition } from '@wherry/api';
 import { fieldInvalid, setOwn } from '@wherry/apimachinery';
-import { certificateRequestError } from '@wherry/pki/verify-certificate-request';
 import { formatMetaTime } from '../object-meta.ts';
 import type { Strategy } from '../strategy.ts';
 
@@ -26,7 +25,9 @@ export const certificateSigningRequestStrategy: Strategy = {
   },
   async checkNew(object) {
     const { request } = (object as Request).spec;
-    const why = certificateRequestError(Buffer.from(request, 'base64').toString('latin1'));
+    // The X.509 library takes 30 MB, so it is loaded only here.
+    const { certificateRequestError } = await import('@wherry/pki/certificate-request');
+    const why = await certificateRequestError(Buffer.from(request, 'base64').toString('latin1'));
     return why === undefined ? [] : [fieldInvalid('spec.request', request, why)];
   },
   prepareForUpdate(object, old) {

@@ -2,7 +2,7 @@ import 'reflect-metadata';
 import { webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { describe, expect, test } from 'vitest';
-import { certificateRequestError } from './verify-certificate-request.ts';
+import { certificateRequestError } from './certificate-request.ts';
 
 const algorithms = {
   'ECDSA P-256': { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' },
@@ -27,7 +27,7 @@ async function request(algorithm: (typeof algorithms)[keyof typeof algorithms]):
 
 describe('a certificate request', () => {
   test.each(Object.entries(algorithms))('signed with %s is valid', async (_, algorithm) => {
-    expect(certificateRequestError(await request(algorithm))).toBeUndefined();
+    expect(await certificateRequestError(await request(algorithm))).toBeUndefined();
   });
 
   test('with a changed subject is rejected', async () => {
@@ -37,18 +37,18 @@ describe('a certificate request', () => {
     der.write('system:admin', at);
     const forged = `-----BEGIN CERTIFICATE REQUEST-----\n${der.toString('base64')}\n-----END CERTIFICATE REQUEST-----`;
     expect(at).toBeGreaterThan(0);
-    expect(certificateRequestError(forged)).toBe('x509: signature verification failure');
+    expect(await certificateRequestError(forged)).toBe('x509: signature verification failure');
   });
 
   test('of another format is rejected', async () => {
     const wrong = 'PEM block type must be CERTIFICATE REQUEST';
-    expect(certificateRequestError('')).toBe(wrong);
-    expect(certificateRequestError('-----BEGIN CERTIFICATE-----\nYQ==\n-----END CERTIFICATE-----')).toBe(wrong);
+    expect(await certificateRequestError('')).toBe(wrong);
+    expect(await certificateRequestError('-----BEGIN CERTIFICATE-----\nYQ==\n-----END CERTIFICATE-----')).toBe(wrong);
     const pem = await request(algorithms['ECDSA P-256']);
     const body = pem.replaceAll(/-----[A-Z ]+-----|\s/g, '');
     for (let length = 0; length < body.length; length += 16) {
       const cut = `-----BEGIN CERTIFICATE REQUEST-----\n${body.slice(0, length)}\n-----END CERTIFICATE REQUEST-----`;
-      expect(certificateRequestError(cut)).toMatch(/^x509: /);
+      expect(await certificateRequestError(cut)).toMatch(/^x509: /);
     }
   });
 });

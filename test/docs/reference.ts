@@ -6,7 +6,8 @@ import { metricsFlags } from '../../apps/metrics-server/src/flags.ts';
 import { wherryCommands } from '../../apps/wherry/src/command-list.ts';
 import { daemons } from './released/daemons.ts';
 
-const GENERATED = 'This page is generated from the code. `npx vitest run --project integration reference -u` updates it.';
+const GENERATED =
+  'This page is generated from the code. `npx vitest run --project integration reference -u` updates it.';
 
 /** Returns the text of docs/commands.md. */
 export async function commandReference(): Promise<string> {

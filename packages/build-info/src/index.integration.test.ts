@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
@@ -31,4 +31,14 @@ test('sources without a git repository have a version', async () => {
   const build = await readCheckout(root);
   expect(build).toMatchObject({ version: '1.2.3', gitCommit: '' });
   expect(describeBuild(build)).toBe('1.2.3');
+});
+
+test('all apps and packages have the version of the repository', () => {
+  const cwd = join(import.meta.dirname, '../../..');
+  const files = globSync(['package.json', '{apps,packages}/*/package.json'], { cwd });
+  const versions = files.map(
+    (file) => (JSON.parse(readFileSync(join(cwd, file), 'utf8')) as { version: string }).version,
+  );
+  expect(versions.length).toBeGreaterThan(20);
+  expect([...new Set(versions)]).toHaveLength(1);
 });

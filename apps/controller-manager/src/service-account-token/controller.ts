@@ -52,7 +52,12 @@ export function serviceAccountTokenController(
       if (secret?.type !== TYPE || secret.metadata.deletionTimestamp !== undefined) return undefined;
       const account = cache.get(serviceAccounts, `${secret.metadata.namespace ?? ''}/${accountName(secret)}`);
       const needsToken = account !== undefined && (secret.data?.['token'] ?? '') === '';
-      return { secret, account, token: needsToken ? await legacyToken(signingKey, secret, account) : undefined, rootCa };
+      return {
+        secret,
+        account,
+        token: needsToken ? await legacyToken(signingKey, secret, account) : undefined,
+        rootCa,
+      };
     },
     reconcile: reconcileToken,
   };

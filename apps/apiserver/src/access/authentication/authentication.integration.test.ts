@@ -113,7 +113,8 @@ test('the first request with a token that is signed with a new key of the OpenID
   const server = await startTestApiserver({ authentication: { oidc }, now: () => now });
   const token = () => signJwt(key, { iss: issuerUrl, aud: 'wherry', sub: 'ann', exp: now / 1_000 + 60 });
   const review = { method: 'POST', path: '/apis/authentication.k8s.io/v1/selfsubjectreviews', body: {} } as const;
-  const whoAmI = async () => clientOf({ servers: server.config.servers, ca: ca(), token: await token() }).request(review);
+  const whoAmI = async () =>
+    clientOf({ servers: server.config.servers, ca: ca(), token: await token() }).request(review);
   const ann = { status: { userInfo: { username: 'ann' } } };
   expect(await whoAmI()).toMatchObject(ann);
   key = newKey();

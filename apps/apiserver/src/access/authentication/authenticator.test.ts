@@ -126,7 +126,11 @@ describe('a request', () => {
 
   it('is authenticated by a token of the token file', async () => {
     const request = bearer('secret-token');
-    expect(await who(nobody, request)).toEqual({ name: 'ann', uid: 'u-2', groups: ['dev', 'ops', 'system:authenticated'] });
+    expect(await who(nobody, request)).toEqual({
+      name: 'ann',
+      uid: 'u-2',
+      groups: ['dev', 'ops', 'system:authenticated'],
+    });
     expect(request.headers).toEqual({});
     expect(await who(nobody, bearer('secret-toke'))).toBeUndefined();
     expect((await who({ certificate: proxy }, bearer('secret-token')))?.name).toBe('ann');
@@ -216,9 +220,14 @@ describe('a token of a service account', () => {
   };
 
   it('is valid in its time, with a tolerance of a minute', async () => {
-    expect(await verdict()).toMatchObject({ user: { name: 'system:serviceaccount:ns:web', uid: 'u' }, audiences: [issuer] });
+    expect(await verdict()).toMatchObject({
+      user: { name: 'system:serviceaccount:ns:web', uid: 'u' },
+      audiences: [issuer],
+    });
     expect(await verdict({}, now + 659_000)).toHaveProperty('user');
-    expect(await verdict({}, now + 661_000)).toEqual({ error: '[invalid bearer token, service account token has expired]' });
+    expect(await verdict({}, now + 661_000)).toEqual({
+      error: '[invalid bearer token, service account token has expired]',
+    });
     expect(await verdict({}, now - 61_000)).toEqual({
       error: '[invalid bearer token, service account token is not valid yet]',
     });
@@ -257,7 +266,9 @@ describe('a token of a service account', () => {
         data: { token: Buffer.from(text).toString('base64') },
       } as KubeObject);
     put(token);
-    expect(await chain.authenticateToken(token, [issuer])).toMatchObject({ user: { name: 'system:serviceaccount:ns:web' } });
+    expect(await chain.authenticateToken(token, [issuer])).toMatchObject({
+      user: { name: 'system:serviceaccount:ns:web' },
+    });
     put('another');
     expect(await chain.authenticateToken(token, [issuer])).toHaveProperty('error');
     world.delete('/v1/secrets ns/kept');

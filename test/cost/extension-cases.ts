@@ -93,7 +93,7 @@ const customResources: Case[] = [
   {
     name: 'many items with a large default',
     small: 500,
-    largest: 100_000,
+    largest: 90_000,
     status: 413,
     prepare: creating((n) => [
       listOf({ type: 'object', properties: { a: { ...anything, default: mapOf(n, 1) } } }),

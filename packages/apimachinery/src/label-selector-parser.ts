@@ -8,7 +8,7 @@ export interface LabelRequirement {
 }
 
 /** Maximum number of requirements in the text of a selector. A watch checks all of them for each event. */
-export const maxSelectorTerms = 1_000;
+export const maxSelectorTerms = 5_000;
 
 export function isIntegerText(text: string): boolean {
   return text.length <= 20 && /^[-+]?[0-9]+$/.test(text) && !text.startsWith('+');

@@ -123,7 +123,7 @@ test('the first request with a token that is signed with a new key of the OpenID
   key = newKey();
   now += 20_000;
   const path = '/apis/authentication.k8s.io/v1/tokenreviews';
-  const reviewed = await server.client.request({ method: 'POST', path, body: { spec: { token: token() } } });
+  const reviewed = await server.client.request({ method: 'POST', path, body: { spec: { token: await token() } } });
   expect(reviewed).toMatchObject({ status: { authenticated: true, user: { username: 'ann' } } });
   await server.close();
   issuer.close();

@@ -40,8 +40,8 @@ export const intendedDifferences: readonly IntendedDifference[] = [
     pattern: /(Review create| scale| resize| ephemeralcontainers| finalize) metadata\./,
   },
   {
-    why: 'a template is refused if a key is in both matchLabelKeys and labelSelector; upstream refuses only its pods',
-    pattern: /200 422 .*template\..*both matchLabelKeys and labelSelector/,
+    why: 'a template is refused for two mistakes for which upstream refuses only its pods',
+    pattern: /200 422 .*template\..*(both matchLabelKeys and labelSelector|static pods do not support)/,
   },
   {
     why: 'both refuse a request, with different status codes',

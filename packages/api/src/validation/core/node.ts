@@ -23,6 +23,8 @@ export function* validateNode({ metadata, spec, status }: Node): FieldErrors {
   );
   yield* validateTaints(spec.taints ?? [], 'spec.taints');
   yield* validateNodeResources(status);
+  const swap = status?.nodeInfo?.swap?.capacity;
+  yield* invalidIf(swap !== undefined && swap <= 0, 'status.nodeInfo.swap.capacity', swap, 'must be greater than zero');
   const cidrs = spec.podCIDRs ?? [];
   for (const [index, cidr] of cidrs.entries()) yield* validateCidr(cidr, `spec.podCIDRs[${index}]`);
   yield* invalidIf(
@@ -53,8 +55,6 @@ function* validateNodeResources(status: Node['status']): FieldErrors {
     for (const [name, amount] of Object.entries(status?.[kind] ?? {}))
       yield* validateResourceQuantityValue(name, amount, `status.${kind}.${name}`);
   }
-  const swap = status?.nodeInfo?.swap?.capacity;
-  yield* invalidIf(swap !== undefined && swap <= 0, 'status.nodeInfo.swap.capacity', swap, 'must be greater than zero');
 }
 
 export function* validateNodeStatus({ status }: Node): FieldErrors {

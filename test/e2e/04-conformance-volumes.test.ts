@@ -50,7 +50,7 @@ describe('emptyDir', () => {
   it('is writable by all users, on disk or in memory', async () => {
     expect(await scene.output('empty')).toMatch(/^drwxrwxrwx[^]*\ndata$/);
     const memory = await scene.output('empty', 'memory');
-    expect(memory).toMatch(/^drwxrwxrwx[^]*\ndata$/);
+    expect(memory).toMatch(/^drwxrwxrwt[^]*\ndata$/);
     expect(memory).toMatch(/^tmpfs \/v tmpfs .*size=1024k/m);
     expect(await scene.output('empty', 'user')).toMatch(/^-rw-r--r--\s+1\s+1001\s/);
   });

@@ -65,9 +65,11 @@ export async function promoteStoreMember(access: StoreAccess, { id }: EtcdMember
     const { members } = await listEtcdMembers(etcd);
     // The member is already promoted if an earlier attempt succeeded without a response.
     if (!members.some((member) => member.id === id && member.isLearner)) return;
-    // Only the leader can promote a member, so the request goes to all members.
+    // Only the leader can promote a member, so the request goes to all members, also to those that have just joined.
+    const voters = members.filter(({ isLearner }) => !isLearner);
+    const endpoints = new Set([...etcd.endpoints, ...voters.flatMap(({ clientUrls }) => clientUrls)]);
     const results = await Promise.allSettled(
-      etcd.endpoints.map((endpoint) => etcd.call(clusterService.memberPromote, { id }, endpoint)),
+      [...endpoints].map((endpoint) => etcd.call(clusterService.memberPromote, { id }, endpoint)),
     );
     if (results.some(({ status }) => status === 'fulfilled')) return;
     throw new Error(failureReasons(results));

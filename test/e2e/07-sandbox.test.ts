@@ -36,7 +36,7 @@ async function containers(): Promise<string[]> {
   return statuses.map(({ containerID, restartCount }) => `${containerID} ${restartCount}`);
 }
 
-it('tests that start and remove a cluster leave the cluster of the user alone', {
+it('tests that remove a cluster with its volumes leave the cluster of the user alone', {
   timeout: SUITE_TIMEOUT_MS,
 }, async () => {
   await ok(kubectl, ['create', 'namespace', NAMESPACE]);
@@ -48,7 +48,7 @@ it('tests that start and remove a cluster leave the cluster of the user alone', 
   const state = async () => [await containers(), readFileSync(join(homedir(), '.kube/config'), 'utf8')];
   const before = await state();
 
-  const tests = start(`${ROOT}scripts/e2e`, ['host-as-before', '-t', 'deletes the data of volumes'], OUTSIDE);
+  const tests = start(`${ROOT}scripts/e2e`, ['host-as-before', '-t', 'without a running cluster'], OUTSIDE);
   await eventually(
     'the tests end',
     async () => {

@@ -23,7 +23,7 @@ export function releasedVersion(): ReleasedVersion {
   return {
     root,
     // The first version did not record its name.
-    name: commit === releasedCommits[0] ? /an unknown version/ : new RegExp(`\\S*${commit.slice(0, 7)}\\S*`),
+    name: commit === releasedCommits[0] ? /an unknown version/ : new RegExp(`.*${commit.slice(0, 7)}\\S*`),
     wherry: join(root, 'apps/wherry/bin/wherry'),
     // No other program can use its compiled sources.
     env: { NODE_COMPILE_CACHE: join(tmpdir(), 'released-compile-cache') },

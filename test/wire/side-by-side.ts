@@ -98,5 +98,5 @@ function hideDifferences(text: string, { letter }: Side, namespace: string): str
 
 /** Replaces ages, because they change between two commands. The spaces after them may change too. */
 export function hideAges(text: string): string {
-  return text.replaceAll(/(?<=^|\s)\d+m?\d*s(?=\s|$)/g, 'AGE').replaceAll(/\bAGE {2,}/g, 'AGE  ');
+  return text.replaceAll(/(?<=^|\s)(\d+m?\d*s|\dm)(?=\s|$)/g, 'AGE').replaceAll(/\bAGE {2,}/g, 'AGE  ');
 }

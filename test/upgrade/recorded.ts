@@ -78,6 +78,11 @@ const exceptions: readonly Exception[] = [
   },
   { objects: isOfAddOn, changes: /^(?!metadata\.uid)/, why: 'the add-ons are replaced by those of this version' },
   {
+    objects: ({ kind, metadata }) => kind === 'APIService' && metadata.name === 'v1beta1.metrics.k8s.io',
+    changes: /^status/,
+    why: 'the API is not available while its add-on is replaced',
+  },
+  {
     objects: isOne('PersistentVolume'),
     changes: /^metadata\.annotations\.local-path\.wherry\.io\/used: undefined -> /,
     why: 'volumes are marked as used, so that no kubelet replaces a missing directory',
@@ -103,7 +108,7 @@ export function changes(before: readonly Recorded[], after: readonly Recorded[])
   return before.flatMap((object) => {
     const id = idOf(object);
     const now = found.get(id);
-    if (now === undefined) return isOfAddOn(object) && object.kind === 'Pod' ? [] : [`${id} is gone`];
+    if (now === undefined) return isOfAddOn(object) && isOne('Pod', 'EndpointSlice')(object) ? [] : [`${id} is gone`];
     const allowed = exceptions.filter(({ objects }) => objects(object));
     return differences(object, withoutNewRules(now, object), '')
       .filter((line) => !allowed.some((exception) => exception.changes.test(line)))

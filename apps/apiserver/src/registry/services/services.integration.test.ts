@@ -117,6 +117,8 @@ describe('node ports', () => {
     expect(outside.message).toContain(
       'provided port is not in the valid range. The range of valid ports is 30000-30003',
     );
+    // The port was chosen at random, and later tests request fixed ones.
+    await client().delete('np2', inDefault);
   });
 });
 

@@ -3,12 +3,12 @@ import { RestClient } from '@wherry/client';
 import { startTestApiserver, type TestApiserver } from '../fixture/cluster-fixture.ts';
 import { quantile, table } from './report.ts';
 
-const ROLES = 200;
-const RULES_PER_ROLE = 10;
-const ROUNDS = 15;
-const REQUESTS = 200;
-const AT_ONCE = 8;
-const USER = 'bench';
+const roles = 200;
+const rulesPerRole = 10;
+const rounds = 15;
+const requests = 200;
+const atOnce = 8;
+const benchUser = 'bench';
 const namespace = 'default';
 
 /** All authorizers and plugins that are enabled by default, with upstream's names. */
@@ -41,7 +41,7 @@ export async function accessControl(): Promise<string> {
     await server.client.resource(serviceAccounts).create({ metadata: { name: 'default', namespace } });
     await manyRules(server);
   }
-  const clients = await Promise.all(servers.map(async (server) => new RestClient(await server.configFor(USER))));
+  const clients = await Promise.all(servers.map(async (server) => new RestClient(await server.configFor(benchUser))));
   const created = await compare(clients, (client, n) => client.resource(pods).create(pod(n)));
   const read = await compare(clients, (client, n) => client.resource(pods).get(`p-${n}`, { namespace }));
   for (const client of clients) client.close();
@@ -54,15 +54,15 @@ export async function accessControl(): Promise<string> {
     'under 0.15 ms',
   ];
   return table(
-    [`CPU per request, ${ROLES * RULES_PER_ROLE} rules of the user`, 'open to all', 'guarded', 'difference', 'aim'],
+    [`CPU per request, ${roles * rulesPerRole} rules of the user`, 'open to all', 'guarded', 'difference', 'aim'],
     [row('create a pod', created), row('get a pod', read)],
   );
 }
 
 async function manyRules({ client }: TestApiserver): Promise<void> {
-  for (let role = 0; role < ROLES; role++) {
-    const rules = Array.from({ length: RULES_PER_ROLE }, (_, index): PolicyRule => {
-      const last = role === ROLES - 1 && index === RULES_PER_ROLE - 1;
+  for (let role = 0; role < roles; role++) {
+    const rules = Array.from({ length: rulesPerRole }, (_, index): PolicyRule => {
+      const last = role === roles - 1 && index === rulesPerRole - 1;
       if (last) return { verbs: ['get', 'create'], apiGroups: [''], resources: ['pods'] };
       return { verbs: ['get', 'list'], apiGroups: [''], resources: ['pods'], resourceNames: [`n-${role}-${index}`] };
     });
@@ -71,7 +71,7 @@ async function manyRules({ client }: TestApiserver): Promise<void> {
     await client.resource(clusterRoleBindings).create({
       metadata: { name },
       roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name },
-      subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: USER }],
+      subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: benchUser }],
     });
   }
 }
@@ -85,16 +85,16 @@ async function compare(
   request: (client: RestClient, n: number) => Promise<unknown>,
 ): Promise<number[]> {
   const samples = clients.map((): number[] => []);
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const [index, client] of clients.entries()) {
       const before = process.cpuUsage();
       let next = 0;
       const worker = async (): Promise<void> => {
-        while (next < REQUESTS) await request(client, round * REQUESTS + next++);
+        while (next < requests) await request(client, round * requests + next++);
       };
-      await Promise.all(Array.from({ length: AT_ONCE }, worker));
+      await Promise.all(Array.from({ length: atOnce }, worker));
       const { user, system } = process.cpuUsage(before);
-      samples[index]!.push((user + system) / 1_000 / REQUESTS);
+      samples[index]!.push((user + system) / 1_000 / requests);
     }
   }
   return samples.map((times) => quantile(times, 0.5));

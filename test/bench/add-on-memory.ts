@@ -42,8 +42,8 @@ const programs: readonly Program[] = [
 ];
 const withoutServers = ['--health-bind-address=', '--metrics-bind-address='];
 /** Ten seconds after their start, the programs free memory. */
-const SETTLE_MS = 15_000;
-const CPU_INTERVAL_MS = 30_000;
+const settleMs = 15_000;
+const cpuIntervalMs = 30_000;
 
 /** Memory and CPU time of the default add-ons, as processes with the programs and the environment of their images. */
 export async function addOnMemory(): Promise<string> {
@@ -107,10 +107,10 @@ function probe(url: string): void {
 }
 
 async function measure(pids: readonly number[]): Promise<string> {
-  await sleep(SETTLE_MS);
+  await sleep(settleMs);
   const before = await Promise.all(pids.map(cpuSeconds));
   const startedMs = performance.now();
-  await sleep(CPU_INTERVAL_MS);
+  await sleep(cpuIntervalMs);
   const seconds = (performance.now() - startedMs) / 1_000;
   const cpu = (await Promise.all(pids.map(cpuSeconds))).map((after, i) => (100 * (after - before[i]!)) / seconds);
   const memory = pids.map(memoryOf);

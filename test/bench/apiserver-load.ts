@@ -7,15 +7,15 @@ import { HttpLoad, type Load } from './http-load.ts';
 import { milliseconds, quantile, table } from './report.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 
-const TOKEN = 'bench-token';
-const ROUNDS = 3;
-const SECONDS = 4;
-const CONFIG_MAPS = 1_000;
-const PODS = 5_000;
-const LISTS = 20;
-const WRITES = 300;
+const token = 'bench-token';
+const rounds = 3;
+const runSeconds = 4;
+const configMaps = 1_000;
+const pods = 5_000;
+const lists = 20;
+const writes = 300;
 const tableAccept = 'application/json;as=Table;g=meta.k8s.io;v=v1';
-const AIM = '2x';
+const aim = '2x';
 
 interface Server {
   identity: Identity;
@@ -36,14 +36,14 @@ interface Rate {
 export async function apiserverLoad(): Promise<string> {
   await using ours = await ApiserverProcess.prepare();
   const tokens = join(ours.folder, 'tokens.csv');
-  await writeFile(tokens, `${TOKEN},admin,admin,"system:masters"\n`, { mode: 0o600 });
+  await writeFile(tokens, `${token},admin,admin,"system:masters"\n`, { mode: 0o600 });
   const flags = [`--token-auth-file=${tokens}`];
   await ours.start({}, flags);
   await using upstream = await UpstreamProcess.startIfNamed(ours, flags);
   const servers: Server[] = [{ identity: ours.identity, pids: [ours.pid!] }, ...(upstream ? [upstream] : [])];
-  const names = Array.from({ length: CONFIG_MAPS }, (_, n) => `c-${n}`);
+  const names = Array.from({ length: configMaps }, (_, n) => `c-${n}`);
   for (const { identity } of servers) await fill(identity, names);
-  const load = await HttpLoad.prepare(ours.folder, TOKEN, names);
+  const load = await HttpLoad.prepare(ours.folder, token, names);
   const rows: (string | number)[][] = [];
   for (const verb of ['get', 'create'] as const) {
     for (const [connections, streams] of [
@@ -51,7 +51,7 @@ export async function apiserverLoad(): Promise<string> {
       [4, 16],
       [64, 1],
     ] as const)
-      rows.push(await rates(servers, load, { verb, connections, streams, seconds: SECONDS }));
+      rows.push(await rates(servers, load, { verb, connections, streams, seconds: runSeconds }));
   }
   const times = [
     await latencies('LIST of 5,000 pods', servers, (client) => listTimes(client, {})),
@@ -82,12 +82,12 @@ async function fill(identity: Identity, names: readonly string[]): Promise<void>
   const path = '/api/v1/namespaces/default';
   await each(names.length, 16, (n) => client.ask('POST', `${path}/configmaps`, { body: benchConfigMap(names[n]!) }));
   await prepareNamespace(client, 'lists');
-  await each(PODS, 16, (n) => client.ask('POST', '/api/v1/namespaces/lists/pods', { body: benchPod(n) }));
+  await each(pods, 16, (n) => client.ask('POST', '/api/v1/namespaces/lists/pods', { body: benchPod(n) }));
 }
 
 async function rates(servers: readonly Server[], load: HttpLoad, what: Load): Promise<(string | number)[]> {
   const found: Rate[][] = servers.map(() => []);
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const [index, server] of servers.entries()) found[index]!.push(await rate(server, load, what));
   }
   const { verb, connections, streams } = what;
@@ -101,7 +101,7 @@ async function rates(servers: readonly Server[], load: HttpLoad, what: Load): Pr
     theirs ? Math.round(theirs.perSecond) : '',
     Math.round(ours!.perSecond),
     theirs ? `${(ours!.perSecond / theirs.perSecond).toFixed(2)}x` : '',
-    AIM,
+    aim,
     theirs?.cpu ?? '',
     ours!.cpu,
   ];
@@ -132,7 +132,7 @@ async function latencies(
   measure: (client: BenchClient) => Promise<number[]>,
 ): Promise<(string | number)[]> {
   const found: number[][] = servers.map(() => []);
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     for (const [index, { identity }] of servers.entries()) {
       using client = new BenchClient(identity);
       found[index]!.push(...(await measure(client)));
@@ -140,12 +140,12 @@ async function latencies(
   }
   const [ours, theirs] = found.map((times) => quantile(times, 0.5)) as [number, number | undefined];
   const ratio = theirs === undefined ? '' : `${(theirs / ours).toFixed(2)}x`;
-  return [name, theirs === undefined ? '' : milliseconds(theirs), milliseconds(ours), ratio, AIM];
+  return [name, theirs === undefined ? '' : milliseconds(theirs), milliseconds(ours), ratio, aim];
 }
 
 async function listTimes(client: BenchClient, headers: Record<string, string>): Promise<number[]> {
   const times: number[] = [];
-  for (let i = 0; i < LISTS; i++) {
+  for (let i = 0; i < lists; i++) {
     const started = performance.now();
     await client.ask('GET', '/api/v1/namespaces/lists/pods', { headers });
     times.push(performance.now() - started);
@@ -162,7 +162,7 @@ async function watchTimes(client: BenchClient): Promise<number[]> {
   const times: number[] = [];
   const body = JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { generateName: 'watched-' } });
   // The first write opens a connection, and is not counted.
-  for (let i = 0; i <= WRITES; i++) {
+  for (let i = 0; i <= writes; i++) {
     const event = new Promise<number>((resolve) => (arrived = resolve));
     const startedMs = performance.now();
     const [arrivedMs] = await Promise.all([event, client.ask('POST', path, { body })]);

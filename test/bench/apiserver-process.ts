@@ -9,10 +9,10 @@ import { fileURLToPath } from 'node:url';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 
-const MAIN = fileURLToPath(new URL('../../apps/apiserver/src/main.ts', import.meta.url));
-const PROBE = fileURLToPath(new URL('./loop-probe.ts', import.meta.url));
-const ENVIRONMENT = daemonEnvironment([process.execPath, MAIN]);
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const main = fileURLToPath(new URL('../../apps/apiserver/src/main.ts', import.meta.url));
+const probe = fileURLToPath(new URL('./loop-probe.ts', import.meta.url));
+const daemonVariables = daemonEnvironment([process.execPath, main]);
+const checkoutRoot = fileURLToPath(new URL('../../', import.meta.url));
 
 /** The certificates with which a client connects to the apiserver under test as an administrator. */
 export interface Identity {
@@ -89,9 +89,9 @@ export class ApiserverProcess implements AsyncDisposable {
 
   /** Starts the apiserver. Returns the time from exec to the first 200 response of /readyz, in ms. */
   async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = []): Promise<number> {
-    const args = [MAIN, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
+    const args = [main, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
     const started = performance.now();
-    const env = { ...process.env, ...ENVIRONMENT, ...environment };
+    const env = { ...process.env, ...daemonVariables, ...environment };
     this.#child = await startServer(process.execPath, args, this.identity, env);
     return performance.now() - started;
   }
@@ -107,7 +107,7 @@ export class ApiserverProcess implements AsyncDisposable {
 
   /** Returns the environment for a start in which probe() can be used. */
   probed(): NodeJS.ProcessEnv {
-    return { NODE_OPTIONS: `${ENVIRONMENT.NODE_OPTIONS} --import=${PROBE}`, LOOP_PROBE: this.#probeFile };
+    return { NODE_OPTIONS: `${daemonVariables.NODE_OPTIONS} --import=${probe}`, LOOP_PROBE: this.#probeFile };
   }
 
   /**
@@ -143,7 +143,7 @@ export async function startServer(
   env: NodeJS.ProcessEnv = process.env,
 ): Promise<ChildProcess> {
   const log: string[] = [];
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: ROOT });
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: checkoutRoot });
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (data: Buffer) => void (log.push(data.toString()) > 200 && log.shift()));
   while (!(await isReady(identity))) {

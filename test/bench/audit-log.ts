@@ -10,10 +10,10 @@ import { HttpLoad } from './http-load.ts';
 import { table } from './report.ts';
 import { rollOut } from './rollout-load.ts';
 
-const CONFIG_MAPS = 1_000;
+const configMaps = 1_000;
 /** Events are written in batches, at least this often. */
-const BATCH_MS = 1_000;
-const COMPRESSION_LIMIT_MS = 60_000;
+const batchMs = 1_000;
+const compressionLimitMs = 60_000;
 
 interface Policy {
   rules: object[];
@@ -31,13 +31,13 @@ export async function auditLog(): Promise<string> {
   await server.start({}, [`--token-auth-file=${tokens}`, ...(await auditFlags(server.folder))]);
   using client = new BenchClient(server.identity);
   await prepareNamespace(client, 'default');
-  const names = Array.from({ length: CONFIG_MAPS }, (_, n) => `c-${n}`);
+  const names = Array.from({ length: configMaps }, (_, n) => `c-${n}`);
   const path = '/api/v1/namespaces/default/configmaps';
   await each(names.length, 16, (n) => client.ask('POST', path, { body: benchConfigMap(names[n]!) }));
 
   const log = join(server.folder, 'log/audit/apiserver.log');
   const settle = async (): Promise<void> => {
-    await sleep(BATCH_MS);
+    await sleep(batchMs);
     await waitForCompression(dirname(log));
   };
   const setups = [
@@ -71,7 +71,7 @@ async function auditFlags(folder: string): Promise<string[]> {
 
 /** Waits until the rotated files are compressed, which happens while the apiserver is idle. */
 async function waitForCompression(folder: string): Promise<void> {
-  for (const deadline = performance.now() + COMPRESSION_LIMIT_MS; ; ) {
+  for (const deadline = performance.now() + compressionLimitMs; ; ) {
     const plain = (await readdir(folder)).filter((name) => name.endsWith('.log'));
     if (plain.length <= 1) return;
     if (performance.now() > deadline) throw new Error(`not compressed: ${plain.join(', ')}`);

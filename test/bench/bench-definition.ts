@@ -1,23 +1,28 @@
 import type { CustomResourceDefinition, JSONSchemaProps } from '@wherry/api';
 
-const TEXT =
+const sampleText =
   'This field selects how the workload is rolled out. It defaults to the value of the enclosing object, and must be set when the strategy is Custom.';
 /** Every fourth definition has CEL rules. */
-const WITH_RULES = 4;
-const GROUP_SIZE = 5;
+const withRules = 4;
+const groupSize = 5;
 
 /** A realistic CustomResourceDefinition: deeply nested, mostly descriptions, about 30 kB of JSON. */
 export function benchDefinition(n: number, targetBytes = 30_000): CustomResourceDefinition {
-  const group = `group-${Math.floor(n / GROUP_SIZE)}.bench.example.com`;
+  const group = `group-${Math.floor(n / groupSize)}.bench.example.com`;
   const plural = `widget${n}s`;
   const sections: Record<string, JSONSchemaProps> = {};
   const size = JSON.stringify(section(0, n)).length;
   for (let i = 0; i * size < targetBytes - 1_500; i++) sections[`section${i}`] = section(i, n);
-  const spec: JSONSchemaProps = { type: 'object', description: TEXT, required: ['replicas'], properties: sections };
-  spec.properties!['replicas'] = { type: 'integer', format: 'int32', minimum: 0, description: TEXT };
+  const spec: JSONSchemaProps = {
+    type: 'object',
+    description: sampleText,
+    required: ['replicas'],
+    properties: sections,
+  };
+  spec.properties!['replicas'] = { type: 'integer', format: 'int32', minimum: 0, description: sampleText };
   const schema: JSONSchemaProps = {
     type: 'object',
-    description: TEXT,
+    description: sampleText,
     properties: {
       apiVersion: { type: 'string' },
       kind: { type: 'string' },
@@ -49,28 +54,32 @@ export function benchDefinition(n: number, targetBytes = 30_000): CustomResource
 }
 
 function section(i: number, n: number): JSONSchemaProps {
-  const text = (more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: 'string', description: TEXT, ...more });
+  const text = (more: JSONSchemaProps = {}): JSONSchemaProps => ({ type: 'string', description: sampleText, ...more });
   const rules = [
     { rule: '!has(self.min) || !has(self.max) || self.min <= self.max', message: 'min must not be above max' },
     { rule: "self.mode != 'Custom' || has(self.template)", message: 'a custom mode needs a template' },
   ];
   return {
     type: 'object',
-    description: TEXT,
+    description: sampleText,
     properties: {
       mode: text({ enum: ['Rolling', 'Recreate', 'Custom'], default: 'Rolling' }),
-      min: { type: 'integer', format: 'int32', minimum: 0, description: TEXT },
-      max: { type: 'integer', format: 'int32', maximum: 1_000, description: TEXT },
+      min: { type: 'integer', format: 'int32', minimum: 0, description: sampleText },
+      max: { type: 'integer', format: 'int32', maximum: 1_000, description: sampleText },
       host: text({ pattern: `^[a-z0-9]([-a-z0-9]{0,${40 + (i % 4)}}[a-z0-9])?$`, maxLength: 63 }),
-      port: { 'x-kubernetes-int-or-string': true, anyOf: [{ type: 'integer' }, { type: 'string' }], description: TEXT },
-      labels: { type: 'object', additionalProperties: { type: 'string' }, description: TEXT },
+      port: {
+        'x-kubernetes-int-or-string': true,
+        anyOf: [{ type: 'integer' }, { type: 'string' }],
+        description: sampleText,
+      },
+      labels: { type: 'object', additionalProperties: { type: 'string' }, description: sampleText },
       template: {
         type: 'object',
-        description: TEXT,
+        description: sampleText,
         properties: {
           containers: {
             type: 'array',
-            description: TEXT,
+            description: sampleText,
             'x-kubernetes-list-type': 'map',
             'x-kubernetes-list-map-keys': ['name'],
             items: {
@@ -79,7 +88,7 @@ function section(i: number, n: number): JSONSchemaProps {
               properties: {
                 name: text(),
                 image: text(),
-                args: { type: 'array', items: { type: 'string' }, description: TEXT },
+                args: { type: 'array', items: { type: 'string' }, description: sampleText },
                 pullPolicy: text({ enum: ['Always', 'Never', 'IfNotPresent'] }),
               },
             },
@@ -87,6 +96,6 @@ function section(i: number, n: number): JSONSchemaProps {
         },
       },
     },
-    ...(n % WITH_RULES === 0 ? { 'x-kubernetes-validations': rules } : {}),
+    ...(n % withRules === 0 ? { 'x-kubernetes-validations': rules } : {}),
   };
 }

@@ -13,12 +13,12 @@ import { ApiserverProcess, residentBytes } from './apiserver-process.ts';
 import { cpuSeconds } from './cpu-time.ts';
 import { mebibytes, milliseconds, quantile, table } from './report.ts';
 
-const NODES = 1_000;
-const PODS = 10_000;
-const PODS_OF_ONE = 1_000;
-const TIMEOUT_MS = 600_000;
-const POLL_MS = 100;
-const PROBE_MS = 50;
+const nodes = 1_000;
+const pods = 10_000;
+const podsOfOne = 1_000;
+const timeoutMs = 600_000;
+const pollMs = 100;
+const probeMs = 50;
 const namespace = 'default';
 
 /**
@@ -38,12 +38,12 @@ export async function clusterLoad(): Promise<string> {
   daemons.start('scheduler', [`--kubeconfig=${kubeconfig}`, '--secure-port=0']);
 
   const startedNodes = performance.now();
-  await daemons.startNodes(kubeconfig, NODES);
+  await daemons.startNodes(kubeconfig, nodes);
   const nodesMs = performance.now() - startedNodes;
 
   await using client = new RestClient(config);
   await client.resource(configMaps).create({ metadata: { name: 'probe', namespace }, data: {} });
-  const names = Array.from({ length: PODS / PODS_OF_ONE }, (_, index) => `web-${index}`);
+  const names = Array.from({ length: pods / podsOfOne }, (_, index) => `web-${index}`);
   const started = performance.now();
   const probe = new WriteProbe(client);
   for (const name of names) await client.resource(deployments).create(deployment(name));
@@ -58,8 +58,8 @@ export async function clusterLoad(): Promise<string> {
   return table(
     ['separate processes, TLS, store on disk', '', 'aim'],
     [
-      [`${NODES} simulated nodes registered`, rate(NODES, nodesMs), ''],
-      [`${PODS} pods of ${names.length} Deployments to Running and available`, rate(PODS, podsMs), '300/s'],
+      [`${nodes} simulated nodes registered`, rate(nodes, nodesMs), ''],
+      [`${pods} pods of ${names.length} Deployments to Running and available`, rate(pods, podsMs), '300/s'],
       [
         `somebody else's writes meanwhile, p50 / p99 of ${writes.length}`,
         `${milliseconds(quantile(writes, 0.5))} / ${milliseconds(quantile(writes, 0.99))}`,
@@ -89,7 +89,7 @@ class WriteProbe {
       const data = { n: String(n) };
       await this.#client.resource(configMaps).patch('probe', { data }, { type: 'merge', namespace });
       this.#latenciesMs.push(performance.now() - sent);
-      await sleep(PROBE_MS);
+      await sleep(probeMs);
     }
   }
 
@@ -104,9 +104,9 @@ async function allAvailable(client: RestClient, started: number): Promise<void> 
   for (;;) {
     const { items } = await client.resource(deployments).list({ namespace });
     const available = items.reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0);
-    if (available === PODS) return;
-    if (performance.now() - started > TIMEOUT_MS) throw new Error(`${available} of ${PODS} pods are available`);
-    await sleep(POLL_MS);
+    if (available === pods) return;
+    if (performance.now() - started > timeoutMs) throw new Error(`${available} of ${pods} pods are available`);
+    await sleep(pollMs);
   }
 }
 
@@ -159,7 +159,7 @@ function deployment(name: string) {
   return {
     metadata: { name, namespace },
     spec: {
-      replicas: PODS_OF_ONE,
+      replicas: podsOfOne,
       selector: { matchLabels: labels },
       template: { metadata: { name: '', labels }, spec: { containers: [{ name: 'c', image: 'app:1' }] } },
     },

@@ -7,22 +7,24 @@ import { residentBytes } from './apiserver-process.ts';
 import { cpuSeconds } from './cpu-time.ts';
 
 const run = promisify(execFile);
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
-export const DAEMONS = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
+const checkoutRoot = fileURLToPath(new URL('../../', import.meta.url));
+export const daemons = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
 /** The image of the demo, which exists after scripts/up. */
-export const IMAGE = 'wherry/demo:1';
+export const testImage = 'wherry/demo:1';
 
 /**
  * Starts the cluster of scripts/up and deletes the demo, but not its image. The cluster keeps running after the
  * benchmark. Returns a client.
  */
 export async function cluster(): Promise<RestClient> {
-  await run(`${ROOT}scripts/up`, [], { timeout: 600_000 });
-  await run(`${ROOT}apps/wherry/bin/wherry`, ['delete', '-f', `${ROOT}deploy/demo`], { timeout: 120_000 });
+  await run(`${checkoutRoot}scripts/up`, [], { timeout: 600_000 });
+  await run(`${checkoutRoot}apps/wherry/bin/wherry`, ['delete', '-f', `${checkoutRoot}deploy/demo`], {
+    timeout: 120_000,
+  });
   return new RestClient(loadKubeconfig({ path: '/etc/wherry/admin.kubeconfig' }).config);
 }
 
-type Daemon = (typeof DAEMONS)[number];
+type Daemon = (typeof daemons)[number];
 
 export const rssOf = (name: Daemon): Promise<number> => residentBytes(pidOf(name));
 export const cpuSecondsOf = (name: Daemon): Promise<number> => cpuSeconds(pidOf(name));

@@ -34,19 +34,25 @@ export interface Workload {
 }
 
 /** The speed of a virtual machine changes from second to second, so there are many short rounds. */
-const ROUNDS = 16;
-const SECONDS = 1;
-const CONNECTIONS = 16;
+const rounds = 16;
+const runSeconds = 1;
+const connections = 16;
 
 /** Measures small gets and creates over HTTP/2 without and with something that should cost little. */
 export async function compareHttpRates(setups: readonly [Setup, Setup], load: HttpLoad): Promise<string[][]> {
   const rows: string[][] = [];
   for (const verb of ['get', 'create'] as const) {
     const run = async ({ server: { identity }, token }: Setup): Promise<Result> => ({
-      requests: await load.run(identity.port, { verb, connections: CONNECTIONS, streams: 4, seconds: SECONDS, token }),
-      seconds: SECONDS,
+      requests: await load.run(identity.port, {
+        verb,
+        connections: connections,
+        streams: 4,
+        seconds: runSeconds,
+        token,
+      }),
+      seconds: runSeconds,
     });
-    rows.push(await compareRates(setups, { name: `${verb}s/s, ${CONNECTIONS} connections`, run }));
+    rows.push(await compareRates(setups, { name: `${verb}s/s, ${connections} connections`, run }));
   }
   return rows;
 }
@@ -57,7 +63,7 @@ export async function compareHttpRates(setups: readonly [Setup, Setup], load: Ht
  */
 export async function compareRates(setups: readonly [Setup, Setup], workload: Workload): Promise<string[]> {
   const found: Rate[][] = setups.map(() => []);
-  for (let round = 0; round < (workload.rounds ?? ROUNDS); round++) {
+  for (let round = 0; round < (workload.rounds ?? rounds); round++) {
     // The order changes, because the first one of a round may have the colder caches.
     const order = round % 2 === 0 ? [0, 1] : [1, 0];
     for (const index of order) found[index]!.push(await measure(setups[index]!, workload));

@@ -2,8 +2,8 @@ import { loadavg } from 'node:os';
 import { ComposeHost } from '../compose/compose-host.ts';
 import { quantile, table } from './report.ts';
 
-const ROUNDS = 3;
-const WAIT_MS = 600_000;
+const rounds = 3;
+const waitMs = 600_000;
 
 /** Measures `docker-compose up` until all containers are healthy, with existing images, and the size of the images. */
 export async function compose(): Promise<string> {
@@ -11,10 +11,10 @@ export async function compose(): Promise<string> {
   const samples: number[] = [];
   const [load = 0] = loadavg();
   let memory: [name: string, mebibytes: number][] = [];
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     const started = performance.now();
     await host.compose('up', '--detach', '--no-build');
-    await host.healthy(WAIT_MS);
+    await host.healthy(waitMs);
     samples.push((performance.now() - started) / 1000);
     memory = await memoryOf(host);
     await host.compose('down', '--volumes');
@@ -31,7 +31,7 @@ export async function compose(): Promise<string> {
     table(
       ['', ''],
       [
-        [`compose up to all healthy, median of ${ROUNDS}`, seconds(quantile(samples, 0.5))],
+        [`compose up to all healthy, median of ${rounds}`, seconds(quantile(samples, 0.5))],
         ['the slowest of them', seconds(Math.max(...samples))],
         ['image of all daemons', `${daemons} MB, ${base} MB of it the base (Node and its libraries)`],
         ['image of a node, with its Docker engine', `${node} MB`],

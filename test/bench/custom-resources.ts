@@ -6,12 +6,12 @@ import { benchDefinition } from './bench-definition.ts';
 import { ReadyProbe } from './ready-probe-process.ts';
 import { loadAverages, mebibytes, milliseconds, quantile, table } from './report.ts';
 
-const DEFINITIONS = 1_000;
-const MAX_INSTALL_MS = 20_000;
-const AT_ONCE = 8;
-const POLL_MS = 20;
-const GETS = 100;
-const DEFINITIONS_PATH = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
+const definitions = 1_000;
+const maxInstallMs = 20_000;
+const atOnce = 8;
+const pollMs = 20;
+const getCount = 100;
+const definitionsPath = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
 const protobuf = 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf';
 
 type Row = (string | number)[];
@@ -36,7 +36,7 @@ export async function customResources(): Promise<string> {
 /** @returns the installation time of one definition before and after all others, in ms */
 async function beforeRestart(apiserver: ApiserverProcess, rows: Row[]): Promise<[number, number]> {
   await using probe = await ReadyProbe.start(apiserver);
-  using client = new BenchClient(apiserver.identity, AT_ONCE);
+  using client = new BenchClient(apiserver.identity, atOnce);
   const measure = async <T>(name: string, aim: string, work: () => Promise<T>): Promise<T> => {
     const before = await apiserver.probe();
     const started = performance.now();
@@ -46,13 +46,13 @@ async function beforeRestart(apiserver: ApiserverProcess, rows: Row[]): Promise<
     return result;
   };
   // The first definition loads modules that later ones reuse.
-  await measure('one definition, the first of the process', '', () => install(client, DEFINITIONS + 2));
+  await measure('one definition, the first of the process', '', () => install(client, definitions + 2));
   await install(client, 0);
   const first = await measure('one definition', '', () => install(client, 1));
   const installed = await measure('', '/readyz p99 50 ms', () => installMany(client));
-  rows.at(-1)![0] = `${installed} definitions of 30 kB, ${AT_ONCE} at a time, until established`;
-  const last = await measure('one more', 'as the one before', () => install(client, DEFINITIONS + 3));
-  await measure(`${GETS} GETs each of a custom resource and a ConfigMap`, 'p99 20 ms', () => gets(client, rows));
+  rows.at(-1)![0] = `${installed} definitions of 30 kB, ${atOnce} at a time, until established`;
+  const last = await measure('one more', 'as the one before', () => install(client, definitions + 3));
+  await measure(`${getCount} GETs each of a custom resource and a ConfigMap`, 'p99 20 ms', () => gets(client, rows));
   for (const [name, path, accept] of documents) {
     const headers = { accept, 'accept-encoding': 'gzip' };
     await measure(name, '', () => client.ask('GET', path, { headers }));
@@ -89,17 +89,17 @@ async function install(client: BenchClient, n: number): Promise<number> {
   const applied = { 'kubectl.kubernetes.io/last-applied-configuration': `${JSON.stringify(definition)}\n` };
   definition.metadata.annotations = { ...definition.metadata.annotations, ...applied };
   const query = 'fieldManager=kubectl-client-side-apply&fieldValidation=Strict';
-  await client.ask('POST', `${DEFINITIONS_PATH}?${query}`, { body: JSON.stringify(definition) });
-  while (!(await isEstablished(client, definition.metadata.name))) await sleep(POLL_MS);
+  await client.ask('POST', `${definitionsPath}?${query}`, { body: JSON.stringify(definition) });
+  while (!(await isEstablished(client, definition.metadata.name))) await sleep(pollMs);
   await client.ask('GET', pathOf(n));
   return performance.now() - started;
 }
 
 /** @returns the number of installed definitions. A busy machine may not reach `DEFINITIONS` in time. */
 async function installMany(client: BenchClient): Promise<number> {
-  const until = performance.now() + MAX_INSTALL_MS;
+  const until = performance.now() + maxInstallMs;
   let installed = 0;
-  await each(DEFINITIONS, AT_ONCE, async (n) => {
+  await each(definitions, atOnce, async (n) => {
     if (performance.now() > until) return;
     await install(client, n + 2);
     installed++;
@@ -108,7 +108,7 @@ async function installMany(client: BenchClient): Promise<number> {
 }
 
 export async function isEstablished(client: BenchClient, name: string): Promise<boolean> {
-  const { status } = JSON.parse(await client.read(`${DEFINITIONS_PATH}/${name}`)) as CustomResourceDefinition;
+  const { status } = JSON.parse(await client.read(`${definitionsPath}/${name}`)) as CustomResourceDefinition;
   return getCondition(status?.conditions, 'Established')?.status === 'True';
 }
 
@@ -120,7 +120,7 @@ function pathOf(n: number): string {
 async function change(client: BenchClient, n: number, description: string): Promise<void> {
   const patch = [{ op: 'add', path: '/spec/versions/0/schema/openAPIV3Schema/description', value: description }];
   const headers = { 'content-type': 'application/json-patch+json' };
-  await client.ask('PATCH', `${DEFINITIONS_PATH}/${benchDefinition(n).metadata.name}`, {
+  await client.ask('PATCH', `${definitionsPath}/${benchDefinition(n).metadata.name}`, {
     body: JSON.stringify(patch),
     headers,
   });
@@ -137,7 +137,7 @@ async function gets(client: BenchClient, rows: Row[]): Promise<void> {
     ['GET of a ConfigMap', '/api/v1/namespaces/default/configmaps/one'],
   ] as const) {
     const times: number[] = [];
-    for (let i = 0; i < GETS; i++) {
+    for (let i = 0; i < getCount; i++) {
       const started = performance.now();
       await client.ask('GET', url);
       times.push(performance.now() - started);

@@ -9,13 +9,13 @@ import { daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 import { residentBytes } from './apiserver-process.ts';
 import { mebibytes, milliseconds, quantile, table } from './report.ts';
 
-const MAIN = fileURLToPath(new URL('../../apps/cluster-dns/src/main.ts', import.meta.url));
-const SERVICES = 5_000;
-const SECONDS = 5;
-const SOCKETS = 4;
-const WINDOWS = [1, 16, 64];
-const LOST_MS = 1_000;
-const TYPE = { A: 1, SRV: 33 } as const;
+const main = fileURLToPath(new URL('../../apps/cluster-dns/src/main.ts', import.meta.url));
+const serviceCount = 5_000;
+const runSeconds = 5;
+const sockets = 4;
+const windows = [1, 16, 64];
+const lostMs = 1_000;
+const recordTypes = { A: 1, SRV: 33 } as const;
 
 /** Measures cluster-dns on one core. The other core sends the UDP queries that pods usually send. */
 export async function dns(): Promise<string> {
@@ -31,8 +31,8 @@ export async function dns(): Promise<string> {
 
 async function measure(snapshot: string): Promise<string> {
   const flags = ['health', 'ready', 'metrics'].map((name) => `--${name}-bind-address=`);
-  const args = ['-c', '0', process.execPath, MAIN, `--static-snapshot=${snapshot}`, '--bind-address=127.0.0.1'];
-  const env = { ...process.env, ...daemonEnvironment([process.execPath, MAIN]) };
+  const args = ['-c', '0', process.execPath, main, `--static-snapshot=${snapshot}`, '--bind-address=127.0.0.1'];
+  const env = { ...process.env, ...daemonEnvironment([process.execPath, main]) };
   const child = spawn('taskset', [...args, '--port=0', '--upstream=none', '--lameduck=0s', ...flags], {
     stdio: ['ignore', 'ignore', 'pipe'],
     env,
@@ -47,14 +47,14 @@ async function measure(snapshot: string): Promise<string> {
     child.stderr.resume();
     await load(port, 16);
     const rows: string[][] = [];
-    for (const window of WINDOWS) {
+    for (const window of windows) {
       const { latenciesMs, lost } = await load(port, window);
       const [p50, p99] = [0.5, 0.99].map((share) => milliseconds(quantile(latenciesMs, share)));
-      const rate = Math.round(latenciesMs.length / SECONDS).toLocaleString('en-US');
+      const rate = Math.round(latenciesMs.length / runSeconds).toLocaleString('en-US');
       rows.push([String(window), `${rate}/s`, p50!, p99!, String(lost)]);
     }
     rows.push(['RSS', mebibytes(await residentBytes(child.pid!)), '', '', '']);
-    return table([`questions under way, of ${SERVICES} Services`, 'answers', 'p50', 'p99', 'lost'], rows);
+    return table([`questions under way, of ${serviceCount} Services`, 'answers', 'p50', 'p99', 'lost'], rows);
   } finally {
     child.kill('SIGTERM');
     await once(child, 'exit');
@@ -67,7 +67,7 @@ async function load(port: number, window: number): Promise<{ latenciesMs: number
   const latenciesMs: number[] = [];
   let lost = 0;
   let next = 0;
-  const until = performance.now() + SECONDS * 1000;
+  const until = performance.now() + runSeconds * 1000;
   const one = async (asker: Asker): Promise<void> => {
     while (performance.now() < until) {
       const tookMs = await asker.ask(names[next++ % names.length]!);
@@ -75,7 +75,7 @@ async function load(port: number, window: number): Promise<{ latenciesMs: number
       else latenciesMs.push(tookMs);
     }
   };
-  const askers = await Promise.all(Array.from({ length: Math.min(SOCKETS, window) }, () => Asker.open(port)));
+  const askers = await Promise.all(Array.from({ length: Math.min(sockets, window) }, () => Asker.open(port)));
   await Promise.all(Array.from({ length: window }, (_, index) => one(askers[index % askers.length]!)));
   for (const asker of askers) asker.close();
   return { latenciesMs, lost };
@@ -104,7 +104,7 @@ class Asker {
     const message = Buffer.from(question);
     message.writeUInt16BE(id, 0);
     const answered = Promise.withResolvers<boolean>();
-    const timer = setTimeout(() => answered.resolve(false), LOST_MS);
+    const timer = setTimeout(() => answered.resolve(false), lostMs);
     this.#waiting.set(id, () => answered.resolve(true));
     const sent = performance.now();
     this.#socket.send(message);
@@ -124,11 +124,13 @@ class Asker {
  * exist, and the SRV record of the port.
  */
 function questions(): Buffer[] {
-  return Array.from({ length: SERVICES }, (_, index) => `svc-${(index * 7919) % SERVICES}`).flatMap((name, index) => [
-    question(`${name}.ns-${index % 10}.svc.cluster.local`, TYPE.A),
-    question(`${name}.ns-0.svc.cluster.local.default.svc.cluster.local`, TYPE.A),
-    ...(index % 10 === 0 ? [question(`_http._tcp.${name}.ns-0.svc.cluster.local`, TYPE.SRV)] : []),
-  ]);
+  return Array.from({ length: serviceCount }, (_, index) => `svc-${(index * 7919) % serviceCount}`).flatMap(
+    (name, index) => [
+      question(`${name}.ns-${index % 10}.svc.cluster.local`, recordTypes.A),
+      question(`${name}.ns-0.svc.cluster.local.default.svc.cluster.local`, recordTypes.A),
+      ...(index % 10 === 0 ? [question(`_http._tcp.${name}.ns-0.svc.cluster.local`, recordTypes.SRV)] : []),
+    ],
+  );
 }
 
 /** Encodes a DNS query (RFC 1035) with the EDNS record (RFC 6891) that resolvers send. */
@@ -144,7 +146,7 @@ function objects() {
     kind: 'Namespace',
     metadata: { name: `ns-${index}` },
   }));
-  const services = Array.from({ length: SERVICES }, (_, index) => ({
+  const services = Array.from({ length: serviceCount }, (_, index) => ({
     kind: 'Service',
     metadata: { name: `svc-${index}`, namespace: `ns-${index % 10}` },
     spec: {

@@ -8,14 +8,14 @@ import { GrpcConnection } from './grpc-connection.ts';
 import { mebibytes, milliseconds, quantile, table } from './report.ts';
 
 const run = promisify(execFile);
-const LOAD = fileURLToPath(new URL('./etcd-load.ts', import.meta.url));
-const SECONDS = 4;
-const ROUNDS = 2;
-const KEYS = 100_000;
-const KEY_VALUE = Buffer.alloc(1_024, 'v');
-const AT_ONCE = 64;
-const RESTARTS = 3;
-const SETTLE_MS = 12_000;
+const loadProgram = fileURLToPath(new URL('./etcd-load.ts', import.meta.url));
+const runSeconds = 4;
+const rounds = 2;
+const keys = 100_000;
+const keyValue = Buffer.alloc(1_024, 'v');
+const atOnce = 64;
+const restartCount = 3;
+const settleMs = 12_000;
 
 /** The results of both stores. */
 interface Pair {
@@ -49,20 +49,20 @@ async function compare(size: number, etcd: EtcdMembers, wherry: EtcdMembers): Pr
   const who = `${size} member${size === 1 ? '' : 's'}`;
   const rows: (string | number)[][] = [];
   const puts: Record<number, Pair> = {};
-  for (const clients of [1, AT_ONCE]) {
+  for (const clients of [1, atOnce]) {
     puts[clients] = await takeTurns(etcd, wherry, (members) => load(members, 'put', clients));
     rows.push(row(`puts, ${clients} clients, ${who}`, puts[clients], clients === 1 ? '1' : '0.7'));
   }
-  for (const clients of [1, AT_ONCE]) {
+  for (const clients of [1, atOnce]) {
     const pair = await takeTurns(etcd, wherry, (members) => load(members, 'range', clients));
     rows.push(row(`linearizable ranges, ${clients} clients, ${who}`, pair, ''));
   }
   const watched = await takeTurns(etcd, wherry, (members) => load(members, 'watch', 1));
   rows.push(row(`put to watch event, at 200/s, ${who}`, watched, ''));
   const leader = await wherry.leader();
-  for (const clients of [1, AT_ONCE]) {
+  for (const clients of [1, atOnce]) {
     const inProcess: LoadResult[] = [];
-    for (let n = 0; n < ROUNDS; n++) inProcess.push(await wherry.writeInProcess(leader, clients, SECONDS));
+    for (let n = 0; n < rounds; n++) inProcess.push(await wherry.writeInProcess(leader, clients, runSeconds));
     const pair = { etcd: puts[clients]!.etcd, wherry: inProcess };
     rows.push(row(`puts in process against gRPC, ${clients} clients, ${who}`, pair, 'above 1'));
   }
@@ -75,7 +75,7 @@ async function takeTurns(
   measure: (members: EtcdMembers) => Promise<LoadResult>,
 ): Promise<Pair> {
   const pair: Pair = { etcd: [], wherry: [] };
-  for (let n = 0; n < ROUNDS; n++) {
+  for (let n = 0; n < rounds; n++) {
     pair.etcd.push(await measure(etcd));
     pair.wherry.push(await measure(wherry));
   }
@@ -84,7 +84,7 @@ async function takeTurns(
 
 async function load(members: EtcdMembers, what: string, clients: number): Promise<LoadResult> {
   const address = members.addresses[await members.leader()]!;
-  const args = [LOAD, address, what, `${clients}`, `${SECONDS}`];
+  const args = [loadProgram, address, what, `${clients}`, `${runSeconds}`];
   const { stdout } = await run(process.execPath, args, { maxBuffer: 1 << 26, timeout: 120_000 });
   return JSON.parse(stdout) as LoadResult;
 }
@@ -113,10 +113,10 @@ async function large(program: string): Promise<string[][]> {
   for (const etcd of [program, undefined]) {
     await using members = await EtcdMembers.start(1, etcd);
     await fill(members.addresses[0]!);
-    await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
+    await new Promise((resolve) => setTimeout(resolve, settleMs));
     const { all, files } = await members.resident();
     const restarts: number[] = [];
-    for (let n = 0; n < RESTARTS; n++) {
+    for (let n = 0; n < restartCount; n++) {
       await members.stop();
       restarts.push(await members.run());
     }
@@ -125,7 +125,7 @@ async function large(program: string): Promise<string[][]> {
   const [theirs, ours] = found as [(typeof found)[0], (typeof found)[0]];
   const shown = ({ all, files }: { all: number; files: number }) => `${mebibytes(all)} (${mebibytes(files)} of files)`;
   return [
-    [`RSS with ${KEYS} keys of 1 kB`, shown(theirs), shown(ours), 'no larger'],
+    [`RSS with ${keys} keys of 1 kB`, shown(theirs), shown(ours), 'no larger'],
     [
       'restart with them, to the first linearizable read',
       milliseconds(theirs.restartMs),
@@ -139,7 +139,7 @@ async function fill(address: string): Promise<void> {
   let next = 0;
   const client = async (): Promise<void> => {
     using connection = new GrpcConnection(address);
-    while (next < KEYS) await connection.call(kvService.put, { key: `large/${next++}`, value: KEY_VALUE });
+    while (next < keys) await connection.call(kvService.put, { key: `large/${next++}`, value: keyValue });
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, client));
+  await Promise.all(Array.from({ length: atOnce }, client));
 }

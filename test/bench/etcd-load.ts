@@ -8,20 +8,20 @@ import { GrpcConnection } from './grpc-connection.ts';
  * Prints JSON {requests, seconds, latenciesMs (a sample)}.
  */
 const [address, what, clients, seconds] = process.argv.slice(2) as [string, string, string, string];
-const KEYS = 10_000;
-const READ_KEYS = 1_000;
-const FILLERS = 16;
-const VALUE = Buffer.alloc(256, 'v');
-const WATCH_PUTS_PER_SECOND = 200;
+const keys = 10_000;
+const readKeys = 1_000;
+const fillers = 16;
+const value = Buffer.alloc(256, 'v');
+const watchPutsPerSecond = 200;
 
 const latencies: number[] = [];
 let next = 0;
-const keyOf = (n: number): string => `bench/${n % KEYS}`;
+const keyOf = (n: number): string => `bench/${n % keys}`;
 
 const operations: Record<string, (connection: GrpcConnection) => Promise<unknown>> = {
-  put: (connection) => connection.call(kvService.put, { key: keyOf(next++), value: VALUE }),
+  put: (connection) => connection.call(kvService.put, { key: keyOf(next++), value: value }),
   range: async (connection) => {
-    const { kvs } = await connection.call(kvService.range, { key: keyOf(next++ % READ_KEYS) });
+    const { kvs } = await connection.call(kvService.range, { key: keyOf(next++ % readKeys) });
     if (kvs.length !== 1) throw new Error('a key is missing');
   },
 };
@@ -49,11 +49,11 @@ async function watch(until: number): Promise<void> {
     });
   });
   await created;
-  for (let n = 0, due = performance.now(); due < until; n++, due += 1_000 / WATCH_PUTS_PER_SECOND) {
+  for (let n = 0, due = performance.now(); due < until; n++, due += 1_000 / watchPutsPerSecond) {
     const early = due - performance.now();
     if (early > 0) await sleep(early);
     sentAt[n] = performance.now();
-    await writer.call(kvService.put, { key: `watched/${n}`, value: VALUE });
+    await writer.call(kvService.put, { key: `watched/${n}`, value: value });
   }
   while (latencies.length < sentAt.length) await sleep(5);
 }
@@ -61,10 +61,10 @@ async function watch(until: number): Promise<void> {
 /** Creates the keys that are read. */
 async function fill(): Promise<void> {
   using connection = new GrpcConnection(address);
-  while (next < READ_KEYS) await connection.call(kvService.put, { key: keyOf(next++), value: VALUE });
+  while (next < readKeys) await connection.call(kvService.put, { key: keyOf(next++), value: value });
 }
 
-if (what === 'range') await Promise.all(Array.from({ length: FILLERS }, fill));
+if (what === 'range') await Promise.all(Array.from({ length: fillers }, fill));
 const started = performance.now();
 const until = started + Number(seconds) * 1000;
 if (what === 'watch') await watch(until);

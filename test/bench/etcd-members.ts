@@ -8,10 +8,10 @@ import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/daem
 import { freePort } from './apiserver-process.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 
-const SERVER = fileURLToPath(new URL('./store-server.ts', import.meta.url));
-const READY_MS = 60_000;
+const server = fileURLToPath(new URL('./store-server.ts', import.meta.url));
+const readyMs = 60_000;
 /** The environment of an apiserver, because the embedded store runs in its process. */
-const ENVIRONMENT = daemonEnvironment(
+const environment = daemonEnvironment(
   daemonCommandLine({ name: 'apiserver', args: [], health: { url: '', path: '' } }),
 );
 
@@ -46,7 +46,7 @@ export class EtcdMembers implements AsyncDisposable {
     const commands = ports.map(([client, peer], n) => {
       const shared = [`--name=m${n}`, `--data-dir=${join(folder, `m${n}`)}`, `--initial-cluster=${cluster}`];
       if (etcd === undefined)
-        return [process.execPath, SERVER, ...shared, `--client-port=${client}`, `--peer-port=${peer}`];
+        return [process.execPath, server, ...shared, `--client-port=${client}`, `--peer-port=${peer}`];
       return [
         etcd,
         ...shared,
@@ -75,10 +75,10 @@ export class EtcdMembers implements AsyncDisposable {
     this.#children = this.#commands.map(([program, ...args]) =>
       spawn(program!, args, {
         stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
-        env: { NODE_COMPILE_CACHE: join(this.#folder, 'compiled'), ...process.env, ...ENVIRONMENT },
+        env: { NODE_COMPILE_CACHE: join(this.#folder, 'compiled'), ...process.env, ...environment },
       }),
     );
-    for (const deadline = started + READY_MS; ; ) {
+    for (const deadline = started + readyMs; ; ) {
       try {
         using connection = new GrpcConnection(this.addresses[0]!);
         await connection.call(kvService.range, { key: 'ready' });

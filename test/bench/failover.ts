@@ -4,9 +4,9 @@ import { Load } from '../ha/load.ts';
 import { StoreCluster } from '../ha/store-cluster.ts';
 import { milliseconds, quantile, table } from './report.ts';
 
-const ROUNDS = 10;
-const CLIENTS = 8;
-const AIM_MS = 2_000;
+const rounds = 10;
+const clients = 8;
+const aimMs = 2_000;
 
 /**
  * Measures the time from a fault of the leader of three members to the first acknowledged write that started after it.
@@ -19,7 +19,7 @@ export async function failover(): Promise<string> {
   for (const [name, fault] of Object.entries(faults)) {
     const ours = await measure(fault, undefined);
     const theirs = etcd === undefined ? undefined : await measure(fault, etcd);
-    rows.push([name, shown(ours), `${AIM_MS / 1000} s`, theirs === undefined ? '' : shown(theirs)]);
+    rows.push([name, shown(ours), `${aimMs / 1000} s`, theirs === undefined ? '' : shown(theirs)]);
   }
   return table(['writes go on after', 'Wherry, median / worst', 'aim (median)', 'etcd, median / worst'], rows);
 }
@@ -29,8 +29,8 @@ async function measure(fault: Fault, etcd: string | undefined): Promise<number[]
   await cluster.start();
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const resumed: number[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    const load = new Load({ addresses, tls: cluster.tls, clients: CLIENTS, keys: 4, prefix: `/bench/${round}/` });
+  for (let round = 0; round < rounds; round++) {
+    const load = new Load({ addresses, tls: cluster.tls, clients: clients, keys: 4, prefix: `/bench/${round}/` });
     load.start();
     await cluster.eventually('all clients write', async () => load.writes.length > 40);
     const leader = await cluster.leader();

@@ -32,7 +32,7 @@ export class HttpLoad {
     const metadata = { generateName: 'bench-' };
     const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { key: 'v'.repeat(256) } };
     await writeFile(join(folder, 'body.json'), JSON.stringify(object));
-    await writeFile(join(folder, 'paths'), names.map((name) => `${PATH}/${name}\n`).join(''));
+    await writeFile(join(folder, 'paths'), names.map((name) => `${path}/${name}\n`).join(''));
     return new HttpLoad(folder, token);
   }
 
@@ -43,7 +43,7 @@ export class HttpLoad {
     const target =
       verb === 'get'
         ? [`--base-uri=${base}`, `--input-file=${input}`]
-        : [`--data=${join(this.#folder, 'body.json')}`, '--header=content-type: application/json', base + PATH];
+        : [`--data=${join(this.#folder, 'body.json')}`, '--header=content-type: application/json', base + path];
     const { stdout } = await run('h2load', [
       `--duration=${seconds}`,
       `--clients=${connections}`,
@@ -58,4 +58,4 @@ export class HttpLoad {
   }
 }
 
-const PATH = '/api/v1/namespaces/default/configmaps';
+const path = '/api/v1/namespaces/default/configmaps';

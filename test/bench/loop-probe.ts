@@ -5,8 +5,8 @@ import { createHistogram, monitorEventLoopDelay } from 'node:perf_hooks';
  * Loaded into a daemon with `--import`. At SIGUSR2 it writes the delays of the event loop since the last signal, and
  * the memory, to the file in LOOP_PROBE. A delay is the time by which a timer of 5 ms is late.
  */
-const RESOLUTION_MS = 5;
-const delay = monitorEventLoopDelay({ resolution: RESOLUTION_MS });
+const resolutionMs = 5;
+const delay = monitorEventLoopDelay({ resolution: resolutionMs });
 delay.enable();
 
 /**
@@ -19,7 +19,7 @@ setInterval(() => {
   const now = threadMicroseconds();
   held.record(Math.max(1, now - before));
   before = now;
-}, RESOLUTION_MS).unref();
+}, resolutionMs).unref();
 
 function threadMicroseconds(): number {
   const { user, system } = process.threadCpuUsage();
@@ -27,7 +27,7 @@ function threadMicroseconds(): number {
 }
 
 process.on('SIGUSR2', () => {
-  const late = (nanoseconds: number) => Math.max(0, nanoseconds / 1e6 - RESOLUTION_MS);
+  const late = (nanoseconds: number) => Math.max(0, nanoseconds / 1e6 - resolutionMs);
   const { rss, heapTotal, heapUsed, external } = process.memoryUsage();
   // Mapped files count as resident memory, but the kernel can release them when memory is needed.
   const files = Number(/RssFile:\s+(\d+) kB/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1]) * 1024;

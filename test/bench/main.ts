@@ -59,8 +59,8 @@ const parts: Record<string, Part> = {
   failover,
 };
 /** These parts use the cluster of scripts/up, so they run in a sandbox. */
-const WITH_CLUSTER = ['pod-start', 'many-pods', 'memory'];
-const DOCUMENT = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
+const withCluster = ['pod-start', 'many-pods', 'memory'];
+const documentPath = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
 
 const { values, positionals } = parseArgs({
   options: { write: { type: 'boolean', default: false } },
@@ -70,7 +70,7 @@ const chosen = positionals.length > 0 ? positionals : Object.keys(parts);
 for (const name of chosen) {
   const part = parts[name];
   if (!part) throw new Error(`no part ${name}; there are ${Object.keys(parts).join(', ')}`);
-  if (WITH_CLUSTER.includes(name) && process.env['WHERRY_SANDBOX'] !== '1') {
+  if (withCluster.includes(name) && process.env['WHERRY_SANDBOX'] !== '1') {
     const command = [process.execPath, import.meta.filename, name, ...(values.write ? ['--write'] : [])];
     execFileSync(fileURLToPath(new URL('../../scripts/sandbox', import.meta.url)), command, { stdio: 'inherit' });
     continue;
@@ -81,16 +81,16 @@ for (const name of chosen) {
 }
 
 function replaceSection(name: string, text: string): void {
-  const document = readFileSync(DOCUMENT, 'utf8');
+  const document = readFileSync(documentPath, 'utf8');
   const [open, close] = [`<!-- bench:${name} -->\n`, `<!-- /bench:${name} -->`];
   const [from, to] = [document.indexOf(open), document.indexOf(close)];
   if (from < 0 || to < from) {
     // The other parts are still measured, which takes long.
-    process.stderr.write(`not written: ${DOCUMENT} has no section ${open}`);
+    process.stderr.write(`not written: ${documentPath} has no section ${open}`);
     process.exitCode = 1;
     return;
   }
-  writeFileSync(DOCUMENT, document.slice(0, from + open.length) + text + document.slice(to));
+  writeFileSync(documentPath, document.slice(0, from + open.length) + text + document.slice(to));
 }
 
 function machine(): string {

@@ -8,9 +8,9 @@ import { podOf, runBare, sandboxImageOf } from './pod-start.ts';
 import { table } from './report.ts';
 
 const run = promisify(execFile);
-const PODS = Number(process.env['BENCH_PODS'] ?? 60);
-const AIM_SECONDS = 35;
-const TIMEOUT_MS = 300_000;
+const podCount = Number(process.env['BENCH_PODS'] ?? 60);
+const aimSeconds = 35;
+const timeoutMs = 300_000;
 const namespace = 'default';
 const namePrefix = 'bench-many-';
 const labels = { app: 'bench-many-pods' };
@@ -30,8 +30,8 @@ export async function manyPods(): Promise<string> {
     const podSeconds = await timePods(client, hostNetwork);
     const bareSeconds = await timeBare(sandboxImage, options);
     const ratio = `${(podSeconds / bareSeconds).toFixed(2)}x`;
-    const aim = `${AIM_SECONDS} s for 60`;
-    rows.push([`${PODS} ${kind}`, `${podSeconds.toFixed(1)} s`, `${bareSeconds.toFixed(1)} s`, ratio, aim]);
+    const aim = `${aimSeconds} s for 60`;
+    rows.push([`${podCount} ${kind}`, `${podSeconds.toFixed(1)} s`, `${bareSeconds.toFixed(1)} s`, ratio, aim]);
   }
   return table(['created at once', 'all are ready after', 'bare docker runs', 'ratio', 'aim'], rows);
 }
@@ -40,9 +40,9 @@ async function timePods(client: RestClient, hostNetwork: boolean): Promise<numbe
   const resource = client.resource(pods);
   const selection = { namespace, labelSelector: `app=${labels.app}` };
   const { metadata } = await resource.list(selection);
-  const signal = AbortSignal.timeout(TIMEOUT_MS);
+  const signal = AbortSignal.timeout(timeoutMs);
   const watch = resource.watch({ ...selection, resourceVersion: metadata.resourceVersion, signal });
-  const names = Array.from({ length: PODS }, (_, index) => `${namePrefix}${index}`);
+  const names = Array.from({ length: podCount }, (_, index) => `${namePrefix}${index}`);
   const started = performance.now();
   const allReady = secondsUntilReady(watch, started);
   await Promise.all(names.map((name) => resource.create(benchPod(name, hostNetwork))));
@@ -54,9 +54,9 @@ async function timePods(client: RestClient, hostNetwork: boolean): Promise<numbe
 
 /** The kubelet still removes containers after the pods have left the API. That would slow down the next measurement. */
 async function containersRemoved(): Promise<void> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
+  const deadlineMs = performance.now() + timeoutMs;
   while ((await run('docker', ['ps', '-aq', '--filter', `name=_${namePrefix}`])).stdout !== '') {
-    if (performance.now() > deadlineMs) throw new Error(`containers are left after ${TIMEOUT_MS / 1_000} s`);
+    if (performance.now() > deadlineMs) throw new Error(`containers are left after ${timeoutMs / 1_000} s`);
     await sleep(500);
   }
 }
@@ -69,9 +69,9 @@ async function secondsUntilReady(watch: AsyncIterable<{ object: unknown }>, star
     if (status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True')) {
       ready.add(metadata.name);
     }
-    if (ready.size === PODS) return (performance.now() - startedMs) / 1_000;
+    if (ready.size === podCount) return (performance.now() - startedMs) / 1_000;
   }
-  throw new Error(`${ready.size} of ${PODS} pods are ready after ${TIMEOUT_MS / 1_000} s`);
+  throw new Error(`${ready.size} of ${podCount} pods are ready after ${timeoutMs / 1_000} s`);
 }
 
 function benchPod(name: string, hostNetwork: boolean): Pod {
@@ -81,7 +81,7 @@ function benchPod(name: string, hostNetwork: boolean): Pod {
 
 async function timeBare(sandboxImage: string, options: readonly string[]): Promise<number> {
   const started = performance.now();
-  const ids = await Promise.all(Array.from({ length: PODS }, () => runBare(sandboxImage, options)));
+  const ids = await Promise.all(Array.from({ length: podCount }, () => runBare(sandboxImage, options)));
   const seconds = (performance.now() - started) / 1_000;
   await run('docker', ['rm', '-f', ...ids.flat()]);
   return seconds;

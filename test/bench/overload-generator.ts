@@ -15,8 +15,8 @@ export interface OverloadResult {
   readonly withoutRetryAfter: number;
 }
 
-const PATH = '/api/v1/namespaces/default/configmaps';
-const STREAMS = 100;
+const path = '/api/v1/namespaces/default/configmaps';
+const streams = 100;
 
 const [identityFile, user, requests, seconds] = process.argv.slice(2) as [string, string, string, string];
 const identity = JSON.parse(readFileSync(identityFile, 'utf8')) as Identity;
@@ -25,10 +25,10 @@ let withoutRetryAfter = 0;
 let sent = 0;
 const until = performance.now() + Number(seconds) * 1_000;
 
-const sessions = Array.from({ length: Math.ceil(Number(requests) / STREAMS) }, () =>
-  connect(`https://localhost:${identity.port}`, { ...identity, peerMaxConcurrentStreams: STREAMS }),
+const sessions = Array.from({ length: Math.ceil(Number(requests) / streams) }, () =>
+  connect(`https://localhost:${identity.port}`, { ...identity, peerMaxConcurrentStreams: streams }),
 );
-await Promise.all(sessions.flatMap((session) => Array.from({ length: STREAMS }, () => repeat(session))));
+await Promise.all(sessions.flatMap((session) => Array.from({ length: streams }, () => repeat(session))));
 for (const session of sessions) session.close();
 process.stdout.write(JSON.stringify({ statuses, withoutRetryAfter } satisfies OverloadResult));
 
@@ -46,7 +46,7 @@ function ask(session: ClientHttp2Session, n: number): Promise<{ status: number; 
   const body = n % 4 === 0 ? benchConfigMap(`overload-${process.pid}-${n}`) : undefined;
   const stream = session.request({
     ':method': body === undefined ? 'GET' : 'POST',
-    ':path': body !== undefined ? PATH : n % 4 === 1 ? `${PATH}?limit=500` : `${PATH}/map-${n % 500}`,
+    ':path': body !== undefined ? path : n % 4 === 1 ? `${path}?limit=500` : `${path}/map-${n % 500}`,
     'content-type': 'application/json',
     'impersonate-user': user,
   });

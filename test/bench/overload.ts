@@ -11,13 +11,13 @@ import { ReadyProbe } from './ready-probe-process.ts';
 import { loadAverages, mebibytes, milliseconds, quantile, table } from './report.ts';
 
 const run = promisify(execFile);
-const GENERATOR = fileURLToPath(new URL('./overload-generator.ts', import.meta.url));
+const generator = fileURLToPath(new URL('./overload-generator.ts', import.meta.url));
 /** The defaults of --max-requests-inflight and --max-mutating-requests-inflight together. */
-const LIMIT = 600;
-const SECONDS = 15;
-const USER = 'load';
-const MAPS = 500;
-const RENEW_MS = 100;
+const limit = 600;
+const runSeconds = 15;
+const loadUser = 'load';
+const mapCount = 500;
+const renewMs = 100;
 
 /** Sends ten times as many requests as the apiserver processes at a time, and measures what must go on meanwhile. */
 export async function overload(): Promise<string> {
@@ -31,7 +31,7 @@ export async function overload(): Promise<string> {
   for (const times of [1, 10]) {
     const renewals = new AbortController();
     const renewed = renewLease(client, renewals.signal);
-    const { result, ready } = await probe.beside(() => generate(apiserver, times * LIMIT));
+    const { result, ready } = await probe.beside(() => generate(apiserver, times * limit));
     renewals.abort();
     const leases = await renewed;
     const { statuses, withoutRetryAfter } = result;
@@ -40,8 +40,8 @@ export async function overload(): Promise<string> {
     const others = Object.entries(statuses).filter(([status]) => !['200', '201', '429'].includes(status));
     const { heldP99, heldMax } = await apiserver.probe();
     rows.push([
-      `${times * LIMIT}`,
-      `${Math.round(succeeded / SECONDS)}/s`,
+      `${times * limit}`,
+      `${Math.round(succeeded / runSeconds)}/s`,
       `${rejected}, ${withoutRetryAfter} of them`,
       others.map(([status, count]) => `${count} x ${status}`).join(', ') || 'none',
       `${milliseconds(quantile(ready, 0.5))} / ${milliseconds(quantile(ready, 0.99))}`,
@@ -73,9 +73,9 @@ async function prepare(client: BenchClient): Promise<void> {
   const binding = {
     apiVersion: 'rbac.authorization.k8s.io/v1',
     kind: 'ClusterRoleBinding',
-    metadata: { name: USER },
+    metadata: { name: loadUser },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'cluster-admin' },
-    subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: USER }],
+    subjects: [{ apiGroup: 'rbac.authorization.k8s.io', kind: 'User', name: loadUser }],
   };
   const path = '/apis/rbac.authorization.k8s.io/v1/clusterrolebindings';
   await client.ask('POST', path, { body: JSON.stringify(binding) });
@@ -83,14 +83,14 @@ async function prepare(client: BenchClient): Promise<void> {
   const lease = { apiVersion: 'coordination.k8s.io/v1', kind: 'Lease', metadata: { name: 'bench' }, spec: {} };
   const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
   await client.ask('POST', leases, { body: JSON.stringify(lease) });
-  await each(MAPS, 16, (n) => client.ask('POST', maps, { body: benchConfigMap(`map-${n}`) }));
+  await each(mapCount, 16, (n) => client.ask('POST', maps, { body: benchConfigMap(`map-${n}`) }));
 }
 
 async function generate(apiserver: ApiserverProcess, requests: number): Promise<OverloadResult> {
   const folder = await mkdtemp('/tmp/wherry-bench-');
   const file = join(folder, 'identity.json');
   await writeIdentity(apiserver.identity, file);
-  const { stdout } = await run(process.execPath, [GENERATOR, file, USER, `${requests}`, `${SECONDS}`]);
+  const { stdout } = await run(process.execPath, [generator, file, loadUser, `${requests}`, `${runSeconds}`]);
   await rm(folder, { recursive: true });
   return JSON.parse(stdout) as OverloadResult;
 }
@@ -111,7 +111,7 @@ async function renewLease(client: BenchClient, signal: AbortSignal): Promise<{ t
     } catch {
       failed++;
     }
-    await sleep(RENEW_MS);
+    await sleep(renewMs);
   }
   return { timesMs, failed };
 }

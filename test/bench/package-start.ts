@@ -5,20 +5,23 @@ import { milliseconds, quantile, table } from './report.ts';
 import type { Start } from './start-once.ts';
 
 const run = promisify(execFile);
-const ROUNDS = 7;
-const BUILD_TIMEOUT_MS = 600_000;
-const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+const roundCount = 7;
+const buildTimeoutMs = 600_000;
+const checkoutRoot = fileURLToPath(new URL('../../', import.meta.url));
 
 /**
  * Compares the start of a cluster with the npm package and with the sources. They take turns, each time in a new
  * process.
  */
 export async function packageStart(): Promise<string> {
-  await run(`${ROOT}scripts/npm-package`, [], { timeout: BUILD_TIMEOUT_MS });
+  await run(`${checkoutRoot}scripts/npm-package`, [], { timeout: buildTimeoutMs });
   const rounds: { installed: Start; sources: Start }[] = [];
-  for (let i = 0; i < ROUNDS; i++) {
-    const installed = await startFrom(`${ROOT}dist/index.cjs`, `${ROOT}dist/api.cjs`);
-    const sources = await startFrom(`${ROOT}apps/npm-package/src/index.ts`, `${ROOT}apps/npm-package/src/api.ts`);
+  for (let i = 0; i < roundCount; i++) {
+    const installed = await startFrom(`${checkoutRoot}dist/index.cjs`, `${checkoutRoot}dist/api.cjs`);
+    const sources = await startFrom(
+      `${checkoutRoot}apps/npm-package/src/index.ts`,
+      `${checkoutRoot}apps/npm-package/src/api.ts`,
+    );
     rounds.push({ installed, sources });
   }
   const row = (name: string, part: keyof Start): string[] => {
@@ -31,7 +34,7 @@ export async function packageStart(): Promise<string> {
     ];
   };
   return table(
-    [`from the first import, p50 of ${ROUNDS} processes`, 'npm package', 'sources', 'ratio'],
+    [`from the first import, p50 of ${roundCount} processes`, 'npm package', 'sources', 'ratio'],
     [
       row('to the first ConfigMap', 'created'),
       row('to a Deployment of 3 available', 'available'),

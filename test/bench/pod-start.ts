@@ -2,13 +2,13 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { type Pod, pods } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { DAEMONS, IMAGE, cluster, rssOf } from './cluster.ts';
+import { daemons, testImage, cluster, rssOf } from './cluster.ts';
 import { milliseconds, quantile, table } from './report.ts';
 
 const run = promisify(execFile);
-const SAMPLES = 30;
-const NAMESPACE = 'default';
-const COMMAND = ['sleep', '3600'];
+const sampleCount = 30;
+const namespace = 'default';
+const command = ['sleep', '3600'];
 
 /**
  * Measures the time from the creation of a pod until the API shows it as Running. Two `docker run`s of the same images
@@ -18,7 +18,7 @@ export async function podStart(): Promise<string> {
   await using client = await cluster();
   const sandboxImage = await sandboxImageOf(client);
   const [podMs, bareMs]: [number[], number[]] = [[], []];
-  for (let i = 0; i < SAMPLES; i++) {
+  for (let i = 0; i < sampleCount; i++) {
     podMs.push(await timePod(client, `bench-${i}`));
     bareMs.push(await timeBare(sandboxImage));
   }
@@ -28,7 +28,7 @@ export async function podStart(): Promise<string> {
     milliseconds(quantile(samples, 0.99)),
   ];
   const over = quantile(podMs, 0.5) - quantile(bareMs, 0.5);
-  const rss = await Promise.all(DAEMONS.map(async (name) => `${name} ${Math.round((await rssOf(name)) / 2 ** 20)}`));
+  const rss = await Promise.all(daemons.map(async (name) => `${name} ${Math.round((await rssOf(name)) / 2 ** 20)}`));
   return [
     table(
       ['', 'p50', 'p99'],
@@ -41,10 +41,10 @@ export async function podStart(): Promise<string> {
 
 async function timePod(client: RestClient, name: string): Promise<number> {
   const resource = client.resource(pods);
-  const list = await resource.list({ namespace: NAMESPACE, fieldSelector: `metadata.name=${name}` });
+  const list = await resource.list({ namespace: namespace, fieldSelector: `metadata.name=${name}` });
   const stop = new AbortController();
   const watch = resource.watch({
-    namespace: NAMESPACE,
+    namespace: namespace,
     fieldSelector: `metadata.name=${name}`,
     resourceVersion: list.metadata.resourceVersion,
     signal: stop.signal,
@@ -57,7 +57,7 @@ async function timePod(client: RestClient, name: string): Promise<number> {
   await resource.create(podOf(name));
   const elapsed = (await running) - started;
   stop.abort();
-  await resource.delete(name, { namespace: NAMESPACE, gracePeriodSeconds: 0 });
+  await resource.delete(name, { namespace: namespace, gracePeriodSeconds: 0 });
   return elapsed;
 }
 
@@ -72,7 +72,7 @@ async function timeBare(sandboxImage: string): Promise<number> {
 /** Runs the images of a pod without Kubernetes, one after the other, and returns the ids of the containers. */
 export async function runBare(sandboxImage: string, options: readonly string[] = []): Promise<string[]> {
   const ids: string[] = [];
-  for (const args of [[sandboxImage], ['--entrypoint', COMMAND[0]!, IMAGE, ...COMMAND.slice(1)]]) {
+  for (const args of [[sandboxImage], ['--entrypoint', command[0]!, testImage, ...command.slice(1)]]) {
     ids.push((await run('docker', ['run', '-d', '--pull=never', ...options, ...args])).stdout.trim());
   }
   return ids;
@@ -98,10 +98,10 @@ export function podOf(name: string): Pod {
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name, namespace: NAMESPACE },
+    metadata: { name, namespace: namespace },
     spec: {
       terminationGracePeriodSeconds: 0,
-      containers: [{ name: 'c', image: IMAGE, imagePullPolicy: 'Never', command: COMMAND }],
+      containers: [{ name: 'c', image: testImage, imagePullPolicy: 'Never', command: command }],
     },
   };
 }

@@ -1,24 +1,24 @@
 /** The parts of HTTP/2 (RFC 9113) and HPACK that a load generator with one request at a time needs. */
-const FRAME = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
-const END_STREAM = 1;
-const ACK = 1;
-const END_HEADERS = 4;
-const HEADER_TABLE_SIZE = 1;
-const INITIAL_WINDOW_SIZE = 4;
-const MAX_WINDOW = 2 ** 31 - 1;
+const frameTypes = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
+const endStream = 1;
+const ack = 1;
+const endHeaders = 4;
+const headerTableSize = 1;
+const initialWindowSize = 4;
+const maxWindow = 2 ** 31 - 1;
 
 /** Returns the first bytes of a client: its settings, without header tables and with large windows. */
 export function preface(): Buffer {
   const settings = Buffer.alloc(12);
-  settings.writeUInt16BE(HEADER_TABLE_SIZE, 0);
-  settings.writeUInt16BE(INITIAL_WINDOW_SIZE, 6);
-  settings.writeUInt32BE(MAX_WINDOW, 8);
+  settings.writeUInt16BE(headerTableSize, 0);
+  settings.writeUInt16BE(initialWindowSize, 6);
+  settings.writeUInt32BE(maxWindow, 8);
   const more = Buffer.alloc(4);
-  more.writeUInt32BE(MAX_WINDOW - 65_535);
+  more.writeUInt32BE(maxWindow - 65_535);
   return Buffer.concat([
     Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
-    frame(FRAME.settings, 0, 0, settings),
-    frame(FRAME.windowUpdate, 0, 0, more),
+    frame(frameTypes.settings, 0, 0, settings),
+    frame(frameTypes.windowUpdate, 0, 0, more),
   ]);
 }
 
@@ -30,9 +30,9 @@ export function request(
   last = true,
 ): Buffer {
   const block = Buffer.concat(fields.map(([name, value]) => literal(name, value)));
-  const end = last ? END_STREAM : 0;
-  const headers = frame(FRAME.headers, END_HEADERS | (body === undefined ? end : 0), stream, block);
-  return body === undefined ? headers : Buffer.concat([headers, frame(FRAME.data, end, stream, body)]);
+  const end = last ? endStream : 0;
+  const headers = frame(frameTypes.headers, endHeaders | (body === undefined ? end : 0), stream, block);
+  return body === undefined ? headers : Buffer.concat([headers, frame(frameTypes.data, end, stream, body)]);
 }
 
 export interface AnswerHandlers {
@@ -64,12 +64,12 @@ export class AnswerReader {
 
   #frame(type: number, flags: number, payload: Buffer): void {
     const { send, onData, onEnd } = this.#handlers;
-    if (type === FRAME.goAway) throw new Error(`the server goes away: ${payload.toString('latin1', 8)}`);
-    if (type === FRAME.reset) throw new Error(`the server resets the stream, code ${payload.readUInt32BE(0)}`);
-    if (type === FRAME.settings && (flags & ACK) === 0) send(frame(FRAME.settings, ACK, 0, Buffer.alloc(0)));
-    if (type === FRAME.ping && (flags & ACK) === 0) send(frame(FRAME.ping, ACK, 0, payload));
-    if (type === FRAME.data) onData(payload);
-    if ((type === FRAME.data || type === FRAME.headers) && (flags & END_STREAM) !== 0) onEnd();
+    if (type === frameTypes.goAway) throw new Error(`the server goes away: ${payload.toString('latin1', 8)}`);
+    if (type === frameTypes.reset) throw new Error(`the server resets the stream, code ${payload.readUInt32BE(0)}`);
+    if (type === frameTypes.settings && (flags & ack) === 0) send(frame(frameTypes.settings, ack, 0, Buffer.alloc(0)));
+    if (type === frameTypes.ping && (flags & ack) === 0) send(frame(frameTypes.ping, ack, 0, payload));
+    if (type === frameTypes.data) onData(payload);
+    if ((type === frameTypes.data || type === frameTypes.headers) && (flags & endStream) !== 0) onEnd();
   }
 }
 

@@ -3,14 +3,14 @@ import { ApiserverProcess, type LoopProbe } from './apiserver-process.ts';
 import { BenchClient, benchConfigMap, benchPod, each, prepareNamespace } from './bench-client.ts';
 import { mebibytes, milliseconds, quantile, table } from './report.ts';
 
-const PODS = 10_000;
-const LISTED = 5_000;
-const LISTS = 20;
-const AT_ONCE = 16;
-const RATE_PER_SECOND = 200;
-const RATE_SECONDS = 10;
-const WATCHERS = 1_000;
-const WRITES = 20;
+const pods = 10_000;
+const listed = 5_000;
+const listCount = 20;
+const atOnce = 16;
+const ratePerSecond = 200;
+const rateSeconds = 10;
+const watcherCount = 1_000;
+const writes = 20;
 
 const tableAccept = 'application/json;as=Table;g=meta.k8s.io;v=v1';
 const protobuf = 'application/vnd.kubernetes.protobuf';
@@ -24,8 +24,8 @@ export async function readPath(): Promise<string> {
   await apiserver.start(apiserver.probed());
   using client = new BenchClient(apiserver.identity, 64);
   for (const name of ['lists', 'more', 'watched']) await prepareNamespace(client, name);
-  await each(PODS, 16, (n) =>
-    client.ask('POST', `/api/v1/namespaces/${n < LISTED ? 'lists' : 'more'}/pods`, { body: benchPod(n) }),
+  await each(pods, 16, (n) =>
+    client.ask('POST', `/api/v1/namespaces/${n < listed ? 'lists' : 'more'}/pods`, { body: benchPod(n) }),
   );
   return [
     await lists(apiserver, client),
@@ -52,7 +52,7 @@ async function lists(apiserver: ApiserverProcess, client: BenchClient): Promise<
     await apiserver.probe();
     const times: number[] = [];
     let bytes = 0;
-    for (let i = 0; i < LISTS; i++) {
+    for (let i = 0; i < listCount; i++) {
       const started = performance.now();
       bytes = await client.ask('GET', path + query, { headers });
       times.push(performance.now() - started);
@@ -68,14 +68,14 @@ async function lists(apiserver: ApiserverProcess, client: BenchClient): Promise<
   }
   const before = (await apiserver.probe()).rss;
   const times: number[] = [];
-  await each(AT_ONCE * 5, AT_ONCE, async () => {
+  await each(atOnce * 5, atOnce, async () => {
     const started = performance.now();
     await client.ask('GET', path);
     times.push(performance.now() - started);
   });
   const after = await apiserver.probe();
   rows.push([
-    `JSON, ${AT_ONCE} at once`,
+    `JSON, ${atOnce} at once`,
     milliseconds(quantile(times, 0.5)),
     milliseconds(quantile(times, 0.99)),
     `RSS ${mebibytes(before)} -> ${mebibytes(after.rss)}`,
@@ -95,13 +95,13 @@ async function singles(apiserver: ApiserverProcess, client: BenchClient): Promis
       '20 ms',
       (n: number) => client.ask('POST', '/api/v1/namespaces/more/configmaps', { body: benchConfigMap(`single-${n}`) }),
     ],
-    ['gets', '5 ms', (n: number) => client.ask('GET', `/api/v1/namespaces/lists/pods/pod-${n % LISTED}`)],
+    ['gets', '5 ms', (n: number) => client.ask('GET', `/api/v1/namespaces/lists/pods/pod-${n % listed}`)],
   ] as const) {
     const times: number[] = [];
     const sent: Promise<void>[] = [];
     const started = performance.now();
-    for (let n = 0; n < RATE_PER_SECOND * RATE_SECONDS; n++) {
-      const due = started + (n * 1_000) / RATE_PER_SECOND;
+    for (let n = 0; n < ratePerSecond * rateSeconds; n++) {
+      const due = started + (n * 1_000) / ratePerSecond;
       if (due > performance.now()) await sleep(due - performance.now());
       sent.push(send(n).then(() => void times.push(performance.now() - due)));
     }
@@ -115,7 +115,7 @@ async function singles(apiserver: ApiserverProcess, client: BenchClient): Promis
     ]);
   }
   return table(
-    [`${RATE_PER_SECOND} requests/s beside 10,000 pods`, 'p50', 'p99', 'loop delay p99 / max', 'aim of p99'],
+    [`${ratePerSecond} requests/s beside 10,000 pods`, 'p50', 'p99', 'loop delay p99 / max', 'aim of p99'],
     rows,
   );
 }
@@ -125,17 +125,17 @@ async function watchers(apiserver: ApiserverProcess, client: BenchClient): Promi
   const path = '/api/v1/namespaces/watched/configmaps';
   const closers: (() => void)[] = [];
   let arrivals: number[] = [];
-  using streams = new BenchClient(apiserver.identity, WATCHERS);
-  await each(WATCHERS, 32, async () => {
+  using streams = new BenchClient(apiserver.identity, watcherCount);
+  await each(watcherCount, 32, async () => {
     closers.push(await streams.open(`${path}?watch=1`, () => void arrivals.push(performance.now())));
   });
   await apiserver.probe();
   const times: number[] = [];
-  for (let i = 0; i < WRITES; i++) {
+  for (let i = 0; i < writes; i++) {
     arrivals = [];
     const started = performance.now();
     await client.ask('POST', path, { body: benchConfigMap(`w-${i}`) });
-    while (arrivals.length < WATCHERS) await sleep(5);
+    while (arrivals.length < watcherCount) await sleep(5);
     for (const arrival of arrivals) times.push(arrival - started);
   }
   const probe = await apiserver.probe();

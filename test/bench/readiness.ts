@@ -3,7 +3,7 @@ import { ApiserverProcess } from './apiserver-process.ts';
 import { milliseconds, quantile, table } from './report.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 
-const LATER_STARTS = 9;
+const laterStarts = 9;
 
 /**
  * Measures the time from exec of the apiserver to the first 200 response of /readyz. At the first start, Node's compile
@@ -18,7 +18,7 @@ export async function readiness(): Promise<string> {
   await using upstream = await UpstreamProcess.startIfNamed(apiserver);
   const firstOfUpstream = performance.now() - beforeUpstream;
   const [later, laterOfUpstream]: [number[], number[]] = [[], []];
-  for (let i = 0; i < LATER_STARTS; i++) {
+  for (let i = 0; i < laterStarts; i++) {
     await apiserver.stop();
     later.push(await apiserver.start(environment));
     if (upstream !== undefined) laterOfUpstream.push(await upstream.restart());
@@ -35,7 +35,7 @@ export async function readiness(): Promise<string> {
     ['exec to /readyz', 'upstream with etcd', 'Wherry', 'ratio', 'aim'],
     [
       row('first start (empty compile cache)', firstOfUpstream, first),
-      row(`later starts, median of ${LATER_STARTS}`, quantile(laterOfUpstream, 0.5), quantile(later, 0.5), '300 ms'),
+      row(`later starts, median of ${laterStarts}`, quantile(laterOfUpstream, 0.5), quantile(later, 0.5), '300 ms'),
     ],
   );
 }

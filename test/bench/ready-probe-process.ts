@@ -7,8 +7,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { writeIdentity, type ApiserverProcess } from './apiserver-process.ts';
 
-const PROBE = fileURLToPath(new URL('./ready-probe.ts', import.meta.url));
-const PROBE_MS = 10;
+const probeProgram = fileURLToPath(new URL('./ready-probe.ts', import.meta.url));
+const probeMs = 10;
 
 /** A separate process that requests /readyz at a fixed interval. */
 export class ReadyProbe implements AsyncDisposable {
@@ -29,7 +29,7 @@ export class ReadyProbe implements AsyncDisposable {
     const folder = await mkdtemp('/tmp/wherry-bench-');
     const file = join(folder, 'identity.json');
     await writeIdentity(apiserver.identity, file);
-    const child = spawn(process.execPath, [PROBE, file, `${PROBE_MS}`], { stdio: ['pipe', 'pipe', 'inherit'] });
+    const child = spawn(process.execPath, [probeProgram, file, `${probeMs}`], { stdio: ['pipe', 'pipe', 'inherit'] });
     const probe = new ReadyProbe(child, folder);
     await probe.#reach(Date.now());
     return probe;
@@ -46,7 +46,7 @@ export class ReadyProbe implements AsyncDisposable {
   }
 
   async #reach(timeMs: number): Promise<void> {
-    while ((this.#samples.at(-1)?.sentMs ?? 0) <= timeMs) await sleep(PROBE_MS);
+    while ((this.#samples.at(-1)?.sentMs ?? 0) <= timeMs) await sleep(probeMs);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

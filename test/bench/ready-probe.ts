@@ -9,12 +9,12 @@ import { BenchClient } from './bench-client.ts';
  * epoch) and its latency in ms.
  */
 const [identityFile, intervalMs] = process.argv.slice(2) as [string, string];
-const CONNECTIONS = 8;
-using client = new BenchClient(JSON.parse(readFileSync(identityFile, 'utf8')) as Identity, CONNECTIONS);
+const connections = 8;
+using client = new BenchClient(JSON.parse(readFileSync(identityFile, 'utf8')) as Identity, connections);
 let over = false;
 process.stdin.on('end', () => (over = true)).resume();
 
-await Promise.all(Array.from({ length: CONNECTIONS }, () => client.ask('GET', '/readyz')));
+await Promise.all(Array.from({ length: connections }, () => client.ask('GET', '/readyz')));
 const started = performance.now();
 const asked: Promise<void>[] = [];
 for (let n = 0; !over; n++) {

@@ -1,10 +1,10 @@
 import { BenchClient, benchPod, each } from './bench-client.ts';
 import type { Result, Setup } from './compare-rates.ts';
 
-const PARALLEL = 16;
-const PODS = 320;
-const NAMESPACE = '/api/v1/namespaces/default';
-const PATCH = { 'content-type': 'application/strategic-merge-patch+json' };
+const parallel = 16;
+const pods = 320;
+const namespace = '/api/v1/namespaces/default';
+const patch = { 'content-type': 'application/strategic-merge-patch+json' };
 
 interface Request {
   readonly method: string;
@@ -15,10 +15,10 @@ interface Request {
 
 /** Sends the requests of a rollout: those with which a cluster creates the pods of a Deployment. */
 export async function rollOut({ server: { identity }, token }: Setup): Promise<Result> {
-  using client = new BenchClient(identity, PARALLEL, token);
+  using client = new BenchClient(identity, parallel, token);
   const [run, started] = [Date.now(), performance.now()];
   let requests = 0;
-  await each(PODS, PARALLEL, async (pod) => {
+  await each(pods, parallel, async (pod) => {
     for (const { method, path, ...more } of requestsForPod(run, pod)) {
       await client.ask(method, path, more);
       requests++;
@@ -35,10 +35,10 @@ function requestsForPod(run: number, index: number): Request[] {
   const pod = JSON.parse(benchPod(index)) as { metadata: { name: string } };
   const name = `rollout-${run}-${index}`;
   pod.metadata.name = name;
-  const path = `${NAMESPACE}/pods/${name}`;
+  const path = `${namespace}/pods/${name}`;
   const post = (where: string, body: object): Request => ({ method: 'POST', path: where, body: JSON.stringify(body) });
   const event = (reason: string): Request =>
-    post(`${NAMESPACE}/events`, {
+    post(`${namespace}/events`, {
       metadata: { name: `${name}.${reason.toLowerCase()}` },
       involvedObject: { kind: 'Pod', namespace: 'default', name },
       reason,
@@ -48,14 +48,14 @@ function requestsForPod(run: number, index: number): Request[] {
   const report = (phase: string): Request => ({
     method: 'PATCH',
     path: `${path}/status`,
-    headers: PATCH,
+    headers: patch,
     body: JSON.stringify({ status: { phase, hostIP: '192.0.2.1' } }),
   });
   return [
-    post(`${NAMESPACE}/pods`, pod),
+    post(`${namespace}/pods`, pod),
     post(`${path}/binding`, { metadata: { name }, target: { kind: 'Node', name: 'node-1' } }),
     event('Scheduled'),
-    post(`${NAMESPACE}/serviceaccounts/default/token`, { spec: { expirationSeconds: 3_600 } }),
+    post(`${namespace}/serviceaccounts/default/token`, { spec: { expirationSeconds: 3_600 } }),
     report('Pending'),
     event('Created'),
     event('Started'),

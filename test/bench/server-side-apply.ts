@@ -12,9 +12,9 @@ import { isEstablished } from './custom-resources.ts';
 import { loadAverages, mebibytes, milliseconds, table } from './report.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 
-const POLL_MS = 20;
+const pollMs = 20;
 /** The custom resources are of the first kinds only, because kubectl reads the OpenAPI document of each group. */
-const KINDS = 100;
+const kindCount = 100;
 
 interface Server {
   readonly name: string;
@@ -58,9 +58,9 @@ async function measure(server: Server, definitions: number, objects: number): Pr
   await apply(`${definitions} definitions of 30 kB`, definitions, benchDefinition);
   using client = new BenchClient(server.identity);
   await each(definitions, 4, async (n) => {
-    while (!(await isEstablished(client, benchDefinition(n).metadata.name))) await sleep(POLL_MS);
+    while (!(await isEstablished(client, benchDefinition(n).metadata.name))) await sleep(pollMs);
   });
-  const kinds = Math.min(KINDS, definitions);
+  const kinds = Math.min(kindCount, definitions);
   await apply(`${objects} custom resources`, objects, (n) => customResource(n, kinds));
   await apply('the same, unchanged', objects, (n) => customResource(n, kinds));
   await rm(folder, { recursive: true });

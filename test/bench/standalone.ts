@@ -2,12 +2,12 @@ import { configMaps, deployments, pods, type Deployment } from '@wherry/api';
 import { startCluster, type Cluster } from '@wherry/standalone';
 import { mebibytes, milliseconds, quantile, table } from './report.ts';
 
-const STARTS = 15;
-const REPLICAS = 3;
-const NODES = 1_000;
-const PODS = 10_000;
-const PODS_OF_ONE = 1_000;
-const TIMEOUT_MS = 600_000;
+const starts = 15;
+const replicaCount = 3;
+const nodes = 1_000;
+const podCount = 10_000;
+const podsOfOne = 1_000;
+const timeoutMs = 600_000;
 const namespace = 'default';
 
 interface Spent {
@@ -27,7 +27,7 @@ function meter(): () => Spent {
 /** Measures startCluster() until the first object is created, and until a Deployment is available. */
 export async function standalone(): Promise<string> {
   const runs: Record<'created' | 'available' | 'stopped', Spent>[] = [];
-  for (let i = 0; i <= STARTS; i++) runs.push(await once());
+  for (let i = 0; i <= starts; i++) runs.push(await once());
   const [first, ...later] = runs;
   const show = (samples: number[]): string => milliseconds(quantile(samples, 0.5));
   const row = (name: string, part: keyof (typeof runs)[number], aim: string): string[] => [
@@ -37,10 +37,10 @@ export async function standalone(): Promise<string> {
     aim,
   ];
   return table(
-    ['startCluster({ nodes: 3 }), wall / CPU', 'first of the process', `p50 of ${STARTS} later ones`, 'aim'],
+    ['startCluster({ nodes: 3 }), wall / CPU', 'first of the process', `p50 of ${starts} later ones`, 'aim'],
     [
       row('to the first ConfigMap', 'created', '100 ms'),
-      row(`to a Deployment of ${REPLICAS} available`, 'available', '500 ms'),
+      row(`to a Deployment of ${replicaCount} available`, 'available', '500 ms'),
       row('stop()', 'stopped', ''),
     ],
   );
@@ -51,8 +51,8 @@ async function once() {
   const cluster = await startCluster({ nodes: 3 });
   await cluster.client.resource(configMaps).create({ metadata: { name: 'first', namespace } });
   const created = spent();
-  await cluster.client.resource(deployments).create(deployment('web', REPLICAS));
-  await available(cluster, 'web', REPLICAS);
+  await cluster.client.resource(deployments).create(deployment('web', replicaCount));
+  await available(cluster, 'web', replicaCount);
   const reached = spent();
   const stopping = meter();
   await cluster.stop();
@@ -62,17 +62,17 @@ async function once() {
 /** Measures many nodes and pods in this process. The apiserver, its clients and the nodes share one core. */
 export async function standaloneLoad(): Promise<string> {
   const starting = meter();
-  await using cluster = await startCluster({ nodes: NODES });
+  await using cluster = await startCluster({ nodes: nodes });
   const started = starting();
   const running = meter();
-  const names = Array.from({ length: PODS / PODS_OF_ONE }, (_, index) => `web-${index}`);
-  for (const name of names) await cluster.client.resource(deployments).create(deployment(name, PODS_OF_ONE));
-  await Promise.all(names.map((name) => available(cluster, name, PODS_OF_ONE)));
+  const names = Array.from({ length: podCount / podsOfOne }, (_, index) => `web-${index}`);
+  for (const name of names) await cluster.client.resource(deployments).create(deployment(name, podsOfOne));
+  await Promise.all(names.map((name) => available(cluster, name, podsOfOne)));
   const ran = running();
   const { rss } = process.memoryUsage();
   const { items } = await cluster.client.resource(pods).list({ namespace });
   const addresses = new Set(items.map(({ status }) => status?.podIP)).size;
-  if (addresses !== PODS) throw new Error(`${PODS} pods have ${addresses} addresses`);
+  if (addresses !== podCount) throw new Error(`${podCount} pods have ${addresses} addresses`);
   const perSecond = ({ wallMs, cpuMs }: Spent, count: number): string[] => [
     `${Math.round((count / wallMs) * 1000)}/s`,
     `${Math.round((count / cpuMs) * 1000)}/s`,
@@ -80,14 +80,14 @@ export async function standaloneLoad(): Promise<string> {
   return table(
     ['in one process', 'by the clock', 'by CPU time', 'RSS'],
     [
-      [`${NODES} simulated nodes made`, ...perSecond(started, NODES), ''],
-      [`${PODS} pods of ${names.length} Deployments to available`, ...perSecond(ran, PODS), mebibytes(rss)],
+      [`${nodes} simulated nodes made`, ...perSecond(started, nodes), ''],
+      [`${podCount} pods of ${names.length} Deployments to available`, ...perSecond(ran, podCount), mebibytes(rss)],
     ],
   );
 }
 
 async function available(cluster: Cluster, name: string, replicas: number): Promise<void> {
-  await cluster.waitFor(deployments, { name, namespace, timeoutMs: TIMEOUT_MS }, (found) => {
+  await cluster.waitFor(deployments, { name, namespace, timeoutMs: timeoutMs }, (found) => {
     return found?.status?.availableReplicas === replicas;
   });
 }

@@ -10,7 +10,7 @@ export interface Start {
   cpu: number;
 }
 
-const REPLICAS = 3;
+const replicas = 3;
 const namespace = 'default';
 const [main = '', api = ''] = process.argv.slice(2);
 const [startMs, cpuStart] = [performance.now(), process.cpuUsage()];
@@ -23,7 +23,7 @@ const labels = { app: 'web' };
 await cluster.client.resource(deployments).create({
   metadata: { name: 'web', namespace },
   spec: {
-    replicas: REPLICAS,
+    replicas: replicas,
     selector: { matchLabels: labels },
     template: { metadata: { name: '', labels }, spec: { containers: [{ name: 'c', image: 'app:1' }] } },
   },
@@ -31,7 +31,7 @@ await cluster.client.resource(deployments).create({
 await cluster.waitFor(
   deployments,
   { name: 'web', namespace },
-  (found) => found?.status?.availableReplicas === REPLICAS,
+  (found) => found?.status?.availableReplicas === replicas,
 );
 const available = performance.now() - startMs;
 const { user, system } = process.cpuUsage(cpuStart);

@@ -16,8 +16,8 @@ const { values } = parseArgs({
     'initial-cluster': { type: 'string', default: '' },
   },
 });
-const VALUE = Buffer.alloc(256, 'v');
-const KEYS = 10_000;
+const value = Buffer.alloc(256, 'v');
+const keys = 10_000;
 
 const members = values['initial-cluster'].split(',').filter((member) => member !== '');
 const initialCluster = Object.fromEntries(members.map((member) => member.split('='))) as Record<string, string>;
@@ -59,7 +59,7 @@ async function writeInProcess(clients: number, seconds: number) {
   let next = 0;
   const client = async (): Promise<void> => {
     for (let sent = started; sent < started + seconds * 1000; ) {
-      await store.txn({ compares: [], success: [{ type: 'put', key: `bench/${next++ % KEYS}`, value: VALUE }] });
+      await store.txn({ compares: [], success: [{ type: 'put', key: `bench/${next++ % keys}`, value: value }] });
       const now = performance.now();
       latenciesMs.push(now - sent);
       sent = now;

@@ -6,21 +6,21 @@ import { compareHttpRates } from './compare-rates.ts';
 import { HttpLoad } from './http-load.ts';
 import { table } from './report.ts';
 
-const TOKEN = 'bench-token';
-const CONFIG_MAPS = 1_000;
+const token = 'bench-token';
+const configMaps = 1_000;
 
 /** The throughput of one apiserver with and without a client that reads the trace of all requests. */
 export async function trace(): Promise<string> {
   await using server = await ApiserverProcess.prepare();
   const tokens = join(server.folder, 'tokens.csv');
-  await writeFile(tokens, `${TOKEN},admin,admin,"system:masters"\n`, { mode: 0o600 });
+  await writeFile(tokens, `${token},admin,admin,"system:masters"\n`, { mode: 0o600 });
   await server.start({}, [`--token-auth-file=${tokens}`]);
   using client = new BenchClient(server.identity);
   await prepareNamespace(client, 'default');
-  const names = Array.from({ length: CONFIG_MAPS }, (_, n) => `c-${n}`);
+  const names = Array.from({ length: configMaps }, (_, n) => `c-${n}`);
   const path = '/api/v1/namespaces/default/configmaps';
   await each(names.length, 16, (n) => client.ask('POST', path, { body: benchConfigMap(names[n]!) }));
-  const load = await HttpLoad.prepare(server.folder, TOKEN, names);
+  const load = await HttpLoad.prepare(server.folder, token, names);
   let bytes = 0;
   const prepare = (): Promise<() => void> =>
     client.open('/debug/wherry/trace', (data) => {
@@ -28,8 +28,8 @@ export async function trace(): Promise<string> {
     });
   const rows = await compareHttpRates(
     [
-      { server, token: TOKEN },
-      { server, token: TOKEN, prepare },
+      { server, token: token },
+      { server, token: token, prepare },
     ],
     load,
   );

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, readdirSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, ok } from '../e2e/run.ts';
 import type { Host } from './host.ts';
 import { type Hosts, startHosts } from './hosts.ts';
@@ -28,7 +28,7 @@ async function reaches(from: Host, to: Host): Promise<boolean> {
 const reach = (from: Host, to: Host): Promise<boolean> =>
   eventually(`${from.name} reaches ${to.name}`, () => reaches(from, to));
 
-it('reach one another until one is disconnected, in one direction or both', async () => {
+test('reach one another until one is disconnected, in one direction or both', async () => {
   await reach(first, second);
   for (const way of ['both', 'in', 'out'] as const) {
     await second.cutOff(way);
@@ -40,7 +40,7 @@ it('reach one another until one is disconnected, in one direction or both', asyn
   }
 });
 
-it('lose the contents of their memory with a reboot, and keep those of the disk', async () => {
+test('lose the contents of their memory with a reboot, and keep those of the disk', async () => {
   const { docker } = first.engine;
   await ok('sh', ['-c', 'tar -cf - --files-from=/dev/null | docker import - empty:1'], {
     env: { DOCKER_HOST: first.engine.endpoint },
@@ -52,7 +52,7 @@ it('lose the contents of their memory with a reboot, and keep those of the disk'
   await reach(second, first);
 });
 
-it('leave nothing behind, and do not disturb hosts of other runs', async () => {
+test('leave nothing behind, and do not disturb hosts of other runs', async () => {
   const others = await startHosts(1);
   const { netns, home } = others.all[0] as Host;
   expect(others.fabric.run).not.toBe(hosts.fabric.run);
@@ -64,7 +64,7 @@ it('leave nothing behind, and do not disturb hosts of other runs', async () => {
   await reach(first, second);
 });
 
-it('are kept if their owner is in another PID namespace, and otherwise removed when it has ended', async () => {
+test('are kept if their owner is in another PID namespace, and otherwise removed when it has ended', async () => {
   const folders = [248, 249].map((run) => `/tmp/wherry-cluster-${run}`) as [string, string];
   const namespaces = ['pid:[1]', readlinkSync('/proc/self/ns/pid')];
   for (const [index, folder] of folders.entries()) {

@@ -1,14 +1,14 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, makeCluster } from './cluster.ts';
 import type { Host } from './host.ts';
 import { type Hosts, startHosts } from './hosts.ts';
 import { peerPod } from './peers.ts';
 
 /** Controls that a new cluster does not pass, for the reasons in docs/cis.md. */
-const UP_TO_THE_USER = ['1.2.3', '1.2.19', '1.2.27', '1.2.30', '1.3.7', '1.4.2', '4.2.14'];
+const upToTheUser = ['1.2.3', '1.2.19', '1.2.27', '1.2.30', '1.3.7', '1.4.2', '4.2.14'];
 
 let hosts: Hosts;
 let cluster: Cluster;
@@ -52,10 +52,10 @@ async function follow(host: Host, results: readonly Result[]): Promise<void> {
   await host.wherryOk(['settings', 'set', ...settings]);
 }
 
-it('a new control plane passes all controls, except for those that the documentation leaves to the user', async () => {
+test('a new control plane passes all controls, except for those that the documentation leaves to the user', async () => {
   const { first } = cluster;
   const results = failed(await check(first));
-  expect(results.map(({ id }) => id)).toEqual(UP_TO_THE_USER);
+  expect(results.map(({ id }) => id)).toEqual(upToTheUser);
 
   const key = { name: 'key1', secret: randomBytes(32).toString('base64') };
   const encryption = {
@@ -68,7 +68,7 @@ it('a new control plane passes all controls, except for those that the documenta
   expect(failed(await check(first))).toEqual([]);
 });
 
-it('a worker passes all controls after the suggested commands', async () => {
+test('a worker passes all controls after the suggested commands', async () => {
   const [worker] = cluster.workers as [Host];
   const results = failed(await check(worker));
   expect(results.map(({ id }) => id)).toEqual(['4.2.14']);
@@ -76,7 +76,7 @@ it('a worker passes all controls after the suggested commands', async () => {
   expect(failed(await check(worker))).toEqual([]);
 });
 
-it('the hardened cluster runs pods, and denies external IPs', async () => {
+test('the hardened cluster runs pods, and denies external IPs', async () => {
   const [worker] = cluster.workers as [Host];
   await cluster.first.kubectl(['create', '-f', '-'], {
     input: JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'hardened', node: worker.name }) }),

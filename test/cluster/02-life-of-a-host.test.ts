@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, start, wherry } from '../e2e/run.ts';
 import { Cluster, loadPeerImage } from './cluster.ts';
 import type { Host } from './host.ts';
@@ -47,18 +47,18 @@ const lineWith = (line: readonly string[], flag: string, change: (value: string)
   line.map((word, index) => (line[index - 1] === flag ? change(word) : word));
 
 describe('init and join reject with a single line, and change nothing', () => {
-  const HASH = '--discovery-token-ca-cert-hash';
+  const hash = '--discovery-token-ca-cert-hash';
   const join3 = (...more: string[]): string[] => [...lines.worker, ...third!.flags, ...more];
 
-  it('the CA hash of another cluster', () =>
+  test('the CA hash of another cluster', () =>
     refused(
       third!,
-      [...lineWith(lines.worker, HASH, () => `sha256:${'0'.repeat(64)}`), ...third!.flags],
+      [...lineWith(lines.worker, hash, () => `sha256:${'0'.repeat(64)}`), ...third!.flags],
       /is not pinned.*Check --disc/,
     ));
 
   // These tests wait for timeouts, so they run at the same time on separate hosts.
-  it.concurrent('an address without a server', async () => {
+  test.concurrent('an address without a server', async () => {
     const [, , ...rest] = lines.worker;
     await refused(
       second!,
@@ -67,7 +67,7 @@ describe('init and join reject with a single line, and change nothing', () => {
     );
   });
 
-  it.concurrent('an unknown token, a token with a wrong secret, and an expired token', async () => {
+  test.concurrent('an unknown token, a token with a wrong secret, and an expired token', async () => {
     const withToken = (change: (token: string) => string): string[] => [
       ...lineWith(lines.worker, '--token', change),
       ...third!.flags,
@@ -91,10 +91,10 @@ describe('init and join reject with a single line, and change nothing', () => {
     );
   });
 
-  it('the node name of another host', () =>
+  test('the node name of another host', () =>
     refused(third!, join3('--node-name=host1'), /"host1" and status "Ready" already exists.*--node-name/));
 
-  it('a wrong certificate key, or none', async () => {
+  test('a wrong certificate key, or none', async () => {
     const key = '--certificate-key';
     await refused(
       third!,
@@ -104,14 +104,14 @@ describe('init and join reject with a single line, and change nothing', () => {
     await refused(third!, join3('--control-plane'), /needs the cluster's certificates.*--certificate-key/);
   });
 
-  it('a host without Docker', () =>
+  test('a host without Docker', () =>
     refused(
       third!,
       join3('--container-runtime-endpoint=unix:///nowhere.sock'),
       /no Docker engine answers on unix:\/\/\/nowhere.sock/,
     ));
 
-  it('a port that is in use', async () => {
+  test('a port that is in use', async () => {
     const listen = "require('net').createServer().listen(10250, () => console.log('listening'))";
     const [program, ...args] = [...third!.enter, process.execPath, '-e', listen];
     const other = start(program as string, args);
@@ -125,7 +125,7 @@ describe('init and join reject with a single line, and change nothing', () => {
     }
   });
 
-  it('CIDR ranges that overlap with each other or with a network of the host', async () => {
+  test('CIDR ranges that overlap with each other or with a network of the host', async () => {
     const init = (...more: string[]): string[] => ['init', ...third!.flags, ...more];
     await refused(
       third!,
@@ -140,7 +140,7 @@ describe('init and join reject with a single line, and change nothing', () => {
     await third!.ok(['ip', 'link', 'delete', 'other']);
   });
 
-  it('an invalid configuration file', async () => {
+  test('an invalid configuration file', async () => {
     const file = join(hosts.folder, 'broken.yaml');
     for (const [text, words] of [
       ['apiVersion: wherry.io/v1\nkind: ClusterConfiguration\nnetworkng: {}\n', 'unknown field "networkng"'],
@@ -152,7 +152,7 @@ describe('init and join reject with a single line, and change nothing', () => {
     }
   });
 
-  it('a host that already belongs to a cluster', async () => {
+  test('a host that already belongs to a cluster', async () => {
     const words = 'this host already belongs to a cluster, as control-plane host1; run "wherry reset" first';
     await refused(first!, ['init', ...first!.flags], words);
     await refused(first!, [...lines.worker, ...first!.flags], words);
@@ -169,7 +169,7 @@ describe('after a crash', () => {
     await begun.exited;
   }
 
-  it.each(['certificates and kubeconfigs', 'apiserver', 'kubelet'])(
+  test.each(['certificates and kubeconfigs', 'apiserver', 'kubelet'])(
     'a join of a control plane that was killed after %s can be repeated, and reset removes everything',
     async (step) => {
       await killedAfter(third!, lines.controlPlane, step);
@@ -181,7 +181,7 @@ describe('after a crash', () => {
     },
   );
 
-  it('a join that was killed can be reset without repeating it', async () => {
+  test('a join that was killed can be reset without repeating it', async () => {
     await killedAfter(third!, lines.controlPlane, 'apiserver');
     await third!.wherryOk(['reset', '--force']);
     expect(await tracesOf(third!)).toEqual(untouched);
@@ -190,7 +190,7 @@ describe('after a crash', () => {
     expect(await tracesOf(third!)).toEqual(untouched);
   });
 
-  it('an init that was killed can be repeated, and the cluster ends with the reset of its last host', async () => {
+  test('an init that was killed can be repeated, and the cluster ends with the reset of its last host', async () => {
     await killedAfter(third!, ['init'], 'apiserver');
     await third!.wherryOk(['init', ...third!.flags]);
     expect(await nodesSeenBy(third!)).toEqual(['node/host3']);
@@ -199,7 +199,7 @@ describe('after a crash', () => {
   });
 });
 
-it('the first control plane leaves the cluster, which continues without it, and joins again like any other', async () => {
+test('the first control plane leaves the cluster, which continues without it, and joins again like any other', async () => {
   await first!.kubectl(['delete', 'node', 'host3', '--ignore-not-found']);
   await Promise.all([second, third].map((host) => host!.wherryOk([...lines.controlPlane, ...host!.flags])));
   await first!.wherryOk(['reset', '--force']);
@@ -214,7 +214,7 @@ it('the first control plane leaves the cluster, which continues without it, and 
   for (const host of hosts.all) expect(info).toContain(`https://${host.address}:6443`);
 });
 
-it('pods on different hosts reach one another by routes, without a tunnel', async () => {
+test('pods on different hosts reach one another by routes, without a tunnel', async () => {
   await loadPeerImage(hosts.all);
   await using cluster = new Cluster(hosts, hosts.all.length);
   await using space = await Space.open(cluster, 'gateway');
@@ -234,7 +234,7 @@ it('pods on different hosts reach one another by routes, without a tunnel', asyn
   }
 });
 
-it('a changed setting reaches the daemons of the other hosts when "settings apply" runs there', async () => {
+test('a changed setting reaches the daemons of the other hosts when "settings apply" runs there', async () => {
   const schedulersOf = async (host: Host): Promise<string> =>
     (await host.run(['pgrep', '-af', `apps/scheduler/.*${host.home}/`])).stdout;
   expect(await first!.wherryOk(['settings', 'set', 'scheduler.v=4'])).toMatch(
@@ -250,7 +250,7 @@ it('a changed setting reaches the daemons of the other hosts when "settings appl
   }
 });
 
-it('all hosts can leave, also the last one, and are unchanged afterwards', async () => {
+test('all hosts can leave, also the last one, and are unchanged afterwards', async () => {
   for (const host of [second, third, first]) await host!.wherryOk(['reset', '--force']);
   expect(await tracesOf(third!)).toEqual(untouched);
   expect(await tracesOf(first!)).toEqual(untouchedFirst);

@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { nodes } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ok } from '../e2e/run.ts';
 import { eventually, type KubeletNode, netns, startKubeletNode } from '../netns/kubelet-fixture.ts';
 
-const MB = 1_000_000;
-const REGISTRY = '127.0.0.1:5000';
+const mb = 1_000_000;
+const registryAddress = '127.0.0.1:5000';
 /** The default threshold for the disk with the images. */
-const MIN_FREE_SHARE = 0.15;
+const minFreeShare = 0.15;
 
 /** A node with an engine and a disk of its own, and upstream's thresholds for the disk. */
 let disk: string;
@@ -41,14 +41,14 @@ afterAll(async () => {
 async function startRegistry(): Promise<void> {
   const [archive, large] = [join(node.rootDir, 'large.tar'), join(node.rootDir, 'large')];
   copyFileSync(join(node.rootDir, 'image.tar'), archive);
-  writeFileSync(large, Buffer.alloc(60 * MB, 1));
+  writeFileSync(large, Buffer.alloc(60 * mb, 1));
   await ok('tar', ['--append', '-C', node.rootDir, '-f', archive, 'large']);
   rmSync(large);
   const program = fileURLToPath(new URL('../netns/registry.ts', import.meta.url));
   const command = [`--net=/run/netns/${netns}`, process.execPath, program, archive, '5000'];
   registry = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...command], { stdio: 'inherit' });
-  await eventually('the registry answers', () => node.docker('pull', `${REGISTRY}/first:1`));
-  await node.docker('rmi', `${REGISTRY}/first:1`);
+  await eventually('the registry answers', () => node.docker('pull', `${registryAddress}/first:1`));
+  await node.docker('rmi', `${registryAddress}/first:1`);
 }
 
 const images = async (): Promise<string[]> =>
@@ -57,7 +57,7 @@ const images = async (): Promise<string[]> =>
 /** Lets a pod write until 20 MB less than the threshold are free. */
 async function fill(pod: string): Promise<void> {
   const { bavail, blocks, bsize } = statfsSync(disk);
-  const count = Math.ceil((bavail * bsize - MIN_FREE_SHARE * blocks * bsize) / MB) + 20;
+  const count = Math.ceil((bavail * bsize - minFreeShare * blocks * bsize) / mb) + 20;
   const script = `i=0; while [ $i -lt ${count} ]; do printf '%01000000d' 0; i=$((i+1)); done >> /file`;
   expect(await node.exec(pod, ['sh', '-c', script])).toMatchObject({ status: { status: 'Success' } });
 }
@@ -67,20 +67,20 @@ const hasPressure = async (): Promise<boolean> => {
   return status?.conditions?.find(({ type }) => type === 'DiskPressure')?.status === 'True';
 };
 
-it('a full disk costs unused images first, then the pod that fills it, and nothing else', async () => {
+test('a full disk costs unused images first, then the pod that fills it, and nothing else', async () => {
   await node.create('short', {
-    containers: [{ name: 'app', image: `${REGISTRY}/pulled:1`, command: ['sleep', '1000'] }],
+    containers: [{ name: 'app', image: `${registryAddress}/pulled:1`, command: ['sleep', '1000'] }],
   });
   for (const name of ['quiet', 'filler']) await node.create(name, {});
   for (const name of ['short', 'quiet', 'filler']) await node.pod(name, ({ status }) => status?.phase === 'Running');
   await node.client.raw({ method: 'DELETE', path: '/api/v1/namespaces/default/pods/short' });
   await node.gone('short');
   const quiet = (await node.pod('quiet', () => true)).status?.containerStatuses?.[0]?.containerID;
-  expect(await images()).toContain(`${REGISTRY}/pulled`);
+  expect(await images()).toContain(`${registryAddress}/pulled`);
 
   await fill('filler');
   await eventually('the unused image is removed', async () => {
-    if ((await images()).includes(`${REGISTRY}/pulled`)) throw new Error('it is still there');
+    if ((await images()).includes(`${registryAddress}/pulled`)) throw new Error('it is still there');
   });
   expect((await node.pod('filler', () => true)).status?.phase).toBe('Running');
 

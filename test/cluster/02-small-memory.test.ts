@@ -1,26 +1,26 @@
 import { nodes, pods, type Node, type Pod } from '@wherry/api';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, makeCluster } from './cluster.ts';
 import { type Hosts, startHosts } from './hosts.ts';
-import { PEER_IMAGE, peerPod } from './peers.ts';
+import { peerImage, peerPod } from './peers.ts';
 import { canLimitMemory } from './small-memory.ts';
 
-const MIB = 1 << 20;
+const mib = 1 << 20;
 /** The default threshold is 100 MiB. */
-const LEFT_BYTES = 60 * MIB;
-const WAIT_MS = 180_000;
-const SMALL = 'host2';
+const leftBytes = 60 * mib;
+const waitMs = 180_000;
+const small = 'host2';
 
 /** A worker with 1 GiB of memory, and a control plane. */
 describe.runIf(canLimitMemory)('a node with little memory', () => {
   let hosts: Hosts;
   let cluster: Cluster;
   beforeAll(async () => {
-    hosts = await startHosts(2, { [SMALL]: 1024 * MIB });
+    hosts = await startHosts(2, { [small]: 1024 * mib });
     cluster = await makeCluster(hosts, 1);
     // The default is five minutes.
-    await cluster.host(SMALL).wherryOk(['settings', 'set', 'kubelet.eviction-pressure-transition-period=30s']);
+    await cluster.host(small).wherryOk(['settings', 'set', 'kubelet.eviction-pressure-transition-period=30s']);
   });
   afterAll(async () => {
     await cluster?.[Symbol.asyncDispose]();
@@ -30,13 +30,13 @@ describe.runIf(canLimitMemory)('a node with little memory', () => {
   const create = (pod: Pod): Promise<Pod> => cluster.client.resource(pods).create(pod);
   const node = (until: (node: Node) => boolean): Promise<Node> =>
     eventually(
-      `the node ${SMALL} is as expected`,
+      `the node ${small} is as expected`,
       async () => {
-        const found = await cluster.client.resource(nodes).get(SMALL);
+        const found = await cluster.client.resource(nodes).get(small);
         if (until(found)) return found;
         throw new Error(JSON.stringify([found.status?.conditions, found.spec.taints]));
       },
-      WAIT_MS,
+      waitMs,
     );
 
   const pod = (name: string, until: (pod: Pod) => boolean | undefined): Promise<Pod> =>
@@ -47,28 +47,28 @@ describe.runIf(canLimitMemory)('a node with little memory', () => {
         if (until(found)) return found;
         throw new Error(JSON.stringify(found.status));
       },
-      WAIT_MS,
+      waitMs,
     );
 
   /** Creates a pod that uses all memory of the node, except for the last bytes. */
   async function fill(name: string): Promise<void> {
-    const path = `/api/v1/nodes/${SMALL}/proxy/stats/summary`;
+    const path = `/api/v1/nodes/${small}/proxy/stats/summary`;
     const { node: usage } = await cluster.client.request<{ node: { memory: { availableBytes: number } } }>({
       method: 'GET',
       path,
     });
-    const script = `const held = Buffer.alloc(${usage.memory.availableBytes - LEFT_BYTES}, 1); setInterval(() => held, 1e6)`;
-    const container = { name: 'app', image: PEER_IMAGE, imagePullPolicy: 'Never', command: ['node', '-e', script] };
-    await create(peerPod({ name, node: SMALL, spec: { containers: [container] } as Partial<Pod['spec']> }));
+    const script = `const held = Buffer.alloc(${usage.memory.availableBytes - leftBytes}, 1); setInterval(() => held, 1e6)`;
+    const container = { name: 'app', image: peerImage, imagePullPolicy: 'Never', command: ['node', '-e', script] };
+    await create(peerPod({ name, node: small, spec: { containers: [container] } as Partial<Pod['spec']> }));
   }
 
-  it('reports its own memory, not that of the machine', async () => {
+  test('reports its own memory, not that of the machine', async () => {
     const { status } = await node(() => true);
     expect(status?.capacity?.['memory']).toBe('1Gi');
   });
 
-  it('evicts the pod that fills the memory, rejects new pods meanwhile, and recovers', async () => {
-    await create(peerPod({ name: 'quiet', node: SMALL }));
+  test('evicts the pod that fills the memory, rejects new pods meanwhile, and recovers', async () => {
+    await create(peerPod({ name: 'quiet', node: small }));
     const before = await cluster.readyPod('default', 'quiet');
     await fill('filler');
 
@@ -79,7 +79,7 @@ describe.runIf(canLimitMemory)('a node with little memory', () => {
       /^The node was low on resource: memory\. Threshold quantity: 100Mi, available: \d+[KM]i\. Container app was using \d+[KM]i, request is 0, has larger consumption of memory\. $/,
     );
 
-    const later = { nodeSelector: { 'kubernetes.io/hostname': SMALL } };
+    const later = { nodeSelector: { 'kubernetes.io/hostname': small } };
     await create(peerPod({ name: 'later', spec: later }));
     await pod('later', ({ status }) =>
       status?.conditions?.some(

@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, sharedCluster } from './cluster.ts';
-import { CONTROL_PORT, type Peer, PEER_IMAGE, peerPod } from './peers.ts';
+import { controlPort, type Peer, peerImage, peerPod } from './peers.ts';
 import { Space } from './space.ts';
 import { nodes, pods, type Pod } from '@wherry/api';
 
@@ -25,7 +25,7 @@ afterAll(async () => {
 
 const addressOf = ({ status }: Pod): string => status?.podIP as string;
 
-it('there are five nodes, and the three control planes run no pods of users', async () => {
+test('there are five nodes, and the three control planes run no pods of users', async () => {
   const { items } = await cluster.client.resource(nodes).list();
   const label = 'node-role.kubernetes.io/control-plane';
   expect(
@@ -51,14 +51,14 @@ it('there are five nodes, and the three control planes run no pods of users', as
   expect(new Set(items.map(({ spec }) => spec.podCIDR)).size).toBe(5);
 });
 
-it('every pod reaches all others, which see its own address', async () => {
+test('every pod reaches all others, which see its own address', async () => {
   for (const { pod, peer } of all)
     for (const { pod: other } of all)
       for (const protocol of ['tcp', 'udp'] as const)
         expect(await peer.ask(protocol, addressOf(other), 80)).toBe(`${other.metadata.name} ${addressOf(pod)}`);
 });
 
-it('every host reaches all pods, and every pod all hosts', async () => {
+test('every host reaches all pods, and every pod all hosts', async () => {
   for (const host of cluster.hosts.all) {
     const agent = await cluster.agent(host);
     await agent.one({ do: 'serve', protocol: 'tcp', port: 8081 });
@@ -72,7 +72,7 @@ it('every host reaches all pods, and every pod all hosts', async () => {
   }
 });
 
-it('hosts outside the cluster see the address of the node', async () => {
+test('hosts outside the cluster see the address of the node', async () => {
   const outside = await cluster.agent(cluster.hosts.outside);
   for (const protocol of ['tcp', 'udp'] as const) {
     await outside.one({ do: 'serve', protocol, port: 9000 });
@@ -83,10 +83,10 @@ it('hosts outside the cluster see the address of the node', async () => {
   }
 });
 
-it('a megabyte passes between nodes, and the MTU of pods leaves room for the tunnel', async () => {
+test('a megabyte passes between nodes, and the MTU of pods leaves room for the tunnel', async () => {
   const [from, to] = [all.at(-1)!, all.at(-2)!];
   const body = JSON.stringify([{ do: 'lookup', name: 'x'.repeat(1 << 20) }]);
-  const url = `http://${addressOf(to.pod)}:${CONTROL_PORT}/do`;
+  const url = `http://${addressOf(to.pod)}:${controlPort}/do`;
   expect(await from.peer.one({ do: 'http', url, method: 'POST', body, timeoutMs: 20_000 })).toMatch(/^200 .*error/);
   const mtu = await cluster.first.kubectl([
     'exec',
@@ -100,7 +100,7 @@ it('a megabyte passes between nodes, and the MTU of pods leaves room for the tun
   expect(mtu.trim()).toBe('1450');
 });
 
-it('logs and exec work for pods on every node', async () => {
+test('logs and exec work for pods on every node', async () => {
   for (const { pod } of all) {
     const name = pod.metadata.name as string;
     expect(await cluster.first.kubectl(['logs', '-n', space.name, name])).toBe('serving\n');
@@ -110,7 +110,7 @@ it('logs and exec work for pods on every node', async () => {
   }
 });
 
-it('names of the cluster are resolved on every node', async () => {
+test('names of the cluster are resolved on every node', async () => {
   await cluster.ready('kube-system', 'k8s-app=kube-dns', 1);
   await space.service('web', { selector: { app: 'on-host4' }, ports: [{ port: 80 }] });
   for (const { peer } of all) {
@@ -125,14 +125,14 @@ it('names of the cluster are resolved on every node', async () => {
   }
 });
 
-it('image load transfers an image from one host to two others, which run it', async () => {
+test('image load transfers an image from one host to two others, which run it', async () => {
   const { first, workers, hosts } = cluster;
   const docker = (...args: string[]): Promise<string> => first.ok(['docker', ...args]);
   const layer = join(hosts.folder, 'layer');
   const megabytes = process.env['WHERRY_SOAK'] === undefined ? 30 : 200;
   writeFileSync(layer, '');
   for (let i = 0; i < megabytes; i++) appendFileSync(layer, randomBytes(1_000_000));
-  const container = (await docker('create', PEER_IMAGE)).trim();
+  const container = (await docker('create', peerImage)).trim();
   await docker('cp', layer, `${container}:/layer`);
   await docker('commit', container, 'shop/web:1');
   await docker('rm', container);

@@ -1,5 +1,5 @@
 import { pods, services, type Pod, type Service } from '@wherry/api';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, sharedCluster } from './cluster.ts';
 import type { Host } from './host.ts';
@@ -79,7 +79,7 @@ async function silent(who: Peer, host: string, port: number): Promise<void> {
 }
 
 describe('a Service with an address in the cluster', () => {
-  it('is reachable from pods on every node, which keep their addresses, and from every host', async () => {
+  test('is reachable from pods on every node, which keep their addresses, and from every host', async () => {
     const { spec } = await service('inside', {});
     const address = spec.clusterIP as string;
     for (const [protocol, port] of [
@@ -92,12 +92,12 @@ describe('a Service with an address in the cluster', () => {
     }
   });
 
-  it('connects a pod with itself', async () => {
+  test('connects a pod with itself', async () => {
     const { spec } = await service('itself', {});
     await seenBy(servers, peer('server-1'), ['tcp', spec.clusterIP as string, 80]);
   });
 
-  it('uses only endpoints on the same node with internalTrafficPolicy Local', async () => {
+  test('uses only endpoints on the same node with internalTrafficPolicy Local', async () => {
     const { spec } = await service('near', { internalTrafficPolicy: 'Local' });
     const address = spec.clusterIP as string;
     await seenBy(['server-1'], peer('client-1'), ['tcp', address, 80]);
@@ -105,7 +105,7 @@ describe('a Service with an address in the cluster', () => {
     await silent(await cluster.agent(cluster.first), address, 80);
   });
 
-  it('sends a UDP client to another endpoint when its endpoint is deleted', async () => {
+  test('sends a UDP client to another endpoint when its endpoint is deleted', async () => {
     const [, worker] = cluster.workers;
     await space.peers([{ name: 'goes', node: worker!.name, labels: { app: 'flow' }, serve: ['udp:81'] }]);
     const { spec } = await space.service('flow', { selector: { app: 'flow' }, ports: [udp] });
@@ -126,7 +126,7 @@ describe('a Service with an address in the cluster', () => {
 });
 
 describe('a NodePort', () => {
-  it('answers on every node, with or without a local endpoint', async () => {
+  test('answers on every node, with or without a local endpoint', async () => {
     const made = await service('everywhere', { type: 'NodePort' });
     for (const host of cluster.hosts.all) {
       await seenBy(servers, outside, ['tcp', host.address, nodePort(made)]);
@@ -136,7 +136,7 @@ describe('a NodePort', () => {
     }
   });
 
-  it('keeps the address of the client with externalTrafficPolicy Local, and has a health check for load balancers', async () => {
+  test('keeps the address of the client with externalTrafficPolicy Local, and has a health check for load balancers', async () => {
     const made = await service('kept', { type: 'LoadBalancer', externalTrafficPolicy: 'Local' });
     const port = nodePort(made);
     const { healthCheckNodePort } = made.spec;
@@ -158,7 +158,7 @@ describe('an address that a router sends to the nodes', () => {
   const route = (address: string, via: Host): Promise<string> =>
     cluster.hosts.outside.ok(['ip', 'route', 'replace', `${address}/32`, 'via', via.address]);
 
-  it('works on every node if it is one of the externalIPs', async () => {
+  test('works on every node if it is one of the externalIPs', async () => {
     const address = '203.0.113.7';
     await service('external', { externalIPs: [address] });
     for (const host of [cluster.first, cluster.workers[0]!]) {
@@ -168,7 +168,7 @@ describe('an address that a router sends to the nodes', () => {
     await seenBy(servers, peer('client-1'), ['tcp', address, 80]);
   });
 
-  it('works for the clients in loadBalancerSourceRanges if it is in the status of a load balancer', async () => {
+  test('works for the clients in loadBalancerSourceRanges if it is in the status of a load balancer', async () => {
     const address = '203.0.113.8';
     const resource = cluster.client.resource(services);
     const how = { namespace: space.name, type: 'merge' } as const;
@@ -196,7 +196,7 @@ describe('the DNS name of a Service', () => {
   const resolve = async (type: 'A' | 'SRV' | 'CNAME', name: string): Promise<unknown[]> =>
     JSON.parse(await peer('client-1').one({ do: 'resolve', type, name })) as unknown[];
 
-  it('returns the addresses of all pods if the Service is headless', async () => {
+  test('returns the addresses of all pods if the Service is headless', async () => {
     await service('headless', { clusterIP: 'None' });
     const name = 'headless.services.svc.cluster.local';
     const addresses = new Set(servers.map(addressOf));
@@ -210,7 +210,7 @@ describe('the DNS name of a Service', () => {
     expect(new Set(targets.flat())).toEqual(addresses);
   });
 
-  it('with the hostname of a pod in front returns the address of this pod', async () => {
+  test('with the hostname of a pod in front returns the address of this pod', async () => {
     const named = { name: 'named', node: cluster.workers[0]!.name, labels: { app: 'named' } };
     await space.service('family', { clusterIP: 'None', selector: named.labels, ports: [tcp] });
     const member = await space.peers([{ ...named, spec: { hostname: 'anna', subdomain: 'family' } }]);
@@ -221,7 +221,7 @@ describe('the DNS name of a Service', () => {
     });
   });
 
-  it('leads to another name if the Service is an ExternalName', async () => {
+  test('leads to another name if the Service is an ExternalName', async () => {
     await space.service('elsewhere', { type: 'ExternalName', externalName: 'headless.services.svc.cluster.local' });
     await eventually('it leads there', async () => {
       expect(await resolve('CNAME', 'elsewhere.services.svc.cluster.local')).toEqual([

@@ -1,5 +1,5 @@
 import { namespaces, networkPolicies, pods, type NetworkPolicy, type Pod } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, sharedCluster } from './cluster.ts';
 import { type Agent, type Peer, peerPod, type PeerPod } from './peers.ts';
@@ -142,14 +142,14 @@ async function settlesAs(expected: ReadonlySet<string>): Promise<void> {
   });
 }
 
-it('allow all connections if there are none', async () => {
+test('allow all connections if there are none', async () => {
   const everything = verdicts([]);
   expect(everything.size).toBe(9 * 10 * doors.length);
   await settlesAs(everything);
 });
 
 let before: ReadonlySet<string> = new Set();
-it.each(policyCases)('$name', async ({ policies }) => {
+test.each(policyCases)('$name', async ({ policies }) => {
   const addressOf = (who: string): string => parties.get(who)!.party.address;
   const wanted = policies(addressOf).map(({ metadata, spec }) => ({
     metadata: { ...metadata, namespace: `${prefix}${metadata.namespace}` },
@@ -163,12 +163,12 @@ it.each(policyCases)('$name', async ({ policies }) => {
   await settlesAs(expected);
 });
 
-it('allow all connections again after they are deleted', async () => {
+test('allow all connections again after they are deleted', async () => {
   await apply([]);
   await settlesAs(verdicts([]));
 });
 
-it('block a new pod from its first moment', async () => {
+test('block a new pod from its first moment', async () => {
   const { client, workers } = cluster;
   const closed = { podSelector: {}, policyTypes: ['Ingress', 'Egress'] };
   const namespace = `${prefix}x`;

@@ -1,14 +1,14 @@
 import { pods } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, sharedCluster } from './cluster.ts';
-import { PEER_IMAGE } from './peers.ts';
+import { peerImage } from './peers.ts';
 import { Space } from './space.ts';
 import { tracesOf } from './traces.ts';
 
 /** Creates and deletes many pods at the same time. */
-const COUNT = 100;
-const PATIENCE_MS = 240_000;
+const count = 100;
+const patienceMs = 240_000;
 
 let cluster: Cluster;
 let space: Space;
@@ -33,12 +33,12 @@ async function left(): Promise<object> {
   });
 }
 
-it('many pods leave no container, interface, mount, rule or folder behind', async () => {
+test('many pods leave no container, interface, mount, rule or folder behind', async () => {
   const resource = cluster.client.resource(pods);
   const before = await left();
   const at = { namespace: space.name, labelSelector: 'many' };
   await Promise.all(
-    Array.from({ length: COUNT }, (_, index) =>
+    Array.from({ length: count }, (_, index) =>
       space.pod({
         name: `pod-${index}`,
         labels: { many: '' },
@@ -47,7 +47,7 @@ it('many pods leave no container, interface, mount, rule or folder behind', asyn
           containers: [
             {
               name: 'c',
-              image: PEER_IMAGE,
+              image: peerImage,
               imagePullPolicy: 'Never',
               command: ['sleep', '3600'],
               ports: [{ containerPort: 80, hostPort: 20_000 + index, protocol: 'TCP' }],
@@ -59,11 +59,11 @@ it('many pods leave no container, interface, mount, rule or folder behind', asyn
       }),
     ),
   );
-  const created = await cluster.ready('many', 'many', COUNT, PATIENCE_MS);
-  expect(new Set(created.map(({ status }) => status?.podIP)).size).toBe(COUNT);
+  const created = await cluster.ready('many', 'many', count, patienceMs);
+  expect(new Set(created.map(({ status }) => status?.podIP)).size).toBe(count);
   expect(await left()).not.toEqual(before);
   await Promise.all(created.map(({ metadata }) => resource.delete(metadata.name as string, at)));
-  await eventually('all are gone', async () => (await resource.list(at)).items.length === 0, PATIENCE_MS);
+  await eventually('all are gone', async () => (await resource.list(at)).items.length === 0, patienceMs);
   await eventually('nothing is left', async () => {
     expect(await left()).toEqual(before);
     return true;

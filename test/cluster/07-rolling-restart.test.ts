@@ -1,5 +1,5 @@
 import { pods } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, sharedCluster } from './cluster.ts';
 import { type Daemon, ofControlPlane, ofWorker, pidOf, restart } from './daemons.ts';
 import type { Host } from './host.ts';
@@ -12,7 +12,7 @@ import { Space } from './space.ts';
  * time.
  */
 const oneByOne = process.env['WHERRY_SOAK'] === '1';
-const REPLICAS = 4;
+const replicas = 4;
 
 let cluster: Cluster;
 let space: Space;
@@ -20,7 +20,7 @@ let port: number;
 beforeAll(async () => {
   cluster = await sharedCluster();
   space = await Space.open(cluster, 'rolling');
-  port = await serve(space, REPLICAS);
+  port = await serve(space, replicas);
 });
 afterAll(async () => {
   await space?.[Symbol.asyncDispose]();
@@ -30,7 +30,7 @@ afterAll(async () => {
 const daemonsOf = (host: Host): Daemon[] =>
   (cluster.workers.includes(host) ? ofWorker : ofControlPlane).map((name) => ({ host, name }));
 
-it('while all daemons are restarted under load, no request fails and no pod changes', async () => {
+test('while all daemons are restarted under load, no request fails and no pod changes', async () => {
   const { client, hosts, workers } = cluster;
   const list = async () => identities((await client.resource(pods).list({ namespace: 'rolling' })).items);
   const before = await list();

@@ -1,17 +1,17 @@
 import { configMaps, leases, nodes, pods, services, type Pod } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { type Cluster, isReady, sharedCluster } from './cluster.ts';
 import { healthy, ofControlPlane, ofWorker } from './daemons.ts';
 import type { Host } from './host.ts';
 import { HttpLoad, WriteLoad } from './load.ts';
 import { peerPod, type PeerPod } from './peers.ts';
-import { identities, serve, SERVED } from './served.ts';
+import { identities, serve, served } from './served.ts';
 import { Space } from './space.ts';
 
 /** A silent node counts as lost after 50 s, as upstream. The rest is a reserve. */
-const LOST_MS = 120_000;
-const REPLICAS = 4;
+const lostMs = 120_000;
+const replicas = 4;
 const namespace = 'lost';
 
 let cluster: Cluster;
@@ -20,7 +20,7 @@ let port: number;
 beforeAll(async () => {
   cluster = await sharedCluster();
   space = await Space.open(cluster, namespace);
-  port = await serve(space, REPLICAS);
+  port = await serve(space, replicas);
 });
 afterAll(async () => {
   await space?.[Symbol.asyncDispose]();
@@ -31,7 +31,7 @@ const list = async (labelSelector = 'app=served'): Promise<Pod[]> =>
   (await cluster.client.resource(pods).list({ namespace, labelSelector })).items;
 const url = (host: Host): string => `http://${host.address}:${port}/`;
 
-async function nodeIs(host: Host, status: 'True' | 'Unknown', timeoutMs = LOST_MS): Promise<void> {
+async function nodeIs(host: Host, status: 'True' | 'Unknown', timeoutMs = lostMs): Promise<void> {
   await eventually(
     `node ${host.name} is Ready: ${status}`,
     async () => {
@@ -71,7 +71,7 @@ async function leader(): Promise<Host> {
   });
 }
 
-it('when a control plane is lost under load, clients succeed with retries and no pod changes', async () => {
+test('when a control plane is lost under load, clients succeed with retries and no pod changes', async () => {
   const outside = await cluster.agent(cluster.hosts.outside);
   const before = identities(await list());
   const writes = [0, 1, 2].map((first) => new WriteLoad(cluster.configFrom(first), `lost-${first}`).start());
@@ -97,7 +97,7 @@ it('when a control plane is lost under load, clients succeed with retries and no
   console.log(`a control plane lost: writes were interrupted for at most ${gapMs.toFixed(0)} ms`);
 });
 
-it('the pods of a disconnected worker are replaced, and removed when it returns, without two pods of the same name', async () => {
+test('the pods of a disconnected worker are replaced, and removed when it returns, without two pods of the same name', async () => {
   const [stays, lost] = cluster.workers as [Host, Host];
   const resource = cluster.client.resource(pods);
   const tolerations = [
@@ -112,8 +112,8 @@ it('the pods of a disconnected worker are replaced, and removed when it returns,
   await nodeIs(lost, 'Unknown');
   await eventually(
     'the pods of the Deployment are replaced',
-    async () => (await list()).filter((pod) => isReady(pod) && pod.spec.nodeName === stays.name).length === REPLICAS,
-    LOST_MS,
+    async () => (await list()).filter((pod) => isReady(pod) && pod.spec.nodeName === stays.name).length === replicas,
+    lostMs,
   );
   // It is unknown whether the disconnected pod still runs, so its name must not be used again.
   const during = await eventually('the pod without a controller is being deleted', async () => {
@@ -140,11 +140,11 @@ it('the pods of a disconnected worker are replaced, and removed when it returns,
     expect(await runningOn(lost)).toEqual(names.toSorted());
     return true;
   });
-  expect((await list()).length).toBe(REPLICAS);
+  expect((await list()).length).toBe(replicas);
   await resource.delete(named.name, { namespace });
 });
 
-it('pods run again after a reboot of the workers, with or without their old containers', async () => {
+test('pods run again after a reboot of the workers, with or without their old containers', async () => {
   const outside = await cluster.agent(cluster.hosts.outside);
   const [dead, gone] = cluster.workers as [Host, Host];
   const before = await space.peers([dead, gone].map(({ name }) => ({ name: `rebooted-${name}`, node: name })));
@@ -168,15 +168,15 @@ it('pods run again after a reboot of the workers, with or without their old cont
     expect(after.metadata.uid).toBe(old.metadata.uid);
     expect(await (await cluster.peer(after)).one({ do: 'lookup', name: 'served' })).toMatch(/^10\.96\./);
   }
-  await cluster.ready(namespace, 'app=served', REPLICAS);
+  await cluster.ready(namespace, 'app=served', replicas);
   for (const host of [dead, gone])
     await eventually('it answers from outside', async () => (await outside.http(url(host), 1_000)).startsWith('200 '));
 });
 
-it('containers keep running while the Docker engine is dead, and new ones start when it is back', async () => {
+test('containers keep running while the Docker engine is dead, and new ones start when it is back', async () => {
   const [host] = cluster.workers as [Host];
   const outside = await cluster.agent(cluster.hosts.outside);
-  const before = identities(await cluster.ready(namespace, 'app=served', REPLICAS));
+  const before = identities(await cluster.ready(namespace, 'app=served', replicas));
   await using load = new HttpLoad(outside, url(host)).start();
   await host.engine.kill();
   const killedMs = performance.now();
@@ -188,14 +188,14 @@ it('containers keep running while the Docker engine is dead, and new ones start 
   expect(identities(await list())).toEqual(before);
 });
 
-it('when a host with the address of a load balancer dies, another one answers within ten seconds', async () => {
+test('when a host with the address of a load balancer dies, another one answers within ten seconds', async () => {
   const outside = await cluster.agent(cluster.hosts.outside);
   const address = cluster.hosts.outside.address.replace(/\d+$/, '210');
   const pool = { metadata: { name: 'load-balancer', namespace: 'kube-system' }, data: { addresses: address } };
   await cluster.client.resource(configMaps).create(pool);
   await space.service('balanced', {
     type: 'LoadBalancer',
-    selector: SERVED,
+    selector: served,
     ports: [{ port: 8080, protocol: 'TCP' }],
   });
   const answers = async (): Promise<boolean> =>
@@ -222,7 +222,7 @@ async function spreadPods(): Promise<void> {
   const old = new Set((await list()).map(({ metadata }) => metadata.uid));
   await cluster.client.resource(pods).deleteCollection({ namespace, labelSelector: 'app=served' });
   await eventually('the old pods are gone', async () => !(await list()).some(({ metadata }) => old.has(metadata.uid)));
-  const found = await cluster.ready(namespace, 'app=served', REPLICAS);
+  const found = await cluster.ready(namespace, 'app=served', replicas);
   expect(new Set(found.map(({ spec }) => spec.nodeName)).size).toBe(cluster.workers.length);
 }
 

@@ -1,7 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { configMaps, nodes, pods } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, wherry } from '../e2e/run.ts';
 import { type Cluster, sharedCluster } from './cluster.ts';
 import { identities, serve } from './served.ts';
@@ -22,7 +22,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-it('after all members are restored from one backup, later changes are gone and pods keep running', async () => {
+test('after all members are restored from one backup, later changes are gone and pods keep running', async () => {
   const { first, client, controlPlanes, hosts, workers } = cluster;
   const list = async () => identities((await client.resource(pods).list({ namespace })).items);
   const before = await list();

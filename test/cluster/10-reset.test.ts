@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, sharedCluster, untouched } from './cluster.ts';
 import { tracesOf } from './traces.ts';
 
@@ -13,7 +13,7 @@ afterAll(async () => {
   await cluster?.[Symbol.asyncDispose]();
 });
 
-it('reset removes everything from all hosts: workers first, then the control planes in the order in which they joined', async () => {
+test('reset removes everything from all hosts: workers first, then the control planes in the order in which they joined', async () => {
   const { hosts, workers, controlPlanes } = cluster;
   await Promise.all(workers.map((host) => host.wherryOk(['reset', '--force'])));
   for (const host of controlPlanes) await host.wherryOk(['reset', '--force']);

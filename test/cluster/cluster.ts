@@ -10,7 +10,7 @@ import type { Engine } from './engine.ts';
 import type { Host } from './host.ts';
 import { Hosts } from './hosts.ts';
 import { joinLines } from './join-lines.ts';
-import { Agent, type Peer, PEER, PEER_IMAGE } from './peers.ts';
+import { Agent, type Peer, peer, peerImage } from './peers.ts';
 import { type Traces, tracesOf } from './traces.ts';
 
 /** Hosts that form a cluster, with a client of the API and an agent on each host. */
@@ -110,12 +110,12 @@ export function isReady({ metadata, status }: Pod): boolean {
 
 /** Creates the image of the agent on hosts, from programs of this machine. */
 export async function loadPeerImage(hosts: readonly { engine: Pick<Engine, 'docker'> }[]): Promise<void> {
-  const content = createHash('sha256').update(readFileSync(PEER)).update(process.version).digest('hex').slice(0, 16);
+  const content = createHash('sha256').update(readFileSync(peer)).update(process.version).digest('hex').slice(0, 16);
   for (const { engine } of hosts)
     await ensureNodeImage(engine.docker, {
-      name: PEER_IMAGE,
+      name: peerImage,
       content,
-      script: { source: PEER, target: '/srv/peer.ts' },
+      script: { source: peer, target: '/srv/peer.ts' },
       programs: ['sh', 'sleep', 'cat'],
       changes: [],
     });
@@ -137,23 +137,23 @@ export async function makeCluster(
   return new Cluster(hosts, controlPlanes);
 }
 
-const CONTROL_PLANES = 3;
-const HOSTS = 5;
+const controlPlaneCount = 3;
+const hostCount = 5;
 
 /** Returns the cluster that the files of this suite share: three control planes and two workers with VXLAN. */
 export async function sharedCluster(): Promise<Cluster> {
-  const hosts = new Hosts(inject('sharedRun'), HOSTS);
+  const hosts = new Hosts(inject('sharedRun'), hostCount);
   const [begun, made] = ['begun', 'made'].map((name) => join(hosts.folder, name)) as [string, string];
   if (existsSync(made)) {
     await loadPeerImage(hosts.all);
-    return new Cluster(hosts, CONTROL_PLANES);
+    return new Cluster(hosts, controlPlaneCount);
   }
   if (existsSync(begun))
     throw new Error('the cluster could not be created or was removed: see the first test file that failed');
   writeFileSync(begun, '');
   await hosts.start();
   writeFileSync(untouchedFile(hosts), JSON.stringify(await Promise.all(hosts.all.map(tracesOf))));
-  const cluster = await makeCluster(hosts, CONTROL_PLANES);
+  const cluster = await makeCluster(hosts, controlPlaneCount);
   writeFileSync(made, '');
   return cluster;
 }

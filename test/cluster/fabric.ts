@@ -1,9 +1,9 @@
 import { ok } from '../e2e/run.ts';
 
-const GATEWAY = 253;
-const TESTS = 254;
+const gateway = 253;
+const tests = 254;
 /** New network namespaces inherit these settings from this machine. They are reset to the defaults of a new machine. */
-const UNTOUCHED = ['net.ipv4.ip_forward=0', 'net.ipv4.conf.all.route_localnet=0'];
+const untouched = ['net.ipv4.ip_forward=0', 'net.ipv4.conf.all.route_localnet=0'];
 
 /**
  * Machines on one network: network namespaces that are connected by a bridge in another namespace. A machine has the
@@ -36,14 +36,14 @@ export class Fabric {
     const bridge = this.#bridge;
     await ip(`netns add ${bridge}`);
     await ip(`-n ${bridge} link add br0 type bridge`);
-    await ip(`-n ${bridge} addr add ${this.address(GATEWAY)}/24 dev br0`);
+    await ip(`-n ${bridge} addr add ${this.address(gateway)}/24 dev br0`);
     await ip(`-n ${bridge} link set br0 up`);
     await ip(`-n ${bridge} route add unreachable default`);
     // Needed for the rules that block one direction.
     await this.#inBridge('sysctl', '-qw', 'net.ipv4.ip_forward=1', 'net.bridge.bridge-nf-call-iptables=1');
     await ip(`link add ${this.#tag} type veth peer name tests netns ${bridge}`);
     await ip(`-n ${bridge} link set tests master br0 up`);
-    await ip(`addr add ${this.address(TESTS)}/24 dev ${this.#tag}`);
+    await ip(`addr add ${this.address(tests)}/24 dev ${this.#tag}`);
     await ip(`link set ${this.#tag} up`);
   }
 
@@ -59,8 +59,8 @@ export class Fabric {
     await ip(`-n ${name} link set eth0 address ${mac}`);
     await ip(`-n ${name} addr add ${this.address(number)}/24 dev eth0`);
     await ip(`-n ${name} link set eth0 up`);
-    await ip(`-n ${name} route add default via ${this.address(GATEWAY)}`);
-    await ok('nsenter', [`--net=/run/netns/${name}`, 'sysctl', '-qw', ...UNTOUCHED]);
+    await ip(`-n ${name} route add default via ${this.address(gateway)}`);
+    await ok('nsenter', [`--net=/run/netns/${name}`, 'sysctl', '-qw', ...untouched]);
     this.#numbers.add(number);
   }
 

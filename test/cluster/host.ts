@@ -9,7 +9,7 @@ import { SmallMemory } from './small-memory.ts';
 
 type RunOptions = Parameters<typeof run>[2];
 /** The commands of `wherry` that change the host. Others only send requests to an apiserver. */
-const ON_A_HOST = [
+const onAHost = [
   'init',
   'join',
   'reset',
@@ -106,7 +106,7 @@ export class Host {
 
   /** Runs `wherry`, and returns the result with any exit code. Commands that change the host get its home folder. */
   wherry(args: readonly string[], options: RunOptions = {}): Promise<Result> {
-    const home = ON_A_HOST.includes(args[0] ?? '') ? [`--home=${this.home}`] : [];
+    const home = onAHost.includes(args[0] ?? '') ? [`--home=${this.home}`] : [];
     return this.run([this.installation.wherry, ...args, ...home], { timeoutMs: 280_000, ...options });
   }
 

@@ -15,12 +15,12 @@ import { Fabric } from './fabric.ts';
 import { Host } from './host.ts';
 import { killProcesses, removeCgroups, unmountBelow } from './leftovers.ts';
 
-const FOLDER = '/tmp/wherry-cluster-';
-const MAX_RUNS = 250;
-const MAX_HOSTS = 100;
-const OUTSIDE = 200;
+const folderPrefix = '/tmp/wherry-cluster-';
+const maxRuns = 250;
+const maxHosts = 100;
+const outside = 200;
 /** A folder without an owner file is abandoned if it is older than this. */
-const CLAIM_MS = 10_000;
+const claimMs = 10_000;
 
 /** Simulated hosts on one network, and a machine that is not part of the cluster. */
 export class Hosts implements AsyncDisposable {
@@ -32,12 +32,12 @@ export class Hosts implements AsyncDisposable {
 
   /** @param memoryBytes memory of the hosts that have less than this machine, by name */
   constructor(run: number, count: number, memoryBytes: Readonly<Record<string, number>> = {}) {
-    this.#folder = `${FOLDER}${run}`;
+    this.#folder = `${folderPrefix}${run}`;
     this.fabric = new Fabric(run);
     const host = (number: number, name: string): Host =>
       new Host(this.fabric, number, name, join(this.#folder, String(number)), memoryBytes[name]);
     this.all = Array.from({ length: count }, (_, index) => host(index + 1, `host${index + 1}`));
-    this.outside = host(OUTSIDE, 'outside');
+    this.outside = host(outside, 'outside');
   }
 
   /** Folder for other files of the tests. */
@@ -48,7 +48,7 @@ export class Hosts implements AsyncDisposable {
   async start(): Promise<void> {
     await this.fabric.create();
     mkdirSync(this.outside.folder, { recursive: true });
-    await this.fabric.add(OUTSIDE);
+    await this.fabric.add(outside);
     await Promise.all(this.all.map((host) => host.start()));
   }
 
@@ -62,7 +62,7 @@ export class Hosts implements AsyncDisposable {
  */
 export async function startHosts(count: number, memoryBytes: Readonly<Record<string, number>> = {}): Promise<Hosts> {
   if (process.getuid?.() !== 0) throw new Error('creating network namespaces as hosts requires root');
-  if (count < 1 || count > MAX_HOSTS) throw new Error(`${count} hosts?`);
+  if (count < 1 || count > maxHosts) throw new Error(`${count} hosts?`);
   const hosts = new Hosts(await claimRun(), count, memoryBytes);
   try {
     await hosts.start();
@@ -76,9 +76,9 @@ export async function startHosts(count: number, memoryBytes: Readonly<Record<str
 /** Reserves a number for the hosts of this process, by creating their folder. */
 export async function claimRun(): Promise<number> {
   await sweepAbandoned();
-  for (let run = 1; run <= MAX_RUNS; run++) {
+  for (let run = 1; run <= maxRuns; run++) {
     try {
-      mkdirSync(`${FOLDER}${run}`);
+      mkdirSync(`${folderPrefix}${run}`);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
       throw error;
@@ -86,26 +86,26 @@ export async function claimRun(): Promise<number> {
     own(run);
     return run;
   }
-  throw new Error(`there are already ${MAX_RUNS} runs: remove ${FOLDER}*`);
+  throw new Error(`there are already ${maxRuns} runs: remove ${folderPrefix}*`);
 }
 
 /** Makes this process the owner of the hosts. With $WHERRY_KEEP they are not removed when it has ended. */
 export function own(run: number): void {
-  writeFileSync(join(`${FOLDER}${run}`, 'owner'), `${process.pid} ${startTimeOf(process.pid)} ${pidNamespace()}`);
-  const kept = join(`${FOLDER}${run}`, 'kept');
+  writeFileSync(join(`${folderPrefix}${run}`, 'owner'), `${process.pid} ${startTimeOf(process.pid)} ${pidNamespace()}`);
+  const kept = join(`${folderPrefix}${run}`, 'kept');
   if (process.env['WHERRY_KEEP'] === undefined) rmSync(kept, { force: true });
   else writeFileSync(kept, '');
 }
 
 async function sweepAbandoned(): Promise<void> {
   const runs = readdirSync('/tmp').flatMap((name) => /^wherry-cluster-(\d+)$/.exec(name)?.[1] ?? []);
-  for (const run of runs) if (isAbandoned(`${FOLDER}${run}`)) await sweep(Number(run));
+  for (const run of runs) if (isAbandoned(`${folderPrefix}${run}`)) await sweep(Number(run));
 }
 
 function isAbandoned(folder: string): boolean {
   const file = join(folder, 'owner');
   if (existsSync(join(folder, 'kept'))) return false;
-  if (!existsSync(file)) return Date.now() - statSync(folder).mtimeMs > CLAIM_MS;
+  if (!existsSync(file)) return Date.now() - statSync(folder).mtimeMs > claimMs;
   const [pid, start, namespace] = readFileSync(file, 'utf8').split(' ');
   // The processes of another PID namespace cannot be seen from here.
   if (namespace !== pidNamespace()) return false;
@@ -134,8 +134,8 @@ export async function sweep(run: number): Promise<void> {
     await killProcesses(name, name);
     await removeCgroups(name);
   }
-  await unmountBelow(`${FOLDER}${run}`);
+  await unmountBelow(`${folderPrefix}${run}`);
   for (const name of names) await ok('ip', ['netns', 'del', name]);
   await fabric.destroy();
-  rmSync(`${FOLDER}${run}`, { recursive: true, force: true });
+  rmSync(`${folderPrefix}${run}`, { recursive: true, force: true });
 }

@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync, readlinkSync, rmdirSync, statSyn
 import { join } from 'node:path';
 import { eventually, ok } from '../e2e/run.ts';
 
-const CGROUPS = '/sys/fs/cgroup';
+const cgroups = '/sys/fs/cgroup';
 
 /** Returns the processes in a network namespace and their descendants, such as those in containers. */
 export function processesOf(netns: string): number[] {
@@ -79,7 +79,7 @@ function processesIn(cgroup: string): number[] {
 
 /** Returns the folders of a cgroup, the deepest first. */
 function cgroupFolders(cgroup: string): string[] {
-  const roots = [CGROUPS, ...readdirSync(CGROUPS).map((controller) => join(CGROUPS, controller))];
+  const roots = [cgroups, ...readdirSync(cgroups).map((controller) => join(cgroups, controller))];
   const tops = new Set(roots.map((root) => join(root, cgroup)).filter((folder) => existsSync(folder)));
   const within = (folder: string): string[] => {
     const entries = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isDirectory());

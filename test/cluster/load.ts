@@ -4,9 +4,9 @@ import { configMaps } from '@wherry/api';
 import { ConnectionError, RestClient, type ClientConfig } from '@wherry/client';
 import type { Peer } from './peers.ts';
 
-const PAUSE_MS = 25;
+const pauseMs = 25;
 /** Time limit for one write with its retries. A working cluster has accepted it by then. */
-const GIVE_UP_MS = 60_000;
+const giveUpMs = 60_000;
 const namespace = 'default';
 
 /** Sends requests until it is stopped. */
@@ -49,7 +49,7 @@ abstract class Load implements AsyncDisposable {
         () => this.answeredMs.push(performance.now()),
         (error: unknown) => this.failures.push(describe(error)),
       );
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
   }
 }
@@ -83,7 +83,7 @@ export class WriteLoad extends Load {
   protected async once(turn: number): Promise<void> {
     const name = `${this.#name}-${turn % 20}`;
     const value = String(turn);
-    const deadline = performance.now() + GIVE_UP_MS;
+    const deadline = performance.now() + giveUpMs;
     for (;;) {
       try {
         await this.#write(name, value);
@@ -92,7 +92,7 @@ export class WriteLoad extends Load {
       } catch (error) {
         if (!isPassing(error) || performance.now() > deadline) throw error;
         this.retries++;
-        await sleep(PAUSE_MS);
+        await sleep(pauseMs);
       }
     }
   }

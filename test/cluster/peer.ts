@@ -23,8 +23,8 @@ export type Order =
 export type Protocol = 'tcp' | 'udp';
 export type Outcome = { reply: string } | { error: string };
 
-const MAX_BODY = 1 << 22;
-const FIRST_TRIES = 15;
+const maxBody = 1 << 22;
+const firstTries = 15;
 const self = process.env['NAME'] ?? hostname();
 let ready = true;
 
@@ -70,12 +70,12 @@ function askTcp({ host, port, timeoutMs }: Ask): Promise<string> {
 
 async function askFirst(host: string, port: number): Promise<void> {
   let answered = 0;
-  for (let turn = 0; turn < FIRST_TRIES; turn++)
+  for (let turn = 0; turn < firstTries; turn++)
     await askTcp({ do: 'ask', protocol: 'tcp', host, port, timeoutMs: 200 }).then(
       () => answered++,
       () => undefined,
     );
-  process.stdout.write(`first: ${answered} of ${FIRST_TRIES}\n`);
+  process.stdout.write(`first: ${answered} of ${firstTries}\n`);
 }
 
 function askUdp({ host, port, timeoutMs, sourcePort }: Ask): Promise<string> {
@@ -135,7 +135,7 @@ async function read(stream: IncomingMessage): Promise<string> {
   let text = '';
   for await (const chunk of stream.setEncoding('utf8') as AsyncIterable<string>) {
     text += chunk;
-    if (text.length > MAX_BODY) throw new Error('too long');
+    if (text.length > maxBody) throw new Error('too long');
   }
   return text;
 }

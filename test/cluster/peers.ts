@@ -7,11 +7,11 @@ import type { Pod } from '@wherry/api';
 import type { Host } from './host.ts';
 import type { Order, Outcome, Protocol } from './peer.ts';
 
-export const PEER: string = fileURLToPath(new URL('./peer.ts', import.meta.url));
+export const peer: string = fileURLToPath(new URL('./peer.ts', import.meta.url));
 /** The port on which a pod accepts orders and answers HTTP requests. */
-export const CONTROL_PORT = 8080;
-const ORDERS_TIMEOUT_MS = 60_000;
-const PATIENCE_MS = 10_000;
+export const controlPort = 8080;
+const ordersTimeoutMs = 60_000;
+const patienceMs = 10_000;
 
 /** An agent on a host or in a pod, which connects to others. */
 export class Peer {
@@ -37,21 +37,21 @@ export class Peer {
   }
 
   /** Connects to a server. Returns "<name of the server> <client address that it saw>". */
-  ask(protocol: Protocol, host: string, port: number, timeoutMs = PATIENCE_MS): Promise<string> {
+  ask(protocol: Protocol, host: string, port: number, timeoutMs = patienceMs): Promise<string> {
     return this.one({ do: 'ask', protocol, host, port, timeoutMs });
   }
 
   /** Sends an HTTP request. Returns "<status> <body>". */
-  http(url: string, timeoutMs = PATIENCE_MS): Promise<string> {
+  http(url: string, timeoutMs = patienceMs): Promise<string> {
     return this.one({ do: 'http', url, timeoutMs });
   }
 
   /** Returns the agent in a pod. Orders are sent from the node of the pod, which no policy can block. */
   pod(name: string, address: string): Peer {
     return new Peer(name, async (orders) => {
-      const url = `http://${address}:${CONTROL_PORT}/do`;
+      const url = `http://${address}:${controlPort}/do`;
       const body = JSON.stringify(orders);
-      const text = await this.one({ do: 'http', url, method: 'POST', body, timeoutMs: ORDERS_TIMEOUT_MS });
+      const text = await this.one({ do: 'http', url, method: 'POST', body, timeoutMs: ordersTimeoutMs });
       if (!text.startsWith('200 ')) throw new Error(`${name}: ${text}`);
       return JSON.parse(text.slice(4)) as Outcome[];
     });
@@ -70,7 +70,7 @@ export class Agent extends Peer implements AsyncDisposable {
   static async on(host: Pick<Host, 'name' | 'home' | 'enter'>): Promise<Agent> {
     const socket = join(host.home, '..', `agent-${process.pid}.sock`);
     rmSync(socket, { force: true });
-    const [program, ...args] = [...host.enter, process.execPath, PEER, socket] as string[] as [string, ...string[]];
+    const [program, ...args] = [...host.enter, process.execPath, peer, socket] as string[] as [string, ...string[]];
     const child = spawn(program, args, {
       stdio: ['ignore', 'pipe', 'inherit'],
       env: { ...process.env, NAME: host.name },
@@ -95,7 +95,7 @@ export class Agent extends Peer implements AsyncDisposable {
 function post(socketPath: string, orders: readonly Order[]): Promise<Outcome[]> {
   return new Promise((resolve, reject) => {
     const asked = request(
-      { socketPath, path: '/do', method: 'POST', timeout: ORDERS_TIMEOUT_MS, agent: false },
+      { socketPath, path: '/do', method: 'POST', timeout: ordersTimeoutMs, agent: false },
       (answer) => {
         let text = '';
         answer.setEncoding('utf8').on('data', (chunk: string) => (text += chunk));
@@ -110,7 +110,7 @@ function post(socketPath: string, orders: readonly Order[]): Promise<Outcome[]> 
 }
 
 /** The image of the agent, as `repository:tag`. Its entry point is peer.ts. */
-export const PEER_IMAGE = 'wherry-test/peer:1';
+export const peerImage = 'wherry-test/peer:1';
 
 export interface PeerPod {
   name: string;
@@ -138,14 +138,14 @@ export function peerSpec(serve: readonly string[] = []): Pod['spec'] {
     containers: [
       {
         name: 'peer',
-        image: PEER_IMAGE,
+        image: peerImage,
         imagePullPolicy: 'Never',
-        args: [String(CONTROL_PORT), ...serve],
+        args: [String(controlPort), ...serve],
         ports: serve.filter(isPort).map((port) => {
           const [protocol, number] = port.split(':') as [string, string];
           return { name: port.replace(':', '-'), containerPort: Number(number), protocol: protocol.toUpperCase() };
         }),
-        readinessProbe: { httpGet: { path: '/ready', port: CONTROL_PORT }, periodSeconds: 1 },
+        readinessProbe: { httpGet: { path: '/ready', port: controlPort }, periodSeconds: 1 },
       },
     ],
   } as Pod['spec'];

@@ -3,7 +3,7 @@ import { eventually } from '../e2e/run.ts';
 import { peerSpec } from './peers.ts';
 import type { Space } from './space.ts';
 
-export const SERVED = { app: 'served' };
+export const served = { app: 'served' };
 
 /**
  * Creates pods on all workers behind a NodePort that works on every worker. They leave a lost node after a few seconds.
@@ -22,22 +22,22 @@ export async function serve(space: Space, replicas: number): Promise<number> {
     maxSkew: 1,
     topologyKey: 'kubernetes.io/hostname',
     whenUnsatisfiable: 'ScheduleAnyway',
-    labelSelector: { matchLabels: SERVED },
+    labelSelector: { matchLabels: served },
   };
   await client.resource(deployments).create({
     metadata: { name: 'served', namespace },
     spec: {
       replicas,
-      selector: { matchLabels: SERVED },
+      selector: { matchLabels: served },
       template: {
-        metadata: { name: '', labels: SERVED },
+        metadata: { name: '', labels: served },
         spec: { ...peerSpec(['tcp:80']), tolerations: elsewhere, topologySpreadConstraints: [spread] } as Pod['spec'],
       },
     },
   });
   const { spec } = await space.service('served', {
     type: 'NodePort',
-    selector: SERVED,
+    selector: served,
     ports: [{ port: 8080, protocol: 'TCP' }],
   });
   await space.cluster.ready(namespace, 'app=served', replicas);

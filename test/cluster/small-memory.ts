@@ -7,7 +7,7 @@ import { eventually } from '../e2e/run.ts';
 export const canLimitMemory: boolean = existsSync('/sys/fs/cgroup/memory/memory.limit_in_bytes');
 
 /** Arguments: name of the cgroup, limit in bytes, file for the process id. */
-const CREATE = `set -e
+const create = `set -e
 group=/sys/fs/cgroup/memory/$1
 mkdir "$group"
 echo 1 > "$group/memory.use_hierarchy"
@@ -19,7 +19,7 @@ echo $$ > "$1"
 exec sleep infinity' sh "$3"`;
 
 /** Arguments: name of the cgroup, file with the process id, command. */
-const ENTER = `echo 0 > "/sys/fs/cgroup/memory/$1/cgroup.procs"
+const enterScript = `echo 0 > "/sys/fs/cgroup/memory/$1/cgroup.procs"
 pid=$(cat "$2")
 shift 2
 exec nsenter --target="$pid" --mount --cgroup "$@"`;
@@ -42,13 +42,13 @@ export class SmallMemory {
 
   /** Prefix for commands on the host. */
   get enter(): string[] {
-    return ['sh', '-ec', ENTER, 'sh', this.#name, this.#pidFile];
+    return ['sh', '-ec', enterScript, 'sh', this.#name, this.#pidFile];
   }
 
   /** @param enter prefix for commands in the network of the host */
   async start(enter: readonly string[]): Promise<void> {
     rmSync(this.#pidFile, { force: true });
-    const command = [...enter, 'sh', '-c', CREATE, 'sh', this.#name, String(this.#bytes), this.#pidFile];
+    const command = [...enter, 'sh', '-c', create, 'sh', this.#name, String(this.#bytes), this.#pidFile];
     const [program, ...args] = command as [string, ...string[]];
     spawn(program, args, { detached: true, stdio: ['ignore', 'ignore', 'inherit'], cwd: '/' }).unref();
     await eventually(`the host has ${this.#bytes} bytes of memory`, async () => existsSync(this.#pidFile));

@@ -4,19 +4,19 @@ import { join } from 'node:path';
 import Docker from 'dockerode';
 import { readFileIfExists } from '../../apps/wherry/src/host/proc.ts';
 import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from '../cluster/leftovers.ts';
-import { eventually, kubectl, ok, ROOT } from '../e2e/run.ts';
+import { eventually, kubectl, ok, checkoutRoot } from '../e2e/run.ts';
 
-const PREFIX = 'wherry-compose-';
+const prefix = 'wherry-compose-';
 /** Needs a file system on disk, because the engines of the nodes use overlay mounts. */
-const FOLDER = '/var/tmp';
-const SYS_RESOURCE = 24n;
-const BUILD_TIMEOUT_MS = 300_000;
+const parentFolder = '/var/tmp';
+const sysResource = 24n;
+const buildTimeoutMs = 300_000;
 
 /** A machine with Docker and Compose: a network namespace with its own Docker engine. */
 export class ComposeHost implements AsyncDisposable {
   /** The name of the network namespace, and of the cgroup of all containers. */
-  readonly name = `${PREFIX}${process.pid}`;
-  readonly folder = join(FOLDER, this.name);
+  readonly name = `${prefix}${process.pid}`;
+  readonly folder = join(parentFolder, this.name);
   readonly #engine = new Docker({ socketPath: join(this.folder, 'docker.sock') });
 
   /** Starts the machine and creates the images of docker-compose.yml from programs of this machine. */
@@ -25,8 +25,8 @@ export class ComposeHost implements AsyncDisposable {
     const host = new ComposeHost();
     try {
       await host.#start();
-      await ok(join(ROOT, 'scripts/bundle'), [join(ROOT, '.bundle')]);
-      await host.run(join(ROOT, 'deploy/docker/build-bases'), []);
+      await ok(join(checkoutRoot, 'scripts/bundle'), [join(checkoutRoot, '.bundle')]);
+      await host.run(join(checkoutRoot, 'deploy/docker/build-bases'), []);
       await host.compose('build', '--quiet');
     } catch (error) {
       await host[Symbol.asyncDispose]();
@@ -48,7 +48,7 @@ export class ComposeHost implements AsyncDisposable {
   /** Runs Debian's docker-compose, or the program in WHERRY_COMPOSE (`docker compose`, or a path). */
   compose(...args: string[]): Promise<string> {
     const [program, ...words] = (process.env['WHERRY_COMPOSE'] ?? 'docker-compose').split(' ') as [string, ...string[]];
-    return this.run(program, [...words, ...args], BUILD_TIMEOUT_MS);
+    return this.run(program, [...words, ...args], buildTimeoutMs);
   }
 
   /** Runs a stock kubectl with the kubeconfig from the demo. */
@@ -117,7 +117,7 @@ export class ComposeHost implements AsyncDisposable {
 
   #environment(): NodeJS.ProcessEnv {
     const capabilities = BigInt(`0x${/CapEff:\s*(\S+)/.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'}`);
-    const lacks = ((capabilities >> SYS_RESOURCE) & 1n) === 0n;
+    const lacks = ((capabilities >> sysResource) & 1n) === 0n;
     return {
       DOCKER_HOST: `unix://${this.folder}/docker.sock`,
       COMPOSE_PROJECT_NAME: 'demo',
@@ -154,11 +154,11 @@ export class ComposeHost implements AsyncDisposable {
 
 /** Removes what earlier runs that were killed have left behind. */
 async function sweep(): Promise<void> {
-  const found = [...readdirSync(FOLDER), ...(existsSync('/run/netns') ? readdirSync('/run/netns') : [])];
+  const found = [...readdirSync(parentFolder), ...(existsSync('/run/netns') ? readdirSync('/run/netns') : [])];
   for (const name of new Set(found)) {
     const [, pid] = /^wherry-compose-(\d+)$/.exec(name) ?? [];
     if (pid === undefined) continue;
-    const owner = join(FOLDER, name, 'owner');
+    const owner = join(parentFolder, name, 'owner');
     // Process ids are reused, so the start time of the owner must match too.
     if (!existsSync(owner) || readFileSync(owner, 'utf8') !== beginOf(Number(pid))) await take(name);
   }
@@ -176,7 +176,7 @@ async function take(name: string): Promise<void> {
     await removeCgroups(name);
     await ok('ip', ['netns', 'del', name]);
   }
-  const folder = join(FOLDER, name);
+  const folder = join(parentFolder, name);
   await unmountBelow(folder);
   rmSync(folder, { recursive: true, force: true });
 }

@@ -1,11 +1,11 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../e2e/run.ts';
 import { ComposeHost } from './compose-host.ts';
 
-const DEMO_PORT = 30080;
-const NODES = ['node-1', 'node-2', 'node-3'];
+const demoPort = 30080;
+const nodeNames = ['node-1', 'node-2', 'node-3'];
 /** Thirteen processes, three Docker engines, and two images in each, all start at the same time. */
-const UP_TIMEOUT_MS = 600_000;
+const upTimeoutMs = 600_000;
 
 let host: ComposeHost;
 
@@ -29,21 +29,21 @@ async function answering(ask: () => Promise<string>, wanted: number): Promise<st
 }
 
 describe('docker-compose.yml', () => {
-  it(
+  test(
     'becomes healthy',
     async () => {
       const started = performance.now();
       await host.compose('up', '--detach', '--no-build');
-      await host.healthy(UP_TIMEOUT_MS);
+      await host.healthy(upTimeoutMs);
       console.log(`compose up to healthy: ${((performance.now() - started) / 1000).toFixed(1)} s`);
       expect((await host.states()).get('credentials')).toBe('exited');
     },
-    UP_TIMEOUT_MS,
+    upTimeoutMs,
   );
 
-  it('has three nodes and three apiservers, which a stock kubectl on the host can use', async () => {
+  test('has three nodes and three apiservers, which a stock kubectl on the host can use', async () => {
     const nodes = await host.kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].metadata.name}');
-    expect(nodes.split(' ')).toEqual(NODES);
+    expect(nodes.split(' ')).toEqual(nodeNames);
     await host.kubectl('wait', '--for=condition=Ready', 'node', '--all', '--timeout=30s');
     const endpoints = ['get', 'endpointslices', 'kubernetes', '-o', 'jsonpath={.endpoints[*].addresses[0]}'];
     await eventually('the Service kubernetes has three endpoints', async () => {
@@ -51,18 +51,18 @@ describe('docker-compose.yml', () => {
     });
   });
 
-  it('publishes the port of the demo, behind which all pods answer', async () => {
-    expect(await answering(() => host.get(DEMO_PORT), 3)).toHaveLength(3);
+  test('publishes the port of the demo, behind which all pods answer', async () => {
+    expect(await answering(() => host.get(demoPort), 3)).toHaveLength(3);
   });
 
-  it('lets pods on each node resolve the DNS names of the demo and of Docker', async () => {
+  test('lets pods on each node resolve the DNS names of the demo and of Docker', async () => {
     const demo = (await host.kubectl('get', 'pods', '-l', 'app=demo', '-o', 'name')).replaceAll('pod/', '');
-    for (const node of NODES) {
+    for (const node of nodeNames) {
       const pinned = `{"spec":{"nodeSelector":{"kubernetes.io/hostname":"${node}"}}}`;
       const image = ['--image=wherry/demo:1', '--image-pull-policy=Never', `--overrides=${pinned}`];
       await host.kubectl('run', `from-${node}`, ...image);
     }
-    for (const node of NODES) {
+    for (const node of nodeNames) {
       const pod = `from-${node}`;
       await host.kubectl('wait', '--for=condition=Ready', `pod/${pod}`, '--timeout=60s');
       const inPod = (script: string): Promise<string> => host.kubectl('exec', pod, '--', 'node', '-e', script);
@@ -76,37 +76,37 @@ describe('docker-compose.yml', () => {
     }
   });
 
-  it(
+  test(
     'accepts reads and writes while an apiserver is killed, which then joins the store again',
     async () => {
       await host.compose('kill', 'apiserver-2');
-      expect(await host.get(DEMO_PORT)).toContain('Hello from Wherry');
+      expect(await host.get(demoPort)).toContain('Hello from Wherry');
       for (const word of ['one', 'two', 'three']) {
         await eventually(`${word} is written`, () =>
           host.kubectl('create', 'configmap', word, `--from-literal=word=${word}`),
         );
       }
       expect(await host.kubectl('get', 'configmap', 'two', '-o', 'jsonpath={.data.word}')).toBe('two');
-      expect(await answering(() => host.get(DEMO_PORT), 3)).toHaveLength(3);
+      expect(await answering(() => host.get(demoPort), 3)).toHaveLength(3);
       await host.compose('up', '--detach', '--no-build');
-      await host.healthy(UP_TIMEOUT_MS);
+      await host.healthy(upTimeoutMs);
     },
-    UP_TIMEOUT_MS,
+    upTimeoutMs,
   );
 
-  it(
+  test(
     'restarts the pods of a node after its container was created again',
     async () => {
       await host.compose('restart', 'node-2');
-      await host.healthy(UP_TIMEOUT_MS);
+      await host.healthy(upTimeoutMs);
       await host.kubectl('wait', '--for=condition=Ready', 'node', '--all', '--timeout=60s');
       await host.kubectl('wait', '--for=condition=Ready', 'pod', '-l', 'app=demo', '--timeout=60s');
-      expect(await answering(() => host.get(DEMO_PORT), 3)).toHaveLength(3);
+      expect(await answering(() => host.get(demoPort), 3)).toHaveLength(3);
     },
-    UP_TIMEOUT_MS,
+    upTimeoutMs,
   );
 
-  it('leaves no container, volume, network, interface or mount after `down`', async () => {
+  test('leaves no container, volume, network, interface or mount after `down`', async () => {
     await host.compose('down', '--volumes');
     expect(await host.left()).toEqual([]);
   });

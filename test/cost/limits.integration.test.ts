@@ -6,8 +6,8 @@ import { Scene, times } from './scene.ts';
 
 const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const cases = [...builtInCases, ...extensionCases];
-const MAX_WAIT_MS = 1_000;
-const MAX_ERROR_BYTES = 256 * 1024;
+const maxWaitMs = 1_000;
+const maxErrorBytes = 256 * 1024;
 
 let server: MeasuredApiserver;
 beforeAll(async () => {
@@ -25,8 +25,8 @@ test.for(cases.filter(({ isCore }) => isSoak || isCore))(
       server.send(await prepare(largest, await Scene.create(server))),
     );
     expect(result.status, result.text.slice(0, 500)).toBe(largestStatus);
-    if (result.status >= 400) expect(result.bytes).toBeLessThan(MAX_ERROR_BYTES);
-    expect(waitMs).toBeLessThan(MAX_WAIT_MS);
+    if (result.status >= 400) expect(result.bytes).toBeLessThan(maxErrorBytes);
+    expect(waitMs).toBeLessThan(maxWaitMs);
   },
 );
 
@@ -50,6 +50,6 @@ test.for(isSoak ? crowds : crowds.slice(0, 1))(
       Promise.all(times(isSoak ? 20 : 6, () => server.send(request))),
     );
     expect(new Set(result.map((answer) => answer.status))).toEqual(new Set([status]));
-    expect(waitMs).toBeLessThan(MAX_WAIT_MS);
+    expect(waitMs).toBeLessThan(maxWaitMs);
   },
 );

@@ -21,10 +21,10 @@ export interface Answer {
   readonly bytes: number;
 }
 
-const COUNTER = fileURLToPath(new URL('./work-counter.ts', import.meta.url));
-const KEPT_BYTES = 256 * 1024;
+const counter = fileURLToPath(new URL('./work-counter.ts', import.meta.url));
+const keptBytes = 256 * 1024;
 /** The unit of the times in /proc. */
-const TICK_MS = 10;
+const tickMs = 10;
 
 /** An apiserver process with a heap of 1 GB. */
 export class MeasuredApiserver implements AsyncDisposable {
@@ -40,9 +40,9 @@ export class MeasuredApiserver implements AsyncDisposable {
   /** @param countsWork enables countWork(), which makes the apiserver slower */
   static async start(countsWork: boolean): Promise<MeasuredApiserver> {
     const server = new MeasuredApiserver(await ApiserverProcess.prepare());
-    const NODE_OPTIONS = `--max-old-space-size=1024${countsWork ? ` --import=${COUNTER}` : ''}`;
+    const nodeOptions = `--max-old-space-size=1024${countsWork ? ` --import=${counter}` : ''}`;
     // On a busy machine, the last of many large requests waits for minutes.
-    await server.#process.start({ NODE_OPTIONS, WORK_FILE: server.#workFile }, ['--request-timeout=20m']);
+    await server.#process.start({ NODE_OPTIONS: nodeOptions, WORK_FILE: server.#workFile }, ['--request-timeout=20m']);
     return server;
   }
 
@@ -52,7 +52,7 @@ export class MeasuredApiserver implements AsyncDisposable {
       const request = https.request(options, (response) => {
         let [text, bytes] = ['', 0];
         response.on('data', (part: Buffer) => {
-          if (bytes < KEPT_BYTES) text += part.toString();
+          if (bytes < keptBytes) text += part.toString();
           bytes += part.length;
         });
         response.on('end', () => resolve({ status: response.statusCode!, text, bytes }));
@@ -103,7 +103,7 @@ export class MeasuredApiserver implements AsyncDisposable {
       .split(') ')[1]!
       .split(' ')
       .slice(11, 13);
-    return (Number(user) + Number(system)) * TICK_MS;
+    return (Number(user) + Number(system)) * tickMs;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -12,9 +12,9 @@ beforeAll(async () => {
 afterAll(() => server[Symbol.asyncDispose]());
 
 /** Sorting and the growth of lists and maps make ten times the input a little more than ten times the work. */
-const MAX_FACTOR = 20;
+const maxFactor = 20;
 /** The work that timers and controllers of the apiserver can do during a request, about ten milliseconds. */
-const BACKGROUND: Work = { blocks: 300_000, items: 300_000, bytes: 20_000_000 };
+const background: Work = { blocks: 300_000, items: 300_000, bytes: 20_000_000 };
 
 async function workOf({ prepare, status }: Case, size: number): Promise<Work> {
   const request = await prepare(size, await Scene.create(server));
@@ -33,6 +33,6 @@ test.for([...builtInCases, ...extensionCases])(
     const [once, tenfold] = [await workOf(testCase, small), await workOf(testCase, 10 * small)];
     expect(once.blocks).toBeGreaterThan(0);
     for (const measure of ['blocks', 'items', 'bytes'] as const)
-      expect(tenfold[measure], measure).toBeLessThan(MAX_FACTOR * once[measure] + BACKGROUND[measure]);
+      expect(tenfold[measure], measure).toBeLessThan(maxFactor * once[measure] + background[measure]);
   },
 );

@@ -2,7 +2,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { get, kubectl, ok, ROOT, up } from '../e2e/run.ts';
+import { get, kubectl, ok, checkoutRoot, up } from '../e2e/run.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from './open-page.ts';
 
 let browser: Browser;
@@ -11,7 +11,7 @@ let dashboard: DashboardProcess;
 const resources = new AsyncDisposableStack();
 
 beforeAll(async () => {
-  resources.defer(() => ok(`${ROOT}scripts/down`, ['--delete-volumes']).then(() => undefined));
+  resources.defer(() => ok(`${checkoutRoot}scripts/down`, ['--delete-volumes']).then(() => undefined));
   await up();
   dashboard = resources.use(await runDashboard(join(homedir(), '.kube/config')));
   browser = await startBrowser();

@@ -20,8 +20,8 @@ import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-
 import { freePort } from '../bench/apiserver-process.ts';
 import { PageShell } from './shell.ts';
 
-const WHERRY = fileURLToPath(new URL('../../apps/wherry/src/main.ts', import.meta.url));
-const TIMEOUT_MS = 180_000;
+const wherry = fileURLToPath(new URL('../../apps/wherry/src/main.ts', import.meta.url));
+const timeoutMs = 180_000;
 const nodeName = 'test';
 const nodeIp = '192.0.2.1';
 
@@ -84,7 +84,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
       await using client = this.client();
       await client.request({ method: 'GET', path: '/api/v1/namespaces/default/services/kubernetes' });
     };
-    await vi.waitFor(isReady, { timeout: TIMEOUT_MS, interval: 100 });
+    await vi.waitFor(isReady, { timeout: timeoutMs, interval: 100 });
     expect(child.exitCode ?? child.signalCode, this.log('apiserver')).toBe(null);
   }
 
@@ -118,7 +118,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
       enter: [],
     });
     try {
-      return await shell.run(commands, true, TIMEOUT_MS);
+      return await shell.run(commands, true, timeoutMs);
     } finally {
       shell.end();
     }
@@ -146,7 +146,7 @@ case "$*" in
   'etcd rewrite '* | 'etcd snapshot status '* | 'etcd snapshot restore '*) ;;
   'etcd '* | 'backup '*) set -- "$@" ${store} ;;
 esac
-exec '${process.execPath}' '${WHERRY}' "$@"
+exec '${process.execPath}' '${wherry}' "$@"
 `;
     mkdirSync(join(this.folder, 'bin'));
     for (const name of ['wherry', 'kubectl']) writeFileSync(join(this.folder, 'bin', name), script, { mode: 0o755 });

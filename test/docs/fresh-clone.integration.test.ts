@@ -19,16 +19,16 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
-const COPIED = ['scripts', 'deploy/docker/build-bases', 'apps/wherry/bin', 'package.json', 'package-lock.json'];
+const copied = ['scripts', 'deploy/docker/build-bases', 'apps/wherry/bin', 'package.json', 'package-lock.json'];
 /** The programs of the host that the scripts need. None of them can change the host. */
-const HOST_PROGRAMS =
+const hostPrograms =
   'bash sh env cat chmod cp cut date dirname du find git grep gzip install ln mkdir mktemp mv readlink realpath rm sed sha256sum sort tar uname xargs';
-const RECORDED = ['npm', 'node', 'npx', 'vitest'];
-const CLIENTS = ['kubectl-1.20', 'kubectl-1.32', 'kubectl-1.36', 'etcd-3.4', 'etcdctl-3.4'];
+const recorded = ['npm', 'node', 'npx', 'vitest'];
+const clients = ['kubectl-1.20', 'kubectl-1.32', 'kubectl-1.36', 'etcd-3.4', 'etcdctl-3.4'];
 
 /** These scripts need no npm packages, or are sourced by others. */
-const WITHOUT_PACKAGES = ['clients', 'conda-programs', 'programs', 'node-path', 'sandbox'];
-const scripts = readdirSync(join(root, 'scripts')).filter((name) => !WITHOUT_PACKAGES.includes(name));
+const withoutPackages = ['clients', 'conda-programs', 'programs', 'node-path', 'sandbox'];
+const scripts = readdirSync(join(root, 'scripts')).filter((name) => !withoutPackages.includes(name));
 const { scripts: npmScripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;
 };
@@ -39,14 +39,14 @@ let clone = '';
 beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'wherry-fresh-'));
   clone = join(folder, 'clone');
-  for (const path of COPIED) cpSync(join(root, path), join(clone, path), { recursive: true });
+  for (const path of copied) cpSync(join(root, path), join(clone, path), { recursive: true });
   for (const name of ['bin', 'clients', 'home']) mkdirSync(join(folder, name));
-  for (const name of HOST_PROGRAMS.split(' ')) {
+  for (const name of hostPrograms.split(' ')) {
     const path = ['/usr/bin', '/bin'].map((place) => join(place, name)).find((file) => existsSync(file));
     if (path !== undefined) symlinkSync(path, join(folder, 'bin', name));
   }
-  for (const name of RECORDED) standIn(join('bin', name), `echo "${name} $*" >> ${folder}/calls`);
-  for (const name of CLIENTS) standIn(join('clients', name), 'exit 0');
+  for (const name of recorded) standIn(join('bin', name), `echo "${name} $*" >> ${folder}/calls`);
+  for (const name of clients) standIn(join('clients', name), 'exit 0');
   standIn('bin/id', 'echo 0');
   standIn('bin/apt-get', 'exit 0');
 });

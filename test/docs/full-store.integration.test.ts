@@ -8,14 +8,14 @@ import { ControlPlaneProcesses } from './control-plane-processes.ts';
 import { parsePage } from './markdown.ts';
 import { missingLine } from './shown-output.ts';
 
-const HEAP_MIB = 512;
-const flags = [`--max-memory-mib=${HEAP_MIB}`];
+const heapMib = 512;
+const flags = [`--max-memory-mib=${heapMib}`];
 const namespace = 'releases';
 
 /** Stores Secrets of 0.5 MB, like the releases of Helm, until one is refused. Returns their number and the error. */
 async function fill(client: RestClient): Promise<{ count: number; error: unknown }> {
   const data = { release: randomBytes(375_000).toString('base64') };
-  for (let count = 0; count < 4 * HEAP_MIB; count++) {
+  for (let count = 0; count < 4 * heapMib; count++) {
     try {
       await client.resource(secrets).create({ metadata: { name: `release-${randomUUID()}`, namespace }, data });
     } catch (error) {

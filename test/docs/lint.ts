@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import type { Block } from './markdown.ts';
 
 /** Paths in the repository that commands and prose contain. */
-const REPOSITORY_PATH = /^\.?\/?((?:apps|docs|deploy|packages|scripts|test)\/[\w./-]*\w)/;
+const repositoryPath = /^\.?\/?((?:apps|docs|deploy|packages|scripts|test)\/[\w./-]*\w)/;
 /** Flags that may come before the command, with their value as a separate word. */
-const VALUE_FLAGS = new Set(['--kubeconfig', '--context', '--namespace', '-n']);
-const PROGRAMS = new Set(['wherry', 'kubectl']);
+const valueFlags = new Set(['--kubeconfig', '--context', '--namespace', '-n']);
+const programs = new Set(['wherry', 'kubectl']);
 
 /** Returns the flags of a command, such as ['rollout', 'status'], or undefined if the command does not exist. */
 export type FlagsOf = (words: readonly string[]) => Promise<{ flags: ReadonlySet<string>; words: number } | undefined>;
@@ -19,18 +19,18 @@ export async function lintBlock(block: Block, root: string, flagsOf: FlagsOf): P
   if (syntax !== undefined) problems.push(syntax);
   for (const words of commandsOf(block.text)) {
     for (const word of words) {
-      const path = REPOSITORY_PATH.exec(word.replace(/^[^=]*=/, ''))?.[1];
+      const path = repositoryPath.exec(word.replace(/^[^=]*=/, ''))?.[1];
       if (path !== undefined && !existsSync(join(root, path))) problems.push(`${path} does not exist`);
     }
     const [program = '', ...rest] = words;
-    if (PROGRAMS.has(program.split('/').at(-1) ?? '')) problems.push(...(await unknownFlags(rest, flagsOf)));
+    if (programs.has(program.split('/').at(-1) ?? '')) problems.push(...(await unknownFlags(rest, flagsOf)));
   }
   return problems;
 }
 
 async function unknownFlags(args: readonly string[], flagsOf: FlagsOf): Promise<string[]> {
   const ours = args.includes('--') ? args.slice(0, args.indexOf('--')) : args;
-  const operands = ours.filter((word, at) => !word.startsWith('-') && !VALUE_FLAGS.has(ours[at - 1] ?? ''));
+  const operands = ours.filter((word, at) => !word.startsWith('-') && !valueFlags.has(ours[at - 1] ?? ''));
   const command = await flagsOf(operands);
   if (command === undefined) return [`there is no command: ${operands.slice(0, 2).join(' ')}`];
   const given = ours.filter((word) => /^--?[a-zA-Z]/.test(word)).map((word) => word.replace(/=.*/, ''));

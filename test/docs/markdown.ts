@@ -31,11 +31,11 @@ export interface Page {
   readonly prose: readonly { readonly line: number; readonly text: string }[];
 }
 
-const NOT_RUN = /^<!-- not run: (.+) -->$/;
-const ON_HOST = /^<!-- on (host\d) -->$/;
-const EXITS = /^<!-- exits with (\d+) -->$/;
-const OTHER_TERMINAL = '<!-- in another terminal -->';
-const SHOWN_THERE = '<!-- the other terminal shows -->';
+const notRun = /^<!-- not run: (.+) -->$/;
+const onHost = /^<!-- on (host\d) -->$/;
+const exits = /^<!-- exits with (\d+) -->$/;
+const otherTerminal = '<!-- in another terminal -->';
+const shownThere = '<!-- the other terminal shows -->';
 
 /** Reads the parts of a page that the tests need. Fences within lists may be indented. */
 export function parsePage(source: string): Page {
@@ -65,7 +65,7 @@ export function parsePage(source: string): Page {
       .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line))
       .join('\n');
     const before = blocks.at(-1);
-    if (language === 'text' && comment === SHOWN_THERE && before !== undefined)
+    if (language === 'text' && comment === shownThere && before !== undefined)
       blocks[blocks.length - 1] = { ...before, shownElsewhere: [...(before.shownElsewhere ?? []), content] };
     else if (language === 'text' && last === 'block' && before?.language === 'sh')
       blocks[blocks.length - 1] = { ...before, output: content };
@@ -78,13 +78,13 @@ export function parsePage(source: string): Page {
 }
 
 function markOf(comment: string): Mark {
-  const reason = NOT_RUN.exec(comment)?.[1];
+  const reason = notRun.exec(comment)?.[1];
   if (reason !== undefined) return { kind: 'not-run', reason };
-  const host = ON_HOST.exec(comment)?.[1];
+  const host = onHost.exec(comment)?.[1];
   if (host !== undefined) return { kind: 'on', host };
-  const code = EXITS.exec(comment)?.[1];
+  const code = exits.exec(comment)?.[1];
   if (code !== undefined) return { kind: 'exits', code: Number(code) };
-  return { kind: comment === OTHER_TERMINAL ? 'other-terminal' : 'run' };
+  return { kind: comment === otherTerminal ? 'other-terminal' : 'run' };
 }
 
 /** Returns the anchors that GitHub creates for headings. */

@@ -2,9 +2,9 @@ import { expect, test } from 'vitest';
 import { commandReference, daemonReference } from './reference.ts';
 
 /** Loads the modules of all commands. */
-const TIMEOUT_MS = 300_000;
+const timeoutMs = 300_000;
 
-test('docs/commands.md has all commands and their flags', { timeout: TIMEOUT_MS }, async () => {
+test('docs/commands.md has all commands and their flags', { timeout: timeoutMs }, async () => {
   await expect(await commandReference()).toMatchFileSnapshot('../../docs/commands.md');
 });
 

@@ -6,12 +6,12 @@ import { metricsFlags } from '../../apps/metrics-server/src/flags.ts';
 import { wherryCommands } from '../../apps/wherry/src/command-list.ts';
 import { daemons } from './released/daemons.ts';
 
-const GENERATED =
+const generated =
   'This page is generated from the code. `npx vitest run --project integration reference -u` updates it.';
 
 /** Returns the text of docs/commands.md. */
 export async function commandReference(): Promise<string> {
-  const parts = ['# Commands of wherry', `\`wherry COMMAND --help\` also has examples. ${GENERATED}`];
+  const parts = ['# Commands of wherry', `\`wherry COMMAND --help\` also has examples. ${generated}`];
   parts.push('## Flags of all commands', commandFlagTable(globalFlags));
   for (const [group, entries] of Map.groupBy(wherryCommands, (entry) => entry.group)) {
     parts.push(`## ${group}`);
@@ -29,7 +29,7 @@ export function daemonReference(): string {
     'metrics-server': metricsFlags,
     dashboard: dashboardFlags,
   };
-  const introduction = `The defaults are those of the programs. \`wherry\` passes other values for some flags, and [settings.md](settings.md) shows how to change them. ${GENERATED}`;
+  const introduction = `The defaults are those of the programs. \`wherry\` passes other values for some flags, and [settings.md](settings.md) shows how to change them. ${generated}`;
   const sections = Object.entries(tables).flatMap(([name, flags]) => [
     `## ${name}`,
     table(Object.entries(flags).map(([key, flag]) => [flagName(key, flag), flagDefaultText(flag), flag.description])),

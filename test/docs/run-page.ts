@@ -7,10 +7,10 @@ import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
 
 /** Twelve containers may start slowly on a busy machine. */
-const BLOCK_TIMEOUT_MS = 420_000;
+const blockTimeoutMs = 420_000;
 /** The output of another terminal may appear later than its cause. */
-const ELSEWHERE_TIMEOUT_MS = 30_000;
-const POLL_MS = 100;
+const elsewhereTimeoutMs = 30_000;
+const pollMs = 100;
 
 export interface PageOptions {
   /** Returns the user who types the commands, for the host that a block names or for blocks without a host. */
@@ -55,7 +55,7 @@ async function runBlock(where: string, block: Block, shell: PageShell): Promise<
   if (mark.kind === 'other-terminal') shell.start(text);
   else {
     const wanted = mark.kind === 'exits' ? mark.code : 0;
-    const { code, printed } = await shell.run(text, wanted !== 0, BLOCK_TIMEOUT_MS);
+    const { code, printed } = await shell.run(text, wanted !== 0, blockTimeoutMs);
     if (code !== wanted) fail(`ended with ${code}, not ${wanted}`, printed);
     const missing = output === undefined ? undefined : missingLine(output, printed);
     if (missing !== undefined) fail(`the output lacks a text of the page: ${missing}`, printed);
@@ -68,13 +68,13 @@ async function waitForOtherTerminal(
   shell: PageShell,
   fail: (what: string, printed: string) => never,
 ): Promise<void> {
-  const deadline = Date.now() + ELSEWHERE_TIMEOUT_MS;
+  const deadline = Date.now() + elsewhereTimeoutMs;
   for (;;) {
     const printed = shell.printedElsewhere();
     const missing = printed.map((one) => missingLine(shown, one));
     if (missing.includes(undefined)) return;
     if (Date.now() > deadline)
       fail(`the other terminals do not show the text of the page: ${missing.join(' | ')}`, printed.join('\n---\n'));
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 }

@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
-const POLL_MS = 50;
+const pollMs = 50;
 
 export interface Outcome {
   code: number;
@@ -63,7 +63,7 @@ export class PageShell {
         this.end();
         return { code: 124, printed: `${readIfPresent(out)}\n(ended after ${timeoutMs / 1000} s)` };
       }
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
   }
 

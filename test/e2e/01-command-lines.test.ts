@@ -1,12 +1,12 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, kubectl, kubectls, ok, run, start, wherry } from './run.ts';
 import { sliceOf } from '../rotation.ts';
 import { suiteUp } from './suite.ts';
 
-const DEMO_IMAGE = 'wherry/demo:1';
+const demoImage = 'wherry/demo:1';
 let folder: string;
 
 beforeAll(async () => {
@@ -27,7 +27,7 @@ spec:
     spec:
       terminationGracePeriodSeconds: 1
       containers:
-        - { name: web, image: "${DEMO_IMAGE}", imagePullPolicy: Never, env: [{ name: MESSAGE, value: ${message} }] }
+        - { name: web, image: "${demoImage}", imagePullPolicy: Never, env: [{ name: MESSAGE, value: ${message} }] }
 ---
 apiVersion: v1
 kind: Service
@@ -46,7 +46,7 @@ describe.each(clients)('$name', ({ name, path }) => {
   beforeAll(() => cli('create', 'namespace', namespace));
   afterAll(() => cli('delete', 'namespace', namespace, '--wait=true', '--timeout=90s'));
 
-  it('gets nodes, pods and services of all namespaces', async () => {
+  test('gets nodes, pods and services of all namespaces', async () => {
     const text = await cli('get', 'nodes,pods,svc', '-A');
     expect(text).toMatch(/node\/\S+\s+Ready/);
     expect(text.match(/pod\/demo-\S+\s+1\/1\s+Running/g)).toHaveLength(3);
@@ -54,7 +54,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     expect(text).toMatch(/service\/demo-nodeport\s+NodePort\s+\S+\s+<none>\s+80:30080\/TCP/);
   });
 
-  it('applies a manifest, and applying it again changes nothing', async () => {
+  test('applies a manifest, and applying it again changes nothing', async () => {
     const file = join(folder, `${namespace}.yaml`);
     await writeFile(file, manifest('one', namespace));
     expect(await cli('apply', '-f', file)).toBe('deployment.apps/web created\nservice/web created\n');
@@ -64,7 +64,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     );
   });
 
-  it('prints yaml, wide and jsonpath', async () => {
+  test('prints yaml, wide and jsonpath', async () => {
     expect(await inNamespace('get', 'deployment', 'web', '-o', 'yaml')).toContain('progressDeadlineSeconds: 600');
     expect(await inNamespace('get', 'pods', '-o', 'wide')).toMatch(/NOMINATED NODE +READINESS GATES\n/);
     expect(await inNamespace('get', 'deploy', 'web', '-o', 'jsonpath={.spec.template.spec.containers[*].name}')).toBe(
@@ -73,7 +73,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     expect(await inNamespace('get', 'pods', '-o', 'name')).toMatch(/^pod\/web-\S+\npod\/web-\S+\n$/);
   });
 
-  it('describes a pod with its events', async () => {
+  test('describes a pod with its events', async () => {
     expect(await inNamespace('describe', 'pods')).toMatch(/^Name: +web-/m);
     // Events are written in the background, a little after their cause.
     for (const reason of ['Scheduled', 'Created', 'Started']) {
@@ -83,7 +83,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     }
   });
 
-  it('applies a change, rolls it back and shows the history', async () => {
+  test('applies a change, rolls it back and shows the history', async () => {
     const file = join(folder, `${namespace}.yaml`);
     await writeFile(file, manifest('two', namespace));
     expect(await cli('apply', '-f', file)).toBe('deployment.apps/web configured\nservice/web unchanged\n');
@@ -96,7 +96,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     expect(await inNamespace('get', 'deployment', 'web', '-o', 'jsonpath={..env[0].value}')).toBe('one');
   });
 
-  it('scales, and waits for a condition', async () => {
+  test('scales, and waits for a condition', async () => {
     expect(await inNamespace('scale', 'deployment', 'web', '--replicas=3')).toBe('deployment.apps/web scaled\n');
     expect(await inNamespace('wait', '--for=condition=Available', 'deployment/web', '--timeout=60s')).toBe(
       'deployment.apps/web condition met\n',
@@ -110,14 +110,14 @@ describe.each(clients)('$name', ({ name, path }) => {
     ).toHaveLength(3);
   });
 
-  it('follows logs', async () => {
+  test('follows logs', async () => {
     const following = start(path, ['-n', namespace, 'logs', '-f', 'deployment/web']);
     await eventually('the first line of the log', async () => following.output().includes('listening on 8080'));
     following.child.kill('SIGINT');
     await following.exited;
   });
 
-  it('runs a command in a container, with its input and exit code', async () => {
+  test('runs a command in a container, with its input and exit code', async () => {
     const pod = (await inNamespace('get', 'pods', '-o', 'name')).split('\n')[0]!;
     expect(await inNamespace('exec', pod, '--', 'sh', '-c', 'echo $MESSAGE')).toBe('one\n');
     expect(await ok(path, ['-n', namespace, 'exec', '-i', pod, '--', 'cat'], { input: 'through and back\n' })).toBe(
@@ -126,14 +126,14 @@ describe.each(clients)('$name', ({ name, path }) => {
     expect((await run(path, ['-n', namespace, 'exec', pod, '--', 'sh', '-c', 'exit 7'])).code).toBe(7);
   });
 
-  it('opens a terminal in a container', async () => {
+  test('opens a terminal in a container', async () => {
     const pod = (await inNamespace('get', 'pods', '-o', 'name')).split('\n')[0]!;
     // script(1) provides the terminal on the side of the client.
     const command = `${path} -n ${namespace} exec -it ${pod} -- sh -c 'test -t 0 && echo is a terminal'`;
     expect(await ok('script', ['-qec', command, '/dev/null'])).toContain('is a terminal');
   });
 
-  it('explains fields', async () => {
+  test('explains fields', async () => {
     const text = await cli('explain', 'pod.spec.containers');
     expect(text).toMatch(/^KIND: +Pod$/m);
     // kubectl before 1.27 prints RESOURCE, and no type names.
@@ -141,7 +141,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     expect(text).toMatch(/^ +image\t<string>$/m);
   });
 
-  it('watches pods', async () => {
+  test('watches pods', async () => {
     const watching = start(path, ['-n', namespace, 'get', 'configmaps', '-w', '--no-headers']);
     await eventually('the first list', async () => watching.output().includes('kube-root-ca.crt'));
     await inNamespace('create', 'configmap', 'seen', '--from-literal=a=1');
@@ -150,7 +150,7 @@ describe.each(clients)('$name', ({ name, path }) => {
     await watching.exited;
   });
 
-  it('deletes a Deployment with all objects that it owns', async () => {
+  test('deletes a Deployment with all objects that it owns', async () => {
     expect(await inNamespace('delete', 'deployment', 'web')).toMatch(/^deployment.apps "web" deleted/);
     await eventually('no pods', async () => (await inNamespace('get', 'pods', '-o', 'name')) === '');
     const missing = await run(path, ['-n', namespace, 'get', 'deployment', 'web']);
@@ -161,7 +161,7 @@ describe.each(clients)('$name', ({ name, path }) => {
 
 /** Compares only tables that need a cluster with pods. The tests in test/wire compare the others. */
 describe('the tables of both command lines', () => {
-  it.each([
+  test.each([
     ['get', 'nodes'],
     ['get', 'nodes', '-o', 'wide'],
     ['get', 'pods', '-A'],

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually, get, kubectl, ok, start } from './run.ts';
 import { sliceOf } from '../rotation.ts';
 import { suiteUp } from './suite.ts';
@@ -41,7 +41,7 @@ async function sandboxOf(p: Pod): Promise<string> {
 }
 
 describe('self-healing', () => {
-  it('restarts a killed container in the same pod with the same address', async () => {
+  test('restarts a killed container in the same pod with the same address', async () => {
     const before = (await pods())[0]!;
     await docker.getContainer(idOf(before.status.containerStatuses[0]!)).kill();
     const after = await eventually('a restarted container', async () => {
@@ -53,7 +53,7 @@ describe('self-healing', () => {
     expect(after.status.podIP).toBe(before.status.podIP);
   });
 
-  it('replaces a deleted pod', async () => {
+  test('replaces a deleted pod', async () => {
     const victim = (await pods())[0]!;
     await ok(kubectl, ['delete', 'pod', victim.metadata.name]);
     await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);
@@ -62,7 +62,7 @@ describe('self-healing', () => {
     expect(now.map((p) => p.metadata.uid)).not.toContain(victim.metadata.uid);
   });
 
-  it('creates a new sandbox for a pod whose sandbox was killed', async () => {
+  test('creates a new sandbox for a pod whose sandbox was killed', async () => {
     const before = (await pods())[0]!;
     const sandbox = await sandboxOf(before);
     await docker.getContainer(sandbox).kill();
@@ -80,7 +80,7 @@ describe('self-healing', () => {
   });
 
   const single = sliceOf('daemons that are killed alone', daemonNames, 2);
-  it('restarts a daemon that hangs', async () => {
+  test('restarts a daemon that hangs', async () => {
     // A second watchdog with the command line of the one from `up` saves the test from waiting for two minutes.
     const watchdogPid = readFileSync('/run/wherry/watchdog.pid', 'utf8').trim();
     const [node = '', ...args] = readFileSync(`/proc/${watchdogPid}/cmdline`, 'utf8').split('\0').slice(0, -1);
@@ -97,7 +97,7 @@ describe('self-healing', () => {
   });
 
   describe.each([...single.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
-    it('restarts no pod, loses no object and continues to work', async () => {
+    test('restarts no pod, loses no object and continues to work', async () => {
       await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);
       const before = identity(await pods());
       const marker = `marker-${Date.now()}`;

@@ -1,10 +1,10 @@
 import http from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { get, kubectl, ok } from './run.ts';
 import { suiteUp } from './suite.ts';
 
-const CLIENTS = 4;
+const clientCount = 4;
 
 beforeAll(async () => {
   await suiteUp();
@@ -50,7 +50,7 @@ function load(host: string): Load {
       await sleep(5);
     }
   };
-  const clients = Array.from({ length: CLIENTS }, client);
+  const clients = Array.from({ length: clientCount }, client);
   return {
     answered,
     failures,
@@ -66,7 +66,7 @@ interface Deployment {
 }
 
 describe('a rolling update under constant load on the cluster IP', () => {
-  it('loses no request, and neither does the rollback, which restores the old template', async () => {
+  test('loses no request, and neither does the rollback, which restores the old template', async () => {
     const before = await get<Deployment>('deployment', 'demo');
     const clusterIp = await ok(kubectl, ['get', 'svc', 'demo', '-o', 'jsonpath={.spec.clusterIP}']);
     const traffic = load(clusterIp);

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from './run.ts';
 import { type Pod, Scene, conditionOf, must, rest, sh, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -55,14 +55,14 @@ describe('jobs', () => {
       return status.conditions?.some(({ type }) => ['Complete', 'Failed'].includes(type)) === true && status;
     });
 
-  it('run until all indexes have succeeded, and each pod knows its index', async () => {
+  test('run until all indexes have succeeded, and each pod knows its index', async () => {
     expect(await ended('indexed')).toMatchObject({ succeeded: 3, completedIndexes: '0-2' });
     const pods = await podsOf('batch.kubernetes.io/job-name', 'indexed');
     const said = await Promise.all(pods.map(({ metadata }) => scene.log(metadata.name)));
     expect(said.toSorted()).toEqual([0, 1, 2].map((index) => `I am ${index} of indexed-${index}`));
   });
 
-  it('fail when more pods have failed than allowed', async () => {
+  test('fail when more pods have failed than allowed', async () => {
     const { failed, conditions } = await ended('hopeless');
     expect(failed).toBe(1);
     expect(conditions).toContainEqual(expect.objectContaining({ type: 'Failed', reason: 'BackoffLimitExceeded' }));
@@ -73,7 +73,7 @@ describe('jobs', () => {
     { metadata: { name: 'tick' }, spec: { schedule: '@every 1s', jobTemplate: { spec: { template: once('true') } } } },
     batch,
   );
-  it('are created by a CronJob at the scheduled time', async () => {
+  test('are created by a CronJob at the scheduled time', async () => {
     const path = scene.path('cronjobs', 'tick', batch);
     await eventually('one has succeeded', async () => {
       const { status } = await must<{ status: { lastSuccessfulTime?: string } }>('GET', path);
@@ -105,7 +105,7 @@ describe('stateful sets', () => {
       throw new Error(JSON.stringify(found));
     });
 
-  it('give a replaced pod its name and its volume again', async () => {
+  test('give a replaced pod its name and its volume again', async () => {
     const { metadata } = await scene.ready('db-1');
     await haveWritten('db-0 began\n', 'db-1 began\n');
     await must('DELETE', scene.path('pods', 'db-1'));
@@ -117,7 +117,7 @@ describe('stateful sets', () => {
     await haveWritten('db-0 began\n', 'db-1 began\ndb-1 began\n');
   });
 
-  it('wait with FailedMount while the folder of a used volume is missing', async () => {
+  test('wait with FailedMount while the folder of a used volume is missing', async () => {
     const { spec } = await must<{ spec: { volumeName: string } }>(
       'GET',
       scene.path('persistentvolumeclaims', 'data-db-1'),
@@ -140,7 +140,7 @@ describe('stateful sets', () => {
     await haveWritten('db-0 began\n', 'db-1 began\n'.repeat(3));
   });
 
-  it('keep their volumes until the claims are deleted, which also removes the folders', async () => {
+  test('keep their volumes until the claims are deleted, which also removes the folders', async () => {
     await must('DELETE', scene.path('statefulsets', 'db', apps));
     await eventually('its pods are gone', async () => (await podsOf('app', 'db')).length === 0);
     expect(logs()).toHaveLength(2);
@@ -152,7 +152,7 @@ describe('stateful sets', () => {
 describe('daemon sets', () => {
   scene.add('daemonsets', workload('agent', [stays('c')]), apps);
 
-  it('replace a failed pod', async () => {
+  test('replace a failed pod', async () => {
     const running = (): Promise<Pod> =>
       eventually('a pod of it is ready', async () => {
         const pods = await podsOf('app', 'agent');
@@ -171,7 +171,7 @@ describe('the scheduler', () => {
   const taking = (name: string, more: Record<string, unknown> = {}) =>
     scene.podObject(name, { containers: [stays('c', { ports: [{ containerPort: 80, hostPort }] })], ...more });
 
-  it('removes a pod with a lower priority to make room', async () => {
+  test('removes a pod with a lower priority to make room', async () => {
     await must('POST', scene.path('pods'), taking('lesser'));
     await scene.ready('lesser');
     await must('POST', scene.path('pods'), taking('greater', { priorityClassName: scene.namespace }));

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, kubectl, run } from './run.ts';
 import { type Pod, Scene, conditionOf, must, rest, sh, statusOf, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -33,7 +33,7 @@ describe('containers', () => {
     { ...image, name: 'workdir', command: ['sh', '-c', 'echo $PWD'], workingDir: '/usr' },
   ]);
 
-  it('runs the entrypoint of the image if the pod has no command', async () => {
+  test('runs the entrypoint of the image if the pod has no command', async () => {
     const pod = await scene.until('commands', 'the server answers', (p) => p.status.podIP !== undefined);
     await eventually('an answer', async () => {
       const answer = await fetch(`http://${pod.status.podIP}:8080/healthz`, { signal: AbortSignal.timeout(2_000) });
@@ -41,12 +41,12 @@ describe('containers', () => {
     });
   });
 
-  it('replaces the entrypoint of the image by the command, and passes the args', async () => {
+  test('replaces the entrypoint of the image by the command, and passes the args', async () => {
     expect(await scene.output('commands', 'command')).toBe('[]');
     expect(await scene.output('commands', 'both')).toBe('["one","two words"]');
   });
 
-  it('starts a container in its working directory', async () => {
+  test('starts a container in its working directory', async () => {
     expect(await scene.output('commands', 'workdir')).toBe('/usr');
   });
 
@@ -54,7 +54,7 @@ describe('containers', () => {
     'ten',
     Array.from({ length: 10 }, (_, i) => sh(`c${i}`, `echo out ${i}; echo err ${i} >&2; exit ${i % 2}`)),
   );
-  it('runs ten containers in one pod, each with a separate log of stdout and stderr', async () => {
+  test('runs ten containers in one pod, each with a separate log of stdout and stderr', async () => {
     const pod = await scene.ended('ten');
     expect(pod.status.phase).toBe('Failed');
     expect(pod.status.containerStatuses!.map((c) => [c.name, c.state.terminated!.exitCode])).toEqual(
@@ -70,7 +70,7 @@ describe('containers', () => {
       'until node -e "fetch(\'http://127.0.0.1:9000\').then(async (r) => console.log(await r.text()))" 2> /dev/null; do :; done',
     ),
   ]);
-  it('gives the containers of a pod one network and one host name', async () => {
+  test('gives the containers of a pod one network and one host name', async () => {
     expect(await scene.output('shared-network')).toBe('hi');
   });
 });
@@ -136,7 +136,7 @@ describe('environment', () => {
     { labels: { colour: 'red' }, annotations: { 'example.com/note': 'a\nb' } },
   );
 
-  it('has variables with the name, namespace, uid, addresses, node, labels and annotations of the pod', async () => {
+  test('has variables with the name, namespace, uid, addresses, node, labels and annotations of the pod', async () => {
     const [env, pod] = [await environment('env'), await scene.get('env')];
     expect(env).toMatchObject({
       NAME: 'env',
@@ -152,7 +152,7 @@ describe('environment', () => {
     expect(pod.status.hostIP).toMatch(/^\d+\.\d+\.\d+\.\d+$/);
   });
 
-  it('has variables with requests and limits in units of their divisors, and uses the allocatable resources of the node for missing limits', async () => {
+  test('has variables with requests and limits in units of their divisors, and uses the allocatable resources of the node for missing limits', async () => {
     expect(await environment('env')).toMatchObject({
       CPU_LIMIT: '2',
       CPU_REQUEST: '250',
@@ -169,7 +169,7 @@ describe('environment', () => {
     expect(defaults['MEMORY_LIMIT']).toBe(String(Number.parseInt(node.status.allocatable.memory, 10) * 1024));
   });
 
-  it('has variables from ConfigMaps and Secrets, by key and as a whole, and explicit ones have priority', async () => {
+  test('has variables from ConfigMaps and Secrets, by key and as a whole, and explicit ones have priority', async () => {
     const env = await environment('env');
     expect(env).toMatchObject({
       CONFIG: 'value-1',
@@ -184,12 +184,12 @@ describe('environment', () => {
     expect(env['data-1']).toBe('secret-1');
   });
 
-  it('expands variables in values, commands and args, and $$ is an escape', async () => {
+  test('expands variables in values, commands and args, and $$ is an escape', async () => {
     expect((await environment('env'))['COMPOSED']).toBe(`foo;;${scene.namespace};;$(FOO);;$(ABSENT)`);
     expect(await scene.output('env', 'args')).toContain('v-$(NONE)');
   });
 
-  it('the managed hosts file has the hostname and the host aliases', async () => {
+  test('the managed hosts file has the hostname and the host aliases', async () => {
     const output = await scene.output('env', 'hostname');
     expect(output.split('\n')[0]).toBe('the-host');
     expect(output).toContain('# Kubernetes-managed hosts file');
@@ -202,7 +202,7 @@ describe('environment', () => {
     containers: [sh('c', 'cat /etc/hosts', { volumeMounts: [{ name: 'hosts', mountPath: '/etc/hosts' }] })],
   });
   scene.pod('host-network', { hostNetwork: true, containers: [sh('c', 'cat /etc/hosts; hostname')] });
-  it('the hosts file is not managed if a container mounts its own or the pod uses the host network', async () => {
+  test('the hosts file is not managed if a container mounts its own or the pod uses the host network', async () => {
     expect(await scene.output('own-hosts')).not.toContain('Kubernetes-managed');
     expect(await scene.output('host-network')).not.toContain('# Kubernetes-managed hosts file.');
     const pod = await scene.get('host-network');
@@ -215,7 +215,7 @@ describe('environment', () => {
   });
   scene.pod('service-env', [sh('c', 'env')]);
   scene.pod('no-service-env', { enableServiceLinks: false, containers: [sh('c', 'env')] });
-  it('has variables for the Services of its namespace, unless they are disabled', async () => {
+  test('has variables for the Services of its namespace, unless they are disabled', async () => {
     const { spec } = await must<{ spec: { clusterIP: string } }>('GET', scene.path('services', 'foo-service'));
     expect(await environment('service-env')).toMatchObject({
       FOO_SERVICE_SERVICE_HOST: spec.clusterIP,
@@ -236,7 +236,7 @@ describe('environment', () => {
   scene.pod('missing-config', [
     sh('c', 'env', { env: [{ name: 'X', valueFrom: { configMapKeyRef: { name: 'late', key: 'k' } } }] }),
   ]);
-  it('waits with CreateContainerConfigError for a missing ConfigMap, and starts when it exists', async () => {
+  test('waits with CreateContainerConfigError for a missing ConfigMap, and starts when it exists', async () => {
     const pod = await scene.until(
       'missing-config',
       'waits',
@@ -256,7 +256,7 @@ describe('how a pod ends', () => {
         containers: [sh('c', `exit ${code}`)],
       });
 
-  it('restarts containers always with Always, after failures with OnFailure, and never with Never', async () => {
+  test('restarts containers always with Always, after failures with OnFailure, and never with Never', async () => {
     const restarted = (p: Pod): boolean => statusOf(p)!.restartCount >= 1;
     await Promise.all(
       ['exit-0-always', 'exit-1-always', 'exit-1-onfailure'].map((name) => scene.until(name, 'restarted', restarted)),
@@ -270,7 +270,7 @@ describe('how a pod ends', () => {
     expect((await scene.get('exit-1-always')).status.phase).toBe('Running');
   });
 
-  it('increases the delay between restarts, and reports CrashLoopBackOff', async () => {
+  test('increases the delay between restarts, and reports CrashLoopBackOff', async () => {
     const pod = await scene.until(
       'exit-1-always',
       'backs off',
@@ -283,7 +283,7 @@ describe('how a pod ends', () => {
     await scene.event('exit-1-always', 'BackOff');
   });
 
-  it('can delete a pod that always fails', async () => {
+  test('can delete a pod that always fails', async () => {
     await must('DELETE', scene.path('pods', 'exit-1-onfailure'));
     await eventually(
       'it is gone',
@@ -303,7 +303,7 @@ describe('how a pod ends', () => {
   scene.pod('message-log', [message('FallbackToLogsOnError', 'echo first; echo DONE; exit 1')]);
   scene.pod('message-success', [message('FallbackToLogsOnError', 'echo DONE')]);
   scene.pod('message-file-first', [message('FallbackToLogsOnError', 'echo log; echo -n FILE > /dev/termination-log')]);
-  it('reports the termination message from any file and user, or after a failure from the log', async () => {
+  test('reports the termination message from any file and user, or after a failure from the log', async () => {
     const of = async (name: string): Promise<string | undefined> =>
       statusOf(await scene.ended(name))!.state.terminated!.message;
     expect(await of('message-file')).toBe('DONE');
@@ -314,7 +314,7 @@ describe('how a pod ends', () => {
   });
 
   scene.pod('deadline', [stays('c')]);
-  it('ends a running pod when its activeDeadlineSeconds have passed', async () => {
+  test('ends a running pod when its activeDeadlineSeconds have passed', async () => {
     await scene.ready('deadline');
     await must(
       'PATCH',
@@ -336,7 +336,7 @@ describe('how a pod ends', () => {
       lifecycle: { postStart: { exec: { command: ['sh', '-c', ': > /dev/shm/started'] } } },
     }),
   ]);
-  it('reports OOMKilled and exit code 137 for a container that exceeded its memory limit', async () => {
+  test('reports OOMKilled and exit code 137 for a container that exceeded its memory limit', async () => {
     // The engine may report the reason a moment after the end.
     await scene.until('oom', 'OOMKilled', (pod) => {
       const terminated = statusOf(pod)?.state.terminated;
@@ -347,7 +347,7 @@ describe('how a pod ends', () => {
   scene.pod('bad-command', [sh('c', '', { command: ['/no/such/program'] })]);
   scene.pod('bad-image', { restartPolicy: 'Always', containers: [sh('c', '', { image: 'wherry/none:1' })] });
   scene.pod('bad-name', { restartPolicy: 'Always', containers: [sh('c', '', { image: 'UPPER//x' })] });
-  it('reports the reason if a program or an image does not exist', async () => {
+  test('reports the reason if a program or an image does not exist', async () => {
     const command = statusOf(await scene.ended('bad-command'))!.state.terminated!;
     expect(command.reason).toBe('StartError');
     expect(command.exitCode).not.toBe(0);
@@ -382,7 +382,7 @@ describe('init containers', () => {
     containers: [sh('c', 'true')],
   });
 
-  it('run one after another, before the app containers', async () => {
+  test('run one after another, before the app containers', async () => {
     const pod = await scene.ended('init-never');
     expect(pod.status.phase).toBe('Succeeded');
     const [first, second, app] = ['first', 'second', 'c'].map((name) => statusOf(pod, name)!.state.terminated!);
@@ -396,7 +396,7 @@ describe('init containers', () => {
     ]);
   });
 
-  it('that fail with Never make the pod fail, and no app container starts', async () => {
+  test('that fail with Never make the pod fail, and no app container starts', async () => {
     const pod = await scene.ended('init-fails-never');
     expect(pod.status.phase).toBe('Failed');
     expect(conditionOf(pod, 'Initialized')).toMatchObject({ status: 'False', reason: 'ContainersNotInitialized' });
@@ -404,7 +404,7 @@ describe('init containers', () => {
     expect(statusOf(pod)!.state.waiting?.reason).toBe('PodInitializing');
   });
 
-  it.each(['onfailure', 'always'])(
+  test.each(['onfailure', 'always'])(
     'that fail are restarted with %s, and no app container starts in the meantime',
     async (policy) => {
       const pod = await scene.until(
@@ -419,7 +419,7 @@ describe('init containers', () => {
     },
   );
 
-  it('with restartPolicy Always run beside the app containers, and end with them', async () => {
+  test('with restartPolicy Always run beside the app containers, and end with them', async () => {
     const pod = await scene.ended('sidecar');
     expect(pod.status.phase).toBe('Succeeded');
     expect(statusOf(pod, 'side')!.state.terminated).toBeDefined();
@@ -492,7 +492,7 @@ describe('probes', () => {
     ],
   });
 
-  it.each(['live-http-fails', 'live-exec-fails', 'live-grpc-fails'])(
+  test.each(['live-http-fails', 'live-exec-fails', 'live-grpc-fails'])(
     'restart a container if its liveness probe fails (%s)',
     async (name) => {
       await scene.until(name, 'restarted', (p) => statusOf(p)!.restartCount >= 1);
@@ -501,20 +501,20 @@ describe('probes', () => {
     },
   );
 
-  it('make a container ready only after the initial delay of its readiness probe', async () => {
+  test('make a container ready only after the initial delay of its readiness probe', async () => {
     const pod = await scene.ready('ready-later');
     const readyAt = Date.parse(conditionOf(pod, 'Ready')!.lastTransitionTime);
     expect(readyAt - Date.parse(statusOf(pod)!.state.running!.startedAt)).toBeGreaterThanOrEqual(4_000);
     expect(statusOf(pod)!.restartCount).toBe(0);
   });
 
-  it('for liveness start only after the startup probe has succeeded', async () => {
+  test('for liveness start only after the startup probe has succeeded', async () => {
     const pod = await scene.until('startup', 'started', (p) => statusOf(p)?.started === true);
     expect(statusOf(pod)!.restartCount).toBe(0);
     await scene.ready('startup');
   });
 
-  it('for readiness make a pod unready when they fail, and never restart it', async () => {
+  test('for readiness make a pod unready when they fail, and never restart it', async () => {
     await scene.event('never-ready', 'Unhealthy');
     const pod = await scene.get('never-ready');
     expect(conditionOf(pod, 'Ready')).toMatchObject({
@@ -525,7 +525,7 @@ describe('probes', () => {
     expect(statusOf(pod)).toMatchObject({ ready: false, started: true, restartCount: 0 });
   });
 
-  it('that succeed cause no restart', async () => {
+  test('that succeed cause no restart', async () => {
     // When the other pod has restarted twice, a failing probe would have restarted these pods too.
     await scene.until('live-http-fails', 'restarted twice', (p) => statusOf(p)!.restartCount >= 2);
     for (const name of ['live-http', 'live-tcp']) expect(statusOf(await scene.ready(name))!.restartCount).toBe(0);
@@ -564,7 +564,7 @@ describe('lifecycle hooks', () => {
   const exec = async (...command: string[]): Promise<string> =>
     (await run(kubectl, ['exec', '-n', scene.namespace, 'hook-reader', '--', ...command])).stdout;
 
-  it('run as commands after the start and before the stop', async () => {
+  test('run as commands after the start and before the stop', async () => {
     await Promise.all([scene.ready('hook-reader'), scene.ready('hooks-exec')]);
     expect(await exec('ls', '/data')).toBe('post-start\n');
     await must('DELETE', scene.path('pods', 'hooks-exec'));
@@ -575,7 +575,7 @@ describe('lifecycle hooks', () => {
     expect(await exec('ls', '/data')).toBe('post-start\npre-stop\n');
   });
 
-  it('run as HTTP requests after the start and before the stop', async () => {
+  test('run as HTTP requests after the start and before the stop', async () => {
     const host = (await scene.ready('hook-server')).status.podIP;
     const get = (path: string): unknown => ({ httpGet: { host, path, port: 8080 } });
     await must(
@@ -593,7 +593,7 @@ describe('lifecycle hooks', () => {
     await called('/post-start', '/pre-stop');
   });
 
-  it('that fail after the start cause a restart of the container', async () => {
+  test('that fail after the start cause a restart of the container', async () => {
     expect((await scene.event('hook-fails', 'FailedPostStartHook')).type).toBe('Warning');
     await scene.until('hook-fails', 'tried again', (p) => statusOf(p)!.restartCount >= 1);
   });
@@ -608,7 +608,7 @@ describe('security', () => {
       sh('own', 'id', { securityContext: { runAsUser: 65534, runAsGroup: 65533 } }),
     ],
   });
-  it('runs containers with the configured user and groups, and those of the container have priority over those of the pod', async () => {
+  test('runs containers with the configured user and groups, and those of the container have priority over those of the pod', async () => {
     const [id, directory, file] = (await scene.output('identity')).split('\n');
     expect(id).toMatch(/^uid=1001 gid=2002 groups=/);
     for (const group of ['2002', '3003', '4004']) expect(id).toMatch(new RegExp(`[=,]${group}\\b`));
@@ -625,12 +625,12 @@ describe('security', () => {
     sh('capabilities', status, { securityContext: { capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } } }),
     sh('plain', status),
   ]);
-  it('makes the root file system read-only on request', async () => {
+  test('makes the root file system read-only on request', async () => {
     const pod = await scene.ended('privileges');
     expect(statusOf(pod, 'read-only')!.state.terminated!.exitCode).not.toBe(0);
     expect(statusOf(pod, 'writable')!.state.terminated!.exitCode).toBe(0);
   });
-  it('grants only the configured capabilities', async () => {
+  test('grants only the configured capabilities', async () => {
     const of = async (container: string, field: string): Promise<string> =>
       new RegExp(`^${field}:\\s+(\\S+)`, 'm').exec(await scene.output('privileges', container))![1]!;
     expect(await of('no-escalation', 'NoNewPrivs')).toBe('1');
@@ -641,7 +641,7 @@ describe('security', () => {
   });
 
   scene.pod('non-root', [sh('c', 'true', { securityContext: { runAsNonRoot: true } })]);
-  it('does not start a container as root if runAsNonRoot is set', async () => {
+  test('does not start a container as root if runAsNonRoot is set', async () => {
     const pod = await scene.until(
       'non-root',
       'refused',
@@ -654,7 +654,7 @@ describe('security', () => {
     securityContext: { sysctls: [{ name: 'kernel.shm_rmid_forced', value: '1' }] },
     containers: [sh('c', 'cat /proc/sys/kernel/shm_rmid_forced')],
   });
-  it('sets safe sysctls, and rejects unknown ones', async () => {
+  test('sets safe sysctls, and rejects unknown ones', async () => {
     expect(await scene.output('sysctl')).toBe('1');
     const bad = scene.podObject('x', {
       securityContext: { sysctls: [{ name: 'foo-', value: 'bar' }] },
@@ -666,7 +666,7 @@ describe('security', () => {
   });
 
   scene.pod('shared-pids', { shareProcessNamespace: true, containers: [stays('other'), sh('c', 'ps -ef || ps')] });
-  it('shows the processes of all containers if the pod shares its process namespace', async () => {
+  test('shows the processes of all containers if the pod shares its process namespace', async () => {
     expect(await scene.output('shared-pids')).toMatch(/pause/);
   });
 });
@@ -678,7 +678,7 @@ describe('pods as objects', () => {
   scene.pod('best-effort', { containers: [sh('c', 'true')] }, { labels: { set: 'collection' } });
   scene.pod('best-effort-2', { containers: [sh('c', 'true')] }, { labels: { set: 'collection' } });
 
-  it('have the QoS class that follows from their requests and limits', async () => {
+  test('have the QoS class that follows from their requests and limits', async () => {
     const of = async (name: string): Promise<string | undefined> => (await scene.get(name)).status.qosClass;
     expect([await of('guaranteed'), await of('burstable'), await of('best-effort')]).toEqual([
       'Guaranteed',
@@ -687,7 +687,7 @@ describe('pods as objects', () => {
     ]);
   });
 
-  it('can be deleted as a collection', async () => {
+  test('can be deleted as a collection', async () => {
     await must('DELETE', `${scene.path('pods')}?labelSelector=set%3Dcollection`);
     await eventually(
       'none is left',
@@ -697,7 +697,7 @@ describe('pods as objects', () => {
     );
   });
 
-  it('can be updated and their status patched, without a change of the spec', async () => {
+  test('can be updated and their status patched, without a change of the spec', async () => {
     await scene.ended('guaranteed');
     const pod = await scene.get('guaranteed');
     pod.metadata.labels = { time: 'now' };

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, kubectl, ok, run } from './run.ts';
 import { type Meta, type Pod, Scene, must, rest, sh, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -71,11 +71,11 @@ describe('quotas', () => {
     }),
   });
 
-  it('soon report the usage, which includes the ConfigMap in every namespace', async () => {
+  test('soon report the usage, which includes the ConfigMap in every namespace', async () => {
     await uses(counted, 'all', { configmaps: '1', secrets: '0', pods: '0', 'requests.cpu': '0', services: '0' });
   });
 
-  it('count new objects, reject those above the limit, and release deleted ones', async () => {
+  test('count new objects, reject those above the limit, and release deleted ones', async () => {
     const service = (name: string, type: string): { metadata: { name: string }; spec: object } => ({
       metadata: { name },
       spec: { type, ports: [{ port: 80 }], selector: app },
@@ -110,7 +110,7 @@ describe('quotas', () => {
     });
   });
 
-  it('count the requests of pods, and release them when the pods have ended or are deleted', async () => {
+  test('count the requests of pods, and release them when the pods have ended or are deleted', async () => {
     const pod = (name: string, script: string, resources: object = { limits }) =>
       counted.podObject(name, [sh('c', script, { resources })]);
     await must('POST', counted.path('pods'), pod('stays', 'sleep 1000'));
@@ -133,7 +133,7 @@ describe('quotas', () => {
     await uses(counted, 'all', { pods: '0', 'requests.cpu': '0', 'limits.memory': '0' });
   });
 
-  it('can be raised, have a status subresource, and can be deleted as a collection', async () => {
+  test('can be raised, have a status subresource, and can be deleted as a collection', async () => {
     const path = scene.path('resourcequotas');
     await must('POST', path, { metadata: { name: 'q', labels: { of: 'q' } }, ...quota({ pods: '1' }) });
     await uses(scene, 'q', {});
@@ -152,7 +152,7 @@ describe('quotas', () => {
   for (const scope of ['BestEffort', 'NotBestEffort', 'Terminating', 'NotTerminating'])
     scoped.add('resourcequotas', { metadata: { name: scope.toLowerCase() }, ...quota({ pods: '5' }, scope) });
 
-  it('count only objects in their scopes', async () => {
+  test('count only objects in their scopes', async () => {
     const counts = (...pods: string[]): Promise<unknown> =>
       Promise.all(
         ['besteffort', 'notbesteffort', 'terminating', 'notterminating'].map((name, i) =>
@@ -193,7 +193,7 @@ describe('limit ranges', () => {
   });
   const tell = 'cat /sys/fs/cgroup/memory/memory.limit_in_bytes 2>/dev/null || cat /sys/fs/cgroup/memory.max';
 
-  it('set missing requests and limits of pods', async () => {
+  test('set missing requests and limits of pods', async () => {
     const containers = [sh('c', tell), sh('partly', tell, { resources: { limits: { memory: '64Mi' } } })];
     const made = await must<{ spec: { containers: { resources: object }[] } }>(
       'POST',
@@ -208,7 +208,7 @@ describe('limit ranges', () => {
     expect(await limited.output('defaulted', 'partly')).toBe(String(64 << 20));
   });
 
-  it('reject pods below the minimum or above the maximum until they are deleted', async () => {
+  test('reject pods below the minimum or above the maximum until they are deleted', async () => {
     const pod = (memory: string) =>
       limited.podObject('extreme', [sh('c', 'true', { resources: { requests: { memory }, limits: { memory } } })]);
     expect(await refusal('POST', limited.path('pods'), pod('2Mi'))).toEqual([
@@ -226,7 +226,7 @@ describe('limit ranges', () => {
 });
 
 describe('classes of pods', () => {
-  it('a runtime class adds its overhead to its pods, and pods with a missing class are rejected', async () => {
+  test('a runtime class adds its overhead to its pods, and pods with a missing class are rejected', async () => {
     const name = `${scene.namespace}-runtime`;
     const classes = '/apis/node.k8s.io/v1/runtimeclasses';
     const pod = scene.podObject('of-class', { runtimeClassName: name, containers: [sh('c', 'echo runs')] });
@@ -248,7 +248,7 @@ describe('classes of pods', () => {
     await must('DELETE', `${classes}/${name}`);
   });
 
-  it('a priority class sets the priority of its pods', async () => {
+  test('a priority class sets the priority of its pods', async () => {
     const name = `${scene.namespace}-priority`;
     const classes = '/apis/scheduling.k8s.io/v1/priorityclasses';
     await must('POST', classes, { metadata: { name }, value: 1234, description: 'above others' });
@@ -297,7 +297,7 @@ describe('custom resources', () => {
   });
   afterAll(() => rest('DELETE', `${definition}/widgets.${group}`));
 
-  it.each(['Background', 'Foreground'])(
+  test.each(['Background', 'Foreground'])(
     'are garbage collected after their owner with %s deletion',
     async (propagationPolicy) => {
       const name = propagationPolicy.toLowerCase();
@@ -308,7 +308,7 @@ describe('custom resources', () => {
     },
   );
 
-  it('stay when their owner is deleted with the policy Orphan', async () => {
+  test('stay when their owner is deleted with the policy Orphan', async () => {
     const { metadata } = await widget('orphaning');
     await widget('orphan', metadata);
     await must('DELETE', scene.path('widgets', 'orphaning', widgets), { propagationPolicy: 'Orphan' });
@@ -317,7 +317,7 @@ describe('custom resources', () => {
     expect(left.metadata.ownerReferences).toBeUndefined();
   });
 
-  it('can own built-in objects, and are deleted with their namespace or definition', async () => {
+  test('can own built-in objects, and are deleted with their namespace or definition', async () => {
     const { metadata } = await widget('owner');
     await must('POST', scene.path('configmaps'), {
       metadata: {
@@ -338,7 +338,7 @@ describe('custom resources', () => {
 });
 
 describe('certificate signing requests', () => {
-  it('create a client certificate after their approval', async () => {
+  test('create a client certificate after their approval', async () => {
     const name = `${scene.namespace}-client`;
     const path = `/apis/certificates.k8s.io/v1/certificatesigningrequests/${name}`;
     const { request, key } = await createCertificateRequest({ commonName: 'e2e-user', organizations: ['e2e-group'] });
@@ -378,7 +378,7 @@ describe('certificate signing requests', () => {
 });
 
 describe('pods and their generation', () => {
-  it('starts at one, only counts changes of the spec, and is observed by the kubelet', async () => {
+  test('starts at one, only counts changes of the spec, and is observed by the kubelet', async () => {
     interface Counted extends Pod {
       metadata: Meta & { generation: number };
       status: Pod['status'] & { observedGeneration?: number };
@@ -407,7 +407,7 @@ describe('pods and their generation', () => {
     await must('DELETE', `${scene.path('pods', 'generations')}?gracePeriodSeconds=0`);
   });
 
-  it('can be evicted if no disruption budget prevents it', async () => {
+  test('can be evicted if no disruption budget prevents it', async () => {
     await must('POST', scene.path('pods'), scene.podObject('evicted', [stays('c')], { labels: { app: 'evicted' } }));
     await scene.ready('evicted');
     const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'evicted' } };

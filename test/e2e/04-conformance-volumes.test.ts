@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, kubectl, ok } from './run.ts';
 import { Scene, must, rest, sh, statusOf, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -47,7 +47,7 @@ describe('emptyDir', () => {
       sh('user', 'echo mine > /v/mine && ls -ln /v/mine', { ...at('/v'), securityContext: { runAsUser: 1001 } }),
     ],
   });
-  it('is writable by all users, on disk or in memory', async () => {
+  test('is writable by all users, on disk or in memory', async () => {
     expect(await scene.output('empty')).toMatch(/^drwxrwxrwx[^]*\ndata$/);
     const memory = await scene.output('empty', 'memory');
     expect(memory).toMatch(/^drwxrwxrwt[^]*\ndata$/);
@@ -60,7 +60,7 @@ describe('emptyDir', () => {
     volumes: one({ emptyDir: {} }),
     containers: [sh('c', 'cat /v/file || { echo kept > /v/file; exit 1; }', at('/v'))],
   });
-  it('survives a restart of its container', async () => {
+  test('survives a restart of its container', async () => {
     const pod = await scene.ended('survives');
     expect(statusOf(pod)!.restartCount).toBe(1);
     expect(await scene.log('survives')).toBe('kept');
@@ -73,7 +73,7 @@ describe('emptyDir', () => {
       sh('c', 'until cat /w/file 2> /dev/null; do sleep 0.1; done', at('/w', { readOnly: true })),
     ],
   });
-  it('is shared by the containers of a pod', async () => {
+  test('is shared by the containers of a pod', async () => {
     expect(await scene.output('shared')).toBe('hello');
   });
 });
@@ -125,11 +125,11 @@ describe.each([
     ],
   });
 
-  it('has a file for each key with the mode 0644, which all users can read', async () => {
+  test('has a file for each key with the mode 0644, which all users can read', async () => {
     expect(await scene.output(id)).toMatch(new RegExp(`^-rw-r--r--[^]*\n${value}$`));
     expect(await scene.output(id, 'user')).toMatch(new RegExp(`\n${value}$`));
   });
-  it('has the configured modes and paths, and is read-only', async () => {
+  test('has the configured modes and paths, and is read-only', async () => {
     expect(await scene.output(id, 'mode')).toMatch(/^-r--------/);
     expect(await scene.output(id, 'mapped')).toMatch(new RegExp(`^-r--r-----[^]*\n${value}path$`));
     const pod = await scene.until(
@@ -151,7 +151,7 @@ describe('other sources', () => {
       }),
     ],
   });
-  it('contains binary data of a ConfigMap unchanged', async () => {
+  test('contains binary data of a ConfigMap unchanged', async () => {
     expect(await scene.output('binary')).toBe('decafe');
   });
 
@@ -163,7 +163,7 @@ describe('other sources', () => {
     },
     { labels: { a: '1' }, annotations: { note: 'x "y"' } },
   );
-  it('contains fields of the pod, and follows changes of its labels', async () => {
+  test('contains fields of the pod, and follows changes of its labels', async () => {
     await scene.ready('downward');
     const cat = (file: string): Promise<string> => exec('downward', 'c', 'cat', `/v/${file}`);
     expect([await cat('name'), await cat('labels'), await cat('annotations'), await cat('cpu')]).toEqual(
@@ -191,7 +191,7 @@ describe('other sources', () => {
     }),
     containers: [sh('c', 'cat /v/c/one /v/key /v/name', { ...at('/v'), resources: { limits: { cpu: '100m' } } })],
   });
-  it('combines all projected sources in one directory', async () => {
+  test('combines all projected sources in one directory', async () => {
     expect(await scene.output('projected-all')).toBe('value-1secret-1projected-all');
   });
 
@@ -208,7 +208,7 @@ describe('other sources', () => {
       stays('c', { volumeMounts: ['created', 'updated', 'deleted'].map((n) => ({ name: n, mountPath: `/${n}` })) }),
     ],
   });
-  it('follows objects that are created, updated and deleted while the pod runs', async () => {
+  test('follows objects that are created, updated and deleted while the pod runs', async () => {
     await scene.ready('updates');
     const shown = async (): Promise<string> =>
       ok(kubectl, [
@@ -233,7 +233,7 @@ describe('other sources', () => {
     await eventually('all three changes', async () => (await shown()) === 'new two none ');
   });
 
-  it('does not change immutable ConfigMaps and Secrets', async () => {
+  test('does not change immutable ConfigMaps and Secrets', async () => {
     for (const plural of ['configmaps', 'secrets']) {
       await must('POST', scene.path(plural), { metadata: { name: 'frozen' }, immutable: true, data: { k: 'b25l' } });
       const answer = await rest<{ message: string }>(
@@ -257,7 +257,7 @@ describe('other sources', () => {
       }),
     ],
   });
-  it('mounts fifty volumes in one pod', async () => {
+  test('mounts fifty volumes in one pod', async () => {
     expect(await scene.output('many-volumes')).toBe('value-1value-2');
   });
 
@@ -265,7 +265,7 @@ describe('other sources', () => {
     volumes: one({ secret: { secretName: 'late' } }),
     containers: [sh('c', 'cat /v/k', at('/v'))],
   });
-  it('waits for a missing Secret and reports it', async () => {
+  test('waits for a missing Secret and reports it', async () => {
     expect((await scene.event('late-secret', 'FailedMount')).message).toContain('secret "late" not found');
     expect((await scene.get('late-secret')).status.phase).toBe('Pending');
     await must('POST', scene.path('secrets'), { metadata: { name: 'late' }, stringData: { k: 'at last' } });
@@ -293,7 +293,7 @@ describe('hostPath', () => {
     volumes: one({ hostPath: { path: '/proc/1/status', type: 'Directory' } }),
     containers: [sh('c', 'true', at('/v'))],
   });
-  it('mounts paths of the host with the configured types', async () => {
+  test('mounts paths of the host with the configured types', async () => {
     expect(await scene.output('host-path')).toMatch(/^drwxr-xr-x[^]*\nx\nz$/);
     expect((await scene.event('host-path-bad', 'FailedMount')).message).toContain(
       'hostPath type check failed: /proc/1/status is not a directory',
@@ -319,7 +319,7 @@ describe('subPath', () => {
       }),
     ],
   });
-  it('mounts a file or a directory of the volume, creates a missing directory, and expands variables in its path', async () => {
+  test('mounts a file or a directory of the volume, creates a missing directory, and expands variables in its path', async () => {
     expect(await scene.output('sub-path')).toBe('value-1value-2foo');
     expect(await scene.output('sub-path', 'other')).toBe('/all/foo/sub-path/x');
   });
@@ -336,7 +336,7 @@ describe('subPath', () => {
     volumes: one({ emptyDir: {} }),
     containers: [sh('c', 'true', at('/v', { subPathExpr: '$(ABSENT)' }))],
   });
-  it('rejects absolute paths, paths that leave the volume, and unknown variables', async () => {
+  test('rejects absolute paths, paths that leave the volume, and unknown variables', async () => {
     for (const name of ['absolute', 'dots', 'absent'])
       await scene.until(
         `sub-path-${name}`,
@@ -361,7 +361,7 @@ describe('subPath', () => {
     },
     { annotations: { sub: '../bad' } },
   );
-  it('starts the container when the annotation in its path is corrected', async () => {
+  test('starts the container when the annotation in its path is corrected', async () => {
     await scene.until(
       'sub-path-fixed',
       'refused',

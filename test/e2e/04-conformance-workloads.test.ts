@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from './run.ts';
 import { type Meta, type Pod, Scene, conditionOf, must, rest, sh, statusOf, stays, watch } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -73,7 +73,7 @@ describe('deployments', () => {
     apps,
   );
 
-  it('replace all pods after a change of the template, and keep the old ReplicaSet without pods', async () => {
+  test('replace all pods after a change of the template, and keep the old ReplicaSet without pods', async () => {
     await settled('deployments', 'rolling', 2);
     const [before] = await setsOf('rolling');
     await must(
@@ -102,7 +102,7 @@ describe('deployments', () => {
     });
   });
 
-  it('with the strategy Recreate never run old and new pods at the same time, and delete old history', async () => {
+  test('with the strategy Recreate never run old and new pods at the same time, and delete old history', async () => {
     await settled('deployments', 'recreate', 1);
     const [old] = await podsOf('recreate');
     const seen = await watch<Pod>(`${scene.path('pods')}?watch=1&${selecting({ app: 'recreate' })}`);
@@ -132,7 +132,7 @@ describe('deployments', () => {
     await eventually('the old ReplicaSet is deleted', async () => (await setsOf('recreate')).length === 1);
   });
 
-  it('can be scaled with the scale subresource', async () => {
+  test('can be scaled with the scale subresource', async () => {
     const path = `${scene.path('deployments', 'rolling', apps)}/scale`;
     const scale = await must<{
       kind: string;
@@ -149,7 +149,7 @@ describe('deployments', () => {
 describe('replica sets', () => {
   scene.pod('bare', { restartPolicy: 'Always', containers: [stays('c')] }, { labels: { app: 'adopter' } });
 
-  it('adopt matching pods, and release those that no longer match', async () => {
+  test('adopt matching pods, and release those that no longer match', async () => {
     await scene.ready('bare');
     const set = await must<Workload>('POST', scene.path('replicasets', '', apps), workload('ReplicaSet', 'adopter', 1));
     const owner = async (): Promise<string | undefined> => (await scene.get('bare')).metadata.ownerReferences?.[0]?.uid;
@@ -167,7 +167,7 @@ describe('the garbage collector', () => {
   for (const name of ['background', 'orphan', 'foreground'])
     scene.add('deployments', workload('Deployment', name, 1), apps);
 
-  it('deletes ReplicaSets and pods after their Deployment with background deletion', async () => {
+  test('deletes ReplicaSets and pods after their Deployment with background deletion', async () => {
     await settled('deployments', 'background', 1);
     await deleteWith('deployments', 'background', 'Background');
     await eventually(
@@ -176,14 +176,14 @@ describe('the garbage collector', () => {
     );
   });
 
-  it('deletes them before their Deployment with foreground deletion', async () => {
+  test('deletes them before their Deployment with foreground deletion', async () => {
     await settled('deployments', 'foreground', 1);
     await deleteWith('deployments', 'foreground', 'Foreground');
     await gone(scene.path('deployments', 'foreground', apps));
     expect([await setsOf('foreground'), await podsOf('foreground')]).toEqual([[], []]);
   });
 
-  it('keeps orphans', async () => {
+  test('keeps orphans', async () => {
     await settled('deployments', 'orphan', 1);
     await deleteWith('deployments', 'orphan', 'Orphan');
     await gone(scene.path('deployments', 'orphan', apps));
@@ -205,7 +205,7 @@ describe('the garbage collector', () => {
         })),
       },
     });
-  it('is not blocked by a cycle of owners', async () => {
+  test('is not blocked by a cycle of owners', async () => {
     const a = (await configMap('circle-a', [])).metadata;
     const b = (await configMap('circle-b', [a])).metadata;
     const c = (await configMap('circle-c', [b])).metadata;
@@ -219,7 +219,7 @@ describe('the garbage collector', () => {
     for (const name of ['circle-a', 'circle-b', 'circle-c']) await gone(scene.path('configmaps', name));
   });
 
-  it('keeps objects that still have an owner, although another one is being deleted in the foreground', async () => {
+  test('keeps objects that still have an owner, although another one is being deleted in the foreground', async () => {
     const going = (await configMap('owner-going', [])).metadata;
     const staying = (await configMap('owner-staying', [])).metadata;
     await configMap('of-both', [going, staying], { blockOwnerDeletion: true });
@@ -284,7 +284,7 @@ describe('services', () => {
     (await must<{ spec: { clusterIP: string; ports: { nodePort: number }[] } }>('GET', scene.path('services', name)))
       .spec;
 
-  it('have the current endpoints of their pods, with the names of their ports', async () => {
+  test('have the current endpoints of their pods, with the names of their ports', async () => {
     await eventually('an empty slice', async () => (await backends('basic')).length === 0);
     for (const [name, port] of [
       ['basic-1', 8081],
@@ -313,7 +313,7 @@ describe('services', () => {
     );
   });
 
-  it('send a client to the same pod with ClientIP affinity, on the cluster IP and the node port, until it is disabled', async () => {
+  test('send a client to the same pod with ClientIP affinity, on the cluster IP and the node port, until it is disabled', async () => {
     await eventually('three backends', async () => (await backends('sticky')).length === 3);
     const spec = await clusterIp('sticky');
     const node = (await scene.get('sticky-1')).status.hostIP!;
@@ -334,7 +334,7 @@ describe('services', () => {
     await eventually('answers of several', async () => heard.add(await ask(spec.clusterIP)).size >= 2);
   });
 
-  it('can change their type from ExternalName to ClusterIP to NodePort and back', async () => {
+  test('can change their type from ExternalName to ClusterIP to NodePort and back', async () => {
     await must('POST', scene.path('services'), {
       metadata: { name: 'types' },
       spec: { type: 'ExternalName', externalName: 'example.com' },
@@ -355,7 +355,7 @@ describe('services', () => {
     expect(external.spec.ports?.[0]?.nodePort).toBeUndefined();
   });
 
-  it('have a status that can be patched, and can be deleted as a collection', async () => {
+  test('have a status that can be patched, and can be deleted as a collection', async () => {
     for (const name of ['set-1', 'set-2'])
       await must('POST', scene.path('services'), {
         metadata: { name, labels: { set: 'y' } },
@@ -380,7 +380,7 @@ describe('services', () => {
     expect((await rest('GET', scene.path('services', 'basic'))).status).toBe(200);
   });
 
-  it('make the apiserver available as default/kubernetes, with an EndpointSlice and Endpoints', async () => {
+  test('make the apiserver available as default/kubernetes, with an EndpointSlice and Endpoints', async () => {
     const service = await must<{ spec: { clusterIP: string } }>(
       'GET',
       '/api/v1/namespaces/default/services/kubernetes',
@@ -395,7 +395,7 @@ describe('services', () => {
 });
 
 describe('namespaces', () => {
-  it('delete all their objects, wait for finalizers, and accept no new objects in the meantime', async () => {
+  test('delete all their objects, wait for finalizers, and accept no new objects in the meantime', async () => {
     const inner = new Scene('conformance-inner');
     inner.pod('p', { containers: [stays('c')] });
     inner.add('services', { metadata: { name: 's' }, spec: { ports: [{ port: 1 }] } });
@@ -431,7 +431,7 @@ describe('namespaces', () => {
     await gone(path);
   });
 
-  it('can be labelled, have a status, and wait for finalizers in their spec', async () => {
+  test('can be labelled, have a status, and wait for finalizers in their spec', async () => {
     const path = `/api/v1/namespaces/${scene.namespace}`;
     await must('PATCH', path, { metadata: { labels: { testLabel: 'testValue' } } }, merge);
     const found = await must<{ metadata: Meta; spec: { finalizers: string[] }; status: { phase: string } }>(
@@ -473,7 +473,7 @@ describe('the API', () => {
     labels: Record<string, string> = {},
   ): Promise<{ metadata: Meta }> => must('POST', scene.path('configmaps'), { metadata: { name, labels }, data });
 
-  it('sends watches only matching objects, in order, and reports objects that no longer match as deleted', async () => {
+  test('sends watches only matching objects, in order, and reports objects that no longer match as deleted', async () => {
     const label = (v: string): Record<string, string> => ({ watched: v });
     const seen = await watch<{ metadata: Meta; data?: Record<string, string> }>(
       `${scene.path('configmaps')}?watch=1&${selecting(label('a'))}`,
@@ -501,7 +501,7 @@ describe('the API', () => {
     expect(versions).toEqual(versions.toSorted((a, b) => a - b));
   });
 
-  it('sends concurrent watches the same changes in the same order', async () => {
+  test('sends concurrent watches the same changes in the same order', async () => {
     const { metadata } = await must<{ metadata: { resourceVersion: string } }>('GET', scene.path('configmaps'));
     const query = `?watch=1&resourceVersion=${metadata.resourceVersion}&labelSelector=order`;
     const watching = Array.from({ length: 5 }, () => watch<{ metadata: Meta }>(scene.path('configmaps') + query));
@@ -513,7 +513,7 @@ describe('the API', () => {
     expect(new Set(orders).size).toBe(1);
   });
 
-  it('returns the chunks of a list from the same revision, with the number of remaining objects', async () => {
+  test('returns the chunks of a list from the same revision, with the number of remaining objects', async () => {
     await Promise.all(
       Array.from({ length: 25 }, (_, i) => map(`chunk-${String(i).padStart(2, '0')}`, {}, { chunk: '1' })),
     );
@@ -538,7 +538,7 @@ describe('the API', () => {
     expect(new Set(names).size).toBe(names.length);
   });
 
-  it('returns tables, also in chunks', async () => {
+  test('returns tables, also in chunks', async () => {
     const accept = { accept: 'application/json;as=Table;v=v1;g=meta.k8s.io' };
     const table = await must<{
       kind: string;
@@ -557,7 +557,7 @@ describe('the API', () => {
     expect([chunked.rows.length, chunked.metadata.continue === undefined]).toEqual([2, false]);
   });
 
-  it('rejects unknown and duplicate fields with strict validation', async () => {
+  test('rejects unknown and duplicate fields with strict validation', async () => {
     const body = (text: string): Promise<{ status: number; body: { message: string } }> =>
       rest('POST', `${scene.path('configmaps')}?fieldValidation=Strict`, text);
     const unknown = await body(
@@ -573,14 +573,14 @@ describe('the API', () => {
     expect(twice.body.message).toContain('duplicate field "data"');
   });
 
-  it('rejects ConfigMaps and Secrets with an empty key', async () => {
+  test('rejects ConfigMaps and Secrets with an empty key', async () => {
     for (const plural of ['configmaps', 'secrets'])
       expect(
         (await rest('POST', scene.path(plural), { metadata: { name: 'empty-key' }, data: { '': 'eA==' } })).status,
       ).toBe(422);
   });
 
-  it('supports all verbs for Leases', async () => {
+  test('supports all verbs for Leases', async () => {
     const path = scene.path('leases', '', 'apis/coordination.k8s.io/v1');
     const spec = {
       holderIdentity: 'me',
@@ -601,7 +601,7 @@ describe('the API', () => {
     expect((await rest('GET', `${path}/l`)).status).toBe(404);
   });
 
-  it.each([
+  test.each([
     ['api/v1', 'reason'],
     ['apis/events.k8s.io/v1', 'reason'],
   ])('supports all verbs for Events of %s, in both groups', async (group) => {
@@ -645,17 +645,17 @@ describe('scheduling', () => {
   scene.pod('os', { nodeSelector: { 'kubernetes.io/os': 'linux' }, containers: [sh('c', 'true')] });
   scene.pod('port-1', { containers: [stays('c', { ports: [{ containerPort: 80, hostPort: 54323 }] })] });
 
-  it('keeps pods pending that request more than the node has, or a node that does not exist', async () => {
+  test('keeps pods pending that request more than the node has, or a node that does not exist', async () => {
     await unschedulable('too-big', 'Insufficient cpu');
     await unschedulable('nowhere', "node(s) didn't match Pod's node affinity/selector");
     expect((await scene.event('too-big', 'FailedScheduling')).type).toBe('Warning');
   });
 
-  it('binds pods to nodes that match their selectors', async () => {
+  test('binds pods to nodes that match their selectors', async () => {
     expect((await scene.ended('os')).status.phase).toBe('Succeeded');
   });
 
-  it('assigns a host port only once, and the address 0.0.0.0 conflicts with all others', async () => {
+  test('assigns a host port only once, and the address 0.0.0.0 conflicts with all others', async () => {
     await scene.ready('port-1');
     await must(
       'POST',

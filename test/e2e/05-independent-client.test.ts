@@ -1,10 +1,10 @@
 import { CoreV1Api, KubeConfig, type V1ConfigMap, Watch, makeInformer } from '@kubernetes/client-node';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { killDaemon } from './daemons.ts';
 import { eventually } from './run.ts';
 import { suiteUp } from './suite.ts';
 
-const NAMESPACE = 'independent-client';
+const namespace = 'independent-client';
 const config = new KubeConfig();
 let api: CoreV1Api;
 
@@ -12,9 +12,9 @@ beforeAll(async () => {
   await suiteUp();
   config.loadFromFile('/etc/wherry/admin.kubeconfig');
   api = config.makeApiClient(CoreV1Api);
-  await api.createNamespace({ body: { metadata: { name: NAMESPACE } } });
+  await api.createNamespace({ body: { metadata: { name: namespace } } });
 });
-afterAll(() => api.deleteNamespace({ name: NAMESPACE }));
+afterAll(() => api.deleteNamespace({ name: namespace }));
 
 interface Entry {
   type: string;
@@ -31,7 +31,7 @@ const entry = (type: string, object: V1ConfigMap): Entry => ({
 async function history(since: string, last: string): Promise<Entry[]> {
   const entries: Entry[] = [];
   const finished = Promise.withResolvers<void>();
-  const path = `/api/v1/namespaces/${NAMESPACE}/configmaps`;
+  const path = `/api/v1/namespaces/${namespace}/configmaps`;
   const controller = await new Watch(config).watch(
     path,
     { resourceVersion: since },
@@ -48,17 +48,17 @@ async function history(since: string, last: string): Promise<Entry[]> {
 }
 
 describe('@kubernetes/client-node', () => {
-  it('runs an informer across restarts of the apiserver that receives each change once, without a new list', async () => {
+  test('runs an informer across restarts of the apiserver that receives each change once, without a new list', async () => {
     const log: Entry[] = [];
     let lists = 0;
     let since = '';
     const list = async (): ReturnType<CoreV1Api['listNamespacedConfigMap']> => {
-      const answer = await api.listNamespacedConfigMap({ namespace: NAMESPACE });
+      const answer = await api.listNamespacedConfigMap({ namespace: namespace });
       lists++;
       since ||= answer.metadata!.resourceVersion!;
       return answer;
     };
-    const informer = makeInformer<V1ConfigMap>(config, `/api/v1/namespaces/${NAMESPACE}/configmaps`, list);
+    const informer = makeInformer<V1ConfigMap>(config, `/api/v1/namespaces/${namespace}/configmaps`, list);
     informer.on('add', (object) => void log.push(entry('ADDED', object)));
     informer.on('update', (object) => void log.push(entry('MODIFIED', object)));
     informer.on('delete', (object) => void log.push(entry('DELETED', object)));
@@ -69,20 +69,20 @@ describe('@kubernetes/client-node', () => {
 
     const create = (name: string): Promise<unknown> =>
       eventually(`creating ${name}`, async () => {
-        await api.createNamespacedConfigMap({ namespace: NAMESPACE, body: { metadata: { name }, data: { a: '1' } } });
+        await api.createNamespacedConfigMap({ namespace: namespace, body: { metadata: { name }, data: { a: '1' } } });
         return true;
       });
     for (let round = 0; round < 3; round++) {
       for (let i = 0; i < 10; i++) {
         const name = `object-${round}-${i}`;
         await create(name);
-        const read = await api.readNamespacedConfigMap({ namespace: NAMESPACE, name });
+        const read = await api.readNamespacedConfigMap({ namespace: namespace, name });
         await api.replaceNamespacedConfigMap({
-          namespace: NAMESPACE,
+          namespace: namespace,
           name,
           body: { metadata: read.metadata!, data: { a: '2' } },
         });
-        if (i % 2 === 0) await api.deleteNamespacedConfigMap({ namespace: NAMESPACE, name });
+        if (i % 2 === 0) await api.deleteNamespacedConfigMap({ namespace: namespace, name });
       }
       if (round < 2) {
         killDaemon('apiserver');

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { rawRequest } from './raw-request.ts';
 import { eventually, get, kubectl, ok, run } from './run.ts';
 import { suiteUp } from './suite.ts';
@@ -7,8 +7,8 @@ beforeAll(async () => {
   await suiteUp();
 });
 
-const CONFIG_MAPS = '/api/v1/namespaces/default/configmaps';
-const PODS = '/api/v1/namespaces/default/pods';
+const configMaps = '/api/v1/namespaces/default/configmaps';
+const pods = '/api/v1/namespaces/default/pods';
 const configMap = (metadata: object, rest: object = {}): string =>
   JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata, ...rest });
 const pod = (spec: object, metadata: object = { name: 'bad' }): string =>
@@ -40,14 +40,14 @@ interface Case {
 const cases: Case[] = [
   {
     title: 'an unknown field',
-    request: ['POST', `${CONFIG_MAPS}?fieldValidation=Strict`, configMap({ name: 'bad' }, { dta: {} })],
+    request: ['POST', `${configMaps}?fieldValidation=Strict`, configMap({ name: 'bad' }, { dta: {} })],
     code: 400,
     reason: 'BadRequest',
     message: 'ConfigMap in version "v1" cannot be handled as a ConfigMap: strict decoding error: unknown field "dta"',
   },
   {
     title: 'a wrong type',
-    request: ['POST', PODS, pod({ containers: [{ ...container, ports: [{ containerPort: 'eighty' }] }] })],
+    request: ['POST', pods, pod({ containers: [{ ...container, ports: [{ containerPort: 'eighty' }] }] })],
     code: 400,
     reason: 'BadRequest',
     message:
@@ -55,7 +55,7 @@ const cases: Case[] = [
   },
   {
     title: 'a missing name',
-    request: ['POST', CONFIG_MAPS, configMap({})],
+    request: ['POST', configMaps, configMap({})],
     code: 422,
     reason: 'Invalid',
     message: 'ConfigMap "" is invalid: metadata.name: Required value: name or generateName is required',
@@ -63,7 +63,7 @@ const cases: Case[] = [
   },
   {
     title: 'a name that is too long',
-    request: ['POST', CONFIG_MAPS, configMap({ name: 'a'.repeat(254) })],
+    request: ['POST', configMaps, configMap({ name: 'a'.repeat(254) })],
     code: 422,
     reason: 'Invalid',
     message: /metadata\.name: Invalid value: "a+": must be no more than 253 characters$/,
@@ -71,7 +71,7 @@ const cases: Case[] = [
   },
   {
     title: 'a bad label',
-    request: ['POST', CONFIG_MAPS, configMap({ name: 'bad', labels: { ok: 'not ok!' } })],
+    request: ['POST', configMaps, configMap({ name: 'bad', labels: { ok: 'not ok!' } })],
     code: 422,
     reason: 'Invalid',
     message:
@@ -88,21 +88,21 @@ const cases: Case[] = [
   },
   {
     title: 'a body that is too large',
-    request: ['POST', CONFIG_MAPS, configMap({ name: 'bad' }, { data: { a: 'x'.repeat(4 << 20) } })],
+    request: ['POST', configMaps, configMap({ name: 'bad' }, { data: { a: 'x'.repeat(4 << 20) } })],
     code: 413,
     reason: 'RequestEntityTooLarge',
     message: /limit is 3145728/,
   },
   {
     title: 'malformed JSON',
-    request: ['POST', CONFIG_MAPS, '{"apiVersion": "v1", "kind": "ConfigMap", '],
+    request: ['POST', configMaps, '{"apiVersion": "v1", "kind": "ConfigMap", '],
     code: 400,
     reason: 'BadRequest',
     message: /^the object provided is unrecognized/,
   },
   {
     title: 'malformed YAML',
-    request: ['POST', CONFIG_MAPS, 'apiVersion: v1\nkind: [ConfigMap', 'application/yaml'],
+    request: ['POST', configMaps, 'apiVersion: v1\nkind: [ConfigMap', 'application/yaml'],
     code: 400,
     reason: 'BadRequest',
     message: /yaml|YAML/,
@@ -147,7 +147,7 @@ const cases: Case[] = [
   },
   {
     title: 'a pod without containers',
-    request: ['POST', PODS, pod({ containers: [] })],
+    request: ['POST', pods, pod({ containers: [] })],
     code: 422,
     reason: 'Invalid',
     message: 'Pod "bad" is invalid: spec.containers: Required value',
@@ -155,7 +155,7 @@ const cases: Case[] = [
   },
   {
     title: 'deleting what is not there',
-    request: ['DELETE', `${CONFIG_MAPS}/nothing`],
+    request: ['DELETE', `${configMaps}/nothing`],
     code: 404,
     reason: 'NotFound',
     message: 'configmaps "nothing" not found',
@@ -169,7 +169,7 @@ const cases: Case[] = [
   },
   {
     title: 'a media type that is not understood',
-    request: ['POST', CONFIG_MAPS, '<xml/>', 'application/xml'],
+    request: ['POST', configMaps, '<xml/>', 'application/xml'],
     code: 415,
     reason: 'UnsupportedMediaType',
     message:
@@ -178,7 +178,7 @@ const cases: Case[] = [
 ];
 
 describe('bad input is rejected with a clear Status, and nothing is stored', () => {
-  it.each(cases)('$title', async ({ title, request, code, reason, message, fields }) => {
+  test.each(cases)('$title', async ({ title, request, code, reason, message, fields }) => {
     if (title === 'a stale resourceVersion') {
       const service = await get<{ metadata: { resourceVersion: string } }>('service', 'demo');
       service.metadata.resourceVersion = '1';
@@ -197,7 +197,7 @@ describe('bad input is rejected with a clear Status, and nothing is stored', () 
     expect(await stored()).toEqual(before);
   });
 
-  it('an invalid image causes Events and a reason in the status of the container', async () => {
+  test('an invalid image causes Events and a reason in the status of the container', async () => {
     await ok(kubectl, [
       'run',
       'no-such-image',
@@ -221,7 +221,7 @@ describe('bad input is rejected with a clear Status, and nothing is stored', () 
     await ok(kubectl, ['delete', 'pod', 'no-such-image', 'bad-image-name']);
   });
 
-  it('both command lines print one line and end with exit code 1', async () => {
+  test('both command lines print one line and end with exit code 1', async () => {
     const result = await run(kubectl, ['create', '-f', '-'], { input: configMap({ name: 'Bad_Name' }) });
     expect(result).toMatchObject({ code: 1, stdout: '' });
     expect(result.stderr).toMatch(

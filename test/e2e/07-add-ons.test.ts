@@ -1,13 +1,13 @@
 import https from 'node:https';
 import { createCa, issue } from '@wherry/pki';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasCondaProgram } from './conda-program.ts';
 import { eventually, get, kubectl, ok, up, wherry } from './run.ts';
 import { Scene } from './scene.ts';
 import { suiteUp } from './suite.ts';
 import { loadTraefikImage } from './traefik.ts';
 
-const HOST = 'web.example.com';
+const host = 'web.example.com';
 const system = ['-n', 'kube-system'];
 const scene = new Scene('add-ons');
 
@@ -36,8 +36,8 @@ scene.add(
   {
     metadata: { name: 'web' },
     spec: {
-      tls: [{ hosts: [HOST], secretName: 'web-tls' }],
-      rules: [{ host: HOST, http: { paths: [path('/', 'web'), path('/api', 'api')] } }],
+      tls: [{ hosts: [host], secretName: 'web-tls' }],
+      rules: [{ host: host, http: { paths: [path('/', 'web'), path('/api', 'api')] } }],
     },
   },
   'apis/networking.k8s.io/v1',
@@ -47,7 +47,7 @@ let ca: Awaited<ReturnType<typeof createCa>>;
 beforeAll(async () => {
   await suiteUp();
   ca = await createCa('test');
-  const { cert, key } = await issue(ca, { commonName: HOST, dnsNames: [HOST], usages: ['server'] });
+  const { cert, key } = await issue(ca, { commonName: host, dnsNames: [host], usages: ['server'] });
   const stringData = { 'tls.crt': cert, 'tls.key': key };
   scene.add('secrets', { metadata: { name: 'web-tls' }, type: 'kubernetes.io/tls', stringData });
 });
@@ -61,7 +61,7 @@ interface Objects {
   items: { metadata: { name: string; uid: string } }[];
 }
 
-it('a second "up" keeps the number of DNS servers, and replaces none of their pods', async () => {
+test('a second "up" keeps the number of DNS servers, and replaces none of their pods', async () => {
   await ok(kubectl, [...system, 'scale', 'deployment/cluster-dns', '--replicas=2']);
   await ok(kubectl, [...system, 'rollout', 'status', 'deployment/cluster-dns', '--timeout=60s']);
   const pods = async () =>
@@ -74,13 +74,13 @@ it('a second "up" keeps the number of DNS servers, and replaces none of their po
   expect(await pods()).toEqual(before);
 });
 
-it('the image of an add-on contains the licenses of its code', async () => {
+test('the image of an add-on contains the licenses of its code', async () => {
   const list = `for (const name of fs.readdirSync('/licenses')) console.log(name)`;
   const files = await ok(kubectl, [...system, 'exec', 'deployment/cluster-dns', '--', 'node', '-e', list]);
   expect(files.trim().split('\n')).toEqual(['LICENSE', 'LICENSE.node', 'THIRD-PARTY-NOTICES']);
 });
 
-const withTraefik = it.runIf(hasCondaProgram('traefik'));
+const withTraefik = test.runIf(hasCondaProgram('traefik'));
 withTraefik('an Ingress gets an address, and serves hosts and paths with the certificate of its Secret', async () => {
   await loadTraefikImage();
   expect(await ok(wherry, ['addon', 'enable', 'ingress'])).toBe('add-on ingress enabled\n');
@@ -99,8 +99,8 @@ withTraefik('an Ingress gets an address, and serves hosts and paths with the cer
       const options = {
         host: address,
         path: url,
-        servername: HOST,
-        headers: { host: HOST },
+        servername: host,
+        headers: { host: host },
         ca: ca.cert,
         agent: false,
       };

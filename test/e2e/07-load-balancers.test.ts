@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { condaProgram, hasCondaProgram } from './conda-program.ts';
 import { eventually, get, kubectl, ok } from './run.ts';
 import { Scene, sh } from './scene.ts';
@@ -17,7 +17,7 @@ const server = "require('http').createServer((q, s) => s.end('hello')).listen(80
 scene.pod('web', [sh('c', '', { command: ['node', '-e', server] })], { labels: { app: 'web' } });
 
 /** The chart's Deployment and Service. */
-const TEMPLATES = `
+const templates = `
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: {{ .Release.Name }}, labels: {app: hello}}
@@ -68,7 +68,7 @@ function ask(address: string, port: number, isOutside: boolean): Promise<string>
   return isOutside ? ok('nsenter', [`--net=/run/netns/${outside}`, ...curl]) : ok('curl', curl.slice(1));
 }
 
-it('an exposed pod has an address for clients outside and on the host, which is released with the Service', async () => {
+test('an exposed pod has an address for clients outside and on the host, which is released with the Service', async () => {
   await ok(kubectl, [
     '-n',
     namespace,
@@ -89,7 +89,7 @@ it('an exposed pod has an address for clients outside and on the host, which is 
   });
 });
 
-it('a Service with the port of the apiserver stays pending, and the apiserver keeps working', async () => {
+test('a Service with the port of the apiserver stays pending, and the apiserver keeps working', async () => {
   const expose = ['expose', 'pod', 'web', '--name=greedy', '--type=LoadBalancer', '--port=6443', '--target-port=8080'];
   await ok(kubectl, ['-n', namespace, ...expose]);
   const events = await eventually('there is an event', async () => {
@@ -100,7 +100,7 @@ it('a Service with the port of the apiserver stays pending, and the apiserver ke
   expect(await addressOf('greedy')).toBeUndefined();
 });
 
-it.runIf(hasCondaProgram('helm'))(
+test.runIf(hasCondaProgram('helm'))(
   'helm installs a chart with such a Service, waits for it, and removes it',
   async () => {
     const chart = mkdtempSync(join(tmpdir(), 'wherry-chart-'));
@@ -108,7 +108,7 @@ it.runIf(hasCondaProgram('helm'))(
       mkdirSync(join(chart, 'templates'));
       writeFileSync(join(chart, 'Chart.yaml'), 'apiVersion: v2\nname: hello\nversion: 1.0.0\n');
       writeFileSync(join(chart, 'values.yaml'), 'port: 8889\n');
-      writeFileSync(join(chart, 'templates/all.yaml'), TEMPLATES);
+      writeFileSync(join(chart, 'templates/all.yaml'), templates);
       const helm = condaProgram('helm');
       const answer = await ok(helm, ['install', 'hello', chart, '-n', namespace, '--wait', '--timeout=2m']);
       expect(answer).toContain('STATUS: deployed');

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, get, kubectl, ok, run } from './run.ts';
 import { must, Scene, sh, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -50,7 +50,7 @@ const clusterIp = async (name: string, of = namespace): Promise<string> =>
 const podIp = async (name: string): Promise<string> => (await scene.get(name)).status.podIP ?? '';
 
 describe('a pod finds', () => {
-  it('Services by their short and long names', async () => {
+  test('Services by their short and long names', async () => {
     const address = await clusterIp('plain');
     for (const name of ['plain', `plain.${namespace}`, `plain.${namespace}.svc`, `plain.${domain}`, `PLAIN.${domain}.`])
       expect(await lookup(name), name).toEqual([address]);
@@ -58,7 +58,7 @@ describe('a pod finds', () => {
     expect(await lookup('kube-dns.kube-system')).toEqual(['10.96.0.10']);
   });
 
-  it('all pods of a headless Service, and each by its own name', async () => {
+  test('all pods of a headless Service, and each by its own name', async () => {
     const [zero, one] = [await podIp('web-0'), await podIp('web-1')];
     await eventually('both are listed', async () => (await lookup('each')).length === 2);
     expect(await lookup('each')).toEqual([zero, one].sort());
@@ -68,7 +68,7 @@ describe('a pod finds', () => {
     expect(await ask(`await dns.reverse('${zero}')`)).toEqual([`zero.each.${domain}`]);
   });
 
-  it('ports, names for addresses, and the targets of ExternalNames', async () => {
+  test('ports, names for addresses, and the targets of ExternalNames', async () => {
     expect(await ask(`await dns.resolveSrv('_http._tcp.plain.${domain}')`)).toMatchObject([
       { port: 80, name: `plain.${domain}` },
     ]);
@@ -80,7 +80,7 @@ describe('a pod finds', () => {
     expect(await lookup('alias')).toEqual([await clusterIp('plain')]);
   });
 
-  it('no names that do not exist, and follows new and deleted Services', async () => {
+  test('no names that do not exist, and follows new and deleted Services', async () => {
     expect(await lookup(`late.${domain}`)).toBe('ENOTFOUND');
     expect(await ask(`await dns.resolve6('plain.${domain}')`)).toBe('ENODATA');
     await must('POST', scene.path('services'), { metadata: { name: 'late' }, spec: { ports } });
@@ -92,7 +92,7 @@ describe('a pod finds', () => {
 });
 
 describe('the DNS server', () => {
-  it('is replaced when it is killed', async () => {
+  test('is replaced when it is killed', async () => {
     const [before] = (
       await get<{ items: { metadata: { name: string } }[] }>('pods', '-n', 'kube-system', '-l', 'k8s-app=kube-dns')
     ).items;
@@ -112,21 +112,21 @@ describe('the DNS server', () => {
 });
 
 describe('a pod has', () => {
-  it('the DNS server and the search path of the cluster', async () => {
+  test('the DNS server and the search path of the cluster', async () => {
     const text = await ok(kubectl, ['-n', namespace, 'exec', 'client', '--', 'cat', '/etc/resolv.conf']);
     expect(text).toMatch(
       new RegExp(`^search ${domain} svc.cluster.local cluster.local( .*)?\nnameserver 10.96.0.10\noptions ndots:5\n$`),
     );
   });
-  it('the settings in its dnsConfig with dnsPolicy None', async () => {
+  test('the settings in its dnsConfig with dnsPolicy None', async () => {
     expect(await scene.output('of-its-own')).toMatch(/^search example.com\nnameserver 192.0.2.1\noptions ndots:2\n\n/);
   });
-  it('its full name in /etc/hosts and as its hostname', async () => {
+  test('its full name in /etc/hosts and as its hostname', async () => {
     const output = await scene.output('full-name');
     expect(output).toContain(`\t${`full.each.${domain}`}\tfull\n`);
     expect(output.split('\n').at(-1)).toBe(`full.each.${domain}`);
   });
-  it('no containers if its full name is too long for the kernel', async () => {
+  test('no containers if its full name is too long for the kernel', async () => {
     expect((await scene.event('too-long', 'FailedCreatePodSandBox')).message).toContain('64 characters is the max');
   });
 });

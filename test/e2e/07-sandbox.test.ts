@@ -1,16 +1,16 @@
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { eventually, get, kubectl, ok, ROOT, run, start } from './run.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually, get, kubectl, ok, checkoutRoot, run, start } from './run.ts';
 import type { Pod } from './scene.ts';
 import { suiteUp } from './suite.ts';
 
 // In this file, the sandbox of the suite stands for the machine of a user who has a cluster and runs the tests.
-const OUTSIDE = { WHERRY_SANDBOX: '' };
-const SUITE_TIMEOUT_MS = 600_000;
-const NAMESPACE = 'of-the-user';
-const DATABASE = `
+const outside = { WHERRY_SANDBOX: '' };
+const suiteTimeoutMs = 600_000;
+const namespace = 'of-the-user';
+const database = `
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: { name: data }
@@ -26,29 +26,29 @@ spec:
 `;
 
 beforeAll(() => suiteUp());
-afterAll(() => ok(kubectl, ['delete', 'namespace', NAMESPACE, '--ignore-not-found']));
+afterAll(() => ok(kubectl, ['delete', 'namespace', namespace, '--ignore-not-found']));
 
-const inDatabase = (script: string) => ok(kubectl, ['-n', NAMESPACE, 'exec', 'database', '--', 'sh', '-c', script]);
+const inDatabase = (script: string) => ok(kubectl, ['-n', namespace, 'exec', 'database', '--', 'sh', '-c', script]);
 
 async function containers(): Promise<string[]> {
-  const lists = await Promise.all(['default', NAMESPACE].map((name) => get<{ items: Pod[] }>('pods', '-n', name)));
+  const lists = await Promise.all(['default', namespace].map((name) => get<{ items: Pod[] }>('pods', '-n', name)));
   const statuses = lists.flatMap(({ items }) => items).flatMap(({ status }) => status.containerStatuses ?? []);
   return statuses.map(({ containerID, restartCount }) => `${containerID} ${restartCount}`);
 }
 
-it('tests that remove a cluster with its volumes leave the cluster of the user alone', {
-  timeout: SUITE_TIMEOUT_MS,
+test('tests that remove a cluster with its volumes leave the cluster of the user alone', {
+  timeout: suiteTimeoutMs,
 }, async () => {
-  await ok(kubectl, ['create', 'namespace', NAMESPACE]);
+  await ok(kubectl, ['create', 'namespace', namespace]);
   await eventually('the pod is accepted', () =>
-    ok(kubectl, ['-n', NAMESPACE, 'apply', '-f', '-'], { input: DATABASE }),
+    ok(kubectl, ['-n', namespace, 'apply', '-f', '-'], { input: database }),
   );
-  await ok(kubectl, ['-n', NAMESPACE, 'wait', 'pod/database', '--for=condition=Ready', '--timeout=100s']);
+  await ok(kubectl, ['-n', namespace, 'wait', 'pod/database', '--for=condition=Ready', '--timeout=100s']);
   await inDatabase('echo precious > /data/file');
   const state = async () => [await containers(), readFileSync(join(homedir(), '.kube/config'), 'utf8')];
   const before = await state();
 
-  const tests = start(`${ROOT}scripts/e2e`, ['host-as-before', '-t', 'without a running cluster'], OUTSIDE);
+  const tests = start(`${checkoutRoot}scripts/e2e`, ['host-as-before', '-t', 'without a running cluster'], outside);
   await eventually(
     'the tests end',
     async () => {
@@ -56,7 +56,7 @@ it('tests that remove a cluster with its volumes leave the cluster of the user a
       expect.soft(response).toMatchObject({ status: 200 });
       return tests.child.exitCode !== null;
     },
-    SUITE_TIMEOUT_MS,
+    suiteTimeoutMs,
   );
   expect(await tests.exited, tests.output()).toBe(0);
   expect(tests.output()).toContain('1 passed');
@@ -64,15 +64,15 @@ it('tests that remove a cluster with its volumes leave the cluster of the user a
   expect(await state()).toEqual(before);
 });
 
-it('a suite that changes its host refuses to run outside a sandbox', async () => {
-  const { code, stderr } = await run('vitest', ['list', '--project', 'e2e', '--filesOnly'], { env: OUTSIDE });
+test('a suite that changes its host refuses to run outside a sandbox', async () => {
+  const { code, stderr } = await run('vitest', ['list', '--project', 'e2e', '--filesOnly'], { env: outside });
   expect(code).toBe(1);
   expect(stderr).toContain('scripts/suite e2e');
 });
 
-it.each(['SIGTERM', 'SIGKILL'] as const)('after %s, no process of a sandbox is left', async (signal) => {
+test.each(['SIGTERM', 'SIGKILL'] as const)('after %s, no process of a sandbox is left', async (signal) => {
   const script = 'setsid sleep 987654 & cat /proc/1/cmdline; wait';
-  const sandbox = start(`${ROOT}scripts/sandbox`, ['sh', '-c', script], OUTSIDE);
+  const sandbox = start(`${checkoutRoot}scripts/sandbox`, ['sh', '-c', script], outside);
   const isRunning = async () => (await run('pgrep', ['-fx', 'sleep 987654'])).code === 0;
   const folder = await eventually('the sandbox runs', async () => /\/var\/tmp\/[\w.-]+/.exec(sandbox.output())?.[0]);
   await eventually('its process runs', isRunning);
@@ -82,12 +82,12 @@ it.each(['SIGTERM', 'SIGKILL'] as const)('after %s, no process of a sandbox is l
   if (signal === 'SIGKILL') {
     // The next sandbox removes the files, unless they are so new that their owner may not have locked them yet.
     await ok('touch', ['--no-create', '--date=yesterday', folder]);
-    await ok(`${ROOT}scripts/sandbox`, ['true'], { env: OUTSIDE });
+    await ok(`${checkoutRoot}scripts/sandbox`, ['true'], { env: outside });
   }
   expect(existsSync(folder)).toBe(false);
 });
 
-it("on Ubuntu, stock clients are fetched from Debian's mirror", async () => {
+test("on Ubuntu, stock clients are fetched from Debian's mirror", async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ubuntu-'));
   mkdirSync(join(folder, 'sources.list.d'));
   writeFileSync(join(folder, 'sources.list'), 'deb http://archive.ubuntu.com/ubuntu noble main\n');

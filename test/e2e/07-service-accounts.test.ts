@@ -1,7 +1,7 @@
 import { createPublicKey, verify } from 'node:crypto';
 import { realpathSync } from 'node:fs';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { eventually, kubectl, ok, ROOT, run } from './run.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually, kubectl, ok, checkoutRoot, run } from './run.ts';
 import { type Meta, must, rest, Scene, sh, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
 
@@ -13,13 +13,13 @@ beforeAll(async () => {
 });
 afterAll(() => scene.close());
 
-const RBAC = 'apis/rbac.authorization.k8s.io/v1';
+const rbac = 'apis/rbac.authorization.k8s.io/v1';
 const mount = '/var/run/secrets/kubernetes.io/serviceaccount';
-const node = realpathSync(`${ROOT}node_modules/.bin/node`);
+const node = realpathSync(`${checkoutRoot}node_modules/.bin/node`);
 /** Mounts with this repository, Node and the libraries of the host, so that Wherry's client can run in a pod. */
 const host = {
-  volumes: ['/usr', '/lib', '/lib64', ROOT].map((path, index) => ({ name: `h${index}`, hostPath: { path } })),
-  mounts: ['/usr', '/lib', '/lib64', ROOT].map((mountPath, index) => ({
+  volumes: ['/usr', '/lib', '/lib64', checkoutRoot].map((path, index) => ({ name: `h${index}`, hostPath: { path } })),
+  mounts: ['/usr', '/lib', '/lib64', checkoutRoot].map((mountPath, index) => ({
     name: `h${index}`,
     mountPath,
     readOnly: true,
@@ -31,7 +31,7 @@ const client = (serviceAccountName: string) => ({
   containers: [
     {
       ...sh('c', ''),
-      command: [node, `${ROOT}test/e2e/in-cluster.ts`],
+      command: [node, `${checkoutRoot}test/e2e/in-cluster.ts`],
       volumeMounts: host.mounts,
       env: [{ name: 'NODE_NO_WARNINGS', value: '1' }],
     },
@@ -42,7 +42,7 @@ scene.add('serviceaccounts', { metadata: { name: 'reader' } });
 scene.add(
   'roles',
   { metadata: { name: 'reader' }, rules: [{ apiGroups: [''], resources: ['pods'], verbs: ['list'] }] } as never,
-  RBAC,
+  rbac,
 );
 scene.add(
   'rolebindings',
@@ -51,7 +51,7 @@ scene.add(
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'reader' },
     subjects: [{ kind: 'ServiceAccount', name: 'reader', namespace: scene.namespace }],
   },
-  RBAC,
+  rbac,
 );
 scene.pod('reads', client('reader'));
 scene.pod('may-not', client('default'));
@@ -70,7 +70,7 @@ scene.pod('user', { securityContext: { runAsUser: 1001 }, containers: [sh('c', p
 scene.pod('group', { securityContext: { runAsUser: 1001, fsGroup: 2002 }, containers: [sh('c', privately)] });
 
 describe('a pod', () => {
-  it('can list objects if the role of its service account allows it', async () => {
+  test('can list objects if the role of its service account allows it', async () => {
     expect((await scene.output('reads')).split(' ').sort()).toEqual([
       'group',
       'may-not',
@@ -82,20 +82,20 @@ describe('a pod', () => {
     ]);
   });
 
-  it('can do nothing without a role', async () => {
+  test('can do nothing without a role', async () => {
     expect(await scene.output('may-not')).toBe(
       `pods is forbidden: User "system:serviceaccount:${scene.namespace}:default" cannot list resource "pods" in API group "" in the namespace "${scene.namespace}"`,
     );
   });
 
-  it('has a token, the CA certificate of the cluster, and the name of its namespace', async () => {
+  test('has a token, the CA certificate of the cluster, and the name of its namespace', async () => {
     const output = await scene.output('shows');
     for (const file of ['ca.crt', 'namespace', 'token'])
       expect(output).toMatch(new RegExp(`^-rw-r--r--.* ${file}$`, 'm'));
     expect(output).toContain(`${scene.namespace}-----BEGIN CERTIFICATE-----`);
   });
 
-  it('can have a token for another audience, which the published keys of the apiserver verify', async () => {
+  test('can have a token for another audience, which the published keys of the apiserver verify', async () => {
     const token = await scene.output('projects');
     const [head = '', claims = '', signature = ''] = token.split('.');
     const parse = <T>(part: string): T => JSON.parse(Buffer.from(part, 'base64url').toString()) as T;
@@ -118,12 +118,12 @@ describe('a pod', () => {
     expect(verify('sha256', signed, verifier, Buffer.from(signature, 'base64url'))).toBe(true);
   });
 
-  it('can read its token as any user, and other users cannot', async () => {
+  test('can read its token as any user, and other users cannot', async () => {
     expect(await scene.output('user')).toMatch(/^-rw------- .* 1001 +\d+ /);
     expect(await scene.output('group')).toMatch(/^-rw-r----- .* \d+ +2002 /);
   });
 
-  it('has no token if the pod or its service account disables it', async () => {
+  test('has no token if the pod or its service account disables it', async () => {
     for (const [name, automountServiceAccountToken] of Object.entries({ quiet: false, eager: true }))
       await must('POST', scene.path('serviceaccounts'), { metadata: { name }, automountServiceAccountToken });
     const mounted = async (serviceAccountName: string, wants?: boolean): Promise<boolean> => {
@@ -149,7 +149,7 @@ describe('a pod', () => {
     ]);
   });
 
-  it('has a token that is no longer valid after the pod is deleted', async () => {
+  test('has a token that is no longer valid after the pod is deleted', async () => {
     await scene.ready('stays');
     const token = await ok(kubectl, ['exec', '-n', scene.namespace, 'stays', '--', 'cat', `${mount}/token`]);
     const review = async () => {
@@ -172,7 +172,7 @@ describe('a pod', () => {
 });
 
 describe('kubectl', () => {
-  it('shows its user, and creates tokens for service accounts', async () => {
+  test('shows its user, and creates tokens for service accounts', async () => {
     expect(await ok(kubectl, ['auth', 'whoami'])).toMatch(/Username\s+kubernetes-admin/);
     const token = await createToken('reader');
     const as = await ok(kubectl, ['auth', 'whoami', '-o', 'jsonpath={.status.userInfo.username}', ...withToken(token)]);
@@ -183,7 +183,7 @@ describe('kubectl', () => {
 });
 
 describe('the default objects of a namespace', () => {
-  it('are created again after they were deleted or changed', async () => {
+  test('are created again after they were deleted or changed', async () => {
     interface Found {
       metadata: Meta;
       data?: Record<string, string>;

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { loadKubeconfig, RestClient } from '@wherry/client';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { eventually, get, kubectl, kubectls, ok, run, start } from './run.ts';
 import { suiteUp } from './suite.ts';
 import type { Pod } from './scene.ts';
 
-const HELLO = /^Hello from Wherry, pod demo-/;
+const hello = /^Hello from Wherry, pod demo-/;
 
 let pod: string;
 
@@ -22,7 +22,7 @@ async function fetchText(url: string): Promise<string> {
 
 /** The oldest kubectl uses SPDY, the others WebSockets. */
 describe.each(kubectls())('$name', ({ path }) => {
-  it('runs a command with its input, error output and exit code', async () => {
+  test('runs a command with its input, error output and exit code', async () => {
     const input = 'a line of input\n'.repeat(50_000);
     const script =
       'process.stdin.pipe(process.stdout); process.stdin.on("end", () => { console.error("done"); process.exitCode = 3; })';
@@ -32,26 +32,26 @@ describe.each(kubectls())('$name', ({ path }) => {
     expect(result.stderr).toContain('done\n');
   });
 
-  it('forwards a port to a pod of a service', async () => {
+  test('forwards a port to a pod of a service', async () => {
     const forward = start(path, ['port-forward', 'service/demo', ':80']);
     try {
       const port = await eventually('a port', () => Promise.resolve(forward.output().match(/127\.0\.0\.1:(\d+)/)?.[1]));
       const said = await Promise.all([1, 2, 3].map(() => fetchText(`http://127.0.0.1:${port}/`)));
-      for (const text of said) expect(text).toMatch(HELLO);
+      for (const text of said) expect(text).toMatch(hello);
     } finally {
       forward.child.kill('SIGINT');
       await forward.exited;
     }
   });
 
-  it('reaches pods and services through the proxy of the apiserver, and through that of kubectl', async () => {
+  test('reaches pods and services through the proxy of the apiserver, and through that of kubectl', async () => {
     const service = '/api/v1/namespaces/default/services/http:demo:80/proxy/';
-    expect(await ok(path, ['get', '--raw', service])).toMatch(HELLO);
-    expect(await ok(path, ['get', '--raw', `/api/v1/namespaces/default/pods/${pod}:8080/proxy/`])).toMatch(HELLO);
+    expect(await ok(path, ['get', '--raw', service])).toMatch(hello);
+    expect(await ok(path, ['get', '--raw', `/api/v1/namespaces/default/pods/${pod}:8080/proxy/`])).toMatch(hello);
     const proxy = start(path, ['proxy', '--port=0']);
     try {
       const at = await eventually('an address', () => Promise.resolve(proxy.output().match(/127\.0\.0\.1:\d+/)?.[0]));
-      expect(await fetchText(`http://${at}${service}`)).toMatch(HELLO);
+      expect(await fetchText(`http://${at}${service}`)).toMatch(hello);
       expect(await fetchText(`http://${at}/api/v1/namespaces/default/pods/${pod}`)).toMatch(/"kind": ?"Pod"/);
     } finally {
       proxy.child.kill('SIGINT');
@@ -59,7 +59,7 @@ describe.each(kubectls())('$name', ({ path }) => {
     }
   });
 
-  it('reads logs with a limit', async () => {
+  test('reads logs with a limit', async () => {
     expect((await ok(path, ['logs', pod, '--limit-bytes=3'])).length).toBeLessThanOrEqual(3);
     const { code, stderr } = await run(path, ['logs', pod, '--previous']);
     expect(code).toBe(1);
@@ -67,7 +67,7 @@ describe.each(kubectls())('$name', ({ path }) => {
   });
 });
 
-it('the kubelet of a node can be reached through the apiserver', async () => {
+test('the kubelet of a node can be reached through the apiserver', async () => {
   const { items } = await get<{ items: { metadata: { name: string } }[] }>('nodes');
   const node = items[0]!.metadata.name;
   expect(await ok(kubectl, ['get', '--raw', `/api/v1/nodes/${node}/proxy/healthz`])).toBe('ok');
@@ -75,7 +75,7 @@ it('the kubelet of a node can be reached through the apiserver', async () => {
 });
 
 /** As upstream's conformance tests for WebSockets, with the oldest protocols. */
-it('commands and logs work over plain WebSockets', async () => {
+test('commands and logs work over plain WebSockets', async () => {
   await using client = new RestClient(loadKubeconfig({ path: '/etc/wherry/admin.kubeconfig' }).config);
   const base = `/api/v1/namespaces/default/pods/${pod}`;
   const messages = async (path: string, query: Record<string, string | string[]>, protocol: string) => {

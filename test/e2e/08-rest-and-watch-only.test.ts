@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { beforeAll, describe, expect, it } from 'vitest';
-import { HOST_ADDRESS_INSIDE, tryFromInside } from './isolation.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { hostAddressInside, tryFromInside } from './isolation.ts';
 import { get } from './run.ts';
-import { CONNECTIONS_FILE } from './setup.ts';
+import { connectionsFile } from './setup.ts';
 import { suiteUp } from './suite.ts';
 
 beforeAll(async () => {
@@ -11,16 +11,16 @@ beforeAll(async () => {
 
 /** All earlier tests ran with these restricted and observed daemons. */
 describe('the daemons only communicate with REST and watches', () => {
-  it('the scheduler and the controller-manager can only reach the apiserver', async () => {
-    expect(await tryFromInside(HOST_ADDRESS_INSIDE, 6443)).toBe(0);
+  test('the scheduler and the controller-manager can only reach the apiserver', async () => {
+    expect(await tryFromInside(hostAddressInside, 6443)).toBe(0);
     const others = [10250, 10248, 10256, 2379];
-    expect(await Promise.all(others.map((port) => tryFromInside(HOST_ADDRESS_INSIDE, port)))).toEqual(
+    expect(await Promise.all(others.map((port) => tryFromInside(hostAddressInside, port)))).toEqual(
       others.map(() => 9),
     );
   });
 
-  it('the kubelet and kube-proxy have only connected to the apiserver, Docker and the pods that they probe', async () => {
-    const seen = JSON.parse(readFileSync(CONNECTIONS_FILE, 'utf8')) as Record<string, string[]>;
+  test('the kubelet and kube-proxy have only connected to the apiserver, Docker and the pods that they probe', async () => {
+    const seen = JSON.parse(readFileSync(connectionsFile, 'utf8')) as Record<string, string[]>;
     const node = (await get<{ items: { spec: { podCIDR: string } }[] }>('nodes')).items[0]!;
     const podPrefix = `${node.spec.podCIDR.split('.').slice(0, 3).join('.')}.`;
     /** Returns the allowed peer of a connection, or the unchanged entry if it is not allowed. */

@@ -2,16 +2,16 @@ import { existsSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import Docker from 'dockerode';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type ForeignThings, foreignThings } from './foreign.ts';
 import { endIsolation } from './isolation.ts';
-import { ROOT, kubectl, ok, run, up } from './run.ts';
+import { checkoutRoot, kubectl, ok, run, up } from './run.ts';
 
 const docker = new Docker();
 
 beforeAll(async () => {
   await endIsolation();
-  await ok(`${ROOT}scripts/down`, ['--delete-volumes']);
+  await ok(`${checkoutRoot}scripts/down`, ['--delete-volumes']);
 });
 
 /** A claim, and a pod that writes a file to its volume. */
@@ -67,7 +67,7 @@ async function host(): Promise<Record<string, unknown>> {
       existsSync(`/proc/sys/net/${name}`) ? readFileSync(`/proc/sys/net/${name}`, 'utf8').trim() : 'absent',
     ]),
     processes: processes
-      .filter((command) => command.includes(`${ROOT}apps/`) || /dockerd|containerd/.test(command))
+      .filter((command) => command.includes(`${checkoutRoot}apps/`) || /dockerd|containerd/.test(command))
       .sort(),
     kubeconfig: existsSync(`${homedir()}/.kube/config`) ? readFileSync(`${homedir()}/.kube/config`, 'utf8') : 'absent',
     places: ['/var/lib/wherry', '/etc/wherry', '/run/wherry', '/var/log/wherry'].filter((path) => existsSync(path)),
@@ -88,20 +88,20 @@ function commandOf(pid: string): string {
 }
 
 describe('scripts/down', () => {
-  it('restores the host and its Docker engine, and deletes the data of volumes only on request', async () => {
+  test('restores the host and its Docker engine, and deletes the data of volumes only on request', async () => {
     const before = await host();
     expect(await up()).toContain('demo answers');
     expect((await host())['places']).toHaveLength(4);
     await ok(kubectl, ['apply', '-f', '-'], { input: writer });
     await ok(kubectl, ['wait', 'pod/writer', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s']);
-    const kept = /^ {2}(\S+) {2}claim default\/kept$/m.exec(await ok(`${ROOT}scripts/down`, []))?.[1];
+    const kept = /^ {2}(\S+) {2}claim default\/kept$/m.exec(await ok(`${checkoutRoot}scripts/down`, []))?.[1];
     expect(readFileSync(`${kept}/file`, 'utf8')).toBe('precious\n');
-    await ok(`${ROOT}scripts/down`, ['--delete-volumes']);
+    await ok(`${checkoutRoot}scripts/down`, ['--delete-volumes']);
     expect(await host()).toEqual(before);
   });
 
-  it('can be called without a running cluster', async () => {
-    const result = await run(`${ROOT}scripts/down`, []);
+  test('can be called without a running cluster', async () => {
+    const result = await run(`${checkoutRoot}scripts/down`, []);
     expect(result).toMatchObject({ code: 0 });
     expect(result.stderr).toContain('daemons: none running');
     const engine = await docker.ping().then(
@@ -118,24 +118,24 @@ describe('scripts/down', () => {
     });
     afterAll(() => foreign.remove());
 
-    it('keeps their container, image, network and rules, and restores the host', async () => {
+    test('keeps their container, image, network and rules, and restores the host', async () => {
       const before = await host();
       await up();
       expect(await foreign.undisturbed()).toBe(true);
-      await ok(`${ROOT}scripts/down`, []);
+      await ok(`${checkoutRoot}scripts/down`, []);
       expect(await foreign.undisturbed()).toBe(true);
       expect(await host()).toEqual(before);
     });
 
-    it('keeps the stored data with --keep-data', async () => {
+    test('keeps the stored data with --keep-data', async () => {
       await up('--no-demo');
-      await ok(`${ROOT}apps/wherry/bin/wherry`, ['create', 'configmap', 'kept', '--from-literal=a=1']);
-      await ok(`${ROOT}scripts/down`, ['--keep-data']);
+      await ok(`${checkoutRoot}apps/wherry/bin/wherry`, ['create', 'configmap', 'kept', '--from-literal=a=1']);
+      await ok(`${checkoutRoot}scripts/down`, ['--keep-data']);
       await up('--no-demo');
-      expect(await ok(`${ROOT}apps/wherry/bin/wherry`, ['get', 'configmap', 'kept', '-o', 'jsonpath={.data.a}'])).toBe(
-        '1',
-      );
-      await ok(`${ROOT}scripts/down`, []);
+      expect(
+        await ok(`${checkoutRoot}apps/wherry/bin/wherry`, ['get', 'configmap', 'kept', '-o', 'jsonpath={.data.a}']),
+      ).toBe('1');
+      await ok(`${checkoutRoot}scripts/down`, []);
     });
   });
 });

@@ -2,10 +2,10 @@ import { condaProgram } from './conda-program.ts';
 import { ok } from './run.ts';
 
 /** Programs have more than 100 MB. */
-const IMAGE_TIMEOUT_MS = 280_000;
+const imageTimeoutMs = 280_000;
 
 /** The program is added to the image of the demo, which has the C library that it needs. */
-const BUILD = `set -e
+const build = `set -e
 container=$(docker create wherry/demo:1)
 trap 'docker rm "$container" >/dev/null' EXIT
 docker cp "$1" "$container:/usr/local/bin/$2"
@@ -17,5 +17,5 @@ docker commit --change "ENTRYPOINT [\\"/usr/local/bin/$2\\"]" "$container" "$3"`
  */
 export async function loadCondaImage(name: string, image: string): Promise<void> {
   const program = condaProgram(name);
-  await ok('sh', ['-c', BUILD, 'sh', program, name, image], { timeoutMs: IMAGE_TIMEOUT_MS });
+  await ok('sh', ['-c', build, 'sh', program, name, image], { timeoutMs: imageTimeoutMs });
 }

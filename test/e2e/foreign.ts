@@ -3,9 +3,9 @@ import Docker from 'dockerode';
 import { eventually, ok, run, start } from './run.ts';
 
 const docker = new Docker();
-const IMAGE = 'somebody/else:1';
-const CONTAINER = 'somebody-else';
-const CHAIN = 'SOMEBODY-ELSE';
+const testImage = 'somebody/else:1';
+const container = 'somebody-else';
+const chain = 'SOMEBODY-ELSE';
 
 export interface ForeignThings {
   undisturbed(): Promise<boolean>;
@@ -24,22 +24,22 @@ export async function foreignThings(): Promise<ForeignThings> {
   // An image with one program that keeps running, and its libraries.
   await ok('sh', [
     '-c',
-    `tar -ch --absolute-names --transform='s,^/,,' $(command -v sleep) $(ldd $(command -v sleep) | grep -o '/[^ ]*') | docker import - ${IMAGE}`,
+    `tar -ch --absolute-names --transform='s,^/,,' $(command -v sleep) $(ldd $(command -v sleep) | grep -o '/[^ ]*') | docker import - ${testImage}`,
   ]);
   const sleepPath = (await ok('sh', ['-c', 'command -v sleep'])).trim();
-  await ok('docker', ['run', '-d', '--name', CONTAINER, IMAGE, sleepPath, 'infinity']);
-  await ok('iptables', ['-t', 'filter', '-N', CHAIN]);
-  await ok('iptables', ['-t', 'filter', '-A', CHAIN, '-s', '203.0.113.7/32', '-j', 'DROP']);
-  await ok('iptables', ['-t', 'filter', '-I', 'INPUT', '-j', CHAIN]);
-  const { Id, State } = await docker.getContainer(CONTAINER).inspect();
+  await ok('docker', ['run', '-d', '--name', container, testImage, sleepPath, 'infinity']);
+  await ok('iptables', ['-t', 'filter', '-N', chain]);
+  await ok('iptables', ['-t', 'filter', '-A', chain, '-s', '203.0.113.7/32', '-j', 'DROP']);
+  await ok('iptables', ['-t', 'filter', '-I', 'INPUT', '-j', chain]);
+  const { Id, State } = await docker.getContainer(container).inspect();
   return {
     undisturbed: async () => {
-      const now = await docker.getContainer(CONTAINER).inspect();
+      const now = await docker.getContainer(container).inspect();
       return now.Id === Id && now.State.StartedAt === State.StartedAt && now.State.Running;
     },
     remove: async () => {
-      await docker.getContainer(CONTAINER).remove({ force: true });
-      await docker.getImage(IMAGE).remove();
+      await docker.getContainer(container).remove({ force: true });
+      await docker.getImage(testImage).remove();
       if (engine) {
         engine.child.kill('SIGTERM');
         await Promise.race([engine.exited, sleep(20_000)]);

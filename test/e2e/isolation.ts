@@ -8,13 +8,13 @@ import { ok, run } from './run.ts';
  * A network namespace for the scheduler and the controller-manager, from which only the apiserver can be reached. The
  * end-to-end suite runs this way, which proves that these daemons need only REST and watches.
  */
-export const NAMESPACE = 'wherry-isolated';
-const LINK = 'wherry-e2e';
-const HOST = '198.18.255.1';
-const INSIDE = '198.18.255.2';
+export const namespace = 'wherry-isolated';
+const link = 'wherry-e2e';
+const hostAddress = '198.18.255.1';
+const insideAddress = '198.18.255.2';
 export const isolatedDaemons: readonly string[] = ['scheduler', 'controller-manager'];
 
-const inside = (...command: string[]): [string, string[]] => ['nsenter', [`--net=/run/netns/${NAMESPACE}`, ...command]];
+const inside = (...command: string[]): [string, string[]] => ['nsenter', [`--net=/run/netns/${namespace}`, ...command]];
 
 /** Stops the two daemons that `up` has started, and starts the same programs in the namespace. */
 export async function isolate(): Promise<void> {
@@ -46,7 +46,7 @@ export async function endIsolation(): Promise<void> {
     if (pid !== undefined) process.kill(pid, 'SIGKILL');
     for (const file of [isolatedPidFile(name), isolatedKubeconfigFile(name)]) rmSync(file, { force: true });
   }
-  if (existsSync(`/run/netns/${NAMESPACE}`)) await ok('ip', ['netns', 'delete', NAMESPACE]);
+  if (existsSync(`/run/netns/${namespace}`)) await ok('ip', ['netns', 'delete', namespace]);
 }
 
 export function isolatedPidFile(name: string): string {
@@ -69,18 +69,18 @@ export function runningPid(file: string, name: string): number | undefined {
  * immediately.
  */
 async function ensureNamespace(): Promise<void> {
-  if (existsSync(`/run/netns/${NAMESPACE}`)) return;
-  await ok('ip', ['netns', 'add', NAMESPACE]);
-  await ok('ip', ['link', 'add', LINK, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', NAMESPACE]);
-  await ok('ip', ['address', 'add', `${HOST}/30`, 'dev', LINK]);
-  await ok('ip', ['link', 'set', LINK, 'up']);
+  if (existsSync(`/run/netns/${namespace}`)) return;
+  await ok('ip', ['netns', 'add', namespace]);
+  await ok('ip', ['link', 'add', link, 'type', 'veth', 'peer', 'name', 'eth0', 'netns', namespace]);
+  await ok('ip', ['address', 'add', `${hostAddress}/30`, 'dev', link]);
+  await ok('ip', ['link', 'set', link, 'up']);
   for (const command of [
     ['ip', 'link', 'set', 'lo', 'up'],
-    ['ip', 'address', 'add', `${INSIDE}/30`, 'dev', 'eth0'],
+    ['ip', 'address', 'add', `${insideAddress}/30`, 'dev', 'eth0'],
     ['ip', 'link', 'set', 'eth0', 'up'],
-    ['ip', 'route', 'add', 'default', 'via', HOST],
+    ['ip', 'route', 'add', 'default', 'via', hostAddress],
     ['iptables', '-A', 'OUTPUT', '-o', 'lo', '-j', 'ACCEPT'],
-    ['iptables', '-A', 'OUTPUT', '-p', 'tcp', '-d', HOST, '--dport', '6443', '-j', 'ACCEPT'],
+    ['iptables', '-A', 'OUTPUT', '-p', 'tcp', '-d', hostAddress, '--dport', '6443', '-j', 'ACCEPT'],
     ['iptables', '-A', 'OUTPUT', '-j', 'REJECT'],
   ]) {
     await ok(...inside(...command));
@@ -92,7 +92,7 @@ function isolatedKubeconfig(name: string): string {
   const path = isolatedKubeconfigFile(name);
   const file = parse(readFileSync(`/etc/wherry/${name}.kubeconfig`, 'utf8')) as { clusters: { cluster: object }[] };
   for (const entry of file.clusters)
-    entry.cluster = { ...entry.cluster, server: `https://${HOST}:6443`, 'tls-server-name': 'kubernetes' };
+    entry.cluster = { ...entry.cluster, server: `https://${hostAddress}:6443`, 'tls-server-name': 'kubernetes' };
   writeFileSync(path, JSON.stringify(file), { mode: 0o600 });
   return path;
 }
@@ -103,4 +103,4 @@ export async function tryFromInside(host: string, port: number): Promise<number>
   const [program, args] = inside(process.execPath, '-e', script);
   return (await run(program, args)).code;
 }
-export const HOST_ADDRESS_INSIDE = HOST;
+export const hostAddressInside = hostAddress;

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 
-export const ROOT = fileURLToPath(new URL('../../', import.meta.url));
+export const checkoutRoot = fileURLToPath(new URL('../../', import.meta.url));
 /** A program that takes longer is killed, which is a failure with its output. */
-const COMMAND_TIMEOUT_MS = 120_000;
+const commandTimeoutMs = 120_000;
 
 export interface Result {
   code: number;
@@ -24,9 +24,9 @@ export function run(
       program,
       args,
       {
-        timeout: options.timeoutMs ?? COMMAND_TIMEOUT_MS,
+        timeout: options.timeoutMs ?? commandTimeoutMs,
         maxBuffer: 1 << 28,
-        cwd: options.cwd ?? ROOT,
+        cwd: options.cwd ?? checkoutRoot,
         env: { ...process.env, ...options.env },
       },
       (error, stdout, stderr) => {
@@ -54,7 +54,11 @@ export function start(
   args: string[],
   env: NodeJS.ProcessEnv = {},
 ): { child: ChildProcess; output(): string; exited: Promise<number> } {
-  const child = spawn(program, args, { cwd: ROOT, env: { ...process.env, ...env }, stdio: ['pipe', 'pipe', 'pipe'] });
+  const child = spawn(program, args, {
+    cwd: checkoutRoot,
+    env: { ...process.env, ...env },
+    stdio: ['pipe', 'pipe', 'pipe'],
+  });
   let text = '';
   child.stdout.on('data', (data: Buffer) => (text += data.toString()));
   child.stderr.on('data', (data: Buffer) => (text += data.toString()));
@@ -86,7 +90,7 @@ export async function eventually<T>(
  * The command lines under test: `wherry`, and the stock kubectls in the folder $WHERRY_CLIENTS, oldest first, or the
  * one on the PATH.
  */
-export const wherry = `${ROOT}apps/wherry/bin/wherry`;
+export const wherry = `${checkoutRoot}apps/wherry/bin/wherry`;
 export function kubectls(): { name: string; path: string }[] {
   const folder = process.env['WHERRY_CLIENTS'];
   const found = ['1.20', '1.32', '1.36'].map((version) => ({
@@ -100,7 +104,7 @@ export const kubectl: string = kubectls().at(-1)?.path ?? 'kubectl';
 
 /** Starts the cluster, unless it runs already. */
 export async function up(...flags: string[]): Promise<string> {
-  const result = await run(`${ROOT}scripts/up`, flags, { timeoutMs: 280_000 });
+  const result = await run(`${checkoutRoot}scripts/up`, flags, { timeoutMs: 280_000 });
   if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
   return result.stdout + result.stderr;
 }

@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { daemonNames, pidOf } from './daemons.ts';
 import { endIsolation } from './isolation.ts';
-import { ROOT, run } from './run.ts';
+import { checkoutRoot, run } from './run.ts';
 
 /**
  * File with all connections of the kubelet and kube-proxy: `tcp local remote`, or `unix path` (`*` for a socketpair).
  */
-export const CONNECTIONS_FILE = '/tmp/wherry-e2e-connections.json';
-const INTERVAL_MS = 100;
+export const connectionsFile = '/tmp/wherry-e2e-connections.json';
+const intervalMs = 100;
 
 /**
  * Runs before and after the whole suite. Records the connections of the node's daemons all the time, and stops the
@@ -20,13 +20,13 @@ export default async function setup(): Promise<() => Promise<void>> {
   let listing = Promise.resolve();
   const timer = setInterval(() => {
     listing = listing.then(() => listSockets(seen));
-  }, INTERVAL_MS);
+  }, intervalMs);
   return async () => {
     clearInterval(timer);
     await listing;
     if (process.env['WHERRY_KEEP'] !== undefined) return;
     await endIsolation();
-    await run(`${ROOT}scripts/down`, ['--delete-volumes']);
+    await run(`${checkoutRoot}scripts/down`, ['--delete-volumes']);
   };
 }
 
@@ -49,7 +49,7 @@ async function listSockets(seen: Map<string, Set<string>>): Promise<void> {
   }
   if (grew)
     writeFileSync(
-      CONNECTIONS_FILE,
+      connectionsFile,
       JSON.stringify(Object.fromEntries([...seen].map(([name, set]) => [name, [...set]]))),
     );
 }

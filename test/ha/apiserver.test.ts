@@ -1,6 +1,6 @@
 import { configMaps, customResourceDefinitions, endpoints, type CustomResourceDefinition } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { median, rounds } from './amount.ts';
 import { faults } from './faults.ts';
 import { Follower, storeHistory } from './history.ts';
@@ -35,14 +35,14 @@ async function ready(index: number): Promise<void> {
   });
 }
 
-it('lists all apiservers as endpoints of default/kubernetes', async () => {
+test('lists all apiservers as endpoints of default/kubernetes', async () => {
   await cluster.eventually('all three are listed', async () => {
     const { subsets } = await client.resource(endpoints).get('kubernetes', { namespace: 'default' });
     return subsets?.[0]?.addresses?.length === 3;
   });
 });
 
-it('a read from any server returns the latest write to another one', async () => {
+test('a read from any server returns the latest write to another one', async () => {
   const clients = cluster.hosts.map(({ url }) => new RestClient({ servers: [url], ...cluster.admin }));
   const at = { namespace: 'default' };
   let { metadata } = await clients[0]!
@@ -67,7 +67,7 @@ it('a read from any server returns the latest write to another one', async () =>
   for (const one of clients) one.close();
 });
 
-it('all servers serve a custom resource as soon as it is established', async () => {
+test('all servers serve a custom resource as soon as it is established', async () => {
   const clients = cluster.hosts.map(({ url }) => new RestClient({ servers: [url], ...cluster.admin }));
   const group = 'ha.example.com';
   const path = `/apis/${group}/v1/namespaces/default/things`;
@@ -95,7 +95,7 @@ it('all servers serve a custom resource as soon as it is established', async () 
   for (const one of clients) one.close();
 });
 
-it.each(Object.entries(faults))(
+test.each(Object.entries(faults))(
   '%s: clients continue, their results are linearizable, and informers receive each change once',
   async (name, fault) => {
     const followers = cluster.hosts.map(({ index }) => new Follower(configFrom(index), configMaps, 'default'));
@@ -146,7 +146,7 @@ it.each(Object.entries(faults))(
   },
 );
 
-it('clients of a disconnected apiserver continue at another one', async () => {
+test('clients of a disconnected apiserver continue at another one', async () => {
   const leader = await cluster.leader();
   const cutOff = cluster.hosts[(leader.index + 1) % 3]!;
   await using follower = new Follower(configFrom(cutOff.index), configMaps, 'default');
@@ -173,7 +173,7 @@ it('clients of a disconnected apiserver continue at another one', async () => {
   await cluster.agree();
 });
 
-it('the check for linearizability detects a stale read', async () => {
+test('the check for linearizability detects a stale read', async () => {
   const cutOff = await cluster.leader();
   const objects = new ObjectLoad([], 'stale');
   await using behind = new RestClient({ servers: [cutOff.url], ...cluster.admin });
@@ -197,7 +197,7 @@ it('the check for linearizability detects a stale read', async () => {
   expect(objects.firstContradiction()).toMatch(/no order of them is possible/);
 });
 
-it('the endpoints of a dead apiserver are removed, and added when it returns', async () => {
+test('the endpoints of a dead apiserver are removed, and added when it returns', async () => {
   const gone = cluster.hosts[2]!;
   const addresses = async (): Promise<string[]> => {
     const { subsets } = await client.resource(endpoints).get('kubernetes', { namespace: 'default' });

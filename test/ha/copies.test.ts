@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, it } from 'vitest';
+import { afterAll, beforeAll, test } from 'vitest';
 import { eventually, ok, wherry } from '../e2e/run.ts';
 
 /** Tests `wherry up --control-planes 3` with pods on a real Docker engine. */
@@ -21,7 +21,7 @@ const command = (...args: string[]): Promise<string> =>
 const up = (...flags: string[]): Promise<string> => command('up', ...flags);
 const pidOf = (name: string): number => Number(readFileSync(join(home, 'run', `${name}.pid`), 'utf8'));
 
-it('another copy takes over when the leading controller-manager or scheduler is killed', async () => {
+test('another copy takes over when the leading controller-manager or scheduler is killed', async () => {
   for (const [lease, daemon] of [
     ['kube-controller-manager', 'controller-manager'],
     ['kube-scheduler', 'scheduler'],

@@ -1,4 +1,4 @@
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lost, readAll } from './acknowledged.ts';
 import { Disks } from './disks.ts';
 import { fullDisk } from './faults.ts';
@@ -6,11 +6,11 @@ import { Load } from './load.ts';
 import { StoreCluster } from './store-cluster.ts';
 
 /** Enough for the data, and for a log file that is allocated in advance. */
-const DISK_MB = 200;
+const diskMb = 200;
 let cluster: StoreCluster;
 let disks: Disks;
 beforeAll(async () => {
-  disks = new Disks(3, DISK_MB);
+  disks = new Disks(3, diskMb);
   cluster = await StoreCluster.create({ hosts: 3, dataDirs: disks.dataDirs, etcd: process.env['WHERRY_HA_ETCD'] });
   await cluster.start();
 });
@@ -19,7 +19,7 @@ afterAll(async () => {
   disks?.[Symbol.dispose]();
 });
 
-it('the cluster continues without a leader whose disk is full, which joins again when there is free space', async () => {
+test('the cluster continues without a leader whose disk is full, which joins again when there is free space', async () => {
   const prefix = '/ha/disk-full/';
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const load = new Load({ addresses, tls: cluster.tls, clients: 6, keys: 4, prefix });

@@ -2,7 +2,7 @@ import type { Disks } from './disks.ts';
 import type { Host, StoreCluster } from './store-cluster.ts';
 
 /** Some disk writes of the store may wait for a while, so a full disk is not noticed at once. */
-const ENDS_MS = 120_000;
+const endsMs = 120_000;
 
 /** A fault of a member, and how to end it. */
 export interface Fault {
@@ -35,7 +35,7 @@ export function fullDisk(disks: Disks): Fault {
     async strike(cluster, { index, process }) {
       const before = process.logSize;
       disks.fill(index);
-      await cluster.eventually('its process ends', async () => !process.running, ENDS_MS);
+      await cluster.eventually('its process ends', async () => !process.running, endsMs);
       if (process.exitCode === 0) throw new Error('it ended with exit code 0');
       const said = process.logSince(before);
       if (!/ENOSPC|no space left/i.test(said)) throw new Error(`it ended without the expected message:\n${said}`);

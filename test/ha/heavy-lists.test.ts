@@ -1,13 +1,13 @@
 import { gunzipSync } from 'node:zlib';
 import { pods, type Pod } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { listRounds } from './amount.ts';
 import { StoreCluster } from './store-cluster.ts';
 
-const PODS = 5_000;
-const AT_A_TIME = 16;
-const WRITERS = 32;
+const podCount = 5_000;
+const atATime = 16;
+const writers = 32;
 
 let cluster: StoreCluster;
 beforeAll(async () => {
@@ -18,7 +18,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
-it('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats so much that an election starts', async () => {
+test('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats so much that an election starts', async () => {
   const leader = await cluster.leader();
   const config = { servers: [leader.url], ...cluster.admin };
   await using client = new RestClient(config);
@@ -29,7 +29,7 @@ it('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats so
   await makePods(client);
   const before = await terms();
 
-  const clients = Array.from({ length: AT_A_TIME }, () => new RestClient(config));
+  const clients = Array.from({ length: atATime }, () => new RestClient(config));
   let listed = 0;
   await Promise.all(
     clients.map(async (one) => {
@@ -42,12 +42,12 @@ it('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats so
         });
         expect(headers['content-encoding']).toBe('gzip');
         if (listed++ === 0)
-          expect((JSON.parse(gunzipSync(body).toString()) as { items: Pod[] }).items).toHaveLength(PODS);
+          expect((JSON.parse(gunzipSync(body).toString()) as { items: Pod[] }).items).toHaveLength(podCount);
       }
     }),
   );
   for (const one of clients) one.close();
-  expect(listed).toBe(AT_A_TIME * listRounds);
+  expect(listed).toBe(atATime * listRounds);
   expect(await terms()).toEqual(before);
 });
 
@@ -64,9 +64,9 @@ async function terms(): Promise<Record<string, string>> {
 async function makePods(client: RestClient): Promise<void> {
   let next = 0;
   const writer = async (): Promise<void> => {
-    while (next < PODS) await client.resource(pods).create(pod(next++));
+    while (next < podCount) await client.resource(pods).create(pod(next++));
   };
-  await Promise.all(Array.from({ length: WRITERS }, writer));
+  await Promise.all(Array.from({ length: writers }, writer));
 }
 
 /** Has about 4 kB, like the pods of real applications. */

@@ -15,7 +15,7 @@ export interface LoadOptions {
 }
 
 /** Pause between the operations of a client, so that the speed of this machine does not matter. */
-const PAUSE_MS = 10;
+const pauseMs = 10;
 
 /**
  * Clients that write, read and swap the same keys. Each uses its own member as long as it answers. Every second
@@ -71,7 +71,7 @@ export class Load {
         this.errors++;
         at = (at + 1) % clients.length;
       }
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
     for (const client of clients) client[Symbol.dispose]();
   }

@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 
-const STOP_MS = 30_000;
-const LINE_CHARACTERS = 400;
+const stopMs = 30_000;
+const lineCharacters = 400;
 
 /** A member in a separate process, which can be killed, paused and started again. */
 export class MemberProcess {
@@ -77,7 +77,7 @@ export class MemberProcess {
   /** Returns the last lines of the log, each shortened. */
   log(lines = 30): string {
     const last = readFileSync(this.#logFile, 'utf8').trimEnd().split('\n').slice(-lines);
-    return last.map((line) => line.slice(0, LINE_CHARACTERS)).join('\n');
+    return last.map((line) => line.slice(0, lineCharacters)).join('\n');
   }
 
   async #end(signal: NodeJS.Signals): Promise<void> {
@@ -85,7 +85,7 @@ export class MemberProcess {
     if (child === undefined || !this.running) return;
     const exited = this.exited();
     child.kill(signal);
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
+    const timer = setTimeout(() => child.kill('SIGKILL'), stopMs);
     await exited;
     clearTimeout(timer);
   }
@@ -93,6 +93,10 @@ export class MemberProcess {
 
 /** The same environment as with `wherry up`, with one compile cache for all members. */
 function environmentOf(command: readonly string[]): NodeJS.ProcessEnv {
-  const NODE_COMPILE_CACHE = join(tmpdir(), 'wherry-ha-compile-cache');
-  return { ...process.env, ...daemonEnvironment(command.slice(command.indexOf(process.execPath))), NODE_COMPILE_CACHE };
+  const nodeCompileCache = join(tmpdir(), 'wherry-ha-compile-cache');
+  return {
+    ...process.env,
+    ...daemonEnvironment(command.slice(command.indexOf(process.execPath))),
+    NODE_COMPILE_CACHE: nodeCompileCache,
+  };
 }

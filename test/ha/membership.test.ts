@@ -1,5 +1,5 @@
 import { clusterService } from '@wherry/store/etcd-proto';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { lost, readAll } from './acknowledged.ts';
 import { Load } from './load.ts';
 import { StoreCluster, type Host } from './store-cluster.ts';
@@ -16,7 +16,7 @@ const idOf = async (host: Host) => {
   return found?.id;
 };
 
-it('members are added, promoted and removed while clients write, and no write is lost', async () => {
+test('members are added, promoted and removed while clients write, and no write is lost', async () => {
   const prefix = '/ha/membership/';
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const load = new Load({ addresses: addresses.slice(0, 3), tls: cluster.tls, clients: 6, keys: 4, prefix });

@@ -7,9 +7,9 @@ import { Histories } from './histories.ts';
 import { isPassing, mayHaveHappened } from './passing.ts';
 import { Writes } from './writes.ts';
 
-const NAMESPACE = 'default';
-const PAUSE_MS = 20;
-const OBJECTS = 3;
+const namespace = 'default';
+const pauseMs = 20;
+const objects = 3;
 
 /** Options of a read. By default, it must return all writes that were acknowledged before. */
 interface Reading {
@@ -65,14 +65,14 @@ export class ObjectLoad {
   async #client(id: number, config: ClientConfig): Promise<void> {
     await using client = new RestClient(config);
     for (let n = 0; !this.#stop.signal.aborted; n++) {
-      const name = `${this.#prefix}-${(n + id) % OBJECTS}`;
+      const name = `${this.#prefix}-${(n + id) % objects}`;
       try {
-        await this.#turn(client, name, `${id}-${n}`, Math.floor(n / OBJECTS) + id);
+        await this.#turn(client, name, `${id}-${n}`, Math.floor(n / objects) + id);
       } catch (error) {
         if (!isPassing(error)) this.unexpected.push(error);
         this.errors++;
       }
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
   }
 
@@ -96,7 +96,7 @@ export class ObjectLoad {
   /** Reads an object by name or with a list, because the apiserver processes them differently. */
   read(client: RestClient, name: string, reading: Reading = {}, listed = false): Promise<ObjectOutput> {
     const resource = client.resource(configMaps);
-    const at = { namespace: NAMESPACE, ...reading };
+    const at = { namespace: namespace, ...reading };
     return this.#histories.record(name, { type: 'read' }, async () => {
       const found = listed
         ? (await resource.list({ ...at, fieldSelector: `metadata.name=${name}` })).items[0]
@@ -111,7 +111,7 @@ export class ObjectLoad {
     return this.#histories.record(name, input, async () => {
       try {
         if (input.type === 'delete') {
-          await resource.delete(name, { namespace: NAMESPACE });
+          await resource.delete(name, { namespace: namespace });
           return { outcome: 'done' };
         }
         const object = configMap(name, input);
@@ -149,5 +149,5 @@ function configMap(
   input: { type: 'create' | 'update'; value: string; from?: number | undefined },
 ): ConfigMap {
   const resourceVersion = input.from === undefined ? undefined : String(input.from);
-  return { metadata: { name, namespace: NAMESPACE, resourceVersion }, data: { value: input.value } };
+  return { metadata: { name, namespace: namespace, resourceVersion }, data: { value: input.value } };
 }

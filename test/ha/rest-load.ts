@@ -5,10 +5,10 @@ import { RestClient, type ClientConfig } from '@wherry/client';
 import { isPassing, mayHaveHappened } from './passing.ts';
 import { Writes } from './writes.ts';
 
-const NAMESPACE = 'default';
-const PAUSE_MS = 20;
+const namespace = 'default';
+const pauseMs = 20;
 /** Time limit for one object with all retries. A working cluster has accepted the write by then. */
-const GIVE_UP_MS = 60_000;
+const giveUpMs = 60_000;
 
 /**
  * Clients that create, change and delete objects. They retry like controllers, which read the current state and write
@@ -45,7 +45,7 @@ export class RestLoad {
   async #client(id: number, config: ClientConfig): Promise<void> {
     await using client = new RestClient(config);
     const resource = client.resource(configMaps);
-    const at = { namespace: NAMESPACE };
+    const at = { namespace: namespace };
     for (let n = 0; !this.#stop.signal.aborted; n++) {
       const name = `load-${id}-${n}`;
       let mayComeLate = false;
@@ -75,12 +75,12 @@ export class RestLoad {
         if (mayComeLate) this.acknowledged.delete(name);
         else this.acknowledged.set(name, undefined);
       }
-      await sleep(PAUSE_MS);
+      await sleep(pauseMs);
     }
   }
 
   async #settle(name: string, attempt: () => Promise<void>): Promise<void> {
-    const deadline = performance.now() + GIVE_UP_MS;
+    const deadline = performance.now() + giveUpMs;
     for (;;) {
       try {
         return await attempt();
@@ -88,7 +88,7 @@ export class RestLoad {
         if (!isPassing(error)) this.unexpected.push(error);
         if (performance.now() > deadline) throw new Error(`${name} could not be written`, { cause: error });
         this.retries++;
-        await sleep(PAUSE_MS);
+        await sleep(pauseMs);
       }
     }
   }
@@ -100,5 +100,5 @@ function undefinedIfMissing(error: unknown): undefined {
 }
 
 function configMap(name: string, value: string): ConfigMap {
-  return { metadata: { name, namespace: NAMESPACE }, data: { value } };
+  return { metadata: { name, namespace: namespace }, data: { value } };
 }

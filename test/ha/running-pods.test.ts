@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { KubeObject } from '@wherry/apimachinery';
 import { configMaps, deployments, pods, type Resource } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
-import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ok, ROOT, run, wherry } from '../e2e/run.ts';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ok, checkoutRoot, run, wherry } from '../e2e/run.ts';
 import { median, turns } from './amount.ts';
 import { Disks } from './disks.ts';
 import { faults, fullDisk, type Fault } from './faults.ts';
@@ -16,35 +16,35 @@ import { StoreCluster } from './store-cluster.ts';
 import { Worker } from './worker.ts';
 
 /** Three apiservers with separate hosts and disks, and a node that runs pods on a real Docker engine. */
-const MEMBERS = 3;
-const DISK_MB = 400;
+const members = 3;
+const diskMb = 400;
 /** Long enough for a busy machine. The actual time is printed. */
-const READY_MS = 120_000;
+const readyMs = 120_000;
 const inDefault = { namespace: 'default' };
-const STEADY = 'demo';
+const steady = 'demo';
 /** The name of a Deployment whose number of replicas changes all the time. */
-const MOVING = 'moving';
+const movingName = 'moving';
 
 let disks: Disks;
 let cluster: StoreCluster;
 let worker: Worker;
 let client: RestClient;
 beforeAll(async () => {
-  disks = new Disks(MEMBERS, DISK_MB);
+  disks = new Disks(members, diskMb);
   const flags = ['--etcd-compaction-interval=0', '--service-cluster-ip-range=10.96.0.0/16'];
-  cluster = await StoreCluster.create({ hosts: MEMBERS + 1, members: MEMBERS, dataDirs: disks.dataDirs, flags });
+  cluster = await StoreCluster.create({ hosts: members + 1, members: members, dataDirs: disks.dataDirs, flags });
   await cluster.start();
   client = new RestClient(configFrom(0));
-  worker = new Worker(cluster, MEMBERS);
+  worker = new Worker(cluster, members);
   await worker.start();
-  const manifest = join(ROOT, 'deploy/demo/demo.yaml');
+  const manifest = join(checkoutRoot, 'deploy/demo/demo.yaml');
   await apply(manifest);
   const [deployment] = readFileSync(manifest, 'utf8').split('\n---\n') as [string];
   const moving = join(cluster.folder, 'moving.yaml');
-  writeFileSync(moving, deployment.replaceAll(/\bdemo\b(?!:)/g, MOVING).replace('replicas: 3', 'replicas: 1'));
+  writeFileSync(moving, deployment.replaceAll(/\bdemo\b(?!:)/g, movingName).replace('replicas: 3', 'replicas: 1'));
   await apply(moving);
-  await available(STEADY, 3);
-  await available(MOVING, 1);
+  await available(steady, 3);
+  await available(movingName, 1);
 });
 afterAll(async () => {
   client?.close();
@@ -69,7 +69,7 @@ async function available(name: string, replicas: number): Promise<void> {
         const { status } = await client.resource(deployments).get(name, inDefault);
         return status?.replicas === replicas && status.availableReplicas === replicas;
       },
-      READY_MS,
+      readyMs,
     )
     .catch(async (error: unknown) => {
       throw new Error(`${String(error)}\n${worker.log()}\n${await everything()}`, { cause: error });
@@ -99,13 +99,13 @@ async function scale(name: string, replicas: number): Promise<void> {
 }
 
 async function steadyPods(): Promise<unknown> {
-  const { items } = await client.resource(pods).list({ ...inDefault, labelSelector: `app=${STEADY}` });
+  const { items } = await client.resource(pods).list({ ...inDefault, labelSelector: `app=${steady}` });
   return podIdentity(items);
 }
 
-it('with every fault of the leader, clients continue, pods are unaffected, and informers receive each change once', async () => {
+test('with every fault of the leader, clients continue, pods are unaffected, and informers receive each change once', async () => {
   const before = await steadyPods();
-  const containers = await worker.containers(`${STEADY}-`);
+  const containers = await worker.containers(`${steady}-`);
   expect(containers.length).toBeGreaterThanOrEqual(3);
   const followed = [...(await follow(pods)), ...(await follow(configMaps))];
   const load = new RestLoad([0, 1, 2].map(configFrom));
@@ -124,14 +124,14 @@ it('with every fault of the leader, clients continue, pods are unaffected, and i
     await fault.strike(cluster, leader);
     const struckMs = performance.now();
     const replicas = round % 2 === 0 ? 2 : 1;
-    await scale(MOVING, replicas);
+    await scale(movingName, replicas);
     await cluster.eventually('clients write again', async () => load.writes.since(struckMs) > 20);
     const times = resumed.get(name) ?? [];
     resumed.set(name, [
       ...times,
       Math.min(load.writes.resumedAfterMs(struckMs), objects.writes.resumedAfterMs(struckMs)),
     ]);
-    await available(MOVING, replicas);
+    await available(movingName, replicas);
     obeyed.push(performance.now() - struckMs);
     await fault.mend(cluster, leader);
     await cluster.answers(leader);
@@ -148,7 +148,7 @@ it('with every fault of the leader, clients continue, pods are unaffected, and i
   const there = new Map(items.map((item) => [item.metadata.name, item.data?.['value']]));
   const lost = [...load.acknowledged].filter(([name, value]) => there.get(name) !== value);
   expect(lost).toEqual([]);
-  expect(await worker.containers(`${STEADY}-`)).toEqual(containers);
+  expect(await worker.containers(`${steady}-`)).toEqual(containers);
   expect([...worker.daemons].filter(([, { running }]) => !running)).toEqual([]);
 
   for (const { resource, follower, from } of followed) {

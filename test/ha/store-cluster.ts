@@ -9,9 +9,9 @@ import { EtcdClient, type Tls } from './etcd-client.ts';
 import { MemberProcess } from './member-process.ts';
 import { Fabric } from './network.ts';
 
-const APISERVER = fileURLToPath(new URL('../../apps/apiserver/src/main.ts', import.meta.url));
-const WAIT_MS = 60_000;
-const POLL_MS = 20;
+const apiserver = fileURLToPath(new URL('../../apps/apiserver/src/main.ts', import.meta.url));
+const defaultWaitMs = 60_000;
+const pollMs = 20;
 
 export interface Host {
   readonly index: number;
@@ -136,7 +136,7 @@ export class StoreCluster implements AsyncDisposable {
   }
 
   /** Repeats `condition` until it returns true. An error counts as false. */
-  async eventually(what: string, condition: () => Promise<boolean>, waitMs = WAIT_MS): Promise<void> {
+  async eventually(what: string, condition: () => Promise<boolean>, waitMs = defaultWaitMs): Promise<void> {
     const deadline = performance.now() + waitMs;
     let failure: unknown;
     for (;;) {
@@ -146,7 +146,7 @@ export class StoreCluster implements AsyncDisposable {
         failure = error;
       }
       if (performance.now() > deadline) break;
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
     const started = this.hosts.filter(({ process }) => process.logSize > 0);
     const logs = started.map(({ name, process }) => `--- ${name}\n${process.log(15)}`).join('\n');
@@ -194,7 +194,7 @@ export class StoreCluster implements AsyncDisposable {
     const { members, state } = this.#cluster(index);
     return [
       process.execPath,
-      APISERVER,
+      apiserver,
       `--data-dir=${dataDir}`,
       `--bind-address=${address}`,
       `--advertise-address=${address}`,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { lost, readAll } from './acknowledged.ts';
 import { median, rounds, settleMs } from './amount.ts';
 import { faults } from './faults.ts';
@@ -14,7 +14,7 @@ beforeAll(async () => {
 afterAll(() => cluster?.[Symbol.asyncDispose]());
 
 describe.each(Object.entries(faults))('%s', (name, fault) => {
-  it('no acknowledged write is lost, and the results of clients are linearizable', async () => {
+  test('no acknowledged write is lost, and the results of clients are linearizable', async () => {
     const resumed: number[] = [];
     for (let round = 0; round < rounds(name); round++) {
       const prefix = `/ha/${name.replaceAll(' ', '-')}/${round}/`;

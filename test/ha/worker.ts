@@ -12,9 +12,9 @@ import { MemberProcess } from './member-process.ts';
 import type { StoreCluster } from './store-cluster.ts';
 
 const run = promisify(execFile);
-const APPS = fileURLToPath(new URL('../../apps/', import.meta.url));
-const POD_CIDR = '10.244.0.0/16';
-const NODE_NAME = 'worker';
+const apps = fileURLToPath(new URL('../../apps/', import.meta.url));
+const podCidr = '10.244.0.0/16';
+const nodeName = 'worker';
 
 /**
  * All parts of a cluster except the apiservers, on a host without faults: a Docker engine, a kubelet and kube-proxy,
@@ -84,7 +84,7 @@ export class Worker implements AsyncDisposable {
       `--service-account-private-key-file=${pki('sa.key')}`,
       `--cluster-signing-cert-file=${pki('ca.crt')}`,
       `--cluster-signing-key-file=${pki('ca.key')}`,
-      `--cluster-cidr=${POD_CIDR}`,
+      `--cluster-cidr=${podCidr}`,
       '--leader-elect=true',
       `--secure-port=${10_257 + 100 * copy}`,
     ]);
@@ -97,23 +97,23 @@ export class Worker implements AsyncDisposable {
 
   async #node(): Promise<void> {
     this.#daemon('kubelet', 'kubelet', [
-      `--kubeconfig=${await this.#kubeconfig('kubelet', `system:node:${NODE_NAME}`, ['system:nodes'])}`,
-      `--hostname-override=${NODE_NAME}`,
+      `--kubeconfig=${await this.#kubeconfig('kubelet', `system:node:${nodeName}`, ['system:nodes'])}`,
+      `--hostname-override=${nodeName}`,
       `--node-ip=${this.#cluster.fabric.address(this.#host)}`,
       `--root-dir=${join(this.#folder, 'kubelet')}`,
-      `--cluster-cidr=${POD_CIDR}`,
+      `--cluster-cidr=${podCidr}`,
       `--container-runtime-endpoint=${this.engine.endpoint}`,
     ]);
     this.#daemon('kube-proxy', 'kube-proxy', [
       `--kubeconfig=${await this.#kubeconfig('kube-proxy', 'system:kube-proxy')}`,
-      `--hostname-override=${NODE_NAME}`,
-      `--cluster-cidr=${POD_CIDR}`,
+      `--hostname-override=${nodeName}`,
+      `--cluster-cidr=${podCidr}`,
     ]);
   }
 
   #daemon(name: string, app: string, flags: string[]): void {
     const { fabric } = this.#cluster;
-    const command = [...fabric.enter(this.#host), process.execPath, join(APPS, app, 'src/main.ts'), ...flags];
+    const command = [...fabric.enter(this.#host), process.execPath, join(apps, app, 'src/main.ts'), ...flags];
     this.daemons.set(name, new MemberProcess(command, join(this.#folder, `${name}.log`)));
   }
 

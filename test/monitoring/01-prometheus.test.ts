@@ -1,31 +1,31 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kubectl, ok, ROOT, up } from '../e2e/run.ts';
+import { kubectl, ok, checkoutRoot, up } from '../e2e/run.ts';
 import { dashboardSeries } from './dashboard-series.ts';
 import { type ContainerSample, cpuSecondsAt, sampleContainer } from './docker-stats.ts';
 import { evaluatedRules, installPrometheus, query, scrapedTargets, scrapedValues } from './prometheus.ts';
 
 /** Labels by which the dashboards "Compute Resources" select a pod. */
-const BUSY = 'job="kubelet", metrics_path="/metrics/cadvisor", namespace="default", pod="busy"';
+const busy = 'job="kubelet", metrics_path="/metrics/cadvisor", namespace="default", pod="busy"';
 /** One minute. */
-const SCRAPES = 5;
+const scrapeCount = 5;
 /** Scrapes fail for a while on a busy machine, and alerts about them stay pending until they succeed again. */
-const POLL = { timeout: 180_000, interval: 2_000 };
+const poll = { timeout: 180_000, interval: 2_000 };
 
 beforeAll(async () => {
   await up();
-  await ok(kubectl, ['apply', '-f', `${ROOT}test/monitoring/busy-pod.yaml`]);
+  await ok(kubectl, ['apply', '-f', `${checkoutRoot}test/monitoring/busy-pod.yaml`]);
   await installPrometheus();
   await ok(kubectl, ['wait', 'pod/busy', '--for=condition=Ready', '--timeout=60s']);
 });
-afterAll(() => ok(kubectl, ['delete', '-f', `${ROOT}test/monitoring/busy-pod.yaml`, '--wait=false']));
+afterAll(() => ok(kubectl, ['delete', '-f', `${checkoutRoot}test/monitoring/busy-pod.yaml`, '--wait=false']));
 
 test('Prometheus finds all daemons, and may read their metrics', async () => {
   const failed = async (): Promise<string[]> =>
     (await scrapedTargets())
       .filter(({ health }) => health !== 'up')
       .map(({ scrapeUrl, lastError }) => `${scrapeUrl}: ${lastError}`);
-  await expect.poll(failed, POLL).toEqual([]);
+  await expect.poll(failed, poll).toEqual([]);
   const jobs = new Set((await scrapedTargets()).map(({ labels }) => labels.job));
   for (const job of Object.keys(dashboardSeries)) expect(jobs).toContain(job);
 });
@@ -36,7 +36,7 @@ test.each(Object.entries(dashboardSeries))('the job %s has the series that dashb
     const known = new Set(found.map(({ labels }) => labels['__name__']));
     return names.filter((name) => !known.has(name));
   };
-  await expect.poll(missing, POLL).toEqual([]);
+  await expect.poll(missing, poll).toEqual([]);
 });
 
 /** Reads Docker's counters until Prometheus has scraped the container several times meanwhile. */
@@ -50,20 +50,20 @@ async function measureBoth(
     await sleep(1_000);
     const scrapes = (await scrapedValues(`${series}[5m]`)).filter(({ timeMs }) => timeMs > samples[0]!.timeMs);
     samples.push(await sampleContainer(id));
-    if (scrapes.length >= SCRAPES) return { samples, scrapes };
+    if (scrapes.length >= scrapeCount) return { samples, scrapes };
   }
   throw new Error(`Prometheus does not scrape ${series}`);
 }
 
 test('the usage of CPU and memory is that of docker stats in the same minute, within 5 %', async () => {
-  const { samples, scrapes } = await measureBoth(`container_cpu_usage_seconds_total{${BUSY}, container="worker"}`);
+  const { samples, scrapes } = await measureBoth(`container_cpu_usage_seconds_total{${busy}, container="worker"}`);
   const [first, last] = [scrapes[0]!, scrapes.at(-1)!];
   const seconds = (last.timeMs - first.timeMs) / 1000;
   const cpu = {
     prometheus: (last.value - first.value) / seconds,
     docker: (cpuSecondsAt(samples, last.timeMs) - cpuSecondsAt(samples, first.timeMs)) / seconds,
   };
-  const [memory] = await query(`avg_over_time(container_memory_working_set_bytes{${BUSY}, container="worker"}[1m])`);
+  const [memory] = await query(`avg_over_time(container_memory_working_set_bytes{${busy}, container="worker"}[1m])`);
   const memoryBytes = samples.reduce((sum, sample) => sum + sample.memoryBytes, 0) / samples.length;
   process.stdout.write(
     `CPU ${(cpu.prometheus * 100).toFixed(2)} %, Docker ${(cpu.docker * 100).toFixed(2)} %; ` +
@@ -82,10 +82,10 @@ test.each([
   ['sent packets', 'pod', 'container_network_transmit_packets_total{$}'],
 ])('a dashboard shows the %s of each %s', async (_, label, expression) => {
   const shown = async (): Promise<(string | undefined)[]> => {
-    const found = await query(`sum by (${label}) (${expression.replace('$', BUSY)}) > 0`);
+    const found = await query(`sum by (${label}) (${expression.replace('$', busy)}) > 0`);
     return found.map(({ labels }) => labels[label]);
   };
-  await expect.poll(shown, POLL).toEqual([label === 'pod' ? 'busy' : 'worker']);
+  await expect.poll(shown, poll).toEqual([label === 'pod' ? 'busy' : 'worker']);
 });
 
 test('the rules are valid, and the only alert is about the pod that needs more CPU than its limit', async () => {
@@ -96,5 +96,5 @@ test('the rules are valid, and the only alert is about the pod that needs more C
     return alerts.map(({ name }) => name).filter((name) => name !== 'CPUThrottlingHigh');
   };
   // Most alerts are pending for minutes before they fire.
-  await expect.poll(active, POLL).toEqual(['ContainerThrottled']);
+  await expect.poll(active, poll).toEqual(['ContainerThrottled']);
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, kubectl, ok, ROOT, start, up } from '../e2e/run.ts';
+import { eventually, kubectl, ok, checkoutRoot, start, up } from '../e2e/run.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-logs-'));
 const output = join(folder, 'kubernetes.log');
@@ -10,7 +10,7 @@ let collector: ReturnType<typeof start>;
 
 beforeAll(async () => {
   await up();
-  const documented = readFileSync(`${ROOT}docs/monitoring/rsyslog.conf`, 'utf8');
+  const documented = readFileSync(`${checkoutRoot}docs/monitoring/rsyslog.conf`, 'utf8');
   const configuration = join(folder, 'rsyslog.conf');
   const work = `global(workDirectory="${folder}")\n`;
   writeFileSync(configuration, work + documented.replace('/var/log/kubernetes.log', output));

@@ -6,23 +6,23 @@ import { pidOf } from '../e2e/daemons.ts';
 import { kubectl, ok, up } from '../e2e/run.ts';
 import { installPrometheus, scrapedTargets } from './prometheus.ts';
 
-const PODS = 50;
+const pods = 50;
 /** The measurement is repeated until this is reached, because the kubelet still tidies up after the start of the pods. */
-const AIM = { megabytes: 100, percent: 1.5 };
+const aim = { megabytes: 100, percent: 1.5 };
 /** These limits detect a regression, also on a busy machine. */
-const MEGABYTES = 125;
-const PERCENT = 3;
+const maxMegabytes = 125;
+const maxPercent = 3;
 /** Three scrapes. */
-const MEASURED_MS = 45_000;
+const measuredMs = 45_000;
 /** The start of the pods costs more, and its memory is free again later. */
-const MEASUREMENTS = 5;
+const measurements = 5;
 
 beforeAll(async () => {
   // Node would load the certificates of this host, which take a megabyte in each daemon.
   delete process.env['NODE_EXTRA_CA_CERTS'];
   await up();
   await installPrometheus();
-  const command = ['--image=wherry/demo:1', `--replicas=${PODS}`, '--', 'sleep', '3600'];
+  const command = ['--image=wherry/demo:1', `--replicas=${pods}`, '--', 'sleep', '3600'];
   await ok(kubectl, ['create', 'deployment', 'idle', ...command]);
   await ok(kubectl, ['rollout', 'status', 'deployment/idle', '--timeout=280s'], { timeoutMs: 290_000 });
   await scrapedTargets();
@@ -31,7 +31,7 @@ beforeAll(async () => {
 async function measure(pid: number): Promise<{ megabytes: number; percent: number }> {
   const before = await cpuSeconds(pid);
   const startedMs = performance.now();
-  await sleep(MEASURED_MS);
+  await sleep(measuredMs);
   const percent = (100 * ((await cpuSeconds(pid)) - before)) / ((performance.now() - startedMs) / 1_000);
   const kibibytes = Number(/^VmRSS:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
   const megabytes = (kibibytes * 1_024) / 1e6;
@@ -39,11 +39,11 @@ async function measure(pid: number): Promise<{ megabytes: number; percent: numbe
   return { megabytes, percent };
 }
 
-test(`the kubelet needs less than ${MEGABYTES} MB and ${PERCENT} % of a core with ${PODS} idle pods while it is scraped`, async () => {
+test(`the kubelet needs less than ${maxMegabytes} MB and ${maxPercent} % of a core with ${pods} idle pods while it is scraped`, async () => {
   const pid = pidOf('kubelet')!;
   let last = await measure(pid);
-  for (let count = 1; count < MEASUREMENTS && (last.megabytes >= AIM.megabytes || last.percent >= AIM.percent); count++)
+  for (let count = 1; count < measurements && (last.megabytes >= aim.megabytes || last.percent >= aim.percent); count++)
     last = await measure(pid);
-  expect(last.megabytes).toBeLessThan(MEGABYTES);
-  expect(last.percent).toBeLessThan(PERCENT);
+  expect(last.megabytes).toBeLessThan(maxMegabytes);
+  expect(last.percent).toBeLessThan(maxPercent);
 });

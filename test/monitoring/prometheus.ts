@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { loadCondaImage } from '../e2e/conda-image.ts';
-import { eventually, kubectl, ok, ROOT } from '../e2e/run.ts';
+import { eventually, kubectl, ok, checkoutRoot } from '../e2e/run.ts';
 
-const FOLDER = `${ROOT}docs/monitoring`;
+const folder = `${checkoutRoot}docs/monitoring`;
 
 /** Gives the local Docker engine the image of the documented Prometheus. */
 export async function loadPrometheusImage(): Promise<void> {
-  const manifest = readFileSync(`${FOLDER}/prometheus.yaml`, 'utf8');
+  const manifest = readFileSync(`${folder}/prometheus.yaml`, 'utf8');
   await loadCondaImage('prometheus', /image: (\S+)/.exec(manifest)?.[1] ?? '');
 }
 
@@ -27,7 +27,7 @@ export async function installPrometheus(): Promise<void> {
   if (found !== '') return;
   await loadPrometheusImage();
   await ok(kubectl, ['create', 'namespace', 'monitoring']);
-  const data = { 'cluster.rules.yml': readFileSync(`${FOLDER}/cluster.rules.yml`, 'utf8'), ...moreRules() };
+  const data = { 'cluster.rules.yml': readFileSync(`${folder}/cluster.rules.yml`, 'utf8'), ...moreRules() };
   const rules = {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -35,7 +35,7 @@ export async function installPrometheus(): Promise<void> {
     data,
   };
   await ok(kubectl, ['create', '-f', '-'], { input: JSON.stringify(rules) });
-  await ok(kubectl, ['apply', '-f', `${FOLDER}/prometheus.yaml`]);
+  await ok(kubectl, ['apply', '-f', `${folder}/prometheus.yaml`]);
   await ok(kubectl, ['-n', 'monitoring', 'rollout', 'status', 'deployment/prometheus', '--timeout=120s']);
 }
 

@@ -17,7 +17,7 @@ import {
   type Taint,
 } from '@wherry/api';
 import type { ResourceClient } from '@wherry/client';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubeconfigText, ReachableApiserver } from './kube-proxy/apiserver.ts';
 import { Network } from './kube-proxy/network.ts';
 import { Program, until } from './kube-proxy/processes.ts';
@@ -112,7 +112,7 @@ describe('kube-proxy as a daemon', () => {
     rmSync(directory, { recursive: true });
   });
 
-  it('becomes healthy when its rules are written, and changes kernel settings that it needs', async () => {
+  test('becomes healthy when its rules are written, and changes kernel settings that it needs', async () => {
     await until(
       () => get('/healthz'),
       (answer) => answer.endsWith(' 200'),
@@ -123,7 +123,7 @@ describe('kube-proxy as a daemon', () => {
     expect(network.node.run('cat', '/proc/sys/net/bridge/bridge-nf-call-iptables').trim()).toBe('1');
   });
 
-  it('follows a new Service, its endpoints, its changes and its deletion', async () => {
+  test('follows a new Service, its endpoints, its changes and its deletion', async () => {
     const ask = (): Promise<string> => network.outside.ask('tcp', '192.168.77.1', 30080, 1_000);
     await resource(services).create(web);
     await until(rules, (text) => text.includes('has no endpoints'));
@@ -138,7 +138,7 @@ describe('kube-proxy as a daemon', () => {
     await until(ask, (answer) => answer.startsWith('pod2'));
   });
 
-  it('answers the health check of a Service with externalTrafficPolicy Local', async () => {
+  test('answers the health check of a Service with externalTrafficPolicy Local', async () => {
     const balanced = { ...web.spec, type: 'LoadBalancer', clusterIP: '10.96.10.2', externalTrafficPolicy: 'Local' };
     const ports = [{ name: 'http', port: 80, nodePort: 30081, protocol: 'TCP' }];
     const named = { namespace: 'default', name: 'lb' };
@@ -162,7 +162,7 @@ describe('kube-proxy as a daemon', () => {
     await until(check, (answer) => answer.endsWith(' 000'));
   });
 
-  it('forwards the ports of a Service at the node’s address, except those that a process uses', async () => {
+  test('forwards the ports of a Service at the node’s address, except those that a process uses', async () => {
     const at = '192.168.77.1';
     const named = { namespace: 'default', name: 'shared' };
     const source = { 'wherry.io/load-balancer-addresses': 'nodes' };
@@ -205,7 +205,7 @@ describe('kube-proxy as a daemon', () => {
     await until(rules, (text) => !text.includes('KUBE-NODE-ADDRESSES'));
   });
 
-  it('has metrics with upstream’s names', () => {
+  test('has metrics with upstream’s names', () => {
     const text = get('/metrics', 10_249);
     expect(text).toMatch(/^kubeproxy_sync_proxy_rules_duration_seconds_count [1-9]/m);
     expect(text).toMatch(/^kubeproxy_sync_proxy_rules_iptables_total{table="nat"} [1-9]/m);
@@ -215,7 +215,7 @@ describe('kube-proxy as a daemon', () => {
     expect(get('/proxyMode', 10_249)).toBe('iptables 200');
   });
 
-  it('follows NetworkPolicies and the pods that they select', async () => {
+  test('follows NetworkPolicies and the pods that they select', async () => {
     const reach = (): Promise<string> =>
       network.pod1.ask('tcp', '10.244.0.6', 8080, 400).catch((error: Error) => error.message);
     expect(await reach()).toMatch(/^pod2 /);
@@ -237,7 +237,7 @@ describe('kube-proxy as a daemon', () => {
     await until(reach, (answer) => answer === 'timeout');
   });
 
-  it('keeps policies in force while it is stopped, and until it has read them again', async () => {
+  test('keeps policies in force while it is stopped, and until it has read them again', async () => {
     expect(await proxy.stop()).toBe(0);
     const before = withoutTimes(rules());
     await api.goAway();
@@ -255,7 +255,7 @@ describe('kube-proxy as a daemon', () => {
     expect(await network.pod1.ask('tcp', '10.244.0.6', 8080)).toMatch(/^pod2 /);
   });
 
-  it('restores rules that another program has removed', async () => {
+  test('restores rules that another program has removed', async () => {
     network.node.run('iptables', '-t', 'nat', '-F', 'KUBE-SERVICES');
     await until(
       () => network.node.run('iptables', '-t', 'nat', '-S', 'KUBE-SERVICES'),
@@ -263,7 +263,7 @@ describe('kube-proxy as a daemon', () => {
     );
   });
 
-  it('reports a node that is being removed to load balancers, but stays live', async () => {
+  test('reports a node that is being removed to load balancers, but stays live', async () => {
     await setTaints([{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }]);
     expect(
       await until(
@@ -279,7 +279,7 @@ describe('kube-proxy as a daemon', () => {
     );
   });
 
-  it('keeps its rules when it is stopped, and uses them while the apiserver is unreachable', async () => {
+  test('keeps its rules when it is stopped, and uses them while the apiserver is unreachable', async () => {
     await api.goAway();
     expect(await network.outside.ask('tcp', '192.168.77.1', 30080)).toMatch(/^pod2/);
     expect(await proxy.stop()).toBe(0);
@@ -296,7 +296,7 @@ describe('kube-proxy as a daemon', () => {
     );
   });
 
-  it('removes all its chains with --cleanup, and no other rules', async () => {
+  test('removes all its chains with --cleanup, and no other rules', async () => {
     expect(await proxy.stop()).toBe(0);
     const cleanup = new Program(`${tag}-node`, main, '--cleanup');
     expect(await cleanup.exited).toBe(0);
@@ -304,7 +304,7 @@ describe('kube-proxy as a daemon', () => {
     expect(rules()).toContain('-A FORWARD -s 203.0.113.0/24 -j DROP');
   });
 
-  it.each([
+  test.each([
     ['--cluster-cidr=10.244.0.0', 'invalid CIDR address: "10.244.0.0" in --cluster-cidr'],
     ['--iptables-min-sync-period=1m', '--iptables-min-sync-period must not be greater than --iptables-sync-period'],
     ['--healthz-bind-address=0.0.0.0:99999', '--healthz-bind-address: expected ADDRESS:PORT'],

@@ -1,7 +1,7 @@
 import type { EndpointSlice, Service } from '@wherry/api';
 import { Proxier, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Network } from './kube-proxy/network.ts';
 
 /** Tests Services at addresses that routers send to the nodes, and traffic that must be rejected. */
@@ -75,7 +75,7 @@ describe('Services at addresses outside of the cluster', () => {
     await network[Symbol.asyncDispose]();
   });
 
-  it('can be reached from outside, from pods and from the node', async () => {
+  test('can be reached from outside, from pods and from the node', async () => {
     await sync(web({}));
     for (const address of [externalIP, balancerIP]) {
       expect(await fromOutside(address)).toBe('pod2 10.244.0.1');
@@ -84,7 +84,7 @@ describe('Services at addresses outside of the cluster', () => {
     }
   });
 
-  it('keep the address of the client with externalTrafficPolicy Local, and drop traffic on nodes without endpoints', async () => {
+  test('keep the address of the client with externalTrafficPolicy Local, and drop traffic on nodes without endpoints', async () => {
     await sync(web({ externalTrafficPolicy: 'Local' }));
     for (const address of [externalIP, balancerIP]) expect(await fromOutside(address)).toBe('pod2 192.168.77.2');
     await sync(web({ externalTrafficPolicy: 'Local' }, 'node2'));
@@ -93,7 +93,7 @@ describe('Services at addresses outside of the cluster', () => {
     expect(await network.pod1.ask('tcp', balancerIP, 80)).toBe('pod2 10.244.0.5');
   });
 
-  it('reject connections if there are no endpoints', async () => {
+  test('reject connections if there are no endpoints', async () => {
     await sync(web({}, ''));
     for (const address of [externalIP, balancerIP]) {
       await expect(fromOutside(address)).rejects.toThrow('ECONNREFUSED');
@@ -101,7 +101,7 @@ describe('Services at addresses outside of the cluster', () => {
     }
   });
 
-  it('accept only clients in loadBalancerSourceRanges at the address of the load balancer', async () => {
+  test('accept only clients in loadBalancerSourceRanges at the address of the load balancer', async () => {
     await sync(web({ loadBalancerSourceRanges: ['192.168.77.0/30'] }));
     expect(await fromOutside(balancerIP)).toBe('pod2 10.244.0.1');
     await sync(web({ loadBalancerSourceRanges: ['192.168.77.128/25'] }));
@@ -110,7 +110,7 @@ describe('Services at addresses outside of the cluster', () => {
     expect(await fromOutside(externalIP)).toBe('pod2 10.244.0.1');
   });
 
-  it('reject connections to other ports and to unused cluster IPs immediately', async () => {
+  test('reject connections to other ports and to unused cluster IPs immediately', async () => {
     await sync(web({}));
     for (const from of [network.node, network.pod1, network.outside]) {
       expect(await from.ask('tcp', clusterIP, 80)).toMatch(/^pod2 /);
@@ -122,7 +122,7 @@ describe('Services at addresses outside of the cluster', () => {
   });
 
   // CVE-2020-8558. This test is the last one, because it removes the loopback address of the other machine.
-  it('a machine on the same network cannot reach the loopback address of the node', async () => {
+  test('a machine on the same network cannot reach the loopback address of the node', async () => {
     await sync(web({}));
     network.outside.run('ip', 'addr', 'del', '127.0.0.1/8', 'dev', 'lo');
     network.outside.run('ip', 'route', 'add', '127.0.0.1/32', 'via', '192.168.77.1', 'src', '192.168.77.2');

@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import type { EndpointSlice, Service } from '@wherry/api';
 import { Iptables } from '@wherry/node-iptables';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Network } from './kube-proxy/network.ts';
 import {
   removeProxyRules,
@@ -111,11 +111,11 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     await network[Symbol.asyncDispose]();
   });
 
-  it('uses the iptables backend with existing rules', () => {
+  test('uses the iptables backend with existing rules', () => {
     expect(iptables.backend.kind).toBe(backend);
   });
 
-  it('reject connections from everywhere if there are no endpoints', async () => {
+  test('reject connections from everywhere if there are no endpoints', async () => {
     await sync(web({}, []));
     await expect(network.node.ask('tcp', clusterIP, 80)).rejects.toThrow('ECONNREFUSED');
     await expect(network.pod1.ask('tcp', clusterIP, 80)).rejects.toThrow('ECONNREFUSED');
@@ -123,18 +123,18 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     await expect(network.pod1.ask('udp', clusterIP, 7)).rejects.toThrow('ECONNREFUSED');
   });
 
-  it('can be reached at the cluster IP from the host, with masquerading', async () => {
+  test('can be reached at the cluster IP from the host, with masquerading', async () => {
     await sync(web({}, ['pod2']));
     expect(await network.node.ask('tcp', clusterIP, 80)).toBe('pod2 10.244.0.1');
     expect(await network.node.ask('udp', clusterIP, 7)).toBe('pod2 10.244.0.1');
   });
 
-  it('can be reached at the cluster IP from a pod, which keeps its address', async () => {
+  test('can be reached at the cluster IP from a pod, which keeps its address', async () => {
     expect(await network.pod1.ask('tcp', clusterIP, 80)).toBe('pod2 10.244.0.5');
     expect(await network.pod1.ask('udp', clusterIP, 7)).toBe('pod2 10.244.0.5');
   });
 
-  it('can be reached at NodePorts from outside, from a pod, from the host and on localhost', async () => {
+  test('can be reached at NodePorts from outside, from a pod, from the host and on localhost', async () => {
     expect(await network.outside.ask('tcp', nodeIP, 30080)).toBe('pod2 10.244.0.1');
     expect(await network.outside.ask('udp', nodeIP, 30007)).toBe('pod2 10.244.0.1');
     expect(await network.pod1.ask('tcp', nodeIP, 30080)).toMatch(/^pod2 /);
@@ -142,19 +142,19 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await network.node.ask('tcp', '127.0.0.1', 30080)).toMatch(/^pod2 /);
   });
 
-  it('connect a pod with itself', async () => {
+  test('connect a pod with itself', async () => {
     await sync(web({}, ['pod1']));
     expect(await network.pod1.ask('tcp', clusterIP, 80)).toBe('pod1 10.244.0.1');
   });
 
-  it('distribute connections over all endpoints', async () => {
+  test('distribute connections over all endpoints', async () => {
     await sync(web({}, ['pod1', 'pod2']));
     const seen = await askRepeatedly(() => network.node.ask('tcp', clusterIP, 80), 40);
     // Each endpoint is missed by all 40 connections once in 2^40 runs.
     expect([...new Set(seen)].toSorted()).toEqual(['pod1', 'pod2']);
   });
 
-  it('send a client to the same endpoint with ClientIP affinity', async () => {
+  test('send a client to the same endpoint with ClientIP affinity', async () => {
     await sync(web({ sessionAffinity: 'ClientIP' }, ['pod1', 'pod2']));
     const seen = await askRepeatedly(() => network.outside.ask('tcp', nodeIP, 30080), 20);
     expect(new Set(seen).size).toBe(1);
@@ -163,7 +163,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await network.outside.ask('tcp', nodeIP, 30080)).toContain(other);
   });
 
-  it('keep the address of outside clients with externalTrafficPolicy Local, and drop traffic without local endpoints', async () => {
+  test('keep the address of outside clients with externalTrafficPolicy Local, and drop traffic without local endpoints', async () => {
     await sync(web({ externalTrafficPolicy: 'Local' }, ['pod2']));
     expect(await network.outside.ask('tcp', nodeIP, 30080)).toBe('pod2 192.168.77.2');
     await sync(web({ externalTrafficPolicy: 'Local' }, ['pod2'], { nodeName: 'node2' }));
@@ -171,13 +171,13 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await network.node.ask('tcp', nodeIP, 30080)).toMatch(/^pod2 /);
   });
 
-  it('use endpoints that are terminating but still serving if there are no others', async () => {
+  test('use endpoints that are terminating but still serving if there are no others', async () => {
     await sync(web({}, ['pod1'], { conditions: { ready: false, serving: true, terminating: true } }));
     expect(await network.pod2.ask('tcp', clusterIP, 80)).toBe('pod1 10.244.0.6');
   });
 
   // Some hosts have no conntrack program. kube-proxy logs a warning then.
-  it.skipIf(!hasConntrack)('move an active UDP client to another endpoint when its own is removed', async () => {
+  test.skipIf(!hasConntrack)('move an active UDP client to another endpoint when its own is removed', async () => {
     const ask = (): Promise<string> => network.pod1.ask('udp', clusterIP, 7, 5_000, 5555);
     const cleaner = new UdpFlowCleaner(prefix, () => [nodeIP]);
     await sync(web({}, ['pod2']));
@@ -190,7 +190,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await cleaner.clean(udp)).toBe(0);
   });
 
-  it.skipIf(!hasConntrack)('move an active UDP client to a new target port of the same endpoint', async () => {
+  test.skipIf(!hasConntrack)('move an active UDP client to a new target port of the same endpoint', async () => {
     const ask = (): Promise<string> => network.pod1.ask('udp', clusterIP, 7, 5_000, 5556);
     const cleaner = new UdpFlowCleaner(prefix, () => [nodeIP]);
     await network.pod2.serve('udp', 7008, 'new');
@@ -204,7 +204,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await ask()).toMatch(/^new /);
   });
 
-  it('are the only ones that answer at their address from the pool', async () => {
+  test('are the only ones that answer at their address from the pool', async () => {
     const pool = '192.168.77.200';
     network.node.run('ip', 'address', 'add', `${pool}/32`, 'dev', 'eth0');
     await network.node.serve('tcp', 6443, 'host');
@@ -221,7 +221,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect((await proxier.sync(true)).input).toBe('');
   });
 
-  it('restore rules that another program has removed, in the next full sync', async () => {
+  test('restore rules that another program has removed, in the next full sync', async () => {
     await sync(web({}, ['pod2']));
     const before = rulesNow();
     network.node.run(`iptables-${backend}`, '-t', 'nat', '-F', 'KUBE-SERVICES');
@@ -244,7 +244,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(sortedLines(rulesNow())).toEqual(sortedLines(before));
   });
 
-  it('recover when the chains in the kernel differ from the remembered ones', async () => {
+  test('recover when the chains in the kernel differ from the remembered ones', async () => {
     network.node.run(`iptables-${backend}`, '-t', 'nat', '-F');
     network.node.run(`iptables-${backend}`, '-t', 'nat', '-X');
     execFileSync('ip', ['netns', 'exec', `${tag}-node`, `iptables-${backend}-restore`, '--noflush'], {
@@ -256,13 +256,13 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     expect(await network.node.ask('tcp', clusterIP, 80)).toMatch(/^pod1 /);
   });
 
-  it('lose their chains when they are deleted', async () => {
+  test('lose their chains when they are deleted', async () => {
     await sync();
     expect(rulesNow()).not.toMatch(/KUBE-(SVC|SEP|EXT|SVL)-/);
     await expect(network.outside.ask('tcp', nodeIP, 30080)).rejects.toThrow('ECONNREFUSED');
   });
 
-  it('lose all their rules in a cleanup, which keeps rules of other programs', async () => {
+  test('lose all their rules in a cleanup, which keeps rules of other programs', async () => {
     await sync(web({}, ['pod1']));
     expect(await removeProxyRules(prefix)).toBeGreaterThan(8);
     expect(sortedLines(rulesNow())).toEqual(sortedLines(foreign + builtins));

@@ -13,8 +13,8 @@ import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixtur
 
 const clients = process.env['WHERRY_CLIENTS'] ?? new URL('../../.clients', import.meta.url).pathname;
 const versions = ['1.20', '1.32', '1.36'].filter((version) => existsSync(join(clients, `kubectl-${version}`)));
-const PORT = 8090;
-const HELLO = 'hello from the pod';
+const podPort = 8090;
+const hello = 'hello from the pod';
 
 let node: KubeletNode;
 let dir: string;
@@ -61,11 +61,11 @@ async function serveInPod(name: string): Promise<ChildProcess> {
   const [id = ''] = (await node.docker('ps', '-q', '--filter', `label=io.kubernetes.pod.name=${name}`)).split('\n');
   const pid = await node.docker('inspect', '-f', '{{.State.Pid}}', id);
   const program = `require('net').createServer({allowHalfOpen: true}, (socket) => {
-    socket.write(${JSON.stringify(HELLO)} + ': ');
+    socket.write(${JSON.stringify(hello)} + ': ');
     socket.pipe(socket);
     socket.on('data', (data) => String(data) === 'reset' && socket.resetAndDestroy());
     socket.on('error', () => {});
-  }).listen(${PORT}, '127.0.0.1', () => console.log('listening'))`;
+  }).listen(${podPort}, '127.0.0.1', () => console.log('listening'))`;
   const child = spawn('nsenter', ['-t', pid, '-n', process.execPath, '-e', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -150,7 +150,7 @@ describe.each(versions)('kubectl %s', (version) => {
   });
 
   test('port-forward reaches the loopback address of the pod, with several connections at the same time', async () => {
-    const { child, said } = kubectl(version, ['port-forward', 'pod/app', `:${PORT}`]);
+    const { child, said } = kubectl(version, ['port-forward', 'pod/app', `:${podPort}`]);
     const [first] = (await once(child.stdout!, 'data')) as [Buffer];
     const port = Number(first.toString().match(/127\.0\.0\.1:(\d+)/)?.[1]);
     const ask = async (words: string) => {
@@ -159,7 +159,7 @@ describe.each(versions)('kubectl %s', (version) => {
       return text(socket);
     };
     const long = 'x'.repeat(500_000);
-    expect(await Promise.all(['a', 'b', long].map(ask))).toEqual(['a', 'b', long].map((words) => `${HELLO}: ${words}`));
+    expect(await Promise.all(['a', 'b', long].map(ask))).toEqual(['a', 'b', long].map((words) => `${hello}: ${words}`));
     child.kill('SIGINT');
     await said;
   });
@@ -221,7 +221,7 @@ describe.runIf(versions.includes('1.36'))('kubectl 1.36 only', () => {
   });
 
   test('port-forward continues after the pod has reset a connection', async () => {
-    const { child, said } = kubectl('1.36', ['port-forward', 'pod/app', `:${PORT}`]);
+    const { child, said } = kubectl('1.36', ['port-forward', 'pod/app', `:${podPort}`]);
     const [first] = (await once(child.stdout!, 'data')) as [Buffer];
     const port = Number(first.toString().match(/127\.0\.0\.1:(\d+)/)?.[1]);
     const ask = async (words: string): Promise<string> => {
@@ -236,7 +236,7 @@ describe.runIf(versions.includes('1.36'))('kubectl 1.36 only', () => {
       return answer;
     };
     await ask('reset');
-    expect(await ask('again')).toBe(`${HELLO}: again`);
+    expect(await ask('again')).toBe(`${hello}: again`);
     child.kill('SIGINT');
     await said;
   });
@@ -295,9 +295,9 @@ test('the JavaScript client can run commands and forward ports', async () => {
   // The input must not end, because the protocol of this client has no half-closed connections.
   const typed = new PassThrough();
   typed.write('typed');
-  await new PortForward(config).portForward('default', 'app', [PORT], said, null, typed);
+  await new PortForward(config).portForward('default', 'app', [podPort], said, null, typed);
   let heard = '';
   said.on('data', (chunk: Buffer) => (heard += chunk.toString()));
   await eventually('the echo', () => (heard.includes('typed') ? Promise.resolve() : Promise.reject(new Error(heard))));
-  expect(heard).toBe(`${HELLO}: typed`);
+  expect(heard).toBe(`${hello}: typed`);
 });

@@ -15,7 +15,7 @@ import {
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ResourceClient } from '@wherry/client';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { kubeconfigText, ReachableApiserver } from './kube-proxy/apiserver.ts';
 import { NodesNetwork } from './kube-proxy/nodes.ts';
@@ -120,12 +120,12 @@ const holderOfLease = async (): Promise<string> =>
   (await api.running.client.resource(leases).get(address, { namespace: 'load-balancer-leases' })).spec.holderIdentity ??
   '';
 
-it('can be reached from outside, and exactly one node has it', async () => {
+test('can be reached from outside, and exactly one node has it', async () => {
   await until(ask, (answer) => answer.startsWith('pod '));
   expect(holders()).toEqual([await holderOfLease()]);
 });
 
-it('moves to another node when its node fails, and is never on two nodes', async () => {
+test('moves to another node when its node fails, and is never on two nodes', async () => {
   const [first = ''] = holders();
   // A paused process is the most difficult case, because the address must be removed without it.
   void proxies.get(first)?.stop('SIGSTOP');
@@ -146,7 +146,7 @@ it('moves to another node when its node fails, and is never on two nodes', async
   expect(holders()).toEqual([next]);
 });
 
-it(
+test(
   'is removed when kube-proxy is killed, and returns with it if no other node has taken it',
   async () => {
     const [last = ''] = holders();
@@ -159,7 +159,7 @@ it(
   startMs,
 );
 
-it('is removed with its Lease when the Service no longer has an address', async () => {
+test('is removed with its Lease when the Service no longer has an address', async () => {
   await api.running.client.resource(services).delete('web', inDefault);
   await until(holders, (all) => all.length === 0);
   await until(

@@ -9,7 +9,7 @@ import {
   type RuleContext,
 } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Connection, isConnectionAllowed } from '../../apps/kube-proxy/src/testing/policy-oracle.ts';
 import { type NodePlace, NodesNetwork, type PodPlace } from './kube-proxy/nodes.ts';
 import { policyCases } from './kube-proxy/policy-cases.ts';
@@ -109,7 +109,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
     await network?.[Symbol.asyncDispose]();
   });
 
-  it.each(policyCases)('$name', async ({ policies: some }) => {
+  test.each(policyCases)('$name', async ({ policies: some }) => {
     await apply(some);
     const sources = [...network.pods.map(({ address }) => address), '192.168.78.9'];
     const doors = [
@@ -131,7 +131,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
     expect(expected.includes(false)).toBe(some.length > 0);
   });
 
-  it('never block connections from the node of a pod', async () => {
+  test('never block connections from the node of a pod', async () => {
     await apply(policyCases.find(({ name }) => name === 'both directions are denied')?.policies ?? []);
     const { netns } = network.nodes[0] as NodePlace;
     const script = "require('net').connect(80,'10.244.1.11').on('data',(d)=>{process.stdout.write(d);process.exit()})";
@@ -142,7 +142,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
     expect(answer).toBe('10.244.1.11 10.244.1.1');
   });
 
-  it('block a new pod until it is known, and then allow what the policies permit', async () => {
+  test('block a new pod until it is known, and then allow what the policies permit', async () => {
     const first = { source: '10.244.2.12', destination: '10.244.1.12', protocol: 'TCP', port: 80 } as const;
     const out = { ...first, source: first.destination, destination: first.source };
     // The policy is in another namespace than the pod. The pod must be blocked anyway, because its namespace is not
@@ -158,7 +158,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
     expect(await connects(out, openMs)).toBe(true);
   });
 
-  it('leave no rules behind after they are deleted', async () => {
+  test('leave no rules behind after they are deleted', async () => {
     await apply([]);
     for (const { netns } of network.nodes) {
       expect(

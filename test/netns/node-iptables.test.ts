@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import * as r from '@wherry/node-iptables';
 import { diff, Iptables, type RuleSet } from '@wherry/node-iptables';
 
@@ -119,18 +119,18 @@ describe.each(['nft', 'legacy'] as const)('real iptables with the %s backend', (
     execFileSync('ip', ['netns', 'del', netns]);
   });
 
-  it('finds the backend in use', () => {
+  test('finds the backend in use', () => {
     expect(iptables.backend.kind).toBe(kind);
   });
 
-  it('recognizes its own rules in the output of iptables-save', async () => {
+  test('recognizes its own rules in the output of iptables-save', async () => {
     await iptables.restore(diff(everything, await iptables.save(), ours).input);
     const observed = await iptables.save();
     expect(observed.get('nat')?.get('KUBE-SVC-A')?.rules).toHaveLength(5);
     expect(diff(everything, observed, ours).input).toBe('');
   });
 
-  it('computes the same state after a restore as iptables-save shows', async () => {
+  test('computes the same state after a restore as iptables-save shows', async () => {
     const before = await iptables.save();
     const fewer: RuleSet = { ...everything, filter: { chains: [], jumps: [] } };
     await iptables.restore(diff(fewer, before, ours).input);
@@ -140,7 +140,7 @@ describe.each(['nft', 'legacy'] as const)('real iptables with the %s backend', (
     expect(diff(everything, await iptables.save(), ours).input).toBe('');
   });
 
-  it('detects that another program has emptied a chain or deleted a rule', async () => {
+  test('detects that another program has emptied a chain or deleted a rule', async () => {
     inNetns([`iptables-${kind}`, '-t', 'nat', '-F', 'KUBE-SVC-A']);
     inNetns([`iptables-${kind}`, '-t', 'nat', '-F', 'OUTPUT']);
     const difference = diff(everything, await iptables.save(), ours);
@@ -149,7 +149,7 @@ describe.each(['nft', 'legacy'] as const)('real iptables with the %s backend', (
     expect(diff(everything, await iptables.save(), ours).input).toBe('');
   });
 
-  it('changes nothing if a line is invalid, and reports the line', async () => {
+  test('changes nothing if a line is invalid, and reports the line', async () => {
     const before = rulesNow();
     const input = '*nat\n:KUBE-SVC-B - [0:0]\n-A KUBE-SVC-B -p tcp -m tcp --dport 99999 -j RETURN\nCOMMIT\n';
     await expect(iptables.restore(input)).rejects.toMatchObject({
@@ -159,7 +159,7 @@ describe.each(['nft', 'legacy'] as const)('real iptables with the %s backend', (
     expect(rulesNow()).toBe(before);
   });
 
-  it('removes all its rules, and keeps the others', async () => {
+  test('removes all its rules, and keeps the others', async () => {
     inNetns([`iptables-${kind}`, '-t', 'nat', '-I', 'PREROUTING', '1', '-s', '9.9.9.9', '-j', 'RETURN']);
     await iptables.restore(diff({}, await iptables.save(), ours).input);
     inNetns([`iptables-${kind}`, '-t', 'nat', '-D', 'PREROUTING', '1']);

@@ -13,7 +13,7 @@ import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixtur
 
 /** Tests the commands of `wherry` that need a real container, with a real kubelet. */
 const wherry = fileURLToPath(new URL('../../apps/wherry/bin/wherry', import.meta.url));
-const PORT = 8091;
+const podPort = 8091;
 
 let node: KubeletNode;
 let dir: string;
@@ -54,7 +54,7 @@ async function echoInPod(name: string): Promise<ChildProcess> {
   const [id = ''] = (await node.docker('ps', '-q', '--filter', `label=io.kubernetes.pod.name=${name}`)).split('\n');
   const pid = await node.docker('inspect', '-f', '{{.State.Pid}}', id);
   const program = `require('net').createServer({allowHalfOpen: true}, (socket) => socket.pipe(socket).on('error', () => {}))
-    .listen(${PORT}, '127.0.0.1', () => console.log('listening'))`;
+    .listen(${podPort}, '127.0.0.1', () => console.log('listening'))`;
   const child = spawn('nsenter', ['-t', pid, '-n', process.execPath, '-e', program], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -69,8 +69,8 @@ interface Said {
 }
 
 function start(args: string[]): { child: ChildProcess; said: Promise<Said> } {
-  const DOCKER_HOST = `unix://${node.rootDir}/docker.sock`;
-  const env = { ...process.env, KUBECONFIG: join(dir, 'kubeconfig'), HOME: dir, DOCKER_HOST };
+  const dockerHost = `unix://${node.rootDir}/docker.sock`;
+  const env = { ...process.env, KUBECONFIG: join(dir, 'kubeconfig'), HOME: dir, DOCKER_HOST: dockerHost };
   const child = spawn(wherry, args, { env, cwd: dir, timeout: 60_000, killSignal: 'SIGKILL' });
   const said = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(
     ([out, err, [code]]) => ({ code: code as number | null, out, err }),
@@ -86,7 +86,7 @@ async function run(args: string[], input = ''): Promise<Said> {
 }
 
 test('port-forward handles several connections, reports them, and ends with SIGINT', async () => {
-  const { child, said } = start(['port-forward', 'app', `:${PORT}`]);
+  const { child, said } = start(['port-forward', 'app', `:${podPort}`]);
   const [first] = (await once(child.stdout!, 'data')) as [Buffer];
   const port = Number(/^Forwarding from 127\.0\.0\.1:(\d+) -> 8091\n/.exec(first.toString())?.[1]);
   const ask = async (words: string): Promise<string> => {

@@ -1,5 +1,5 @@
 import { clusterRoleBindings, clusterRoles, nodes } from '@wherry/api';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Machines, until } from './pod-network/machines.ts';
 import type { TestNode, TestPod } from './pod-network/node.ts';
 
@@ -54,7 +54,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
   });
   afterAll(() => machines[Symbol.asyncDispose]());
 
-  it('every pod reaches all others, which see its address', async () => {
+  test('every pod reaches all others, which see its address', async () => {
     const pods = [p1, p2, p3];
     for (const from of pods) {
       for (const to of pods) {
@@ -65,7 +65,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     }
   });
 
-  it('hosts reach the pods of other hosts, and pods reach other hosts', async () => {
+  test('hosts reach the pods of other hosts, and pods reach other hosts', async () => {
     expect(await n1.host.tcp(p2.address)).toMatch(/ 10$/);
     expect(await n1.host.tcp(p1.address)).toBe('10.244.1.1 10');
     // The reply to the address of the node must return through the tunnel too.
@@ -77,7 +77,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     );
   });
 
-  it('packets up to the MTU are not fragmented, and larger ones are', async () => {
+  test('packets up to the MTU are not fragmented, and larger ones are', async () => {
     const largest = mtu - 28;
     expect(await n1.order({ op: 'mtu' })).toBe(mtu);
     const paths = [p1.place, p2.place, n1.host, n2.host];
@@ -93,7 +93,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     expect(await p1.place.tcp(p2.address, { size, timeoutMs: 20_000 })).toBe(`${p1.address} ${size}`);
   });
 
-  it('the nodes report that their network works, and announce how to reach it', async () => {
+  test('the nodes report that their network works, and announce how to reach it', async () => {
     expect(await n1.condition()).toEqual({
       status: 'False',
       reason: 'PodNetworkIsUp',
@@ -110,7 +110,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     });
   });
 
-  it('a port of a node that is forwarded to a pod on another node works', async () => {
+  test('a port of a node that is forwarded to a pod on another node works', async () => {
     const nat = (...rule: string[]): Promise<string> => n1.run('iptables', '-t', 'nat', '-A', ...rule);
     const port = ['-p', 'tcp', '--dport'];
     await nat('PREROUTING', ...port, '30080', '-j', 'DNAT', '--to-destination', `${p2.address}:80`);
@@ -122,7 +122,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await n1.order({ op: 'ensure' });
   });
 
-  it('the bridge keeps its hardware address when pods are added and removed', async () => {
+  test('the bridge keeps its hardware address when pods are added and removed', async () => {
     const address = async (): Promise<string | undefined> =>
       /link\/ether (\S+)/.exec(await n1.run('ip', 'link', 'show', 'wherry0'))?.[1];
     expect(await address()).toBe('0a:58:0a:f4:01:01');
@@ -133,7 +133,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     expect(await address()).toBe('0a:58:0a:f4:01:01');
   });
 
-  it('a restart keeps the existing network without duplicates or interruptions', async () => {
+  test('a restart keeps the existing network without duplicates or interruptions', async () => {
     const stands = async (): Promise<string[]> =>
       Promise.all([
         n1.run('ip', 'route'),
@@ -157,7 +157,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await reaches(p2, p1);
   });
 
-  it('removed routes and devices are restored, and those of other programs are kept', async () => {
+  test('removed routes and devices are restored, and those of other programs are kept', async () => {
     await n1.run('ip', 'route', 'add', '10.244.77.0/24', 'via', n2.address);
     await n1.run('ip', 'route', 'add', '10.77.0.0/16', 'via', n2.address, 'proto', 'static');
     await n1.run('ip', 'route', 'del', n2.podCidr);
@@ -171,7 +171,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await n1.run('ip', 'route', 'del', '10.77.0.0/16');
   });
 
-  it('a route of another program to the pods of a node is kept and reported', async () => {
+  test('a route of another program to the pods of a node is kept and reported', async () => {
     await n1.run('ip', 'route', 'replace', n3.podCidr, 'via', n2.address, 'proto', 'static');
     await n1.order({ op: 'ensure' });
     expect(await n1.run('ip', 'route', 'show', n3.podCidr)).toContain('via 192.168.79.2 dev eth0 proto static');
@@ -181,7 +181,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await reaches(p1, p3);
   });
 
-  it('an unreachable node does not affect the others', async () => {
+  test('an unreachable node does not affect the others', async () => {
     const api = machines.api.client.resource(nodes);
     const podCIDR = '10.244.0.0/24';
     await api.create({ metadata: { name: 'odd' }, spec: { podCIDR, podCIDRs: [podCIDR] } });
@@ -199,7 +199,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await api.delete('odd');
   });
 
-  it('the routes to a node are removed with it, and added when it returns', async () => {
+  test('the routes to a node are removed with it, and added when it returns', async () => {
     await machines.unregister(n3);
     await until(
       () => n1.routes(),
@@ -215,7 +215,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await reaches(p3, p2);
   });
 
-  it('a node that returns with another address can be reached again', async () => {
+  test('a node that returns with another address can be reached again', async () => {
     await n3.kill();
     await n3.run('ip', 'addr', 'del', '192.168.79.3/24', 'dev', 'eth0');
     await n3.run('ip', 'addr', 'add', '192.168.79.33/24', 'dev', 'eth0');
@@ -231,7 +231,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     expect(await n1.routes()).toHaveLength(2);
   });
 
-  it('wherry reset removes the devices and routes of the kubelet, and no others', async () => {
+  test('wherry reset removes the devices and routes of the kubelet, and no others', async () => {
     await n3.kill();
     await p3[Symbol.asyncDispose]();
     await n3.run('ip', 'route', 'add', '10.77.0.0/16', 'via', n2.address);
@@ -279,14 +279,14 @@ describe('nodes on two networks with a router in between', () => {
   });
   afterAll(() => machines[Symbol.asyncDispose]());
 
-  it('without a backend, there are no routes between nodes and no announcements', async () => {
+  test('without a backend, there are no routes between nodes and no announcements', async () => {
     expect(await near.condition()).toBeNull();
     expect(await near.routes()).toEqual([]);
     const { metadata } = await machines.api.client.resource(nodes).get('node1');
     expect(metadata.annotations).toBeUndefined();
   });
 
-  it('vxlan works across the router, also for existing pods with a larger MTU', async () => {
+  test('vxlan works across the router, also for existing pods with a larger MTU', async () => {
     await restart('vxlan');
     for (const [from, to] of [
       [p1, p2],
@@ -304,7 +304,7 @@ describe('nodes on two networks with a router in between', () => {
     expect(await p1.place.udp(p3.address, { size: 1472 })).toBe(`${p1.address} 1472`);
   });
 
-  it('host-gw replaces vxlan, and reports the node that it cannot reach with a remedy', async () => {
+  test('host-gw replaces vxlan, and reports the node that it cannot reach with a remedy', async () => {
     await restart('host-gw');
     await reaches(p1, p2);
     await reaches(p2, p1);
@@ -326,7 +326,7 @@ describe('nodes on two networks with a router in between', () => {
     });
   });
 
-  it('different backends on two nodes are reported', async () => {
+  test('different backends on two nodes are reported', async () => {
     await far.kill();
     await far.start(await machines.config(), { backend: 'vxlan' });
     await until(
@@ -339,7 +339,7 @@ describe('nodes on two networks with a router in between', () => {
     );
   });
 
-  it('everything is removed when the backend is disabled', async () => {
+  test('everything is removed when the backend is disabled', async () => {
     await restart('none');
     for (const node of everyone()) {
       expect(await node.routes()).toEqual([]);
@@ -389,7 +389,7 @@ describe('a node with flannel in the cluster', () => {
   });
   afterAll(() => machines[Symbol.asyncDispose]());
 
-  it('can be reached, and reaches the other nodes', async () => {
+  test('can be reached, and reaches the other nodes', async () => {
     await flannel('3e:0d:11:22:33:44');
     await until(
       () => pod.place.tcp('10.244.2.5', { timeoutMs: 1_000 }),
@@ -398,7 +398,7 @@ describe('a node with flannel in the cluster', () => {
     expect(await theirs.host.tcp(pod.address, { source: '10.244.2.5' })).toBe('10.244.2.5 10');
   });
 
-  it('can still be reached after its device was created again with another hardware address', async () => {
+  test('can still be reached after its device was created again with another hardware address', async () => {
     await theirs.run('ip', 'link', 'del', 'flannel.1');
     await flannel('3e:0d:55:66:77:88');
     await until(
@@ -410,7 +410,7 @@ describe('a node with flannel in the cluster', () => {
     );
   });
 
-  it('keeps its annotations if Wherry’s backend is disabled there', async () => {
+  test('keeps its annotations if Wherry’s backend is disabled there', async () => {
     await theirs.start(await machines.config(), { backend: 'none' });
     await theirs.order({ op: 'ensure' });
     const { metadata } = await machines.api.client.resource(nodes).get('node2');
@@ -430,7 +430,7 @@ describe('a kubelet with the permissions of a node', () => {
   });
   afterAll(() => machines[Symbol.asyncDispose]());
 
-  it('reports a missing permission, and works when it is granted', async () => {
+  test('reports a missing permission, and works when it is granted', async () => {
     await node.start(await machines.config('system:node:node1', ['system:nodes']), { backend: 'host-gw' });
     const refused = await until(
       () => node.condition(),

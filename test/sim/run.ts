@@ -33,7 +33,7 @@ class Failed extends Error {}
  * Usual seeds have ten thousand events, and the largest a hundred thousand. The limit ends runs in which messages cause
  * more and more messages, so that virtual time never advances to its end.
  */
-const MOST_EVENTS = 300_000;
+const mostEvents = 300_000;
 
 /** Runs one seed from the first election to the last check. The result depends only on the arguments. */
 export async function runSeed(seed: number, scenario: string, keepLines = 0): Promise<Outcome> {
@@ -70,10 +70,10 @@ function play(seed: number, scenario: string, keepLines: number): Outcome {
   const network = new Network(scheduler, random.fork(), plan.network);
   const until: Run['until'] = (done, withinMs, what) => {
     const untilMs = scheduler.nowMs + withinMs;
-    const storm = (): boolean => scheduler.events > MOST_EVENTS;
+    const storm = (): boolean => scheduler.events > mostEvents;
     if (!scheduler.run(() => failure !== undefined || storm() || done(), untilMs))
       finding(`liveness: waited ${withinMs} ms for ${what}`);
-    if (storm()) finding(`liveness: ${MOST_EVENTS} events while waiting for ${what}`);
+    if (storm()) finding(`liveness: ${mostEvents} events while waiting for ${what}`);
     if (failure !== undefined) throw new Failed(failure);
   };
   try {

@@ -2,18 +2,18 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadPeerImage } from '../cluster/cluster.ts';
 import { HttpLoad } from '../cluster/load.ts';
 import { Agent } from '../cluster/peers.ts';
-import { kubectl as program, ok, ROOT, wherry } from '../e2e/run.ts';
+import { kubectl as program, ok, checkoutRoot, wherry } from '../e2e/run.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { changes, type Kubectl, recordAll } from './recorded.ts';
 import { releasedVersion, startWithRetries } from './released.ts';
 import { startRestored } from './restored.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
-const UP_TIMEOUT_MS = 280_000;
+const upTimeoutMs = 280_000;
 
 const released = releasedVersion();
 const folder = mkdtempSync(join(tmpdir(), 'wherry-upgrade-'));
@@ -21,7 +21,7 @@ const backup = join(folder, 'backup');
 let upgraded: Upgraded;
 beforeAll(async () => {
   const { env, root } = released;
-  await startWithRetries(() => ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: UP_TIMEOUT_MS }));
+  await startWithRetries(() => ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: upTimeoutMs }));
   const kubectl = kubectlWith('/etc/wherry/admin.kubeconfig');
   await loadPeerImage([{ engine: { docker: new Docker() } }]);
   await deploy(kubectl);
@@ -33,14 +33,14 @@ beforeAll(async () => {
   await using agent = await Agent.on({ name: 'host', home: join(folder, 'agent'), enter: [] });
   await using client = new HttpLoad(agent, `http://${address}/`).start();
   // The command in docs/operations.md.
-  expect(await ok(wherry, ['upgrade'], { timeoutMs: UP_TIMEOUT_MS })).toMatch(
+  expect(await ok(wherry, ['upgrade'], { timeoutMs: upTimeoutMs })).toMatch(
     new RegExp(`${released.name.source} -> \\d`),
   );
   await client.stop();
   console.log(`upgraded: the Service was at most ${client.longestGapMs.toFixed(0)} ms without an answer`);
   upgraded = { kubectl, before, after: await observeSettled(kubectl, before), clients: [client] };
 });
-afterAll(() => ok(`${ROOT}scripts/down`, ['--delete-volumes']));
+afterAll(() => ok(`${checkoutRoot}scripts/down`, ['--delete-volumes']));
 
 function kubectlWith(kubeconfig: string): Kubectl {
   const env = { KUBECONFIG: kubeconfig, HOME: folder };
@@ -49,7 +49,7 @@ function kubectlWith(kubeconfig: string): Kubectl {
 
 itKeepsThePromises(() => upgraded);
 
-it('a backup of the released version can be restored', async () => {
+test('a backup of the released version can be restored', async () => {
   await using restored = await startRestored(backup, join(folder, 'restored'));
   const objects = await recordAll(kubectlWith(restored.kubeconfig));
   // The apiserver that serves the backup writes its own address and certificates into these objects.

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { Cluster, makeCluster } from '../cluster/cluster.ts';
 import { type Host, thisCheckout } from '../cluster/host.ts';
 import { type Hosts, startHosts } from '../cluster/hosts.ts';
@@ -10,8 +10,8 @@ import { releasedVersion, startWithRetries } from './released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';
 
 /** All hosts are control planes that run pods. During the upgrade, the store has members of both versions. */
-const HOSTS = 3;
-const TAINT = 'node-role.kubernetes.io/control-plane';
+const hostCount = 3;
+const taint = 'node-role.kubernetes.io/control-plane';
 
 const released = releasedVersion();
 let hosts: Hosts;
@@ -22,13 +22,13 @@ beforeAll(async () => {
   cluster = await startWithRetries(async () => {
     // After a failed `init` or `join`, the next attempt needs new hosts.
     await hosts?.[Symbol.asyncDispose]();
-    hosts = await startHosts(HOSTS);
+    hosts = await startHosts(hostCount);
     for (const host of hosts.all) host.installation = released;
-    return makeCluster(hosts, HOSTS);
+    return makeCluster(hosts, hostCount);
   });
   const { first } = cluster;
   const kubectl: Upgraded['kubectl'] = (args, options) => first.kubectl(args, options);
-  await kubectl(['taint', 'nodes', '--all', `${TAINT}-`]);
+  await kubectl(['taint', 'nodes', '--all', `${taint}-`]);
   await deploy(kubectl);
   const before = await observe(kubectl);
   await kubectl(['create', 'configmap', 'made-before', '--namespace=kept']);
@@ -66,7 +66,7 @@ async function upgrade(host: Host): Promise<void> {
 
 itKeepsThePromises(() => upgraded);
 
-it('the pods of add-ons run the images that this version has built on their hosts', async () => {
+test('the pods of add-ons run the images that this version has built on their hosts', async () => {
   await eventually('all add-ons are ready', async () => {
     const { stdout } = await cluster.first.run([thisCheckout.wherry, 'addon', 'list', '--output=json']);
     const addOns = JSON.parse(stdout) as { name: string; status: string }[];
@@ -89,7 +89,7 @@ it('the pods of add-ons run the images that this version has built on their host
   }
 });
 
-it('objects that are written while the hosts have different versions are kept', async () => {
+test('objects that are written while the hosts have different versions are kept', async () => {
   expect(writes.failures).toEqual([]);
   expect(writes.acknowledged.size).toBeGreaterThan(10);
   expect(await writes.lost()).toEqual([]);

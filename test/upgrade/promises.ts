@@ -1,9 +1,9 @@
 import type { Pod } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { HttpLoad } from '../cluster/load.ts';
 import { identities } from '../cluster/served.ts';
 import { changes, type Kubectl, type Recorded } from './recorded.ts';
-import { BOATS, type Observed, SETTINGS, startsOf } from './user-cluster.ts';
+import { boatsPath, type Observed, settings, startsOf } from './user-cluster.ts';
 
 /** A cluster that was created with the released version and upgraded to this one. */
 export interface Upgraded {
@@ -15,7 +15,7 @@ export interface Upgraded {
 }
 
 /** Requests the API with the token that the pod received at its start. @returns the status codes */
-const AS_POD = `
+const asPod = `
   const read = (name) => fs.readFileSync('/var/run/secrets/kubernetes.io/serviceaccount/' + name);
   const headers = { authorization: 'Bearer ' + read('token') };
   for (const kind of ['configmaps', 'secrets'])
@@ -24,13 +24,13 @@ const AS_POD = `
 
 /** Defines the tests that all upgrades must pass, in the calling file. */
 export function itKeepsThePromises(upgraded: () => Upgraded): void {
-  it('all objects exist and are unchanged', () => {
+  test('all objects exist and are unchanged', () => {
     const { before, after } = upgraded();
     expect(before.objects.length).toBeGreaterThan(200);
     expect(changes(before.objects, after.objects)).toEqual([]);
   });
 
-  it('no container was restarted', () => {
+  test('no container was restarted', () => {
     const { before, after } = upgraded();
     const pods = ({ objects }: Observed): Pod[] =>
       objects.filter(({ kind, metadata }) => kind === 'Pod' && metadata.namespace === 'kept') as unknown as Pod[];
@@ -40,13 +40,13 @@ export function itKeepsThePromises(upgraded: () => Upgraded): void {
     expect(restarts).toEqual([0, 0, 0, 0, 0]);
   });
 
-  it('the files on claims are there', () => {
+  test('the files on claims are there', () => {
     const { before, after } = upgraded();
     expect(before.starts).toEqual(['log-0 started\n', 'log-1 started\n']);
     expect(after.starts).toEqual(before.starts);
   });
 
-  it('custom resources are served in all their versions, and their schema holds', async () => {
+  test('custom resources are served in all their versions, and their schema holds', async () => {
     const { before, after, kubectl } = upgraded();
     const names = (boats: Recorded[]): string[] => boats.map(({ metadata }) => metadata.name);
     expect(before.boats.map(names)).toEqual([
@@ -56,18 +56,18 @@ export function itKeepsThePromises(upgraded: () => Upgraded): void {
     expect(after.boats).toEqual(before.boats);
     const boat = { apiVersion: 'upgrade.example.com/v1', kind: 'Boat', metadata: { name: 'new' }, spec: { length: 0 } };
     const create = (length: number): Promise<string> =>
-      kubectl(['create', `--raw=${BOATS}/v1/namespaces/kept/boats`, '--filename=-'], {
+      kubectl(['create', `--raw=${boatsPath}/v1/namespaces/kept/boats`, '--filename=-'], {
         input: JSON.stringify({ ...boat, spec: { length } }),
       });
     await expect(create(0)).rejects.toThrow('should be greater than or equal to 1');
     expect(JSON.parse(await create(1))).toMatchObject({ spec: { length: 1, flag: 'none' } });
   });
 
-  it('a watch goes on from where it was', async () => {
+  test('a watch goes on from where it was', async () => {
     const { before, kubectl } = upgraded();
     await kubectl(['create', 'configmap', 'made-later', '--namespace=kept']);
     const from = `watch=true&timeoutSeconds=1&resourceVersion=${before.revision}`;
-    const events = (await kubectl(['get', `--raw=${SETTINGS}?${from}`])).trim().split('\n');
+    const events = (await kubectl(['get', `--raw=${settings}?${from}`])).trim().split('\n');
     expect(events.map((line) => JSON.parse(line) as { type: string; object: Recorded })).toMatchObject([
       // This object was created before the upgrade, after the resourceVersion was read.
       { type: 'ADDED', object: { metadata: { name: 'made-before' } } },
@@ -75,19 +75,19 @@ export function itKeepsThePromises(upgraded: () => Upgraded): void {
     ]);
   });
 
-  it('pods go on using the API, as far as they may', async () => {
-    const said = await upgraded().kubectl(['exec', '--namespace=kept', 'deployment/web', '--', 'node', '-e', AS_POD]);
+  test('pods go on using the API, as far as they may', async () => {
+    const said = await upgraded().kubectl(['exec', '--namespace=kept', 'deployment/web', '--', 'node', '-e', asPod]);
     expect(said.trim().split('\n').toSorted()).toEqual(['configmaps 200', 'secrets 403']);
   });
 
-  it('a new pod starts, and finds the files of the one before', async () => {
+  test('a new pod starts, and finds the files of the one before', async () => {
     const { kubectl } = upgraded();
     await kubectl(['delete', 'pod', 'log-0', '--namespace=kept']);
     await kubectl(['rollout', 'status', 'statefulset/log', '--namespace=kept', '--timeout=60s']);
     expect(await startsOf(kubectl, 'log-0')).toBe('log-0 started\nlog-0 started\n');
   });
 
-  it('the Service answered all the while', () => {
+  test('the Service answered all the while', () => {
     const { clients } = upgraded();
     expect(clients.flatMap(({ failures }) => failures)).toEqual([]);
     for (const { answeredMs } of clients) expect(answeredMs.length).toBeGreaterThan(50);

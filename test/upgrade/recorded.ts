@@ -17,10 +17,10 @@ interface Exception {
   why: string;
 }
 
-const ADD_ON = /^(system:)?((cluster|kube)-dns|metrics-server|cloud-controller-manager|wherry-addons)/;
+const addOn = /^(system:)?((cluster|kube)-dns|metrics-server|cloud-controller-manager|wherry-addons)/;
 
 const isOfAddOn = ({ metadata: { namespace, name } }: Recorded): boolean =>
-  (namespace ?? 'kube-system') === 'kube-system' && ADD_ON.test(name);
+  (namespace ?? 'kube-system') === 'kube-system' && addOn.test(name);
 
 function isOne(...kinds: string[]): Exception['objects'] {
   return ({ kind }) => kinds.includes(kind);

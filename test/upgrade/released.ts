@@ -30,8 +30,8 @@ export function releasedVersion(): ReleasedVersion {
   };
 }
 
-const MAX_STARTS = 3;
-const STOPPED_WITH_EMPTY_LOG = /^error: \S+ stopped; the end of .+:\n$/m;
+const maxStarts = 3;
+const stoppedWithEmptyLog = /^error: \S+ stopped; the end of .+:\n$/m;
 
 /**
  * Starts a cluster of the released version, and tries again after a known bug of that version: on a busy disk, it
@@ -42,7 +42,7 @@ export async function startWithRetries<T>(start: () => Promise<T>): Promise<T> {
     try {
       return await start();
     } catch (error) {
-      if (attempt === MAX_STARTS || !STOPPED_WITH_EMPTY_LOG.test(String(error))) throw error;
+      if (attempt === maxStarts || !stoppedWithEmptyLog.test(String(error))) throw error;
       console.log(`starting the released version again after: ${String(error)}`);
     }
   }

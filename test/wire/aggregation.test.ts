@@ -13,7 +13,7 @@ import {
   startFakeKubelet,
   type FakeKubelet,
 } from '../../apps/metrics-server/src/testing/fake-kubelet.ts';
-import { ok, ROOT, run, type Result } from '../e2e/run.ts';
+import { ok, checkoutRoot, run, type Result } from '../e2e/run.ts';
 import { oldAndNew } from './clients.ts';
 
 /**
@@ -109,7 +109,7 @@ async function startMetricsServer(): Promise<number> {
     '--kubelet-insecure-tls',
     '--metric-resolution=15s',
   ];
-  const main = join(ROOT, 'apps/metrics-server/src/main.ts');
+  const main = join(checkoutRoot, 'apps/metrics-server/src/main.ts');
   metricsServer = spawn(process.execPath, [main, ...flags], { stdio: ['ignore', 'ignore', 'pipe'] });
   let log = '';
   for await (const line of createInterface({ input: metricsServer.stderr! })) {
@@ -172,13 +172,19 @@ test.each([
     return { code, stdout: stdout.replaceAll(/ +$/gm, ''), stderr };
   };
   const theirs = await resultOf(oldAndNew.at(-1)!.path);
-  expect(await resultOf(join(ROOT, 'apps/wherry/bin/wherry'))).toEqual(theirs);
+  expect(await resultOf(join(checkoutRoot, 'apps/wherry/bin/wherry'))).toEqual(theirs);
 });
 
 test("upstream's manifest can be applied over that of the add-on", async () => {
   const kubectl = (args: string[], input = ''): Promise<string> =>
     ok(oldAndNew.at(-1)!.path, args, { env: environment(), input });
-  await kubectl(['apply', '--server-side', '--force-conflicts', '-f', join(ROOT, 'deploy/addons/metrics.yaml')]);
+  await kubectl([
+    'apply',
+    '--server-side',
+    '--force-conflicts',
+    '-f',
+    join(checkoutRoot, 'deploy/addons/metrics.yaml'),
+  ]);
   const name = 'metrics-server';
   const labels = { 'k8s-app': name };
   const container = {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureClusterPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
-import { ROOT, eventually, run, wherry, type Result } from '../e2e/run.ts';
+import { checkoutRoot, eventually, run, wherry, type Result } from '../e2e/run.ts';
 
 /** An apiserver and a controller-manager in separate processes. There are no nodes. */
 export interface ControlPlane {
@@ -21,7 +21,7 @@ export interface ControlPlane {
   stop(): Promise<void>;
 }
 
-const STOP_MS = 10_000;
+const stopMs = 10_000;
 
 /**
  * Starts a control plane. With WHERRY_WIRE_STORE=etcd, it uses a real etcd of its own, unless the flags of the
@@ -117,7 +117,10 @@ function daemon(dir: string, name: string, args: string[]): ChildProcess {
   mkdirSync(dir, { recursive: true });
   const log = openSync(join(dir, `${name}.log`), 'a');
   const node = process.execPath;
-  return spawn(node, [join(ROOT, 'apps', name, 'src/main.ts'), ...args], { stdio: ['ignore', log, log], cwd: dir });
+  return spawn(node, [join(checkoutRoot, 'apps', name, 'src/main.ts'), ...args], {
+    stdio: ['ignore', log, log],
+    cwd: dir,
+  });
 }
 
 function startEtcd(): Promise<EtcdProcess> {
@@ -129,7 +132,7 @@ function startEtcd(): Promise<EtcdProcess> {
 function end(child: ChildProcess, signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return Promise.resolve();
   return new Promise((resolve) => {
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_MS);
+    const timer = setTimeout(() => child.kill('SIGKILL'), stopMs);
     child.once('exit', () => {
       clearTimeout(timer);
       resolve();

@@ -10,7 +10,7 @@ import {
   watchService,
   type watchResponse,
 } from '@wherry/store/etcd-proto';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RandomRequests, type RandomRequest } from './etcd-random.ts';
 import { clientOf, makePki, type Pki, type Side, startOurs, startTheirs, untilReady } from './etcd-sides.ts';
 
@@ -42,7 +42,7 @@ afterAll(async () => {
  * is equal on both sides.
  */
 describe('a random history', () => {
-  it.each(seeds)('of seed %i has the same responses and events as with etcd', async (seed) => {
+  test.each(seeds)('of seed %i has the same responses and events as with etcd', async (seed) => {
     const draw = new RandomRequests(seed);
     const { header } = await both({ call: 'put', request: { key: 'a' } });
     const start = Number(header?.revision);

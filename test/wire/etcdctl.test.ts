@@ -2,7 +2,7 @@ import { existsSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kubeRequestCases } from '@wherry/store/etcd-contract';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { clientOf, etcdctl, makePki, type Pki, type Side, startOurs, startTheirs, untilReady } from './etcd-sides.ts';
 import { etcdctlScenarios } from './etcdctl-lines.ts';
 import { EtcdctlSide } from './etcdctl-side.ts';
@@ -32,7 +32,7 @@ describe('etcdctl', () => {
   });
 
   for (const scenario of etcdctlScenarios) {
-    it(`${scenario.name} with the same output as with etcd`, async () => {
+    test(`${scenario.name} with the same output as with etcd`, async () => {
       const [ours, theirs] = await Promise.all(players.map((player) => player.play(scenario)));
       expect(ours).toEqual(theirs);
     });
@@ -40,7 +40,7 @@ describe('etcdctl', () => {
 });
 
 describe('etcdctl with Wherry’s etcd API', () => {
-  it('mirrors keys', async () => {
+  test('mirrors keys', async () => {
     const { url } = ours();
     const { ca, client } = pki;
     const player = new EtcdctlSide(ours(), pki, dir);
@@ -60,13 +60,13 @@ describe('etcdctl with Wherry’s etcd API', () => {
     await mirroring;
   });
 
-  it('saves a snapshot and accepts it as complete', async () => {
+  test('saves a snapshot and accepts it as complete', async () => {
     const { code } = await new EtcdctlSide(ours(), pki, dir).run('snapshot save $DIR/whole');
     expect([code, statSync(join(dir, 'whole')).size % 512]).toEqual([0, 32]);
   });
 
   // Puts load on the machine for a minute.
-  it.runIf(process.env['WHERRY_SOAK'] !== undefined)('runs its performance check', async () => {
+  test.runIf(process.env['WHERRY_SOAK'] !== undefined)('runs its performance check', async () => {
     const { out } = await new EtcdctlSide(ours(), pki, dir).run('check perf --load=s --auto-compact');
     expect(out).toMatch(/Throughput is \d+ writes\/s/);
     expect(out).toMatch(/Slowest request took/);
@@ -77,7 +77,7 @@ const ours = (): Side => sides.find((side) => side.name === 'ours') as Side;
 
 describe.each(['ours', 'etcd'] as const)('the requests of an upstream kube-apiserver with %s', (name) => {
   for (const [i, { name: sentence, run }] of kubeRequestCases.entries()) {
-    it(sentence, async () => {
+    test(sentence, async () => {
       const client = clientOf(sides.find((side) => side.name === name) as Side, pki);
       try {
         await run({ client, prefix: `/case${i}/` });

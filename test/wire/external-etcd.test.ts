@@ -13,7 +13,7 @@ import { oldAndNew } from './clients.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 const kubectl = oldAndNew.at(-1)!.path;
-const SECRET_TEXT = 'the-secret-of-the-marshes';
+const secretText = 'the-secret-of-the-marshes';
 let dir: string;
 let etcd: EtcdProcess;
 let plane: ControlPlane;
@@ -122,7 +122,7 @@ test('objects can be created, listed in pages, changed and deleted', async () =>
 });
 
 test('all data in etcd has the key prefix, and Secrets are encrypted', async () => {
-  await ok(['create', 'secret', 'generic', 'hidden', `--from-literal=text=${SECRET_TEXT}`]);
+  await ok(['create', 'secret', 'generic', 'hidden', `--from-literal=text=${secretText}`]);
   await using store = await openStore();
   const { items } = await store.list('');
   expect(items.length).toBeGreaterThan(100);
@@ -131,9 +131,9 @@ test('all data in etcd has the key prefix, and Secrets are encrypted', async () 
   const { kv } = await store.get('/registry/secrets/default/hidden');
   const stored = Buffer.from(kv!.value);
   expect(stored.toString('latin1')).toMatch(/^k8s:enc:aesgcm:v1:k1:/);
-  expect(stored.includes(Buffer.from(SECRET_TEXT).toString('base64'))).toBe(false);
+  expect(stored.includes(Buffer.from(secretText).toString('base64'))).toBe(false);
   const shown = await ok(['get', 'secret', 'hidden', '-o', 'jsonpath={.data.text}']);
-  expect(Buffer.from(shown, 'base64').toString()).toBe(SECRET_TEXT);
+  expect(Buffer.from(shown, 'base64').toString()).toBe(secretText);
 });
 
 test('etcd rejects clients without a certificate of its CA', async () => {
@@ -225,5 +225,5 @@ test('keys can be rotated without a restart, and the old key can be removed afte
   useKeys('k2');
   await plane.restartApiserver('SIGTERM');
   const shown = await ok(['get', 'secret', 'hidden', '-o', 'jsonpath={.data.text}']);
-  expect(Buffer.from(shown, 'base64').toString()).toBe(SECRET_TEXT);
+  expect(Buffer.from(shown, 'base64').toString()).toBe(secretText);
 });

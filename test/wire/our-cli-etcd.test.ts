@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureEtcdPki } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually, ok, run, wherry, type Result } from '../e2e/run.ts';
 
 /** Tests `wherry etcd` with a real etcd. */
@@ -38,14 +38,14 @@ const ours = (...args: string[]): Promise<Result> => run(wherry, ['etcd', ...arg
 const theirs = (...args: string[]): Promise<string> =>
   ok(etcdctl, [...args, ...identity()], { cwd: folder, env: { ETCDCTL_API: '3' } });
 
-it('lists members with the same output as etcdctl', async () => {
+test('lists members with the same output as etcdctl', async () => {
   const [line] = (await theirs('member', 'list')).split('\n');
   const [id, status, name, peers, clients, learner] = line!.split(', ');
   const { stdout } = await ours('member', 'list');
   expect(stdout.split('\n')[1]?.split(/ {2,}/)).toEqual([id, status, name, peers, clients, learner]);
 });
 
-it('saves a backup of etcd that etcdctl accepts', async () => {
+test('saves a backup of etcd that etcdctl accepts', async () => {
   await theirs('put', 'key', 'value');
   expect((await ours('snapshot', 'save', 'backup.db')).stdout).toMatch(/^Snapshot saved at backup.db/);
   const status = await ok(etcdctl, ['snapshot', 'status', join(folder, 'backup.db'), '-w', 'json'], {
@@ -58,7 +58,7 @@ it('saves a backup of etcd that etcdctl accepts', async () => {
   expect(refused.stderr).toContain('this is not a snapshot of a wherry store');
 });
 
-it('shows the status, defragments, and reports errors of etcd', async () => {
+test('shows the status, defragments, and reports errors of etcd', async () => {
   const [known] = JSON.parse((await ours('status', '-o', 'json')).stdout) as { revision: number; version: string }[];
   expect(known).toMatchObject({ revision: 2, version: expect.stringMatching(/^3\./) });
   expect((await ours('defrag')).stdout).toBe(`Finished defragmenting etcd member[${etcd.url}]\n`);

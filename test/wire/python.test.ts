@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ROOT, ok } from '../e2e/run.ts';
+import { checkoutRoot, ok } from '../e2e/run.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Runs the scripts of docs/stock-clients.md with Debian's python3-kubernetes. */
@@ -10,7 +10,7 @@ beforeAll(async () => {
 afterAll(() => plane?.stop());
 
 const python = (script: string): Promise<string> =>
-  ok('/usr/bin/python3', [`${ROOT}docs/python/${script}`], { env: { KUBECONFIG: plane.kubeconfig } });
+  ok('/usr/bin/python3', [`${checkoutRoot}docs/python/${script}`], { env: { KUBECONFIG: plane.kubeconfig } });
 
 test('an nginx pod is created from a dict, and listed without an address', async () => {
   expect(await python('create_nginx_pod.py')).toMatch(/^Pod created\. name=nginx phase=Pending uid=[0-9a-f-]{36}\n$/);

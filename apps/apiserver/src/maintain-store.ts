@@ -10,9 +10,9 @@ import type { HistoryEraser } from './storage/history-eraser.ts';
  * Interval at which the times of writes are saved in the store, for reads at a past time. A crash loses the times since
  * the last save.
  */
-const RECORD_TIMES_MS = 5_000;
+const recordTimesMs = 5_000;
 /** Interval at which the store is measured, and at which this member looks for a request to erase its history. */
-const CHECK_MS = 1_000;
+const checkMs = 1_000;
 
 /** Starts the periodic tasks that record, limit and erase the history of the store, and that measure its size. */
 export function maintainStore(
@@ -22,18 +22,18 @@ export function maintainStore(
   stopping: AbortSignal,
 ): void {
   const { storage, log, compactionIntervalMs, compactionRetentionMs, compactionRetentionBytes } = options;
-  runPeriodically(RECORD_TIMES_MS, 'write-times', log, stopping, () => writeTimes.record());
+  runPeriodically(recordTimesMs, 'write-times', log, stopping, () => writeTimes.record());
   if (compactionIntervalMs > 0) {
     const oldestNeeded = () => writeTimes.oldestNeeded(compactionRetentionMs, compactionRetentionBytes);
     runPeriodically(compactionIntervalMs, 'compaction', log, stopping, createCompactor(storage, oldestNeeded));
   }
   if (capacity === undefined) return;
   addCapacityMetrics(options, capacity);
-  runPeriodically(CHECK_MS, 'erase-history', log, stopping, () => eraser.eraseIfRequested());
-  runPeriodically(CHECK_MS, 'capacity', log, stopping, () => capacity.update());
+  runPeriodically(checkMs, 'erase-history', log, stopping, () => eraser.eraseIfRequested());
+  runPeriodically(checkMs, 'capacity', log, stopping, () => capacity.update());
   let compacted = 0;
   // This also runs if compaction is disabled, because nothing else limits the history of essential writes.
-  runPeriodically(CHECK_MS, 'early-compaction', log, stopping, async () => {
+  runPeriodically(checkMs, 'early-compaction', log, stopping, async () => {
     const limits = capacity.historyLimits;
     const revision = limits === undefined ? 0 : await writeTimes.oldestNeeded(limits.durationMs, limits.bytes);
     if (revision <= compacted) return;

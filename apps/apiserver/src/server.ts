@@ -28,14 +28,14 @@ export interface Apiserver {
 }
 
 /** Interval at which the apiserver restores its system objects. */
-const RECONCILE_MS = 10_000;
+const reconcileMs = 10_000;
 /**
  * Interval at which the types in new admission policies are checked. It is short, because the authors of policies wait
  * for the warnings, which appear in the status.
  */
-const POLICY_MS = 1_000;
+const policyMs = 1_000;
 /** How long the last save of the write times may delay the shutdown, if the store does not respond. */
-const LAST_RECORD_MS = 1_000;
+const lastRecordMs = 1_000;
 
 /** Starts an apiserver on an open storage. Resolves when it is ready. */
 export async function startApiserver(options: ApiserverOptions): Promise<Apiserver> {
@@ -88,11 +88,11 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   apiservers = new LiveApiservers(storage, { ip: options.advertiseAddress, port });
   const systemObjects = new SystemObjects({ registry, serviceIps, apiservers, log });
   await systemObjects.create(rbac, done, stopping);
-  runPeriodically(RECONCILE_MS, 'kubernetes-service', log, stopping, async () => {
+  runPeriodically(reconcileMs, 'kubernetes-service', log, stopping, async () => {
     await systemObjects.reconcile();
     await aggregator.reconcile();
   });
-  runPeriodically(POLICY_MS, 'admission-policies', log, stopping, () =>
+  runPeriodically(policyMs, 'admission-policies', log, stopping, () =>
     updatePolicyTypeChecks(registry, registry.now()),
   );
   maintainStore(options, registry, eraser, stopping);
@@ -112,7 +112,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
       const recorded = writeTimes
         .record()
         .catch((error: unknown) => log.warn({ err: error }, 'the times of the last writes were not recorded'));
-      await Promise.race([recorded, sleep(LAST_RECORD_MS, undefined, { ref: false })]);
+      await Promise.race([recorded, sleep(lastRecordMs, undefined, { ref: false })]);
       registry.hub.close();
       await listener.close(options.shutdownGraceMs);
       await streaming.close();

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { configMaps, events, type Node, nodes, pods, type Pod, type Service, services } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
 import { HostsProvider } from './hosts/provider.ts';
 import type { ProviderFactory } from './provider.ts';
@@ -82,7 +82,7 @@ async function eventsOf(name: string): Promise<string[]> {
 }
 
 describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
-  it('has the address of the node, the annotation for kube-proxy and a finalizer, until its type changes', async () => {
+  test('has the address of the node, the annotation for kube-proxy and a finalizer, until its type changes', async () => {
     await using _running = await startHosts();
     await create('web', 80);
     await eventually(async () => expect(await addressOf('web')).toBe('127.0.0.1'));
@@ -102,7 +102,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('web');
   });
 
-  it('has its address when the program runs as a process, with a leader election', async () => {
+  test('has its address when the program runs as a process, with a leader election', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'cloud-controller-manager-'));
     const kubeconfig = join(folder, 'kubeconfig');
     const { servers, ca, cert, key } = api.config;
@@ -132,7 +132,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('process');
   });
 
-  it('stays pending while a process or a pod uses its port, with an event that names both', async () => {
+  test('stays pending while a process or a pod uses its port, with an event that names both', async () => {
     await using _running = await startHosts();
     const container = { name: 'c', image: 'i', ports: [{ containerPort: 80, hostPort: 8080 }] };
     const pod = { metadata: { name: 'p', ...inDefault }, spec: { nodeName: 'one', containers: [container] } };
@@ -151,7 +151,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('alt');
   });
 
-  it('keeps its address when this program starts again, and passes it on when it is deleted', async () => {
+  test('keeps its address when this program starts again, and passes it on when it is deleted', async () => {
     {
       await using _running = await startHosts();
       await create('first', 80);
@@ -168,7 +168,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('second');
   });
 
-  it('has the address of the node although it requests another one, with an event about this', async () => {
+  test('has the address of the node although it requests another one, with an event about this', async () => {
     await using _running = await startHosts();
     await create('choosy', 80, { loadBalancerIP: '192.0.2.77' });
     await eventually(async () =>
@@ -178,7 +178,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('choosy');
   });
 
-  it('is ignored if it has the class of another load balancer', async () => {
+  test('is ignored if it has the class of another load balancer', async () => {
     await using _running = await startHosts();
     await create('foreign', 80, { loadBalancerClass: 'example.com/other' });
     await create('own', 81, { loadBalancerClass: 'wherry.io/load-balancer' });
@@ -189,7 +189,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
     await remove('foreign');
   });
 
-  it('moves to the pool when there is one, and mistakes in the pool are events', async () => {
+  test('moves to the pool when there is one, and mistakes in the pool are events', async () => {
     await using _running = await startHosts();
     await create('web', 80);
     await eventually(async () => expect(await addressOf('web')).toBe('127.0.0.1'));
@@ -219,7 +219,7 @@ describe('on hosts without a cloud, a Service of type LoadBalancer', () => {
 describe('nodes', () => {
   const taints = [{ key: 'node.cloudprovider.kubernetes.io/uninitialized', value: 'true', effect: 'NoSchedule' }];
 
-  it('are initialized with the data of their machines, and deleted only when the provider reports that a machine is gone', async () => {
+  test('are initialized with the data of their machines, and deleted only when the provider reports that a machine is gone', async () => {
     const gone = new Set<string>();
     await using _running = await start(() => ({
       describeMachine: ({ metadata: { name } }) =>
@@ -246,7 +246,7 @@ describe('nodes', () => {
     expect((await api.client.resource(nodes).get('one')).metadata.deletionTimestamp).toBeUndefined();
   });
 
-  it('on hosts without a cloud get a provider ID, and stay when they are not ready', async () => {
+  test('on hosts without a cloud get a provider ID, and stay when they are not ready', async () => {
     await using _running = await startHosts();
     await createNode('bare', '192.0.2.3', { taints }, 'Unknown');
     await eventually(async () => {

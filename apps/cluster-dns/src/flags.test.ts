@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseClusterDomain, parseListenAddress, upstreamsOf } from './flags.ts';
 
-it('forwards to the servers in resolv.conf unless --upstream is set', () => {
+test('forwards to the servers in resolv.conf unless --upstream is set', () => {
   const resolvConf = () => 'nameserver 192.0.2.1\n';
   expect(upstreamsOf({ upstream: [] }, resolvConf)).toEqual([{ host: '192.0.2.1', port: 53 }]);
   expect(upstreamsOf({ upstream: ['192.0.2.2:54'] }, resolvConf)).toEqual([{ host: '192.0.2.2', port: 54 }]);
@@ -9,7 +9,7 @@ it('forwards to the servers in resolv.conf unless --upstream is set', () => {
   expect(() => upstreamsOf({ upstream: ['dns.example'] }, resolvConf)).toThrow('not the address of a DNS server');
 });
 
-it.each([
+test.each([
   [':9153', { host: '0.0.0.0', port: 9_153 }],
   ['[::1]:80', { host: '::1', port: 80 }],
   ['127.0.0.1:0', { host: '127.0.0.1', port: 0 }],
@@ -18,12 +18,12 @@ it.each([
   expect(parseListenAddress('--x', text)).toEqual(listen);
 });
 
-it('rejects an invalid listen address with the name of the flag', () => {
+test('rejects an invalid listen address with the name of the flag', () => {
   expect(() => parseListenAddress('--x', '1.2.3.4')).toThrow('--x: expected ADDRESS:PORT, not "1.2.3.4"');
   expect(() => parseListenAddress('--x', ':65536')).toThrow('--x');
 });
 
-it('normalizes the cluster domain and rejects invalid ones', () => {
+test('normalizes the cluster domain and rejects invalid ones', () => {
   expect(parseClusterDomain('Cluster.Local.')).toBe('cluster.local');
   for (const text of ['', '.', 'a..b', '-a', 'a_b', 'x'.repeat(201)])
     expect(() => parseClusterDomain(text)).toThrow('--cluster-domain');

@@ -6,7 +6,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { namespace, port, query, service, describeMessage } from './testing/dns-fixture.ts';
 
 /** Static snapshot for the daemon, which runs as a separate process. */
@@ -65,7 +65,7 @@ async function ask(name: string): Promise<Buffer> {
   return answer;
 }
 
-it('serves a static snapshot and reports ready', async () => {
+test('serves a static snapshot and reports ready', async () => {
   expect(describeMessage(await ask('web.ns.svc.cluster.local')).answers).toEqual([
     'web.ns.svc.cluster.local 30 A 10.96.0.1',
   ]);
@@ -73,14 +73,14 @@ it('serves a static snapshot and reports ready', async () => {
   expect(await ready()).toBe(200);
 });
 
-it('answers during the lameduck time and exits with code 0', async () => {
+test('answers during the lameduck time and exits with code 0', async () => {
   const exited = once(daemon, 'exit');
   daemon.kill('SIGTERM');
   expect(describeMessage(await ask('web.ns.svc.cluster.local')).answers).toHaveLength(1);
   expect(await exited).toEqual([0, null]);
 });
 
-it.each([
+test.each([
   ['--cluster-domain=a..b', '"a..b" is not a DNS domain'],
   ['--upstream=dns.example', 'not the address of a DNS server: "dns.example"'],
   ['--ready-bind-address=nowhere', '--ready-bind-address: expected ADDRESS:PORT'],

@@ -59,14 +59,14 @@ export function createControllers(options: Options, files: ControllerFiles): Con
     ...(tokenKey === undefined
       ? []
       : [serviceAccountTokenController(tokenKey, rootCa, options.concurrentServiceaccountTokenSyncs)]),
-    certificateApprovingController(CSR_WORKERS),
+    certificateApprovingController(csrWorkers),
     ...(signingCa === undefined
       ? []
       : [
           certificateSigningController({
             ca: signingCa,
             durationMs: options.clusterSigningDuration,
-            workers: CSR_WORKERS,
+            workers: csrWorkers,
           }),
         ]),
     certificateCleaner(),
@@ -106,7 +106,7 @@ export function createControllers(options: Options, files: ControllerFiles): Con
   ];
 }
 
-const CSR_WORKERS = 5;
+const csrWorkers = 5;
 
 /** All names that --controllers accepts, including those of controllers that other flags disable. */
 const names = [

@@ -1,11 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkProxyFlags, ipv4ClusterCidr, parseListenAddress, type ProxyFlags } from './flags.ts';
 
 const flags = (parts: Partial<ProxyFlags>): ProxyFlags =>
   ({ iptablesSyncPeriod: 30_000, iptablesMinSyncPeriod: 1_000, ...parts }) as ProxyFlags;
 
 describe('parseListen', () => {
-  it.each([
+  test.each([
     ['0.0.0.0:10256', { host: '0.0.0.0', port: 10_256 }],
     [':80', { host: '0.0.0.0', port: 80 }],
     ['127.0.0.1', { host: '127.0.0.1', port: 1 }],
@@ -16,19 +16,19 @@ describe('parseListen', () => {
     expect(parseListenAddress('--x', text, 1)).toEqual(listen);
   });
 
-  it.each(['1.2.3.4:99999', '::1', '1.2.3.4:http'])('rejects %j with the name of the flag', (text) => {
+  test.each(['1.2.3.4:99999', '::1', '1.2.3.4:http'])('rejects %j with the name of the flag', (text) => {
     expect(() => parseListenAddress('--x', text, 1)).toThrow(`--x: expected ADDRESS:PORT, not "${text}"`);
   });
 });
 
 describe('checkFlags', () => {
-  it('accepts CIDRs of both address families and uses the IPv4 one', () => {
+  test('accepts CIDRs of both address families and uses the IPv4 one', () => {
     const both = flags({ clusterCidr: 'fd00::/56,10.244.0.0/16' });
     expect(() => checkProxyFlags(both)).not.toThrow();
     expect(ipv4ClusterCidr(both)).toBe('10.244.0.0/16');
   });
 
-  it('rejects an invalid CIDR', () => {
+  test('rejects an invalid CIDR', () => {
     expect(() => checkProxyFlags(flags({ clusterCidr: '10.244.0.0/33' }))).toThrow(
       /invalid CIDR address: "10.244.0.0\/33"/,
     );

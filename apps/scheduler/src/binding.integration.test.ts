@@ -1,7 +1,7 @@
 import { conflict, notFound } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { nodeFixture, podFixture } from './testing/pod-fixture.ts';
 import { defaultProfiles } from './create-profile.ts';
 import { Scheduler } from './scheduler.ts';
@@ -67,7 +67,7 @@ const until = async (holds: () => boolean): Promise<void> => {
   while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
 };
 
-it('takes back what a failed binding had assumed, says so, and tries again after a pause', async () => {
+test('takes back what a failed binding had assumed, says so, and tries again after a pause', async () => {
   outcomes = [conflict({ group: '', resource: 'pods' }, 'a', 'no'), 'bound'];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await until(() => calls.includes('error'));
@@ -86,7 +86,7 @@ it('takes back what a failed binding had assumed, says so, and tries again after
   expect(scheduler.state.isAssumed('default/a')).toBe(true);
 });
 
-it('does not wait for a binding to decide on the next pod, which sees the first one assumed', async () => {
+test('does not wait for a binding to decide on the next pod, which sees the first one assumed', async () => {
   outcomes = [];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
   scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
@@ -100,7 +100,7 @@ it('does not wait for a binding to decide on the next pod, which sees the first 
   ]);
 });
 
-it('keeps a pod that restarts all its containers waiting until a node declares that feature', async () => {
+test('keeps a pod that restarts all its containers waiting until a node declares that feature', async () => {
   const pod = podFixture({ name: 'a' });
   pod.spec.containers = [{ name: 'app', restartPolicyRules: [{ action: 'RestartAllContainers' }] }];
   scheduler.setPod(undefined, pod);
@@ -111,7 +111,7 @@ it('keeps a pod that restarts all its containers waiting until a node declares t
   await until(() => calls.includes('bind a n'));
 });
 
-it('gives the room of a pod that is gone before it is bound to the next one', async () => {
+test('gives the room of a pod that is gone before it is bound to the next one', async () => {
   outcomes = [notFound({ group: '', resource: 'pods' }, 'a')];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
   scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
@@ -120,7 +120,7 @@ it('gives the room of a pod that is gone before it is bound to the next one', as
   expect(scheduler.queue.get('default/a')).toBeUndefined();
 });
 
-it('confirms an assumed pod when the apiserver says so, and frees its node when it ends', async () => {
+test('confirms an assumed pod when the apiserver says so, and frees its node when it ends', async () => {
   outcomes = ['bound'];
   const pod = podFixture({ name: 'a', cpu: '1' });
   scheduler.setPod(undefined, pod);
@@ -133,7 +133,7 @@ it('confirms an assumed pod when the apiserver says so, and frees its node when 
   expect(scheduler.state.node('n')?.requested.cpuMilli).toBe(0);
 });
 
-it('wakes a waiting pod when another is resized to less', async () => {
+test('wakes a waiting pod when another is resized to less', async () => {
   const big = podFixture({ name: 'big', cpu: '900m', on: 'n' });
   scheduler.setPod(undefined, big);
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
@@ -142,7 +142,7 @@ it('wakes a waiting pod when another is resized to less', async () => {
   await until(() => calls.includes('bind a n'));
 });
 
-it('goes on when it is run again after a stop, with the pods whose binding the stop had cut off', async () => {
+test('goes on when it is run again after a stop, with the pods whose binding the stop had cut off', async () => {
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
   await until(() => calls.includes('bind a n'));
   stop.abort();
@@ -154,7 +154,7 @@ it('goes on when it is run again after a stop, with the pods whose binding the s
   await until(() => calls.includes('Scheduled a'));
 });
 
-it('gives the room that others had to make to the pod that they made it for', async () => {
+test('gives the room that others had to make to the pod that they made it for', async () => {
   const low = podFixture({ name: 'low', cpu: '1', on: 'n' });
   scheduler.setPod(undefined, low);
   scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
@@ -169,7 +169,7 @@ it('gives the room that others had to make to the pod that they made it for', as
   expect(calls).not.toContain('bind other n');
 });
 
-it('looks for no other victims while the first ones are leaving', async () => {
+test('looks for no other victims while the first ones are leaving', async () => {
   const told = Promise.withResolvers<void>();
   evicted = told.promise;
   const low = ['a', 'b'].map((name) => podFixture({ name, cpu: '500m', on: 'n' }));
@@ -188,7 +188,7 @@ it('looks for no other victims while the first ones are leaving', async () => {
   expect(calls.filter((call) => call.startsWith('preempt'))).toEqual(['preempt a', 'preempt b']);
 });
 
-it('tries a pod again when a victim would not leave', async () => {
+test('tries a pod again when a victim would not leave', async () => {
   evicted = Promise.reject(new Error('no'));
   evicted.catch(() => undefined);
   scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
@@ -197,7 +197,7 @@ it('tries a pod again when a victim would not leave', async () => {
   expect(calls).not.toContain('Preempted low');
 });
 
-it('takes the room back from a lesser pod that it was made for', async () => {
+test('takes the room back from a lesser pod that it was made for', async () => {
   scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
   scheduler.setPod(undefined, podFixture({ name: 'mid', cpu: '1', spec: { priority: 5 } }));
   await until(() => calls.includes('mark mid Unschedulable n'));

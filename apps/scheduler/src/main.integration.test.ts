@@ -20,7 +20,7 @@ import {
   type Pod,
   type TokenRequest,
 } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
 
 let cluster: TestApiserver;
@@ -82,7 +82,7 @@ async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
   while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 20));
 }
 
-it('schedules as the leader, hands over when stopped, and another instance goes on', async () => {
+test('schedules as the leader, hands over when stopped, and another instance goes on', async () => {
   const node = await cluster.client.resource(nodes).create({ metadata: { name: 'n' }, spec: {} });
   const allocatable = { cpu: '4', memory: '4Gi', pods: '10' };
   await cluster.client.resource(nodes).updateStatus({ ...node, status: { allocatable } });
@@ -129,7 +129,7 @@ async function scraperToken(): Promise<string> {
   return status?.token ?? '';
 }
 
-it('serves its health to all over HTTPS, and its metrics to those whom the apiserver allows to get them', async () => {
+test('serves its health to all over HTTPS, and its metrics to those whom the apiserver allows to get them', async () => {
   const { ca = '' } = cluster.config;
   const files = { 's.crt': cluster.serving.cert, 's.key': cluster.serving.key, 'clients.crt': ca };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);
@@ -190,7 +190,7 @@ it('serves its health to all over HTTPS, and its metrics to those whom the apise
   expect(await daemon.ended).toBe(0);
 });
 
-it('schedules with the profiles, plugin files and extenders of a KubeSchedulerConfiguration', async () => {
+test('schedules with the profiles, plugin files and extenders of a KubeSchedulerConfiguration', async () => {
   const requests: string[] = [];
   const extender = createHttpServer((request, response) => {
     void json(request).then((body) => {
@@ -250,7 +250,7 @@ extenders: [{ urlPrefix: 'http://127.0.0.1:${port}', filterVerb: filter, nodeCac
   extender.close();
 });
 
-it('reports all errors of its configuration file and exits', async () => {
+test('reports all errors of its configuration file and exits', async () => {
   const config = join(directory, 'invalid.yaml');
   writeFileSync(
     config,
@@ -264,7 +264,7 @@ it('reports all errors of its configuration file and exits', async () => {
   );
 });
 
-it('says what is wrong with its configuration and exits', async () => {
+test('says what is wrong with its configuration and exits', async () => {
   const daemon = start('--secure-port=0', '--tls-cert-file=/x', '--kubeconfig=/does/not/exist');
   expect(await daemon.ended).toBe(1);
   expect(daemon.log()).toContain('/does/not/exist: no such file or directory');

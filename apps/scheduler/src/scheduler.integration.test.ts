@@ -11,7 +11,7 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
 import { defaultProfiles } from './create-profile.ts';
 import { createSchedulerInformers } from './informers.ts';
@@ -87,7 +87,7 @@ async function eventsOf(name: string, reason: string): Promise<string[]> {
   return list.items.filter((e) => e.involvedObject.name === name && e.reason === reason).map((e) => e.message ?? '');
 }
 
-it('binds pods to nodes that have room, and says so', async () => {
+test('binds pods to nodes that have room, and says so', async () => {
   await createNode('a', '1');
   await createNode('b', '2');
   await Promise.all(['p1', 'p2', 'p3'].map((name) => cluster.client.resource(pods).create(pod(name, '900m'))));
@@ -101,7 +101,7 @@ it('binds pods to nodes that have room, and says so', async () => {
   expect(said).toEqual([`Successfully assigned default/p1 to ${placed[0]?.spec.nodeName}`]);
 });
 
-it('says why a pod finds no node, and binds it when that changes', async () => {
+test('says why a pod finds no node, and binds it when that changes', async () => {
   await createNode('small', '1');
   await createNode('tainted', '8', { taints: [{ key: 'k', value: 'v', effect: 'NoSchedule' }] });
   await createNode('cordoned', '8', { unschedulable: true });
@@ -129,7 +129,7 @@ it('says why a pod finds no node, and binds it when that changes', async () => {
   expect((await bound('p')).spec.nodeName).toBe('cordoned');
 });
 
-it('uses the room of a pod that ended', async () => {
+test('uses the room of a pod that ended', async () => {
   await createNode('a', '1');
   await cluster.client.resource(pods).create(pod('first', '800m'));
   const first = await bound('first');
@@ -142,7 +142,7 @@ it('uses the room of a pod that ended', async () => {
   expect((await bound('second')).spec.nodeName).toBe('a');
 });
 
-it('leaves pods of other schedulers, and those with gates, alone', async () => {
+test('leaves pods of other schedulers, and those with gates, alone', async () => {
   await createNode('a', '4');
   await cluster.client.resource(pods).create(pod('other', '1m', { schedulerName: 'mine' }));
   await cluster.client.resource(pods).create(pod('gated', '1m', { schedulingGates: [{ name: 'g' }] }));
@@ -156,7 +156,7 @@ it('leaves pods of other schedulers, and those with gates, alone', async () => {
   await bound('gated');
 });
 
-it('spreads the replicas of one controller, though one node has more room than the others', async () => {
+test('spreads the replicas of one controller, though one node has more room than the others', async () => {
   await Promise.all(['32', '4', '4'].map((cpu, i) => createNode(`n${i}`, cpu)));
   const labels = { app: 'web' };
   const selector = { matchLabels: labels };
@@ -181,7 +181,7 @@ it('spreads the replicas of one controller, though one node has more room than t
   expect(new Set(placed.map((p) => p.spec.nodeName)).size).toBe(3);
 });
 
-it('lets less important pods make room, but spares those that a budget protects', async () => {
+test('lets less important pods make room, but spares those that a budget protects', async () => {
   await createNode('a', '1');
   await createNode('b', '1');
   await cluster.client.resource(priorityClasses).create({ metadata: { name: 'high' }, value: 1000 });

@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { requestDelayMs } from './throttled-client.ts';
 
-it('sends a burst at once, and then the configured number of requests per second', () => {
+test('sends a burst at once, and then the configured number of requests per second', () => {
   const limit = { perSecond: 10, burst: 3 };
   let nextMs = 0;
   const delays = Array.from({ length: 6 }, () => {

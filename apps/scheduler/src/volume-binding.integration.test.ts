@@ -12,7 +12,7 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
 import { ClusterStorage } from './cluster-storage.ts';
 import { defaultProfiles } from './create-profile.ts';
@@ -116,7 +116,7 @@ async function bind(claim: string, volumeName: string): Promise<void> {
   await cluster.client.resource(persistentVolumeClaims).patch(claim, patch, { namespace, type: 'merge' });
 }
 
-it('lets a pod wait for its claims and puts it where their volumes are', async () => {
+test('lets a pod wait for its claims and puts it where their volumes are', async () => {
   await createClass('kubernetes.io/no-provisioner', 'Immediate');
   await createVolume('v', 'b');
   await createPod('p', 'data');
@@ -129,7 +129,7 @@ it('lets a pod wait for its claims and puts it where their volumes are', async (
   expect(await nodeOf('p')).toBe('b');
 });
 
-it('chooses a node on which all volumes are that the claims want, and binds them before the pod', async () => {
+test('chooses a node on which all volumes are that the claims want, and binds them before the pod', async () => {
   await createClass('kubernetes.io/no-provisioner');
   await createVolume('a-small', 'a');
   await createVolume('b-large', 'b', '9Gi');
@@ -149,7 +149,7 @@ it('chooses a node on which all volumes are that the claims want, and binds them
   await refusal('q', "0/3 nodes are available: 3 node(s) didn't find available persistent volumes to bind.");
 });
 
-it('pods that come at the same time get different volumes, and share the claims that they share', async () => {
+test('pods that come at the same time get different volumes, and share the claims that they share', async () => {
   await createClass('kubernetes.io/no-provisioner');
   await Promise.all(['a', 'b', 'c'].map((node) => createVolume(`on-${node}`, node)));
   await Promise.all([createClaim('one'), createClaim('two')]);
@@ -162,7 +162,7 @@ it('pods that come at the same time get different volumes, and share the claims 
   expect(placed.map((node) => `on-${node}`)).toEqual([one.metadata.name, one.metadata.name, two.metadata.name]);
 });
 
-it('tells a provisioner the node, and tries again when it gives up', async () => {
+test('tells a provisioner the node, and tries again when it gives up', async () => {
   await createClass('example.com/disks');
   await createClaim('data');
   await createPod('p', 'data');
@@ -184,7 +184,7 @@ it('tells a provisioner the node, and tries again when it gives up', async () =>
   expect(await nodeOf('p')).toBe(node);
 });
 
-it('gives a claim with ReadWriteOncePod to one pod at a time', async () => {
+test('gives a claim with ReadWriteOncePod to one pod at a time', async () => {
   await createVolume('v', 'b');
   await createClaim('data', '1Gi', 'ReadWriteOncePod');
   await bind('data', 'v');
@@ -196,7 +196,7 @@ it('gives a claim with ReadWriteOncePod to one pod at a time', async () => {
   expect(await nodeOf('second')).toBe('b');
 });
 
-it('selects only nodes in the allowedTopologies of the class for a provisioner', async () => {
+test('selects only nodes in the allowedTopologies of the class for a provisioner', async () => {
   await cluster.client.resource(storageClasses).create({
     metadata: { name: 'local' },
     provisioner: 'example.com/disks',

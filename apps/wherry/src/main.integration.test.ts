@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureEtcdPki } from '@wherry/pki';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 
-const MAIN = fileURLToPath(new URL('main.ts', import.meta.url));
+const main = fileURLToPath(new URL('main.ts', import.meta.url));
 /** Time limit that no command exceeds, even on a slow machine. */
-const KILL_AFTER_MS = 75_000;
-const TEST_TIMEOUT_MS = 90_000;
+const killAfterMs = 75_000;
+const testTimeoutMs = 90_000;
 
 let home = '';
 /** Server that behaves like a stopped process: it accepts connections, but never responds. */
@@ -42,15 +42,15 @@ afterAll(() => {
 
 /** Runs the command line as a process, and waits until it exits. */
 function wherry(...args: string[]): Promise<{ code: unknown; killed: boolean; out: string }> {
-  const options = { timeout: KILL_AFTER_MS, killSignal: 'SIGKILL', env: { ...process.env, HOME: home } } as const;
+  const options = { timeout: killAfterMs, killSignal: 'SIGKILL', env: { ...process.env, HOME: home } } as const;
   return new Promise((resolve) => {
-    execFile(process.execPath, [MAIN, ...args], options, (error, stdout, stderr) =>
+    execFile(process.execPath, [main, ...args], options, (error, stdout, stderr) =>
       resolve({ code: error?.code ?? 0, killed: error?.killed === true, out: stdout + stderr }),
     );
   });
 }
 
-it.concurrent.for([
+test.concurrent.for([
   ['status', 'no answer within', () => [`--home=${home}`]],
   ['doctor', 'is unknown', () => [`--home=${home}`, `--container-runtime-endpoint=unix://${home}/none.sock`]],
   [
@@ -62,7 +62,7 @@ it.concurrent.for([
   ['etcd snapshot save backup.db --command-timeout=1s', 'no member answers on', etcdFlags],
 ] as const)(
   '`wherry %s` reports a server that does not respond, and exits',
-  { timeout: TEST_TIMEOUT_MS },
+  { timeout: testTimeoutMs },
   async ([command, output, flags], { expect: check }) => {
     const { code, killed, out } = await wherry(...command.split(' '), ...flags());
     check({ code, killed }).toEqual({ code: 1, killed: false });
@@ -81,7 +81,7 @@ function etcdFlags(): string[] {
   ];
 }
 
-it('a long output is written completely before the process exits', async () => {
+test('a long output is written completely before the process exits', async () => {
   const [file, text] = [join(home, 'long'), 'x'.repeat(900_000)];
   writeFileSync(file, text);
   const { out } = await wherry('create', 'configmap', 'x', `--from-file=${file}`, '--dry-run=client', '-o', 'json');

@@ -23,7 +23,7 @@ interface WithExactFields {
 }
 
 /** The number of digits of 2^53. */
-const LARGE_DIGITS = 16;
+const largeDigits = 16;
 
 /** Parses JSON without rounding. Integers beyond 2^53 become bigints, which JSON.stringify() writes in full. */
 export function parseExactJson(text: string): unknown {
@@ -107,12 +107,12 @@ export function isNumeric(value: unknown): value is number | bigint {
  * enough to find them.
  */
 function mayHaveLargeInteger(text: string): boolean {
-  for (let end = LARGE_DIGITS - 1; end < text.length; end += LARGE_DIGITS) {
+  for (let end = largeDigits - 1; end < text.length; end += largeDigits) {
     if (!isDigit(text.charCodeAt(end))) continue;
     let start = end;
     while (start > 0 && isDigit(text.charCodeAt(start - 1))) start--;
     while (end < text.length && isDigit(text.charCodeAt(end))) end++;
-    if (end - start >= LARGE_DIGITS && (start === 0 || /[-:,[\s]/.test(text.charAt(start - 1)))) return true;
+    if (end - start >= largeDigits && (start === 0 || /[-:,[\s]/.test(text.charAt(start - 1)))) return true;
   }
   return false;
 }

@@ -15,10 +15,10 @@ export interface BuildInfo {
 }
 
 /** Build information. The bundler replaces this name with the information of the checkout that it bundles. */
-declare const WHERRY_BUILD: BuildInfo | undefined;
+declare const wherryBuild: BuildInfo | undefined;
 
 const run = promisify(execFile);
-const TIMEOUT_MS = 5_000;
+const timeoutMs = 5_000;
 const unknown = { gitCommit: '', gitTreeState: '', buildDate: '1970-01-01T00:00:00Z' } as const;
 let build: Promise<BuildInfo> | undefined;
 
@@ -28,9 +28,9 @@ let build: Promise<BuildInfo> | undefined;
  */
 export function buildInfo(): Promise<BuildInfo> {
   return (build ??=
-    typeof WHERRY_BUILD === 'undefined'
+    typeof wherryBuild === 'undefined'
       ? readCheckout(fileURLToPath(new URL('../../../', import.meta.url)))
-      : Promise.resolve(WHERRY_BUILD));
+      : Promise.resolve(wherryBuild));
 }
 
 /** Formats the version for users, such as `0.2.0 (commit 0ce68a6)`. */
@@ -47,7 +47,7 @@ export async function readCheckout(root: string): Promise<BuildInfo> {
   const git = async (...args: string[]): Promise<string> => {
     // Daemons run as root, and git rejects a checkout that belongs to another user unless it is listed as safe.
     const all = ['-c', `safe.directory=${root.replace(/\/$/, '')}`, '-C', root, ...args];
-    return (await run('git', all, { timeout: TIMEOUT_MS })).stdout.trim();
+    return (await run('git', all, { timeout: timeoutMs })).stdout.trim();
   };
   try {
     const [commit, changed] = await Promise.all([

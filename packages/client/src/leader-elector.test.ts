@@ -1,5 +1,5 @@
 import type { Lease } from '@wherry/api';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readBody, sendJson, startFakeServer, waitUntil, type Request, type Response } from './testing/fake-server.ts';
 import { claimLease, mayAcquire, observeLease, releaseLease } from './leader-election-state.ts';
 import { LeaderElector } from './leader-elector.ts';
@@ -14,13 +14,13 @@ describe('a candidate', () => {
     leaseTransitions: 3,
   };
 
-  it('waits for the lease duration on its own clock, independent of the times in the Lease', () => {
+  test('waits for the lease duration on its own clock, independent of the times in the Lease', () => {
     const observed = observeLease(undefined, currentLease, 1_000);
     expect(mayAcquire(observed, 'me', 15_999)).toBe(false);
     expect(mayAcquire(observed, 'me', 16_000)).toBe(true);
   });
 
-  it('restarts its wait when the holder renews the Lease', () => {
+  test('restarts its wait when the holder renews the Lease', () => {
     const renewed = observeLease(
       observeLease(undefined, currentLease, 1_000),
       { ...currentLease, renewTime: 'later' },
@@ -30,12 +30,12 @@ describe('a candidate', () => {
     expect(observeLease(renewed, { ...currentLease, renewTime: 'later' }, 12_000)).toBe(renewed);
   });
 
-  it('acquires a released Lease immediately', () => {
+  test('acquires a released Lease immediately', () => {
     const released = releaseLease({ ...currentLease, holderIdentity: 'other' }, 0);
     expect(mayAcquire(observeLease(undefined, released, 0), 'me', 0)).toBe(true);
   });
 
-  it('increases leaseTransitions only when the holder changes', () => {
+  test('increases leaseTransitions only when the holder changes', () => {
     const claimed = claimLease(currentLease, 'me', 15_000, 0);
     expect(claimed).toMatchObject({ holderIdentity: 'me', leaseDurationSeconds: 15, leaseTransitions: 4 });
     const renewed = claimLease(claimed, 'me', 15_000, 5_000);
@@ -68,7 +68,7 @@ function leaseServer(state: { lease?: Lease; broken: boolean }) {
 }
 const timing = { leaseDurationMs: 1_000, renewDeadlineMs: 400, retryPeriodMs: 20 };
 
-it('leads, renews, and releases the Lease when stopped, so that the next candidate leads immediately', async () => {
+test('leads, renews, and releases the Lease when stopped, so that the next candidate leads immediately', async () => {
   const state = { broken: false } as { lease?: Lease; broken: boolean };
   await using server = await startFakeServer(leaseServer(state));
   await using client = new RestClient(server.config);
@@ -108,7 +108,7 @@ it('leads, renews, and releases the Lease when stopped, so that the next candida
   expect(state.lease?.spec).toMatchObject({ holderIdentity: '', leaseTransitions: 1 });
 });
 
-it('releases the Lease even if a renewal was still being written at the stop', async () => {
+test('releases the Lease even if a renewal was still being written at the stop', async () => {
   const state = { broken: false } as { lease?: Lease; broken: boolean };
   await using server = await startFakeServer(leaseServer(state));
   await using client = new RestClient(server.config);
@@ -129,7 +129,7 @@ it('releases the Lease even if a renewal was still being written at the stop', a
   expect(state.lease?.spec.holderIdentity).toBe('');
 });
 
-it('stops leading if it cannot renew the Lease in time, and can be a candidate again', async () => {
+test('stops leading if it cannot renew the Lease in time, and can be a candidate again', async () => {
   const state = { broken: false } as { lease?: Lease; broken: boolean };
   await using server = await startFakeServer(leaseServer(state));
   await using client = new RestClient(server.config);
@@ -155,7 +155,7 @@ it('stops leading if it cannot renew the Lease in time, and can be a candidate a
   expect(log).toEqual(['leads', 'lost', 'leads', 'stopped']);
 });
 
-it('treats work that rejects with the abort reason as ended normally', async () => {
+test('treats work that rejects with the abort reason as ended normally', async () => {
   const state = { broken: false } as { lease?: Lease; broken: boolean };
   await using server = await startFakeServer(leaseServer(state));
   await using client = new RestClient(server.config);
@@ -176,7 +176,7 @@ it('treats work that rejects with the abort reason as ended normally', async () 
   expect(log).toEqual(['lost']);
 });
 
-it('rejects durations that would allow two leaders', async () => {
+test('rejects durations that would allow two leaders', async () => {
   await using client = new RestClient({ servers: ['http://localhost'] });
   const options = {
     client,
@@ -191,7 +191,7 @@ it('rejects durations that would allow two leaders', async () => {
   expect(() => new LeaderElector({ ...options, renewDeadlineMs: 2_400 })).toThrow('renewDeadline must be greater');
 });
 
-it('fails its health check if the work of a leader goes on long after the Lease has expired', async () => {
+test('fails its health check if the work of a leader goes on long after the Lease has expired', async () => {
   const state = { broken: false };
   await using server = await startFakeServer(leaseServer(state));
   await using client = new RestClient(server.config);

@@ -2,8 +2,8 @@ import { badRequest, checkDepth, clone, isMap, maxJsonDepth, setOwn, type JsonMa
 import { isAlias, isPair, isScalar, isSeq, type Alias, type Node, type Pair } from 'yaml';
 
 /** The limit for request bodies. */
-const MAX_BODY_BYTES = 3 * 1024 * 1024;
-const MAX_DUPLICATES = 100;
+const maxBodyBytes = 3 * 1024 * 1024;
+const maxDuplicates = 100;
 
 export interface YamlData {
   value: unknown;
@@ -24,7 +24,7 @@ export interface YamlDataOptions {
  * aliases and duplicate keys, and shares the value of an anchor between its uses, so that a change of one changes all.
  */
 export function yamlToData(root: unknown, options: YamlDataOptions): YamlData {
-  const converter = new JsonConverter({ invalid: (reason) => new Error(reason), maxBytes: MAX_BODY_BYTES, ...options });
+  const converter = new JsonConverter({ invalid: (reason) => new Error(reason), maxBytes: maxBodyBytes, ...options });
   return { value: converter.convert(root, 0), duplicates: converter.duplicates };
 }
 
@@ -83,7 +83,7 @@ class JsonConverter {
         continue;
       }
       if (typeof key === 'object' && key !== null) throw this.#options.invalid('invalid map key: keys must be scalars');
-      if (ownKeys.has(key) && this.duplicates.length < MAX_DUPLICATES) {
+      if (ownKeys.has(key) && this.duplicates.length < maxDuplicates) {
         const line = this.#options.lineAt((pair.key as Node | null)?.range?.[0] ?? 0);
         this.duplicates.push(`line ${line}: key ${JSON.stringify(key)} already set in map`);
       }

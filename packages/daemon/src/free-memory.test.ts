@@ -1,16 +1,16 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { freeMemoryWhenIdle } from './free-memory.ts';
 
-const MIB = 2 ** 20;
+const mib = 2 ** 20;
 const collect = vi.fn();
 let busy = 0;
-let heapBytes = 40 * MIB;
+let heapBytes = 40 * mib;
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval'] });
   vi.stubGlobal('gc', collect.mockReset());
   vi.spyOn(performance, 'eventLoopUtilization').mockImplementation(() => ({ idle: 0, active: 0, utilization: busy }));
-  [busy, heapBytes] = [0, 40 * MIB];
+  [busy, heapBytes] = [0, 40 * mib];
   freeMemoryWhenIdle(() => heapBytes);
 });
 
@@ -35,13 +35,13 @@ test('a busy daemon is not interrupted: its memory is freed when the work is ove
 
 test('memory is freed again only after the heap has grown', () => {
   expect(check()).toBe(1);
-  heapBytes = 42 * MIB;
+  heapBytes = 42 * mib;
   expect(check()).toBe(0);
-  heapBytes = 60 * MIB;
+  heapBytes = 60 * mib;
   expect(check()).toBe(1);
 });
 
 test('a large heap is left to Node, because the daemon would answer nobody meanwhile', () => {
-  heapBytes = 200 * MIB;
+  heapBytes = 200 * mib;
   expect(check()).toBe(0);
 });

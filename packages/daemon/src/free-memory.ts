@@ -5,20 +5,20 @@ import { getHeapSpaceStatistics } from 'node:v8';
  * Interval at which a daemon checks whether it can free memory. It is long enough for the daemon to load all its
  * modules before the first check.
  */
-const CHECK_MS = 10_000;
+const checkMs = 10_000;
 /** A daemon is idle if its main thread was busy for at most this share of the time since the last check. */
-const MAX_BUSY = 0.1;
+const maxBusy = 0.1;
 /** Memory is freed again when the old objects have grown by this factor since the last time. */
-const MIN_GROWTH = 1.2;
+const minGrowth = 1.2;
 /** Maximum size of the heap. Freeing the memory of a larger heap would block the daemon for more than 100 ms. */
-const MAX_HEAP_BYTES = 100 * 2 ** 20;
+const maxHeapBytes = 100 * 2 ** 20;
 
 /**
  * Frees unused memory when the daemon is idle, for example after its start. This needs Node's option --expose-gc.
  * Without the option, Node may keep unused memory for a long time.
  */
 export function freeMemoryWhenIdle(readHeapBytes = readOldHeapBytes): void {
-  setTimeout(flushCompileCache, CHECK_MS).unref();
+  setTimeout(flushCompileCache, checkMs).unref();
   if (globalThis.gc === undefined) return;
   let freedHeapBytes = 0;
   let before = performance.eventLoopUtilization();
@@ -27,10 +27,10 @@ export function freeMemoryWhenIdle(readHeapBytes = readOldHeapBytes): void {
     const { utilization: busy } = performance.eventLoopUtilization(now, before);
     before = now;
     const heapBytes = readHeapBytes();
-    if (busy > MAX_BUSY || heapBytes > MAX_HEAP_BYTES || heapBytes < freedHeapBytes * MIN_GROWTH) return;
+    if (busy > maxBusy || heapBytes > maxHeapBytes || heapBytes < freedHeapBytes * minGrowth) return;
     globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     freedHeapBytes = readHeapBytes();
-  }, CHECK_MS).unref();
+  }, checkMs).unref();
 }
 
 /** Returns the memory of the heap without the space for new objects, which Node often fills and empties. */

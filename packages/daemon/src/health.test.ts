@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { Health } from './health.ts';
 import { serveHealth } from './serve-health.ts';
 
@@ -9,7 +9,7 @@ function health(): Health {
   return checks;
 }
 
-it('returns ok, or the result of each check', async () => {
+test('returns ok, or the result of each check', async () => {
   expect(await health().answer('/livez')).toMatchObject({ status: 200, body: 'ok' });
   expect(await health().answer('/livez?verbose')).toMatchObject({
     status: 200,
@@ -22,14 +22,14 @@ it('returns ok, or the result of each check', async () => {
   expect(await health().answer('/healthz')).toMatchObject({ status: 500 });
 });
 
-it('excludes checks on request, and warns about unknown names', async () => {
+test('excludes checks on request, and warns about unknown names', async () => {
   expect(await health().answer('/readyz?verbose&exclude=informers&exclude=x')).toMatchObject({
     status: 200,
     body: '[+]ping ok\n[+]informers excluded: ok\nwarn: some health checks cannot be excluded: no matches for "x"\nreadyz check passed\n',
   });
 });
 
-it('returns the result of a single check with its reason', async () => {
+test('returns the result of a single check with its reason', async () => {
   expect(await health().answer('/readyz/ping')).toMatchObject({ status: 200, body: 'ok' });
   expect(await health().answer('/readyz/informers')).toMatchObject({
     status: 500,
@@ -39,7 +39,7 @@ it('returns the result of a single check with its reason', async () => {
   expect(await health().answer('/other')).toBeUndefined();
 });
 
-it('counts the results of checks for /metrics/slis', async () => {
+test('counts the results of checks for /metrics/slis', async () => {
   const checks = health();
   await checks.answer('/livez');
   const { body } = await checks.metrics();
@@ -58,13 +58,13 @@ it('counts the results of checks for /metrics/slis', async () => {
   ]);
 });
 
-it('treats an exception as a failure', async () => {
+test('treats an exception as a failure', async () => {
   const checks = new Health();
   checks.addCheck('bad', () => Promise.reject(new Error('boom')));
   expect(await checks.answer('/livez/bad')).toMatchObject({ status: 500, body: 'internal server error: boom\n' });
 });
 
-it('serves health checks and metrics', async () => {
+test('serves health checks and metrics', async () => {
   await using server = await serveHealth({
     host: '127.0.0.1',
     port: 0,

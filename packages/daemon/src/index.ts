@@ -17,6 +17,6 @@ export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 export { commonFlags, flagDefaultText, FlagError, parseFlags } from './parse-flags.ts';
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';
 export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './serve-health.ts';
-export { KEEP_ALIVE_MS, secureTls } from './server-settings.ts';
+export { keepAliveMs, secureTls } from './server-settings.ts';
 export { readVersionInfo, versionInfo, type VersionInfo, wherryVersion } from './version.ts';
 export { ZPages } from './z-pages.ts';

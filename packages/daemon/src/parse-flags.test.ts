@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, parseDuration, stringFlag } from './flags.ts';
 import { parseFlags } from './parse-flags.ts';
 
@@ -13,7 +13,7 @@ const table = {
 };
 const parse = (argv: string[], file = '') => parseFlags(program, table, argv, () => file);
 
-it('returns defaults and values from the command line', async () => {
+test('returns defaults and values from the command line', async () => {
   expect(await parse([])).toEqual({
     leaderElect: true,
     securePort: 10259,
@@ -46,7 +46,7 @@ it('returns defaults and values from the command line', async () => {
   expect(await parse(['--leader-elect', '--kubeconfig=x'])).toMatchObject({ leaderElect: true, kubeconfig: 'x' });
 });
 
-it('lets the daemon read a file with a kind, and still takes flags from the command line', async () => {
+test('lets the daemon read a file with a kind, and still takes flags from the command line', async () => {
   const readConfiguration = (document: unknown, path: string) => {
     if ((document as { kind: string }).kind !== 'TestConfiguration') throw new Error('wrong kind');
     return { flags: { securePort: 7, leaderElect: false }, configuration: { document, path } };
@@ -59,7 +59,7 @@ it('lets the daemon read a file with a kind, and still takes flags from the comm
   expect(await read(['--config=c'], 'securePort: 9\n')).toMatchObject({ securePort: 9, leaderElect: true });
 });
 
-it('reads all flags from the file, and the command line takes precedence', async () => {
+test('reads all flags from the file, and the command line takes precedence', async () => {
   const file =
     'kubeconfig: /f\nleaderElect: false\nsecurePort: 7\nleaseDuration: 3s\nnames: [a]\nlabels: {a: b}\nv: 2\n';
   expect(await parse(['--config=c', '--secure-port=8'], file)).toEqual({
@@ -74,7 +74,7 @@ it('reads all flags from the file, and the command line takes precedence', async
   });
 });
 
-it('rejects invalid content of the file', async () => {
+test('rejects invalid content of the file', async () => {
   await expect(parse(['--config=c'], 'leader-elect: true')).rejects.toThrow(
     'config file "c": unknown key "leader-elect"',
   );
@@ -89,14 +89,14 @@ it('rejects invalid content of the file', async () => {
   await expect(parse(['--config=c'], 'a: [')).rejects.toThrow('config file "c"');
 });
 
-it('parses durations in the format of Go', () => {
+test('parses durations in the format of Go', () => {
   expect(['300ms', '1.5h', '2h45m', '0', '1m30s', '-1s', '100us'].map(parseDuration)).toEqual([
     300, 5_400_000, 9_900_000, 0, 90_000, -1_000, 0.1,
   ]);
   for (const bad of ['', '1', 's', '1x', '1s2', '-']) expect(() => parseDuration(bad)).toThrow('expected a duration');
 });
 
-it('separates keys and values of a map with the character of the flag', async () => {
+test('separates keys and values of a map with the character of the flag', async () => {
   const thresholds = { thresholds: mapFlag('thresholds', {}, { separator: '<' }) };
   const parseThresholds = (argv: string[], file = '') => parseFlags(program, thresholds, argv, () => file);
   const expected = { thresholds: { memory: '1Gi', disk: '10%' } };
@@ -104,7 +104,7 @@ it('separates keys and values of a map with the character of the flag', async ()
   expect(await parseThresholds(['--config=f'], 'thresholds: {memory: 1Gi, disk: 10%}')).toMatchObject(expected);
 });
 
-it('reports flags that contradict each other, wherever they are set', async () => {
+test('reports flags that contradict each other, wherever they are set', async () => {
   const checkFlags = ({ securePort }: { securePort: number }): void => {
     if (securePort === 80) throw new Error('port 80 is not secure');
   };

@@ -53,7 +53,7 @@ export class FlagError extends Error {
  * Name of the flag for validating the other flags without starting the daemon. `wherry` uses it before it changes the
  * flags of a daemon.
  */
-const CHECK_FLAGS = '--check-flags';
+const checkFlags = '--check-flags';
 
 /**
  * Reads the values of all flags from the command line, the file given by --config and the defaults, in this order of
@@ -96,7 +96,7 @@ function parseCommandLine(
   for (const [key, spec] of Object.entries(table)) {
     command.addOption(createOption(key, spec, commandLineValues));
   }
-  command.option(CHECK_FLAGS, 'Validate the flags and the file given by --config, and exit');
+  command.option(checkFlags, 'Validate the flags and the file given by --config, and exit');
   command.parse(argv, { from: 'user' });
   return { values: commandLineValues, checkOnly: command.opts()['checkFlags'] === true };
 }

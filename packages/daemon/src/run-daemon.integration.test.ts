@@ -1,6 +1,6 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 
 const fakeDaemon = fileURLToPath(new URL('testing/fake-daemon.ts', import.meta.url));
 
@@ -21,19 +21,19 @@ async function runFakeDaemon(
   return { code, log: log.map((line) => String((JSON.parse(line) as { msg?: unknown }).msg)) };
 }
 
-it('stops gracefully after a signal', async () => {
+test('stops gracefully after a signal', async () => {
   expect(await runFakeDaemon('gracefully', ['SIGTERM'])).toEqual({
     code: 0,
     log: ['starting', 'running', 'stopping', 'stopped'],
   });
 });
 
-it('exits with an error after an exception or an unhandled rejection', async () => {
+test('exits with an error after an exception or an unhandled rejection', async () => {
   expect(await runFakeDaemon('throw')).toEqual({ code: 1, log: ['starting', 'running', 'failed'] });
   expect(await runFakeDaemon('reject')).toEqual({ code: 1, log: ['starting', 'running', 'unhandled rejection'] });
 });
 
-it('exits if it does not stop in time, or after a second signal', async () => {
+test('exits if it does not stop in time, or after a second signal', async () => {
   expect(await runFakeDaemon('hang', ['SIGINT'])).toEqual({
     code: 1,
     log: ['starting', 'running', 'stopping', 'not stopped in time, exiting'],
@@ -43,7 +43,7 @@ it('exits if it does not stop in time, or after a second signal', async () => {
   expect(log.at(-1)).toBe('second signal, exiting at once');
 });
 
-it.each([
+test.each([
   [['--end=x', '--v=3'], 0, ''],
   [['--unknown=1'], 1, "error: unknown option '--unknown=1'"],
   [['--v=x'], 1, "argument 'x' is invalid"],

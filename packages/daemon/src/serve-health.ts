@@ -2,7 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { HealthResponse } from './health-response.ts';
 import type { Health } from './health.ts';
-import { KEEP_ALIVE_MS, secureTls } from './server-settings.ts';
+import { keepAliveMs, secureTls } from './server-settings.ts';
 
 // A static import of node:http also loads Node's WebSocket client, which takes 13 MB and 28 ms in each daemon.
 const { createServer: createHttpServer } = process.getBuiltinModule('node:http');
@@ -51,7 +51,7 @@ export async function serveHealth(options: ServeHealthOptions): Promise<HealthSe
   };
   const server = await createHttpOrHttpsServer(options, listener);
   server.requestTimeout = 30_000;
-  server.keepAliveTimeout = KEEP_ALIVE_MS;
+  server.keepAliveTimeout = keepAliveMs;
   server.maxConnections = 1_000;
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);

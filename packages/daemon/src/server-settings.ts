@@ -1,7 +1,7 @@
 /**
  * Cipher suites of TLS 1.3 in Node's order, then those of TLS 1.2 with forward secrecy and authenticated encryption.
  */
-const CIPHERS = [
+const ciphers = [
   'TLS_AES_256_GCM_SHA384',
   'TLS_CHACHA20_POLY1305_SHA256',
   'TLS_AES_128_GCM_SHA256',
@@ -17,19 +17,19 @@ const CIPHERS = [
  * Algorithms for the key exchange, preferred ones first. By default, OpenSSL chooses secp384r1 for clients without
  * X25519MLKEM768, and that algorithm takes most of the time of a handshake.
  */
-const KEY_EXCHANGES = 'X25519MLKEM768:X25519:P-256:P-384';
+const keyExchanges = 'X25519MLKEM768:X25519:P-256:P-384';
 
 /**
  * TLS settings of all HTTPS servers. Node's defaults also allow cipher suites that are considered weak, such as CBC.
  */
 export const secureTls: { readonly minVersion: 'TLSv1.2'; readonly ciphers: string; readonly ecdhCurve: string } = {
   minVersion: 'TLSv1.2',
-  ciphers: CIPHERS.join(':'),
-  ecdhCurve: KEY_EXCHANGES,
+  ciphers: ciphers.join(':'),
+  ecdhCurve: keyExchanges,
 };
 
 /**
  * Time after which servers close idle connections. It is longer than the usual interval between two requests of a
  * monitoring system, and longer than clients keep idle connections. Node's default is 5 s.
  */
-export const KEEP_ALIVE_MS = 90_000;
+export const keepAliveMs = 90_000;

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 
 const fakeDaemon = fileURLToPath(new URL('testing/fake-daemon.ts', import.meta.url));
 /** Stands for systemd: it binds the socket and prints each message. Node has no datagram sockets of this kind. */
-const MOCK = `use Socket; $| = 1;
+const mockProgram = `use Socket; $| = 1;
 socket(S, PF_UNIX, SOCK_DGRAM, 0) or die $!;
 bind(S, sockaddr_un($ARGV[0])) or die $!;
 print "bound\\n";
@@ -25,9 +25,9 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-it('notifies systemd again and again, with a long limit only while it loads or is debugged', async () => {
+test('notifies systemd again and again, with a long limit only while it loads or is debugged', async () => {
   const socket = join(folder, 'notify');
-  const mock = spawn('perl', ['-e', MOCK, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
+  const mock = spawn('perl', ['-e', mockProgram, socket], { stdio: ['ignore', 'pipe', 'inherit'] });
   stop.push(() => mock.kill('SIGKILL'));
   const lines = createInterface({ input: mock.stdout })[Symbol.asyncIterator]();
   expect((await lines.next()).value).toBe('bound');

@@ -1,8 +1,8 @@
 import type { Logger } from './logger.ts';
 
-const NOTIFY_TIMEOUT_MS = 10_000;
+const notifyTimeoutMs = 10_000;
 /** Limit for a daemon that loads its data or is being debugged, because both can block the event loop for long. */
-const LONG_LIMIT_MS = 30 * 60_000;
+const longLimitMs = 30 * 60_000;
 
 export interface Watchdog {
   /** Ends the long limit that applies while the daemon loads its data. */
@@ -32,9 +32,9 @@ export function startWatchdog(log: Logger, loadsData: boolean): Watchdog {
   let isLoading = loadsData;
   const notify = (): void => {
     const isDebugged = process.getBuiltinModule('node:inspector').url() !== undefined;
-    const limitMs = isLoading || isDebugged ? LONG_LIMIT_MS : 2 * intervalMs;
+    const limitMs = isLoading || isDebugged ? longLimitMs : 2 * intervalMs;
     const messages = ['WATCHDOG=1', `WATCHDOG_USEC=${limitMs * 1_000}`];
-    execFile('systemd-notify', messages, { timeout: NOTIFY_TIMEOUT_MS }, (error) => {
+    execFile('systemd-notify', messages, { timeout: notifyTimeoutMs }, (error) => {
       if (error !== null) log.warn({ err: error }, 'cannot notify the watchdog of systemd');
     });
   };

@@ -1,5 +1,5 @@
 import { Socket } from 'node:net';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { durationFlag, listFlag, mapFlag, stringFlag } from './flags.ts';
 import { Health } from './health.ts';
 import { serveHealth } from './serve-health.ts';
@@ -23,7 +23,7 @@ const get = (path: string, accept?: string) => pages.answer({ path, accept, path
 
 afterEach(() => void vi.restoreAllMocks());
 
-it('lists all flags, without the password of a URL', async () => {
+test('lists all flags, without the password of a URL', async () => {
   const [, title, , , ...lines] = (await get('/flagz'))?.body.split('\n') ?? [];
   expect(title).toBe('kube-test flagz');
   expect(lines).toEqual([
@@ -36,13 +36,13 @@ it('lists all flags, without the password of a URL', async () => {
   ]);
 });
 
-it('answers kubectl with text', async () => {
+test('answers kubectl with text', async () => {
   expect((await get('/statusz', 'application/json, */*'))?.body).toMatch(
     /^\nkube-test statusz\nWarning: .*\n\nStarted: \w{3} \w{3} [ \d]\d [\d:]{8} UTC \d{4}\nUp: \d+ hr \d\d min \d\d sec\n/,
   );
 });
 
-it('answers with an object only if its kind, group and version are requested', async () => {
+test('answers with an object only if its kind, group and version are requested', async () => {
   const answer = await get('/statusz', 'application/json;v=v1beta1;g=config.k8s.io;as=Statusz');
   expect(JSON.parse(answer?.body ?? '')).toMatchObject({
     kind: 'Statusz',
@@ -58,7 +58,7 @@ it('answers with an object only if its kind, group and version are requested', a
     expect((await get('/statusz', accept))?.status).toBe(406);
 });
 
-it('serves the pages over plain HTTP only on the port of the metrics, and only to local clients', async () => {
+test('serves the pages over plain HTTP only on the port of the metrics, and only to local clients', async () => {
   const options = { host: '127.0.0.1', port: 0, health: new Health(pages) };
   await using plain = await serveHealth(options);
   await using full = await serveHealth({

@@ -9,11 +9,11 @@ export interface ZPageRequest {
   readonly paths: readonly string[];
 }
 
-const WARNING =
+const warning =
   'Warning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.';
-const GROUP = 'config.k8s.io';
-const VERSIONS = ['v1beta1', 'v1alpha1'];
-const TEXT = 'text/plain; charset=utf-8';
+const group = 'config.k8s.io';
+const versions = ['v1beta1', 'v1alpha1'];
+const text = 'text/plain; charset=utf-8';
 
 /** The pages /statusz and /flagz of a daemon, in upstream's formats. The server must authorize requests for them. */
 export class ZPages {
@@ -35,10 +35,10 @@ export class ZPages {
     const format = negotiate(accept ?? '', kind);
     if (format === undefined) return notAcceptable(kind);
     if (format === 'text') {
-      const body = `\n${this.#component} ${path.slice(1)}\n${WARNING}\n\n${lines.join('\n')}\n`;
-      return { status: 200, contentType: TEXT, body };
+      const body = `\n${this.#component} ${path.slice(1)}\n${warning}\n\n${lines.join('\n')}\n`;
+      return { status: 200, contentType: text, body };
     }
-    const object = { kind, apiVersion: `${GROUP}/${format.version}`, metadata: { name: this.#component }, ...fields };
+    const object = { kind, apiVersion: `${group}/${format.version}`, metadata: { name: this.#component }, ...fields };
     const body =
       format.type === 'application/json' ? `${JSON.stringify(object)}\n` : (await import('yaml')).stringify(object);
     return { status: 200, contentType: format.type, body };
@@ -103,8 +103,8 @@ function negotiate(accept: string, kind: string): 'text' | { type: string; versi
   for (const clause of accept.trim() === '' ? ['*/*'] : accept.split(',')) {
     const [type = '', ...parameters] = clause.split(';').map((part) => part.trim());
     if (['text/plain', 'text/*', '*/*'].includes(type)) return 'text';
-    const version = VERSIONS.find((one) => parameters.includes(`v=${one}`));
-    const isKind = parameters.includes(`g=${GROUP}`) && parameters.includes(`as=${kind}`);
+    const version = versions.find((one) => parameters.includes(`v=${one}`));
+    const isKind = parameters.includes(`g=${group}`) && parameters.includes(`as=${kind}`);
     if (['application/json', 'application/yaml'].includes(type) && isKind && version !== undefined)
       return { type, version };
   }
@@ -112,7 +112,7 @@ function negotiate(accept: string, kind: string): 'text' | { type: string; versi
 }
 
 function notAcceptable(kind: string): HealthResponse {
-  const parameters = `;v=${VERSIONS[0]};g=${GROUP};as=${kind}`;
+  const parameters = `;v=${versions[0]};g=${group};as=${kind}`;
   const message = `only the following media types are accepted: text/plain, application/json${parameters}, application/yaml${parameters}`;
   const body = {
     kind: 'Status',

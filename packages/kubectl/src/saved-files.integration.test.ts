@@ -10,19 +10,19 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.close());
 
-const MANIFEST = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: saved}\ndata:\n  word: café\n';
-const WORD = '-o jsonpath={.data.word}';
+const manifest = 'apiVersion: v1\nkind: ConfigMap\nmetadata: {name: saved}\ndata:\n  word: café\n';
+const word = '-o jsonpath={.data.word}';
 
 /** Commands that read the file FILE and print `café`. */
 const readers: [command: string, content: () => string][] = [
-  [`create -f FILE --dry-run=server ${WORD}`, () => MANIFEST],
-  [`apply -f FILE --server-side --dry-run=server ${WORD}`, () => MANIFEST],
-  [`create configmap saved --from-env-file=FILE --dry-run=server ${WORD}`, () => 'word=café\nother=1\n'],
+  [`create -f FILE --dry-run=server ${word}`, () => manifest],
+  [`apply -f FILE --server-side --dry-run=server ${word}`, () => manifest],
+  [`create configmap saved --from-env-file=FILE --dry-run=server ${word}`, () => 'word=café\nother=1\n'],
   [`patch configmap stored --patch-file=FILE --dry-run=server -o jsonpath={.data.new}`, () => 'data:\n  new: café\n'],
   ['get configmap stored -o go-template-file=FILE', () => '{{/* café */}}{{.data.word}}'],
   ['get configmap stored --no-headers -o custom-columns-file=FILE', () => 'café\n.data.word\n'],
   [
-    `get configmap stored --kubeconfig=FILE ${WORD}`,
+    `get configmap stored --kubeconfig=FILE ${word}`,
     () => `# café\n${readFileSync(join(cluster.directory, 'config'), 'utf8')}`,
   ],
   ['config current-context --kubeconfig=FILE', () => 'kind: Config\ncurrent-context: café\n'],

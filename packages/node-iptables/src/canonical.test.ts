@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ruleKey } from './canonical.ts';
 import { parseRule } from './parse.ts';
 import * as r from './rule.ts';
@@ -51,11 +51,11 @@ const pairs: readonly (readonly [string, ReturnType<typeof r.rule>, string])[] =
 ];
 
 describe('ruleKey', () => {
-  it.each(pairs)('is the same for both forms of %s', (_name, written, printed) => {
+  test.each(pairs)('is the same for both forms of %s', (_name, written, printed) => {
     expect(ruleKey(written)).toBe(ruleKey(parseRule(printed)));
   });
 
-  it('differs for different rules', () => {
+  test('differs for different rules', () => {
     const keys = pairs.map(([, written]) => ruleKey(written));
     // --or-mark is equivalent to setMarkBits.
     expect(new Set(keys).size).toBe(pairs.length - 1);

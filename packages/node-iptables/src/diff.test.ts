@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { diff } from './diff.ts';
 import type { Chain, ObservedRules, RuleSet, TableName } from './model.ts';
 import { parseRule, parseSave } from './parse.ts';
@@ -33,7 +33,7 @@ COMMIT
 `;
 
 describe('diff', () => {
-  it('writes everything into empty tables', () => {
+  test('writes everything into empty tables', () => {
     expect(diff(desired, new Map(), ownership)).toMatchObject({
       preparations: [],
       input: `*nat
@@ -52,7 +52,7 @@ COMMIT
     });
   });
 
-  it('writes many new chains in several steps that take effect together', () => {
+  test('writes many new chains in several steps that take effect together', () => {
     const chains = [
       chain('KUBE-SERVICES', '-d 10.96.0.1 -j KUBE-SVC-A'),
       chain('KUBE-SVC-A', '-j KUBE-SVC-B'),
@@ -72,7 +72,7 @@ COMMIT
     expect(diff(set, observed, ownership, { newChainsPerStep: 2 }).preparations).toEqual([]);
   });
 
-  it('writes only the chain that changed', () => {
+  test('writes only the chain that changed', () => {
     const now = diff(desired, parseSave(foreign), ownership).after;
     const changed: RuleSet = {
       nat: { chains: [desired.nat?.chains[0] as Chain, chain('KUBE-SVC-A', '-j ACCEPT')], jumps: [entry] },
@@ -80,7 +80,7 @@ COMMIT
     expect(diff(changed, now, ownership).input).toBe('*nat\n:KUBE-SVC-A - [0:0]\n-A KUBE-SVC-A -j ACCEPT\nCOMMIT\n');
   });
 
-  it('changes nothing if iptables-save prints equivalent rules', () => {
+  test('changes nothing if iptables-save prints equivalent rules', () => {
     const observed = parseSave(`*nat
 :PREROUTING ACCEPT [0:0]
 :KUBE-SERVICES - [0:0]
@@ -94,7 +94,7 @@ COMMIT
     expect(diff(desired, observed, ownership).input).toBe('');
   });
 
-  it('removes the jumps to undesired chains, empties and deletes them', () => {
+  test('removes the jumps to undesired chains, empties and deletes them', () => {
     const now = diff(desired, new Map(), ownership).after;
     const fewer: RuleSet = { nat: { chains: [chain('KUBE-SERVICES')], jumps: [entry] } };
     expect(diff(fewer, now, ownership).input).toBe(
@@ -102,7 +102,7 @@ COMMIT
     );
   });
 
-  it('removes all owned rules and no others if nothing is desired', () => {
+  test('removes all owned rules and no others if nothing is desired', () => {
     const now = diff(desired, parseSave(foreign), ownership).after;
     const difference = diff({}, now, ownership);
     expect(difference.input).toBe(`*nat
@@ -116,7 +116,7 @@ COMMIT
     expect(text(diff({}, now, ownership).after)).toEqual(text(parseSave(foreign)));
   });
 
-  it('only empties an undesired chain while a foreign chain jumps to it', () => {
+  test('only empties an undesired chain while a foreign chain jumps to it', () => {
     const observed = parseSave(`*nat
 :CNI-X - [0:0]
 :KUBE-MARK-MASQ - [0:0]
@@ -128,7 +128,7 @@ COMMIT
     expect(diff({}, diff({}, observed, ownership).after, ownership).input).toBe('');
   });
 
-  it('replaces outdated jumps and removes duplicates, but keeps foreign jumps to other owned chains', () => {
+  test('replaces outdated jumps and removes duplicates, but keeps foreign jumps to other owned chains', () => {
     const observed = parseSave(`*nat
 :PREROUTING ACCEPT [0:0]
 :KUBE-SERVICES - [0:0]
@@ -147,7 +147,7 @@ COMMIT
 `);
   });
 
-  it('keeps the order of several jumps at the top', () => {
+  test('keeps the order of several jumps at the top', () => {
     const second = { ...entry, rule: r.rule(r.comment('second'), r.jump('KUBE-SERVICES')) };
     const expected: RuleSet = { nat: { chains: [chain('KUBE-SERVICES')], jumps: [entry, second] } };
     const after = diff(expected, new Map(), ownership).after;
@@ -155,7 +155,7 @@ COMMIT
     expect(diff(expected, new Map(), ownership).input).toMatch(/second[^\n]*\n[^\n]*portals/);
   });
 
-  it('places the last entry before a rule that refuses everything, and moves one that stands behind it', () => {
+  test('places the last entry before a rule that refuses everything, and moves one that stands behind it', () => {
     const jump = { ...entry, chain: 'FORWARD', place: 'last' } as const;
     const wanted: RuleSet = { filter: { chains: [chain('KUBE-SERVICES')], jumps: [jump] } };
     const other = '-A FORWARD -s 10.0.0.1 -j DROP';
@@ -189,13 +189,13 @@ COMMIT
     }
   });
 
-  it('rejects a desired chain that is not owned', () => {
+  test('rejects a desired chain that is not owned', () => {
     expect(() => diff({ nat: { chains: [chain('DOCKER')], jumps: [] } }, new Map(), ownership)).toThrow(/not owned/);
     const away = { chain: 'INPUT', rule: parseRule('-j ACCEPT'), place: 'last' } as const;
     expect(() => diff({ filter: { chains: [], jumps: [away] } }, new Map(), ownership)).toThrow(/no owned chain/);
   });
 
-  it('changes any state into any other in one step, and keeps foreign chains', () => {
+  test('changes any state into any other in one step, and keeps foreign chains', () => {
     const rules = fc.array(fc.constantFrom('-j RETURN', '-j ACCEPT', '-j KUBE-SVC-1', '-s 10.0.0.1 -j DROP'), {
       maxLength: 3,
     });
@@ -219,7 +219,7 @@ COMMIT
     );
   });
 
-  it('has the same result with and without the previous desired rules', () => {
+  test('has the same result with and without the previous desired rules', () => {
     const chainOf = (index: number) => chain(`KUBE-SVC-${index}`, '-j RETURN');
     const many = Array.from({ length: 300 }, (_, index) => chainOf(index));
     const edits = fc.array(fc.tuple(fc.constantFrom('drop', 'replace', 'add'), fc.nat({ max: 299 })), { maxLength: 8 });

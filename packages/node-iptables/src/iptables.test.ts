@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { type InstalledBackend, chooseBackend, countRules } from './detect.ts';
 import { IptablesError } from './errors.ts';
 import { withFailedLine } from './iptables.ts';
@@ -19,17 +19,17 @@ describe('chooseBackend', () => {
     isDefault,
   });
 
-  it('prefers the backend with chains of Kubernetes', () => {
+  test('prefers the backend with chains of Kubernetes', () => {
     expect(chooseBackend([candidate('nft', 0, 50, true), candidate('legacy', 3, 4, false)])?.kind).toBe('legacy');
   });
 
-  it('otherwise prefers the backend with more rules, then the default', () => {
+  test('otherwise prefers the backend with more rules, then the default', () => {
     expect(chooseBackend([candidate('nft', 0, 1, true), candidate('legacy', 0, 4, false)])?.kind).toBe('legacy');
     expect(chooseBackend([candidate('legacy', 0, 0, false), candidate('nft', 0, 0, true)])?.kind).toBe('nft');
     expect(chooseBackend([])).toBeUndefined();
   });
 
-  it('counts rules and Kubernetes chains in the output of iptables-save', () => {
+  test('counts rules and Kubernetes chains in the output of iptables-save', () => {
     expect(countRules('*nat\n:KUBE-SERVICES - [0:0]\n:X - [0:0]\n-A X -j Y\n[1:2] -A X -j Z\nCOMMIT\n')).toEqual({
       kubernetesChains: 1,
       rules: 2,
@@ -38,42 +38,42 @@ describe('chooseBackend', () => {
 });
 
 describe('withFailedLine', () => {
-  it('adds the text of the invalid line', () => {
+  test('adds the text of the invalid line', () => {
     const error = new IptablesError('refused', 'iptables-restore exited with 1: iptables-restore: line 2 failed');
     const errorWithLine = withFailedLine(error, '*nat\n-X ZZ\nCOMMIT\n');
     expect(errorWithLine).toMatchObject({ code: 'refused', line: 2, text: '-X ZZ' });
     expect(errorWithLine.message).toContain('[line 2: -X ZZ]');
   });
 
-  it('keeps an error without a line number unchanged', () => {
+  test('keeps an error without a line number unchanged', () => {
     const error = new IptablesError('refused', 'out of memory');
     expect(withFailedLine(error, '*nat\n')).toBe(error);
   });
 });
 
 describe('run', () => {
-  it('passes the input and returns the output', async () => {
+  test('passes the input and returns the output', async () => {
     expect(await runProgram(['cat'], 'hello', plain)).toBe('hello');
   });
 
-  it('reports a missing program', async () => {
+  test('reports a missing program', async () => {
     await expect(runProgram(['no-such-iptables'], '', plain)).rejects.toMatchObject({ code: 'missing' });
   });
 
-  it('kills a program that takes too long', async () => {
+  test('kills a program that takes too long', async () => {
     await expect(runProgram(['sleep', '60'], '', { prefix: [], timeoutMs: 20 })).rejects.toMatchObject({
       code: 'timeout',
     });
   });
 
-  it('kills the program when aborted', async () => {
+  test('kills the program when aborted', async () => {
     const abort = new AbortController();
     const running = runProgram(['sleep', '60'], '', { ...plain, signal: abort.signal });
     abort.abort();
     await expect(running).rejects.toMatchObject({ code: 'timeout' });
   });
 
-  it('distinguishes a held lock and missing permissions from rejected input', async () => {
+  test('distinguishes a held lock and missing permissions from rejected input', async () => {
     const exitWithMessage = (words: string, status: number): Promise<string> =>
       runProgram(['sh', '-c', `echo "${words}" >&2; exit ${status}`], 'x', plain);
     await expect(exitWithMessage('Another app is currently holding the xtables lock.', 4)).rejects.toMatchObject({

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { IptablesError } from './errors.ts';
 import { parseRule, parseSave } from './parse.ts';
 import { renderRule } from './render.ts';
@@ -18,7 +18,7 @@ COMMIT
 `;
 
 describe('parseSave', () => {
-  it('parses all tables, chains and rules without counters', () => {
+  test('parses all tables, chains and rules without counters', () => {
     const observed = parseSave(saved);
     expect([...observed.keys()]).toEqual(['nat', 'filter']);
     const nat = observed.get('nat');
@@ -28,7 +28,7 @@ describe('parseSave', () => {
     ]);
   });
 
-  it('keeps quotes and backslashes in a comment', () => {
+  test('keeps quotes and backslashes in a comment', () => {
     const rule = parseSave(saved).get('nat')?.get('KUBE-SEP-A')?.rules[0];
     expect(rule?.matches[0]?.options[0]?.values).toEqual(['a "b" \\c']);
     expect(rule?.target).toEqual({
@@ -38,13 +38,13 @@ describe('parseSave', () => {
     });
   });
 
-  it('parses negated headers and matches', () => {
+  test('parses negated headers and matches', () => {
     const rule = parseSave(saved).get('filter')?.get('FORWARD')?.rules[0];
     expect(rule?.header).toEqual([{ name: '-s', values: ['10.0.0.0/8'], negated: true }]);
     expect(rule?.matches[0]?.options[0]).toEqual({ name: '--ctstate', values: ['NEW'], negated: true });
   });
 
-  it('reports an invalid line', () => {
+  test('reports an invalid line', () => {
     expect(() => parseSave('*nat\n:A - [0:0]\n-A B -j A\n')).toThrow(IptablesError);
     expect(() => parseSave('*nat\n:A - [0:0]\n-A B -j A\n')).toThrow(
       /line 3: expected a rule of a declared chain: -A B -j A/,
@@ -55,16 +55,16 @@ describe('parseSave', () => {
 });
 
 describe('parseRule', () => {
-  it('parses a comment that looks like an option', () => {
+  test('parses a comment that looks like an option', () => {
     expect(parseRule('-m comment --comment "-j DROP" -j ACCEPT').target?.name).toBe('ACCEPT');
     expect(parseRule('-m comment --comment -x -j ACCEPT').matches[0]?.options[0]?.values).toEqual(['-x']);
   });
 
-  it('assigns a port option without -m to the protocol', () => {
+  test('assigns a port option without -m to the protocol', () => {
     expect(renderRule(parseRule('-p udp --dport 53 -j ACCEPT'))).toBe('-p udp -m udp --dport 53 -j ACCEPT');
   });
 
-  it('parses goto', () => {
+  test('parses goto', () => {
     expect(renderRule(parseRule('-g DOCKER'))).toBe('-g DOCKER');
   });
 });

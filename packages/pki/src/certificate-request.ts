@@ -23,7 +23,7 @@ export interface SignOptions {
 
 /** Limit for the size of a request. Real requests are much smaller. */
 const maxRequestBytes = 64 * 1024;
-const WRONG_BLOCK = 'PEM block type must be CERTIFICATE REQUEST';
+const wrongBlock = 'PEM block type must be CERTIFICATE REQUEST';
 const subjectAlternativeNameOid = '2.5.29.17';
 
 const { KeyUsageFlags, ExtendedKeyUsage } = x509;
@@ -77,7 +77,7 @@ export async function readCertificateRequest(text: string): Promise<CertificateR
 
 /** Returns the reason why the API rejects a certificate request, or undefined if it is valid. */
 export async function certificateRequestError(text: string): Promise<string | undefined> {
-  if (/-----BEGIN ([A-Z ]+)-----/.exec(text)?.[1] !== 'CERTIFICATE REQUEST') return WRONG_BLOCK;
+  if (/-----BEGIN ([A-Z ]+)-----/.exec(text)?.[1] !== 'CERTIFICATE REQUEST') return wrongBlock;
   try {
     await parseRequest(text);
     return undefined;
@@ -154,7 +154,7 @@ async function parseRequest(text: string): Promise<x509.Pkcs10CertificateRequest
     /-----BEGIN (?:NEW )?CERTIFICATE REQUEST-----([A-Za-z0-9+/=\s]+)-----END (?:NEW )?CERTIFICATE REQUEST-----/.exec(
       text,
     );
-  if (block === null) throw new Error(WRONG_BLOCK);
+  if (block === null) throw new Error(wrongBlock);
   const request = new x509.Pkcs10CertificateRequest(Buffer.from(block[1]!, 'base64'));
   if (!(await request.verify(webcrypto))) throw new Error('signature verification failure');
   return request;

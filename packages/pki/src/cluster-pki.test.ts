@@ -4,7 +4,7 @@ import { type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { createCa, issue } from './certificate.ts';
 import { ensureClusterPki } from './cluster-pki.ts';
 
@@ -23,7 +23,7 @@ const read = async () =>
   );
 
 describe('the PKI of a cluster', () => {
-  it('has the file names of kubeadm, and private keys that only their owner can read', async () => {
+  test('has the file names of kubeadm, and private keys that only their owner can read', async () => {
     await ensure(now);
     const files = (await readdir(dir)).sort();
     expect(files).toEqual([
@@ -45,14 +45,14 @@ describe('the PKI of a cluster', () => {
     }
   });
 
-  it('keeps all files when it runs again', async () => {
+  test('keeps all files when it runs again', async () => {
     await ensure(now);
     const before = await read();
     await ensure(now);
     expect(await read()).toEqual(before);
   });
 
-  it('renews expired certificates but never a CA', async () => {
+  test('renews expired certificates but never a CA', async () => {
     await ensure(now);
     const before = await read();
     await ensure(new Date('2027-06-01T00:00:00Z'));
@@ -61,7 +61,7 @@ describe('the PKI of a cluster', () => {
     expect(after['apiserver.crt']).not.toBe(before['apiserver.crt']);
   });
 
-  it('creates a new server certificate if the old one lacks an address', async () => {
+  test('creates a new server certificate if the old one lacks an address', async () => {
     await ensure(now);
     await ensure(now, ['10.96.0.1', '192.0.2.7']);
     const cert = new X509Certificate(await readFile(join(dir, 'apiserver.crt')));
@@ -71,7 +71,7 @@ describe('the PKI of a cluster', () => {
 });
 
 describe('a certificate', () => {
-  it('identifies a client to a TLS server by its common name and organizations', async () => {
+  test('identifies a client to a TLS server by its common name and organizations', async () => {
     const ca = await createCa('test');
     const server = await issue(ca, { commonName: 'server', ipAddresses: ['127.0.0.1'], usages: ['server'] });
     const client = await issue(ca, { commonName: 'alice', organizations: ['dev', 'ops'], usages: ['client'] });
@@ -96,7 +96,7 @@ describe('a certificate', () => {
     expect(peer.subject).toMatchObject({ CN: 'alice', O: ['dev', 'ops'] });
   });
 
-  it('of another CA is rejected', async () => {
+  test('of another CA is rejected', async () => {
     const [ca, other] = [await createCa('a'), await createCa('b')];
     const leaf = await issue(other, { commonName: 'x', usages: ['client'] });
     expect(new X509Certificate(leaf.cert).verify(new X509Certificate(ca.cert).publicKey)).toBe(false);

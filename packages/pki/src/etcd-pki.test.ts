@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtemp, readFile, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ensureEtcdPki } from './etcd-pki.ts';
 
 const now = new Date('2026-01-01T00:00:00Z');
@@ -18,7 +18,7 @@ const read = async (name: string) => new X509Certificate(await readFile(join(dir
 const serverAuth = '1.3.6.1.5.5.7.3.1';
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 
-it('has the file names of kubeadm, and all certificates are signed by the CA of the store', async () => {
+test('has the file names of kubeadm, and all certificates are signed by the CA of the store', async () => {
   await ensure();
   const files = (await readdir(dir, { recursive: true })).filter((file) => file.endsWith('.crt')).sort();
   const [authority, ...leaves] = [
@@ -33,7 +33,7 @@ it('has the file names of kubeadm, and all certificates are signed by the CA of 
   for (const name of leaves) expect((await read(name)).verify(ca.publicKey)).toBe(true);
 });
 
-it('allows both client and server authentication for peers, and only client authentication for clients', async () => {
+test('allows both client and server authentication for peers, and only client authentication for clients', async () => {
   await ensure();
   expect((await read('etcd/peer')).keyUsage).toEqual([serverAuth, clientAuth]);
   expect((await read('etcd/server')).keyUsage).toEqual([serverAuth, clientAuth]);
@@ -41,7 +41,7 @@ it('allows both client and server authentication for peers, and only client auth
   expect((await read('apiserver-etcd-client')).keyUsage).toEqual([clientAuth]);
 });
 
-it('contains the addresses of all members, and is replaced when one is added', async () => {
+test('contains the addresses of all members, and is replaced when one is added', async () => {
   await ensure();
   const before = await read('etcd/peer');
   for (const ip of ['127.0.0.1', '::1', '192.0.2.1']) expect(before.checkIP(ip)).toBe(ip);

@@ -1,6 +1,6 @@
 import { createHmac, generateKeyPairSync, sign } from 'node:crypto';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { isSignedBy, toJwk, parseJwt, signJwt, verificationKey } from './jwt.ts';
 import { cases } from '../../../test/fixture/cases.ts';
 
@@ -16,7 +16,7 @@ const good = async (token: string) => {
 const encoded = (value: unknown) => Buffer.from(JSON.stringify(value)).toString('base64url');
 
 describe('a token', () => {
-  it.each([
+  test.each([
     ['RS256', rsa],
     ['ES256', ec],
   ] as const)('signed with %s is verified with the public key', async (alg, { privateKey }) => {
@@ -26,11 +26,11 @@ describe('a token', () => {
     expect(toJwk(verificationKey(privateKey)).kid).toBe(parseJwt(token)?.header['kid']);
   });
 
-  it('of another key is rejected', async () => {
+  test('of another key is rejected', async () => {
     expect(await good(await signJwt(other.privateKey, claims))).toBe(false);
   });
 
-  it('is rejected with algorithm none, or with a public key as HMAC secret', async () => {
+  test('is rejected with algorithm none, or with a public key as HMAC secret', async () => {
     const none = `${encoded({ alg: 'none' })}.${encoded(claims)}.`;
     expect(await good(none)).toBe(false);
     const spki = rsa.publicKey.export({ type: 'spki', format: 'pem' });
@@ -41,7 +41,7 @@ describe('a token', () => {
     expect(await good(`${asRsa}.${signature}`)).toBe(false);
   });
 
-  it('with changed bytes is rejected without an exception', async () => {
+  test('with changed bytes is rejected without an exception', async () => {
     const token = await signJwt(ec.privateKey, claims);
     const changedToken = fc
       .tuple(fc.nat(token.length - 2), fc.string({ minLength: 1, maxLength: 2 }))

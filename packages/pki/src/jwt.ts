@@ -29,8 +29,8 @@ export interface VerificationKey {
 type Algorithm = 'RS256' | 'ES256' | 'ES384' | 'ES512';
 
 /** Longer tokens are rejected before they are parsed. */
-const MAX_TOKEN_LENGTH = 32 * 1024;
-const CURVES: Readonly<Record<string, Algorithm>> = { prime256v1: 'ES256', secp384r1: 'ES384', secp521r1: 'ES512' };
+const maxTokenLength = 32 * 1024;
+const curves: Readonly<Record<string, Algorithm>> = { prime256v1: 'ES256', secp384r1: 'ES384', secp521r1: 'ES512' };
 
 /** Algorithms that `isSignedBy` can verify. */
 export const signatureAlgorithms: readonly string[] = ['RS', 'ES', 'PS'].flatMap((scheme) =>
@@ -43,7 +43,7 @@ export const signatureAlgorithms: readonly string[] = ['RS', 'ES', 'PS'].flatMap
  */
 export function verificationKey(key: KeyObject): VerificationKey {
   const publicKey = key.type === 'private' ? createPublicKey(key) : key;
-  const algorithm = key.asymmetricKeyType === 'rsa' ? 'RS256' : CURVES[key.asymmetricKeyDetails?.namedCurve ?? ''];
+  const algorithm = key.asymmetricKeyType === 'rsa' ? 'RS256' : curves[key.asymmetricKeyDetails?.namedCurve ?? ''];
   if (algorithm === undefined) throw new Error('a key for tokens must be RSA, or of the curve P-256, P-384 or P-521');
   const id = createHash('sha256')
     .update(publicKey.export({ type: 'spki', format: 'der' }))
@@ -58,7 +58,7 @@ export function signJwt(privateKey: KeyObject, claims: Readonly<Record<string, u
 
 /** Parses a token without verifying its signature. @returns undefined if the text is not a token */
 export function parseJwt(token: string): UnverifiedJwt | undefined {
-  if (token.length > MAX_TOKEN_LENGTH) return undefined;
+  if (token.length > maxTokenLength) return undefined;
   try {
     return { header: decodeProtectedHeader(token), claims: decodeJwt(token) };
   } catch {

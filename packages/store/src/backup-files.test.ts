@@ -1,13 +1,13 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { backupFileName, findBackupsOfMember, delayUntilNextBackup } from './backup-files.ts';
 
 const at = Date.parse('2026-03-04T05:06:07.890Z');
 
-it('names backups after their member and time', () => {
+test('names backups after their member and time', () => {
   expect(backupFileName('host-1', at)).toBe('wherry-host-1-20260304T050607Z.backup');
 });
 
-it('finds only the backups of its own member, the newest first', () => {
+test('finds only the backups of its own member, the newest first', () => {
   const [old, latest] = [backupFileName('host', at - 60_000), backupFileName('host', at)];
   const others = ['wherry-host.error', 'notes.txt', `${latest}.part`, backupFileName('host-2', at), `my-${latest}`];
   const impossible = 'wherry-host-20269999T050607Z.backup';
@@ -17,7 +17,7 @@ it('finds only the backups of its own member, the newest first', () => {
   ]);
 });
 
-it('waits one interval after the latest backup, also across restarts', () => {
+test('waits one interval after the latest backup, also across restarts', () => {
   const backups = findBackupsOfMember('host', [backupFileName('host', at)]);
   const second = Math.floor(at / 1000) * 1000;
   expect(delayUntilNextBackup(backups, 60_000, second + 20_000)).toBe(40_000);

@@ -4,7 +4,7 @@ import { kubectlCommands } from '@wherry/kubectl';
 import { globSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { clusterCommands } from '../../../apps/wherry/src/command-list.ts';
-import { ROOT } from '../../e2e/run.ts';
+import { checkoutRoot } from '../../e2e/run.ts';
 import { flagsOf } from '../command-flags.ts';
 import { lintBlock } from '../lint.ts';
 import { parsePage } from '../markdown.ts';
@@ -13,7 +13,7 @@ import { daemons } from './daemons.ts';
 import { describeReleased, ReleasedFiles } from './released-files.ts';
 
 /** Loads the modules of all commands, in both versions. */
-const TIMEOUT_MS = 300_000;
+const timeoutMs = 300_000;
 const present = [...kubectlCommands, ...clusterCommands];
 
 describeReleased('command lines written for the released version', () => {
@@ -25,7 +25,7 @@ describeReleased('command lines written for the released version', () => {
   });
   afterAll(() => [sources, documents].forEach((files) => files[Symbol.dispose]()));
 
-  test('wherry accepts all commands, flags and values that its help named', { timeout: TIMEOUT_MS }, async () => {
+  test('wherry accepts all commands, flags and values that its help named', { timeout: timeoutMs }, async () => {
     const released = await Promise.all([
       sources.load<CommandEntry[]>('apps/wherry/src/cluster/command-list.ts', 'clusterCommands'),
       sources.load<CommandEntry[]>('apps/wherry/src/commands/command-list.ts', 'kubectlCommands'),
@@ -61,13 +61,13 @@ describeReleased('command lines written for the released version', () => {
     },
   );
 
-  test('the documents name only commands, flags and files that exist', { timeout: TIMEOUT_MS }, async () => {
+  test('the documents name only commands, flags and files that exist', { timeout: timeoutMs }, async () => {
     const pages = globSync(['README.md', 'docs/*.md'], { cwd: documents.folder });
     const problems: string[] = [];
     for (const page of pages)
       for (const block of parsePage(readFileSync(documents.path(page), 'utf8')).blocks)
         if (block.language === 'sh')
-          for (const problem of await lintBlock(block, ROOT, flagsOf))
+          for (const problem of await lintBlock(block, checkoutRoot, flagsOf))
             problems.push(`${page}:${block.line}: ${problem}`);
     expect(pages.length).toBeGreaterThan(10);
     expect(problems).toEqual([]);

@@ -9,12 +9,12 @@ import { readerHere } from '../run/readers.ts';
 import type { Reader } from '../shell.ts';
 import { describeReleased, ReleasedFiles } from './released-files.ts';
 
-const TIMEOUT_MS = 300_000;
+const timeoutMs = 300_000;
 /**
  * Programs, files, addresses and subcommands that do not exist in a cluster in this process, which has no daemons,
  * Docker engine or containers.
  */
-const HOST =
+const host =
   /docker|curl|iptables|etcdctl|scripts\/|\b(exec|logs|kill|nsenter)\b|wherry (etcd|certs|status)|\/(etc|run|log)\/wherry|:6443|10\.244/;
 
 interface Chosen {
@@ -67,7 +67,7 @@ describeReleased('commands from the documents of the released version, on a stan
     await cluster.writeKubeconfig(files.write('home/.kube/config', ''));
     reader = readerOf(files);
     await run(['config', 'rename-context', 'standalone', 'wherry']);
-  }, TIMEOUT_MS);
+  }, timeoutMs);
   afterAll(async () => {
     await cluster?.stop();
     files?.[Symbol.dispose]();
@@ -78,10 +78,10 @@ describeReleased('commands from the documents of the released version, on a stan
       env: { ...reader.environment, KUBECONFIG: files.path('home/.kube/config') },
     });
 
-  test.each(pages)('$page does what it says', { timeout: TIMEOUT_MS }, async ({ page, sections, before }) => {
+  test.each(pages)('$page does what it says', { timeout: timeoutMs }, async ({ page, sections, before }) => {
     if (before !== undefined) await run(before);
     const includes = ({ section, text, output = '' }: Block): boolean =>
-      sections?.includes(section) !== false && !HOST.test(text + output);
+      sections?.includes(section) !== false && !host.test(text + output);
     await runPage(files.path(page), { reader: () => reader, includes });
   });
 });

@@ -3,12 +3,12 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ROOT } from '../../e2e/run.ts';
+import { checkoutRoot } from '../../e2e/run.ts';
 import { parsePage } from '../markdown.ts';
 import { describeReleased, ReleasedFiles } from './released-files.ts';
 
 /** The whole program is compiled, and loaded. */
-const TIMEOUT_MS = 300_000;
+const timeoutMs = 300_000;
 
 describeReleased('programs from the documents of the released version', () => {
   let files: ReleasedFiles;
@@ -21,17 +21,20 @@ describeReleased('programs from the documents of the released version', () => {
   });
   afterAll(() => files[Symbol.dispose]());
 
-  test('their types are right', { timeout: TIMEOUT_MS }, async () => {
-    const config = { extends: join(ROOT, 'tsconfig.json'), include: ['docs', join(ROOT, 'packages/*/src/*.d.ts')] };
+  test('their types are right', { timeout: timeoutMs }, async () => {
+    const config = {
+      extends: join(checkoutRoot, 'tsconfig.json'),
+      include: ['docs', join(checkoutRoot, 'packages/*/src/*.d.ts')],
+    };
     files.write('tsconfig.json', JSON.stringify(config));
-    const compiler = join(ROOT, 'node_modules/typescript-7/bin/tsc');
+    const compiler = join(checkoutRoot, 'node_modules/typescript-7/bin/tsc');
     const { stdout } = await promisify(execFile)(process.execPath, [compiler, '--project', files.folder]).catch(
       (error: { stdout: string }) => error,
     );
     expect(stdout).toBe('');
   });
 
-  test('the examples within the pages run', { timeout: TIMEOUT_MS }, async () => {
+  test('the examples within the pages run', { timeout: timeoutMs }, async () => {
     expect(examples.length).toBeGreaterThan(1);
     for (const path of examples) await import(path);
   });

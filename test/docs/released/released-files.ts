@@ -3,12 +3,12 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'vitest';
-import { ROOT } from '../../e2e/run.ts';
+import { checkoutRoot } from '../../e2e/run.ts';
 import { releasedCommits } from '../../upgrade/released.ts';
 
-const RELEASED = releasedCommits[0]!;
-const MAX_ARCHIVE_BYTES = 1 << 28;
-const isInHistory = spawnSync('git', ['cat-file', '-e', `${RELEASED}^{commit}`], { cwd: ROOT }).status === 0;
+const released = releasedCommits[0]!;
+const maxArchiveBytes = 1 << 28;
+const isInHistory = spawnSync('git', ['cat-file', '-e', `${released}^{commit}`], { cwd: checkoutRoot }).status === 0;
 
 /**
  * A group of tests that read the released version from the history. Without it they are skipped, and a message says
@@ -19,7 +19,7 @@ export function describeReleased(name: string, define: () => void): void {
     describe(name, define);
     return;
   }
-  console.warn(`skipped: ${name}, because the history lacks commit ${RELEASED}; run git fetch --unshallow`);
+  console.warn(`skipped: ${name}, because the history lacks commit ${released}; run git fetch --unshallow`);
   test.skip(name);
 }
 
@@ -29,21 +29,24 @@ export class ReleasedFiles implements Disposable {
 
   private constructor(paths: readonly string[]) {
     this.folder = mkdtempSync(join(tmpdir(), 'wherry-released-'));
-    const archive = execFileSync('git', ['archive', RELEASED, ...paths], { cwd: ROOT, maxBuffer: MAX_ARCHIVE_BYTES });
+    const archive = execFileSync('git', ['archive', released, ...paths], {
+      cwd: checkoutRoot,
+      maxBuffer: maxArchiveBytes,
+    });
     execFileSync('tar', ['--extract', `--directory=${this.folder}`], { input: archive });
   }
 
   /** The documents and manifests, as the files of a user who has installed the present version. */
   static ofUser(): ReleasedFiles {
     const files = new ReleasedFiles(['README.md', 'docs', 'deploy', 'package.json']);
-    symlinkSync(join(ROOT, 'node_modules'), join(files.folder, 'node_modules'));
+    symlinkSync(join(checkoutRoot, 'node_modules'), join(files.folder, 'node_modules'));
     return files;
   }
 
   /** The released sources. They import each other, and the third-party packages of this checkout. */
   static sources(): ReleasedFiles {
     const files = new ReleasedFiles(['apps', 'packages', 'package.json']);
-    const [from, to] = [join(ROOT, 'node_modules'), join(files.folder, 'node_modules')];
+    const [from, to] = [join(checkoutRoot, 'node_modules'), join(files.folder, 'node_modules')];
     const own = '@wherry';
     mkdirSync(join(to, own), { recursive: true });
     for (const name of readdirSync(from)) if (name !== own) symlinkSync(join(from, name), join(to, name));

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ComposeHost } from '../../compose/compose-host.ts';
-import { ROOT } from '../../e2e/run.ts';
+import { checkoutRoot } from '../../e2e/run.ts';
 import { runPage } from '../run-page.ts';
 import { readerHere } from './readers.ts';
 import { isInTurn } from './turns.ts';
@@ -22,7 +22,7 @@ describe.runIf(isInTurn('docs/compose.md'))('docs/compose.md', () => {
       ...Object.fromEntries(told.map((line) => line.split(/=(.*)/s).slice(0, 2))),
     };
     const enter = ['nsenter', `--net=/run/netns/${host.name}`];
-    await runPage(join(ROOT, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }) });
+    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }) });
     expect(await host.left()).toEqual([]);
   });
 });

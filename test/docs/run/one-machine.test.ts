@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { hasCondaProgram } from '../../e2e/conda-program.ts';
-import { ROOT, run } from '../../e2e/run.ts';
+import { checkoutRoot, run } from '../../e2e/run.ts';
 import { loadTraefikImage } from '../../e2e/traefik.ts';
 import { loadPrometheusImage } from '../../monitoring/prometheus.ts';
 import { runPage, type PageOptions } from '../run-page.ts';
@@ -34,7 +34,7 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-docs-reader-'));
 const here = readerHere(join(folder, 'bin'));
-const down = () => run(join(ROOT, 'scripts/down'), []);
+const down = () => run(join(checkoutRoot, 'scripts/down'), []);
 beforeAll(down);
 afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
@@ -49,6 +49,6 @@ test.for(pages)('the commands in %s have the documented results', async ([page, 
   const started = performance.now();
   if (page === 'docs/add-ons.md') await loadTraefikImage();
   if (page === 'docs/monitoring.md') await loadPrometheusImage();
-  await runPage(join(ROOT, page), { reader: () => here, ...(includes && { includes }) });
+  await runPage(join(checkoutRoot, page), { reader: () => here, ...(includes && { includes }) });
   console.log(`${page}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
 });

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '../../cluster/host.ts';
-import { ROOT, kubectl, wherry } from '../../e2e/run.ts';
+import { checkoutRoot, kubectl, wherry } from '../../e2e/run.ts';
 import type { Reader } from '../shell.ts';
 
 /**
@@ -11,7 +11,7 @@ import type { Reader } from '../shell.ts';
  */
 export function readerHere(bin: string): Reader {
   linkPrograms(bin);
-  return { cwd: ROOT, environment: environmentWith([bin, join(ROOT, 'apps/wherry/bin')]), enter: [] };
+  return { cwd: checkoutRoot, environment: environmentWith([bin, join(checkoutRoot, 'apps/wherry/bin')]), enter: [] };
 }
 
 /**
@@ -36,7 +36,7 @@ esac
   const environment = { ...environmentWith([bin]), HOME: host.folder, DOCKER_HOST: host.engine.endpoint };
   // On a separate machine, the home folder would be /etc/wherry.
   const type = (text: string): string => text.replaceAll('/etc/wherry', host.home);
-  return { cwd: ROOT, environment, enter: host.enter, type };
+  return { cwd: checkoutRoot, environment, enter: host.enter, type };
 }
 
 function linkPrograms(bin: string): void {

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Hosts, startHosts } from '../../cluster/hosts.ts';
-import { ROOT } from '../../e2e/run.ts';
+import { checkoutRoot } from '../../e2e/run.ts';
 import { runPage } from '../run-page.ts';
 import type { Reader } from '../shell.ts';
 import { readerOn } from './readers.ts';
@@ -23,7 +23,7 @@ describe.runIf(isInTurn('docs/three-hosts.md'))('docs/three-hosts.md', () => {
       if (found === undefined) throw new Error(`there is no ${name}`);
       return found;
     };
-    await runPage(join(ROOT, 'docs/three-hosts.md'), { reader });
+    await runPage(join(checkoutRoot, 'docs/three-hosts.md'), { reader });
     expect(hosts.all).toHaveLength(4);
   });
 });

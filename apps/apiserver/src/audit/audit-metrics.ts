@@ -6,7 +6,7 @@ import { auditLevels, type AuditLevel } from './policy.ts';
  * Minimum time between two log messages about lost events. Frequent messages could fill the same disk that is too full
  * for the audit log.
  */
-const REPORT_MS = 10_000;
+const reportMs = 10_000;
 
 /**
  * The audit metrics, with upstream's names. Counters are plain numbers until /metrics is read, because every request
@@ -91,7 +91,7 @@ export class AuditMetrics {
     this.#lost.set(plugin, lost);
     const now = performance.now();
     if (now < (this.#nextReport.get(plugin) ?? 0)) return;
-    this.#nextReport.set(plugin, now + REPORT_MS);
+    this.#nextReport.set(plugin, now + reportMs);
     this.#log.error({ plugin, count, total: lost, err: error }, 'audit events were lost');
   }
 }

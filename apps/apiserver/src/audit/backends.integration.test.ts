@@ -20,9 +20,9 @@ import type { AuditPolicy } from './policy.ts';
 
 const policy: AuditPolicy = { rules: [{ level: 'Metadata' }], omitStages: ['RequestReceived'] };
 const strict: AuditPolicy = { rules: [{ level: 'Metadata' }] };
-const MIB = 1024 * 1024;
+const mib = 1024 * 1024;
 /** Takes no byte, as a disk that is full. */
-const FULL = '/dev/full';
+const full = '/dev/full';
 
 let folder: string;
 beforeEach(async () => {
@@ -33,7 +33,7 @@ afterEach(() => rm(folder, { recursive: true }));
 const openFile = (more: Partial<LogFileOptions> = {}): Promise<LogFile> =>
   LogFile.open({
     path: join(folder, 'logs/audit.log'),
-    maxBytes: MIB,
+    maxBytes: mib,
     maxBackups: 2,
     maxAgeDays: 0,
     compress: false,
@@ -62,7 +62,7 @@ test('an existing log is continued with its permissions, and old files are compr
   await writeFile(path, 'old\n');
   await chmod(path, 0o640);
   const file = await openFile({ path, compress: true });
-  await file.write(Buffer.from('x'.repeat(MIB - 5)));
+  await file.write(Buffer.from('x'.repeat(mib - 5)));
   await file.write(Buffer.from('\n'));
   await file.write(Buffer.from('new\n'));
   const isCompressed = async (): Promise<void> =>
@@ -71,7 +71,7 @@ test('an existing log is continued with its permissions, and old files are compr
   await file.close();
   const [backup, current] = (await filesIn(folder)) as [string, string];
   expect(current).toBe('audit.log');
-  expect(gunzipSync(await readFile(join(folder, backup))).toString()).toBe(`old\n${'x'.repeat(MIB - 5)}\n`);
+  expect(gunzipSync(await readFile(join(folder, backup))).toString()).toBe(`old\n${'x'.repeat(mib - 5)}\n`);
   expect(await readFile(path, 'utf8')).toBe('new\n');
   expect((await stat(path)).mode & 0o777).toBe(0o640);
 });
@@ -104,7 +104,7 @@ test('a busy apiserver compresses only the files above ten, and all others later
 test('a log that is deleted starts again with the next rotation', async () => {
   const path = join(folder, 'audit.log');
   const file = await openFile({ path });
-  await file.write(Buffer.from('x'.repeat(MIB)));
+  await file.write(Buffer.from('x'.repeat(mib)));
   await rm(path);
   await file.write(Buffer.from('new\n'));
   await file.close();
@@ -129,8 +129,8 @@ test('a line that a full disk takes only in part is removed, so that later lines
   expect(await readFile(path, 'utf8')).toBe(`${'a'.repeat(40_000)}\nc\n`);
 });
 
-test.runIf(existsSync(FULL))('a full disk stops no request, and lost events are counted', async () => {
-  await using log = await AuditLog.open(policy, { auditLogPath: FULL, auditLogMaxsize: 0 });
+test.runIf(existsSync(full))('a full disk stops no request, and lost events are counted', async () => {
+  await using log = await AuditLog.open(policy, { auditLogPath: full, auditLogMaxsize: 0 });
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
   expect(await log.count('apiserver_audit_error_total{plugin="log"}')).toBe(1);
@@ -138,8 +138,8 @@ test.runIf(existsSync(FULL))('a full disk stops no request, and lost events are 
   await close();
 });
 
-test.runIf(existsSync(FULL))('in the mode blocking-strict, a full disk stops requests', async () => {
-  const flags = { auditLogPath: FULL, auditLogMaxsize: 0, auditLogMode: 'blocking-strict' };
+test.runIf(existsSync(full))('in the mode blocking-strict, a full disk stops requests', async () => {
+  const flags = { auditLogPath: full, auditLogMaxsize: 0, auditLogMode: 'blocking-strict' };
   await using log = await AuditLog.open(strict, flags);
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   const error = await refusal(client.resource(configMaps).list());

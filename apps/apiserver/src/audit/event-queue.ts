@@ -38,12 +38,12 @@ export interface AuditEventQueueOptions {
   close?(): Promise<void>;
 }
 
-const BATCH_BYTES = 256 * 1024;
+const batchBytes = 256 * 1024;
 /** Maximum total size of the waiting events. Events with request or response bodies can be large. */
-const MAX_BYTES = 64 * 1024 * 1024;
+const maxBytes = 64 * 1024 * 1024;
 /** Maximum number of UTF-8 bytes for one code unit of a string. */
-const MAX_BYTES_PER_UNIT = 3;
-const BACKOFF_FACTOR = 1.5;
+const maxBytesPerUnit = 3;
+const backoffFactor = 1.5;
 
 /**
  * Stores audit events in batches, one batch at a time. In the blocking modes, all events that arrive while a batch is
@@ -74,7 +74,7 @@ export class AuditEventQueue implements AuditBackend {
     const { mode, bufferSize, maxBatchSize, maxWaitMs, dropped } = this.#options;
     // Clients without rights must not displace the events of others.
     const share = outsider === undefined ? 1 : 0.5;
-    if (this.#waiting >= bufferSize * share || this.#waitingBytes + line.length > MAX_BYTES * share) {
+    if (this.#waiting >= bufferSize * share || this.#waitingBytes + line.length > maxBytes * share) {
       dropped(1, new Error('audit buffer queue blocked'));
       return mode === 'blocking-strict' ? Promise.resolve(false) : undefined;
     }
@@ -113,8 +113,8 @@ export class AuditEventQueue implements AuditBackend {
   }
 
   #bufferFor(line: string): Buffer {
-    if (line.length * MAX_BYTES_PER_UNIT > BATCH_BYTES) return Buffer.allocUnsafeSlow(Buffer.byteLength(line));
-    const buffer = this.#spare ?? Buffer.allocUnsafeSlow(BATCH_BYTES);
+    if (line.length * maxBytesPerUnit > batchBytes) return Buffer.allocUnsafeSlow(Buffer.byteLength(line));
+    const buffer = this.#spare ?? Buffer.allocUnsafeSlow(batchBytes);
     this.#spare = undefined;
     return buffer;
   }
@@ -129,7 +129,7 @@ export class AuditEventQueue implements AuditBackend {
     this.#waitingBytes -= batch.length;
     this.#sending = this.#store(batch).finally(() => {
       this.#sending = undefined;
-      if (batch.buffer.length === BATCH_BYTES) this.#spare = batch.buffer;
+      if (batch.buffer.length === batchBytes) this.#spare = batch.buffer;
       const { mode, maxBatchSize, maxWaitMs } = this.#options;
       const [next] = this.#batches;
       if (next === undefined) return;
@@ -152,7 +152,7 @@ export class AuditEventQueue implements AuditBackend {
           return;
         }
       }
-      await this.#backOff(initialBackoffMs * BACKOFF_FACTOR ** (attempt - 1));
+      await this.#backOff(initialBackoffMs * backoffFactor ** (attempt - 1));
     }
   }
 
@@ -181,7 +181,7 @@ class Batch {
   }
 
   hasRoom(line: string): boolean {
-    return this.buffer.length - this.length >= line.length * MAX_BYTES_PER_UNIT;
+    return this.buffer.length - this.length >= line.length * maxBytesPerUnit;
   }
 
   /** Adds an event. Returns its size in bytes. */

@@ -1,5 +1,5 @@
 import type { Status } from '@wherry/apimachinery';
-import { MAX_NAME, MAX_TEXT, OMITTED, truncate } from '../request/recorded-text.ts';
+import { maxName, maxText, omitted, truncate } from '../request/recorded-text.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { quotePlainText, quoteJson } from './quote-json.ts';
 
@@ -28,7 +28,7 @@ export function isPlainUri(uri: string): boolean {
 export function formatObjectRef(info: RequestInfo, isPlain: boolean, body: RequestBodyReference | undefined): string {
   const { resource, namespace, name, group, version, subresource } = info;
   const quote = isPlain ? quotePlainText : quoteJson;
-  const show = (value: string): string => quote(truncate(value, MAX_NAME));
+  const show = (value: string): string => quote(truncate(value, maxName));
   let text = `,"objectRef":{"resource":${show(resource)}`;
   if (namespace !== '') text += `,"namespace":${show(namespace)}`;
   else if (body !== undefined && body.namespace !== '') text += `,"namespace":${quoteJson(body.namespace)}`;
@@ -48,9 +48,9 @@ export function formatResponseStatus({ status, message, reason, details }: Parti
   return JSON.stringify({
     metadata: {},
     status,
-    message: message && truncate(message, MAX_TEXT),
-    reason: reason && truncate(reason, MAX_NAME),
-    details: JSON.stringify(details ?? {}).length > MAX_TEXT ? undefined : details,
+    message: message && truncate(message, maxText),
+    reason: reason && truncate(reason, maxName),
+    details: JSON.stringify(details ?? {}).length > maxText ? undefined : details,
     code,
   });
 }
@@ -61,5 +61,5 @@ const knownReason =
 
 /** Returns a failure without the parts that can quote the objects of its request. */
 export function withoutQuotes({ reason = '' }: Partial<Status>): Partial<Status> {
-  return { status: 'Failure', message: OMITTED, ...(knownReason.test(reason) ? { reason } : {}) };
+  return { status: 'Failure', message: omitted, ...(knownReason.test(reason) ? { reason } : {}) };
 }

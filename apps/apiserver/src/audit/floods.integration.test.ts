@@ -7,7 +7,7 @@ import { AuditLog } from '../testing/audit-log.ts';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
 
-const MEGABYTE = 1024 * 1024;
+const megabyte = 1024 * 1024;
 const long = 'a'.repeat(100_000);
 
 let log: AuditLog;
@@ -71,7 +71,7 @@ test.for([
     const events = await log.events();
     for (const kept of ['before', 'refused'])
       expect(events).toContainEqual(expect.objectContaining({ objectRef: expect.objectContaining({ name: kept }) }));
-    expect((await stat(join(log.folder, 'audit.log'))).size).toBeLessThan(MEGABYTE / 10);
+    expect((await stat(join(log.folder, 'audit.log'))).size).toBeLessThan(megabyte / 10);
     await expect.poll(() => readFile(join(log.folder, 'audit-overflow.log'), 'utf8')).toContain('?last');
     await expect
       .poll(async () => (await readdir(log.folder)).filter((file) => file.startsWith('audit-overflow')))

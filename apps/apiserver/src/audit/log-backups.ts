@@ -6,7 +6,7 @@ export interface BackupLimits {
   readonly maxAgeDays: number;
 }
 
-const DAY_MS = 24 * 3_600_000;
+const dayMs = 24 * 3_600_000;
 
 /**
  * Returns the name of a rotated log file, such as `audit-2026-11-04T18-30-00.000.log`. `time` is the time of the
@@ -34,7 +34,7 @@ export function selectExpiredBackups(
   });
   found.sort((a, b) => b.time - a.time);
   const isExpired = ({ time }: { time: number }, index: number): boolean =>
-    (maxBackups > 0 && index >= maxBackups) || (maxAgeDays > 0 && now - time > maxAgeDays * DAY_MS);
+    (maxBackups > 0 && index >= maxBackups) || (maxAgeDays > 0 && now - time > maxAgeDays * dayMs);
   const [expired, kept]: [string[], string[]] = [[], []];
   for (const [index, each] of found.entries()) (isExpired(each, index) ? expired : kept).push(each.file);
   return { expired, kept };

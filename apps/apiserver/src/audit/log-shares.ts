@@ -3,9 +3,9 @@ import type { IdentifiedRequest } from '../access/identify.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 
 /** The part of a log file that all clients without rights may fill together. */
-const SHARE_OF_ALL = 0.25;
+const shareOfAll = 0.25;
 /** The part that one of them may fill, so that it leaves room for the refused requests of the others. */
-const SHARE_OF_ONE = 0.05;
+const shareOfOne = 0.05;
 
 /**
  * Limits the space that clients without rights have in each file of the audit log. They can then never fill a file, so
@@ -23,8 +23,7 @@ export class LogShares {
   /** Reserves space for an event. Returns false if it does not fit into the shares. */
   take(client: string, bytes: number): boolean {
     const used = (this.#usedBytes.get(client) ?? 0) + bytes;
-    if (used > this.#fileBytes * SHARE_OF_ONE || this.#totalBytes + bytes > this.#fileBytes * SHARE_OF_ALL)
-      return false;
+    if (used > this.#fileBytes * shareOfOne || this.#totalBytes + bytes > this.#fileBytes * shareOfAll) return false;
     this.#usedBytes.set(client, used);
     this.#totalBytes += bytes;
     return true;

@@ -13,14 +13,14 @@ export interface OldLogOptions extends BackupLimits {
 }
 
 /** Size of the pieces in which files are compressed. Each piece takes time from requests, so there are few of them. */
-const PIECE_BYTES = 512 * 1024;
+const pieceBytes = 512 * 1024;
 /** The fastest compression. Audit logs become a twentieth of their size with it. */
-const COMPRESSION_LEVEL = 1;
+const compressionLevel = 1;
 /** The apiserver is idle if its main thread was busy for at most this share of the last check interval. */
-const MAX_BUSY = 0.5;
-const IDLE_CHECK_MS = 500;
+const maxBusy = 0.5;
+const idleCheckMs = 500;
 /** With more files than this, the oldest one is compressed even if the apiserver is busy, to limit the disk space. */
-const MAX_WAITING = 10;
+const maxWaiting = 10;
 
 /**
  * Deletes and compresses the rotated files of a log in the background. Files are compressed while the apiserver is idle.
@@ -62,7 +62,7 @@ export class OldLogs {
       const plain = await this.#deleteExpired();
       const oldest = plain.at(-1);
       if (!this.#options.compress || oldest === undefined) continue;
-      if (plain.length <= MAX_WAITING) await this.#untilIdle();
+      if (plain.length <= maxWaiting) await this.#untilIdle();
       // After another rotation, the oldest file may have expired.
       if (this.#isDue) continue;
       if (this.#isClosed) return;
@@ -83,10 +83,10 @@ export class OldLogs {
 
   /** Returns when the apiserver is idle, after another rotation, and when the log is closed. */
   async #untilIdle(): Promise<void> {
-    for (let busy = 1; busy > MAX_BUSY && !this.#isDue && !this.#isClosed; ) {
+    for (let busy = 1; busy > maxBusy && !this.#isDue && !this.#isClosed; ) {
       const before = performance.eventLoopUtilization();
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, IDLE_CHECK_MS).unref();
+        const timer = setTimeout(resolve, idleCheckMs).unref();
         this.#wake = () => {
           clearTimeout(timer);
           resolve();
@@ -103,8 +103,8 @@ async function compressFile(path: string): Promise<void> {
   const target = `${path}.gz`;
   try {
     await pipeline(
-      createReadStream(path, { highWaterMark: PIECE_BYTES }),
-      createGzip({ level: COMPRESSION_LEVEL, chunkSize: PIECE_BYTES }),
+      createReadStream(path, { highWaterMark: pieceBytes }),
+      createGzip({ level: compressionLevel, chunkSize: pieceBytes }),
       createWriteStream(target, { mode: mode & 0o777 }),
     );
   } catch (error) {

@@ -9,13 +9,13 @@ import { readAuditPolicy } from './read-policy.ts';
 import { openAuditWebhook } from './webhook.ts';
 
 /** Number of attempts to send a batch to the webhook before it is dropped, as in upstream. */
-const WEBHOOK_ATTEMPTS = 5;
-const WEBHOOK_TIMEOUT_MS = 30_000;
+const webhookAttempts = 5;
+const webhookTimeoutMs = 30_000;
 /**
- * Timeout of the webhook in the blocking modes. It is shorter than WEBHOOK_TIMEOUT_MS, because requests wait for the
+ * Timeout of the webhook in the blocking modes. It is shorter than webhookTimeoutMs, because requests wait for the
  * webhook.
  */
-const BLOCKING_TIMEOUT_MS = 5_000;
+const blockingTimeoutMs = 5_000;
 
 /**
  * Opens the audit backends that the flags configure.
@@ -50,9 +50,9 @@ async function openWebhookQueue(flags: AuditFlags, path: string, counts: AuditMe
     bufferSize: flags.auditWebhookBatchBufferSize,
     maxBatchSize: flags.auditWebhookBatchMaxSize,
     maxWaitMs: flags.auditWebhookBatchMaxWait,
-    attempts: WEBHOOK_ATTEMPTS,
+    attempts: webhookAttempts,
     initialBackoffMs: flags.auditWebhookInitialBackoff,
-    store: (lines) => send(lines, mode === 'batch' ? WEBHOOK_TIMEOUT_MS : BLOCKING_TIMEOUT_MS),
+    store: (lines) => send(lines, mode === 'batch' ? webhookTimeoutMs : blockingTimeoutMs),
     dropped: (count, error) => counts.countLost('webhook', count, error),
   });
 }

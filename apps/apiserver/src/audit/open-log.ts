@@ -6,7 +6,7 @@ import type { AuditFlags } from './flags.ts';
 import { LogFile, type LogFileOptions } from './log-file.ts';
 import { LogShares } from './log-shares.ts';
 
-const MEGABYTE = 1024 * 1024;
+const megabyte = 1024 * 1024;
 
 type Output = Pick<AuditEventQueueOptions, 'store' | 'close'>;
 
@@ -35,7 +35,7 @@ export async function openAuditLog(
   if (path === '-') return queueFor({ store: writeToOutput });
   const options: LogFileOptions = {
     path,
-    maxBytes: flags.auditLogMaxsize * MEGABYTE,
+    maxBytes: flags.auditLogMaxsize * megabyte,
     maxBackups: flags.auditLogMaxbackup,
     maxAgeDays: flags.auditLogMaxage,
     compress: flags.auditLogCompress,

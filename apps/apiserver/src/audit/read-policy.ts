@@ -19,7 +19,7 @@ import {
   type AuditStage,
 } from './policy.ts';
 
-const API_VERSION = 'audit.k8s.io/v1';
+const policyApiVersion = 'audit.k8s.io/v1';
 
 /**
  * Reads the audit policy (--audit-policy-file).
@@ -70,9 +70,9 @@ async function parseText(text: string): Promise<unknown> {
 export function parseAuditPolicy(value: unknown, warn: (text: string) => void): AuditPolicy {
   if (!isMap(value)) throw new Error('failed decoding: the file does not contain an object of kind Policy');
   const { apiVersion, kind } = value;
-  if (apiVersion !== API_VERSION || kind !== 'Policy')
+  if (apiVersion !== policyApiVersion || kind !== 'Policy')
     throw new Error(
-      `unknown group version field ${text(apiVersion)}, Kind=${text(kind)} in policy: expected ${API_VERSION}, Kind=Policy`,
+      `unknown group version field ${text(apiVersion)}, Kind=${text(kind)} in policy: expected ${policyApiVersion}, Kind=Policy`,
     );
   const reader = new PolicyReader();
   const policy = reader.policy(value);

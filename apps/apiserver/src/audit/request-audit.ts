@@ -3,7 +3,7 @@ import { internalError, isMap, type Status } from '@wherry/apimachinery';
 import type { Authorizer } from '../access/authorization/authorizer.ts';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
 import type { Answer, AuditNotes, Response } from '../request/context.ts';
-import { hasSecretValues, MAX_NAME, MAX_TEXT, OMITTED, truncate } from '../request/recorded-text.ts';
+import { hasSecretValues, maxName, maxText, omitted, truncate } from '../request/recorded-text.ts';
 import { isLongRunning } from '../request/request-info.ts';
 import {
   formatObjectRef,
@@ -111,7 +111,7 @@ export class RequestAudit implements AuditNotes {
   }
 
   recordable(text: string): string {
-    return this.#hidesQuotes() ? OMITTED : truncate(text, MAX_TEXT);
+    return this.#hidesQuotes() ? omitted : truncate(text, maxText);
   }
 
   sent(body: unknown): void {
@@ -244,7 +244,7 @@ export class RequestAudit implements AuditNotes {
     const from = this.#from;
     const isPlain = isPlainUri(this.#uri);
     const show = isPlain ? quotePlainText : quoteJson;
-    let event = `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${level}","auditID":"${this.#auditId}","stage":"${stage}","requestURI":${show(truncate(this.#uri, MAX_TEXT))},"verb":${quoteJson(truncate(info.verb, MAX_NAME))},"user":${from.user}`;
+    let event = `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${level}","auditID":"${this.#auditId}","stage":"${stage}","requestURI":${show(truncate(this.#uri, maxText))},"verb":${quoteJson(truncate(info.verb, maxName))},"user":${from.user}`;
     if (user !== sender && user !== undefined && !isReceived) event += `,"impersonatedUser":${formatUser(user)}`;
     event += from.client;
     if (info.isResource) event += formatObjectRef(info, isPlain, this.#body);
@@ -262,13 +262,13 @@ export class RequestAudit implements AuditNotes {
     const others = this.#annotations === undefined ? '' : JSON.stringify(this.#annotations).slice(1, -1);
     if (decision === undefined) return others === '' ? '' : `,"annotations":{${others}}`;
     const verdict = decision.allowed ? 'allow' : 'forbid';
-    const reason = quoteJson(truncate(decision.reason, MAX_TEXT));
+    const reason = quoteJson(truncate(decision.reason, maxText));
     return `,"annotations":{"authorization.k8s.io/decision":"${verdict}","authorization.k8s.io/reason":${reason}${others === '' ? '' : `,${others}`}}`;
   }
 }
 
 function textOf(value: unknown): string {
-  return typeof value === 'string' ? truncate(value, MAX_NAME) : '';
+  return typeof value === 'string' ? truncate(value, maxName) : '';
 }
 
 /** Returns the body of a response if it is a Status. */

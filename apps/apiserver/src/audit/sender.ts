@@ -1,6 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import type { User } from '../request/context.ts';
-import { MAX_NAME, truncate } from '../request/recorded-text.ts';
+import { maxName, truncate } from '../request/recorded-text.ts';
 import { quoteJson } from './quote-json.ts';
 import { remoteAddress, sourceIps } from './source-ips.ts';
 
@@ -17,7 +17,7 @@ interface KnownSender extends FormattedSender {
   readonly sender: User | undefined;
 }
 
-const MAX_USER_AGENT = 1_024;
+const maxUserAgent = 1_024;
 /**
  * The formatted sender of the last request on each connection. Most requests on a connection have the same sender, and
  * formatting it takes longer than the rest of an event.
@@ -34,7 +34,7 @@ export function formatSender(request: IncomingMessage, sender: User | undefined)
     const found = known.get(socket);
     if (found !== undefined && found.userAgent === userAgent && isSameUser(found.sender, sender)) return found;
   }
-  const shown = truncate(userAgent, MAX_USER_AGENT);
+  const shown = truncate(userAgent, maxUserAgent);
   const addresses = JSON.stringify(sourceIps(headers, remoteAddress(request)));
   const client = `,"sourceIPs":${addresses}${shown === '' ? '' : `,"userAgent":${quoteJson(shown)}`}`;
   const described = { user: formatUser(sender), client, userAgent, sender };
@@ -52,7 +52,7 @@ function isSameUser(a: User | undefined, b: User | undefined): boolean {
 export function formatUser(user: User | undefined): string {
   if (user === undefined) return '{}';
   const { name, uid, groups, extra } = user;
-  let text = `{"username":${quoteJson(truncate(name, MAX_NAME))}`;
+  let text = `{"username":${quoteJson(truncate(name, maxName))}`;
   if (uid !== undefined && uid !== '') text += `,"uid":${quoteJson(uid)}`;
   if (groups.length > 0) text += `,"groups":${JSON.stringify(groups)}`;
   if (extra !== undefined && Object.keys(extra).length > 0) text += `,"extra":${JSON.stringify(extra)}`;

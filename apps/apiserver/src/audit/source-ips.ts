@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { isIP } from 'node:net';
 
 /** Maximum number of addresses that are read from X-Forwarded-For. The nearest proxies are at its end. */
-const MAX_FORWARDED = 16;
+const maxForwarded = 16;
 
 /**
  * Returns the IP address of the client or proxy that opened the connection. IPv4 addresses have no `::ffff:` prefix.
@@ -20,7 +20,7 @@ export function sourceIps(headers: IncomingMessage['headers'], address: string):
   const found: string[] = [];
   const forwarded = headers['x-forwarded-for'];
   if (forwarded !== undefined)
-    for (const part of String(forwarded).split(',').slice(-MAX_FORWARDED))
+    for (const part of String(forwarded).split(',').slice(-maxForwarded))
       if (isAddress(part.trim())) found.push(part.trim());
   const real = headers['x-real-ip'];
   if (typeof real === 'string' && isAddress(real) && !found.includes(real)) found.push(real);

@@ -2,7 +2,7 @@
  * Maximum difference between the system clock and the time that is calculated from performance.now(). A greater
  * difference means that the system clock was set.
  */
-const MAX_DRIFT_MS = 50;
+const maxDriftMs = 50;
 /** The strings 000 to 999. A look-up is faster than formatting the number for each event. */
 const digits = Array.from({ length: 1_000 }, (_, number) => String(number).padStart(3, '0'));
 
@@ -20,7 +20,7 @@ export function formatMicroTime(at: number): string {
   let ms = origin + at;
   if (!(ms >= secondMs && ms < secondMs + 1_000)) {
     const current = Date.now() - performance.now();
-    if (Math.abs(current - origin) > MAX_DRIFT_MS) origin = current;
+    if (Math.abs(current - origin) > maxDriftMs) origin = current;
     ms = origin + at;
     secondMs = Math.floor(ms / 1_000) * 1_000;
     prefix = new Date(secondMs).toISOString().slice(0, 20);

@@ -5,8 +5,8 @@ import { CacheWatcher, type CacheEvent, type WatchEventSink, type WatchEventEnco
  * Maximum total size of the events that wait for conversion. If there are more, the watch ends, and the client starts a
  * new one.
  */
-const MAX_WAITING_BYTES = 8 * 1024 * 1024;
-const BATCH_EVENTS = 100;
+const maxWaitingBytes = 8 * 1024 * 1024;
+const batchEvents = 100;
 
 /** Converts entries to the API version of the watch. The result has the same order. */
 export type ConvertEntries = (entries: readonly Entry[]) => Promise<readonly Entry[]>;
@@ -37,7 +37,7 @@ export class ConvertingWatcher extends CacheWatcher {
   override offer(event: CacheEvent): boolean {
     this.#waiting.push(event);
     this.#waitingBytes += event.entry.byteLength;
-    if (this.#waitingBytes > MAX_WAITING_BYTES) this.end();
+    if (this.#waitingBytes > maxWaitingBytes) this.end();
     else if (!this.#running) void this.#run();
     return false;
   }
@@ -56,7 +56,7 @@ export class ConvertingWatcher extends CacheWatcher {
     this.#running = true;
     try {
       while (this.#waiting.length > 0) {
-        const events = this.#waiting.slice(0, BATCH_EVENTS);
+        const events = this.#waiting.slice(0, batchEvents);
         const converted = await convertEvents(events, this.#convert);
         this.#waiting.splice(0, events.length);
         for (const event of events) this.#waitingBytes -= event.entry.byteLength;

@@ -5,7 +5,7 @@ import { requestTooLarge, StatusError } from '@wherry/apimachinery';
  * Maximum CPU time of a step whose work is the product of two inputs, such as a schema and an object. No limit for
  * their sizes would be both safe and large enough for ordinary use.
  */
-const MAX_STEP_MS = 500;
+const maxStepMs = 500;
 
 /** Thrown by a step that exceeds its CPU time. */
 export class CpuLimitError extends StatusError {
@@ -24,7 +24,7 @@ let running: { readonly step: string; readonly endCpuMs: number; checkAtMs: numb
  */
 export function limitCpuTime<T>(step: string, run: () => T): T {
   if (running !== undefined) return run();
-  running = { step, endCpuMs: cpuTimeMs() + MAX_STEP_MS, checkAtMs: performance.now() + MAX_STEP_MS };
+  running = { step, endCpuMs: cpuTimeMs() + maxStepMs, checkAtMs: performance.now() + maxStepMs };
   try {
     return run();
   } finally {
@@ -43,8 +43,8 @@ export function checkCpuTime(): void {
 let sandbox: { readonly script: Script; readonly context: Context } | undefined;
 
 /** The timer of V8 measures the clock. On a busy host, a step that has had less CPU time than this starts again. */
-const MIN_STEP_MS = 250;
-const MAX_ATTEMPTS = 8;
+const minStepMs = 250;
+const maxAttempts = 8;
 
 /**
  * Runs a step that cannot check its time itself, such as a function of a library. V8 ends it at any place, without
@@ -53,7 +53,7 @@ const MAX_ATTEMPTS = 8;
  */
 export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
   const { script, context } = (sandbox ??= { script: new Script('run()'), context: createContext() });
-  for (let attempt = 0, timeout = MAX_STEP_MS * 0.8; attempt < MAX_ATTEMPTS; attempt++, timeout *= 1.5) {
+  for (let attempt = 0, timeout = maxStepMs * 0.8; attempt < maxAttempts; attempt++, timeout *= 1.5) {
     const startCpuMs = cpuTimeMs();
     context['run'] = run;
     try {
@@ -63,7 +63,7 @@ export function interruptAfterCpuTime<T>(step: string, run: () => T): T {
     } finally {
       context['run'] = undefined;
     }
-    if (cpuTimeMs() - startCpuMs >= MIN_STEP_MS) break;
+    if (cpuTimeMs() - startCpuMs >= minStepMs) break;
   }
   throw new CpuLimitError(step);
 }

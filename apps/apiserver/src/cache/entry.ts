@@ -46,7 +46,7 @@ export function createStorageEncoding(
  */
 const parsed = new MemoryLimit(16 * 1024 * 1024);
 /** Estimated memory of a parsed object, in addition to the length of its bytes. */
-const OBJECT_BYTES = 512;
+const objectBytes = 512;
 
 /**
  * A cached object at one revision. Its JSON is encoded once and used in all responses. It is parsed only when needed.
@@ -131,7 +131,7 @@ export class Entry implements ReleasableObject, CopyableBytes {
 
   /** Estimated memory of the parsed object. */
   get size(): number {
-    return this.#bytes.length + OBJECT_BYTES;
+    return this.#bytes.length + objectBytes;
   }
 
   /**

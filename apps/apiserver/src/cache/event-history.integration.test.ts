@@ -5,8 +5,8 @@ import { readEventHistory } from './event-history.ts';
 import { CacheHub } from './hub.ts';
 import { WatchCache } from './watch-cache.ts';
 
-const KINDS = 20;
-const names = Array.from({ length: KINDS }, (_, n) => `kind${n}s`);
+const kinds = 20;
+const names = Array.from({ length: kinds }, (_, n) => `kind${n}s`);
 const caches = new Map<string, WatchCache>();
 let storage: Storage;
 let hub: CacheHub;

@@ -6,11 +6,11 @@ import { isTurnOver, nextTurn } from './turns.ts';
 import type { WatchCache } from './watch-cache.ts';
 import type { CacheEvent } from './watcher.ts';
 
-const ROOT = '/registry/';
+const checkoutRoot = '/registry/';
 /** Maximum number and size of the past events for one watch. If there are more, the client must list again. */
-const MAX_EVENTS = 20_000;
-const MAX_EVENT_BYTES = 32 * 1024 * 1024;
-const TIMEOUT_MS = 10_000;
+const maxEvents = 20_000;
+const maxEventBytes = 32 * 1024 * 1024;
+const timeoutMs = 10_000;
 
 export interface EventHistory {
   events: CacheEvent[];
@@ -54,7 +54,7 @@ export function readEventHistory(
     if (typeof outcome === 'number') resolve({ events, revision: outcome });
     else reject(outcome);
   };
-  const timer = setTimeout(() => finish(expired('the history could not be read in time')), TIMEOUT_MS);
+  const timer = setTimeout(() => finish(expired('the history could not be read in time')), timeoutMs);
   let replays = replaysOf.get(hub);
   if (replays === undefined) replaysOf.set(hub, (replays = new Replays(hub)));
   replays.join({ cache, prefix, from, events, bytes: 0, finish, isOver: () => over });
@@ -110,7 +110,7 @@ async function replay(hub: CacheHub, readers: readonly Reader[]): Promise<Storag
   const target = hub.revision;
   const byPrefix = Map.groupBy(readers, ({ cache }) => cache.encoding.keyPrefix);
   const { promise, resolve } = Promise.withResolvers<StorageError | undefined>();
-  const handle = hub.storage.watch(ROOT, startOf(readers) + 1, {
+  const handle = hub.storage.watch(checkoutRoot, startOf(readers) + 1, {
     async onBatch(batch) {
       await deliver(batch, byPrefix, target);
       if (batch.revision >= target || readers.every((reader) => reader.isOver())) resolve(undefined);
@@ -131,7 +131,7 @@ async function deliver(
   for (const event of batch.events) {
     const { key, modRevision } = event.kv;
     if (modRevision > target) return;
-    const readers = byPrefix.get(key.slice(0, key.indexOf('/', ROOT.length) + 1)) ?? [];
+    const readers = byPrefix.get(key.slice(0, key.indexOf('/', checkoutRoot.length) + 1)) ?? [];
     /** The decoded event for each cache. Several requests for the same cache share it. */
     const seen = new Map<WatchCache, CacheEvent | undefined>();
     for (const reader of readers) {
@@ -154,7 +154,7 @@ function take(reader: Reader, event: WatchEvent, seen: Map<WatchCache, CacheEven
   if (found === undefined) return;
   events.push(found);
   reader.bytes += found.entry.byteLength + (found.previous?.byteLength ?? 0);
-  if (events.length > MAX_EVENTS || reader.bytes > MAX_EVENT_BYTES) reader.finish(expired('too many changes since'));
+  if (events.length > maxEvents || reader.bytes > maxEventBytes) reader.finish(expired('too many changes since'));
 }
 
 function toCacheEvent(cache: WatchCache, event: WatchEvent): CacheEvent | undefined {

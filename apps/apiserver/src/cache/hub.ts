@@ -4,13 +4,13 @@ import { entryFromStorage } from './entry.ts';
 import { isTurnOver, nextTurn } from './turns.ts';
 import type { WatchCache } from './watch-cache.ts';
 
-const ROOT = '/registry/';
-const PAGE = 500;
+const checkoutRoot = '/registry/';
+const pageSize = 500;
 /** Maximum size of a page. Pages of large objects would otherwise need as much memory as all caches. */
-const PAGE_BYTES = 8 * 1024 * 1024;
+const pageBytes = 8 * 1024 * 1024;
 /** Maximum time that a read waits until the cache reaches a revision, as in upstream. */
-const WAIT_MS = 3_000;
-const REFILL_MS = 1_000;
+const defaultWaitMs = 3_000;
+const refillMs = 1_000;
 
 interface Change {
   key: string;
@@ -127,7 +127,7 @@ export class CacheHub {
       this.#opening.set(storageName, changes);
       const revision = await this.storage.currentRevision('linearizable');
       cache.reset(revision);
-      await this.#read(`${ROOT}${storageName}/`, revision, (kv) =>
+      await this.#read(`${checkoutRoot}${storageName}/`, revision, (kv) =>
         prepareLoad(cache, kv.key.slice(cache.encoding.keyPrefix.length), kv)(),
       );
       await this.waitFor(revision);
@@ -164,7 +164,7 @@ export class CacheHub {
     return this.#revision;
   }
 
-  waitFor(revision: number, waitMs: number = WAIT_MS): Promise<void> {
+  waitFor(revision: number, waitMs: number = defaultWaitMs): Promise<void> {
     if (this.#revision >= revision) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => {
@@ -193,7 +193,7 @@ export class CacheHub {
   async #fill(): Promise<void> {
     const revision = await this.storage.currentRevision('linearizable');
     const loads: (() => void)[] = [];
-    await this.#read(ROOT, revision, (kv) => {
+    await this.#read(checkoutRoot, revision, (kv) => {
       const { cache, listener, key } = this.#target(kv.key) ?? {};
       if (cache !== undefined) loads.push(prepareLoad(cache, key!, kv));
       else if (listener !== undefined) loads.push(() => listener(key!, kv.value));
@@ -214,8 +214,8 @@ export class CacheHub {
     for (;;) {
       const page = await this.storage.list(prefix, {
         ...(revision > 0 ? { revision } : {}),
-        limit: PAGE,
-        maxBytes: PAGE_BYTES,
+        limit: pageSize,
+        maxBytes: pageBytes,
         skipCount: true,
         ...(startKey === undefined ? {} : { startKey }),
       });
@@ -230,7 +230,7 @@ export class CacheHub {
   }
 
   #follow(): void {
-    this.#watch = this.storage.watch(ROOT, this.#revision + 1, {
+    this.#watch = this.storage.watch(checkoutRoot, this.#revision + 1, {
       onBatch: (batch) => this.#apply(batch),
       onEnd: (error) => {
         if (this.#closed) return;
@@ -259,7 +259,7 @@ export class CacheHub {
     } catch (error) {
       if (this.#closed) return;
       this.#onError(error);
-      setTimeout(() => void this.#refill(), REFILL_MS).unref();
+      setTimeout(() => void this.#refill(), refillMs).unref();
     }
   }
 
@@ -300,9 +300,9 @@ export class CacheHub {
   }
 
   #target(key: string) {
-    const slash = key.indexOf('/', ROOT.length);
+    const slash = key.indexOf('/', checkoutRoot.length);
     if (slash < 0) return undefined;
-    const name = key.slice(ROOT.length, slash);
+    const name = key.slice(checkoutRoot.length, slash);
     const cache = this.#caches.get(name);
     const listener = cache ? undefined : this.#listeners.get(name);
     const opening = this.#opening.size === 0 ? undefined : this.#opening.get(name);

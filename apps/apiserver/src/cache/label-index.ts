@@ -3,9 +3,9 @@ import type { Entry } from './entry.ts';
 import { isTurnOver, nextTurn } from './turns.ts';
 
 /** Minimum number of objects for an index. With fewer objects, comparing the labels of all of them is as fast. */
-const WORTH_ENTRIES = 1_000;
-const MAX_LABELS = 4;
-const STEP_ENTRIES = 64;
+const worthEntries = 1_000;
+const maxLabels = 4;
+const stepEntries = 64;
 
 type Values = Map<string, Map<string, Entry>>;
 
@@ -33,11 +33,11 @@ export class LabelIndexes {
    * @param size the number of entries in the cache
    */
   find(label: string, values: readonly string[], all: () => readonly Entry[], size: number): Entry[] | undefined {
-    if (size < WORTH_ENTRIES) return undefined;
+    if (size < worthEntries) return undefined;
     let index = this.#indexes.get(label);
     if (index === undefined) {
       index = { values: new Map(), changed: new Set() };
-      if (this.#indexes.size >= MAX_LABELS) this.#indexes.delete(this.#indexes.keys().next().value!);
+      if (this.#indexes.size >= maxLabels) this.#indexes.delete(this.#indexes.keys().next().value!);
       this.#indexes.set(label, index);
       void this.#fill(label, index, all());
     } else {
@@ -71,7 +71,7 @@ export class LabelIndexes {
     for (let i = 0; i < all.length; i++) {
       const entry = all[i]!;
       if (!index.changed?.has(entry.key)) put(index.values, label, entry);
-      if (i % STEP_ENTRIES === 0 && isTurnOver()) await nextTurn();
+      if (i % stepEntries === 0 && isTurnOver()) await nextTurn();
     }
     index.changed = undefined;
   }

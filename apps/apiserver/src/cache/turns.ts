@@ -5,7 +5,7 @@ import type { Steps } from '@wherry/apimachinery';
  * handles connections and timers, such as the heartbeats of the store. Tasks must not use setImmediate() for this: Node
  * runs all of its callbacks in one iteration, so many tasks would still block the event loop.
  */
-const SLICE_MS = 4;
+const sliceMs = 4;
 
 let sliceEndsMs = 0;
 const waiting: (() => void)[] = [];
@@ -29,7 +29,7 @@ export function nextTurn(): Promise<void> {
 }
 
 function begin(): void {
-  sliceEndsMs = performance.now() + SLICE_MS;
+  sliceEndsMs = performance.now() + sliceMs;
   isBlocking();
   const first = waiting.shift()!;
   if (waiting.length > 0) setImmediate(begin);
@@ -38,11 +38,11 @@ function begin(): void {
 
 /**
  * Some steps of a write cannot be interrupted, and take hundreds of milliseconds for the largest objects. After
- * BLOCKING_MS of such steps, the next one waits half as long as they took. One iteration of the event loop would not be enough,
+ * blockingMs of such steps, the next one waits half as long as they took. One iteration of the event loop would not be enough,
  * because a health check on a new connection needs several.
  */
-const BLOCKING_MS = 50;
-const MAX_REST_MS = 1_000;
+const blockingMs = 50;
+const maxRestMs = 1_000;
 
 let stepsSinceMs: number | undefined;
 const paused: (() => void)[] = [];
@@ -50,7 +50,7 @@ let isResuming = false;
 
 function isBlocking(): boolean {
   const now = performance.now();
-  if (stepsSinceMs !== undefined) return now - stepsSinceMs > BLOCKING_MS;
+  if (stepsSinceMs !== undefined) return now - stepsSinceMs > blockingMs;
   stepsSinceMs = now;
   setImmediate(() => (stepsSinceMs = undefined));
   return false;
@@ -76,7 +76,7 @@ function resumeAfterRest(startMs: number): void {
   isResuming = true;
   setImmediate(() => {
     const blockedMs = performance.now() - startMs;
-    setTimeout(resumePaused, blockedMs > BLOCKING_MS ? Math.min(blockedMs / 2, MAX_REST_MS) : 0);
+    setTimeout(resumePaused, blockedMs > blockingMs ? Math.min(blockedMs / 2, maxRestMs) : 0);
   });
 }
 
@@ -106,7 +106,7 @@ export async function runInTurns<T>(steps: Steps<T>): Promise<T> {
  * Maximum time for the requests that arrive in one iteration of the event loop. The remaining ones wait for the next
  * iteration.
  */
-const BURST_MS = 8;
+const burstMs = 8;
 
 let burstSinceMs: number | undefined;
 const held: (() => void)[] = [];
@@ -117,7 +117,7 @@ const held: (() => void)[] = [];
  */
 export function isRequestTimeUsedUp(): boolean {
   const now = performance.now();
-  if (burstSinceMs !== undefined) return now - burstSinceMs > BURST_MS;
+  if (burstSinceMs !== undefined) return now - burstSinceMs > burstMs;
   burstSinceMs = now;
   setImmediate(() => (burstSinceMs = undefined));
   return false;
@@ -133,7 +133,7 @@ export function afterRequestBurst(): Promise<void> {
   });
 }
 
-/** Continues waiting requests until BURST_MS is over. The remaining ones continue in the next iteration. */
+/** Continues waiting requests until burstMs is over. The remaining ones continue in the next iteration. */
 function releaseHeld(): void {
   const startMs = performance.now();
   const release = (): void => {
@@ -141,14 +141,14 @@ function releaseHeld(): void {
     if (first === undefined) return;
     first();
     // This request runs before the callback of queueMicrotask().
-    if (performance.now() - startMs < BURST_MS) queueMicrotask(release);
+    if (performance.now() - startMs < burstMs) queueMicrotask(release);
     else if (held.length > 0) setImmediate(releaseHeld);
   };
   release();
 }
 
 /** Maximum number of requests that continue together. It limits the work between two checks of the time. */
-const GROUP_REQUESTS = 16;
+const groupRequests = 16;
 
 let openGroup: { size: number; readonly start: Promise<void> } | undefined;
 
@@ -158,7 +158,7 @@ let openGroup: { size: number; readonly start: Promise<void> } | undefined;
  * code of each step stays in the CPU's caches. That takes a third less time than running each request alone.
  */
 export function joinRequestGroup(): Promise<void> {
-  if (openGroup === undefined || openGroup.size === GROUP_REQUESTS) {
+  if (openGroup === undefined || openGroup.size === groupRequests) {
     const { promise, resolve } = Promise.withResolvers<void>();
     const group = (openGroup = { size: 0, start: promise });
     setImmediate(() => {

@@ -11,15 +11,15 @@ import { LabelIndexes } from './label-index.ts';
 import type { CacheEvent, CacheWatcher } from './watcher.ts';
 
 /** Maximum number of recent events to keep for watches that resume. Older events are read from the store. */
-const RING_EVENTS = 2_000;
-const RING_BYTES = 2 * 1024 * 1024;
+const ringEvents = 2_000;
+const ringBytes = 2 * 1024 * 1024;
 /** Maximum time for sending events before other tasks get a turn. */
-const SLICE_MS = 8;
-const SLICE_WATCHERS = 16;
+const sliceMs = 8;
+const sliceWatchers = 16;
 /** Estimated memory of an entry with its key and its place in the indexes, in addition to its bytes. */
-const ENTRY_BYTES = 450;
+const entryBytes = 450;
 /** The memory that an observer may keep for an object, as a multiple of the object's own. */
-export const MAX_KEPT_FACTOR = 12;
+export const maxKeptFactor = 12;
 
 export interface CacheIndex {
   readonly field: string;
@@ -80,14 +80,14 @@ export class WatchCache {
 
   /** Estimated memory of all objects, with the data that observers keep for them. */
   get memoryBytes(): number {
-    const entriesBytes = this.#entryBytes + this.size * ENTRY_BYTES;
+    const entriesBytes = this.#entryBytes + this.size * entryBytes;
     return this.#observers.reduce((sum, { keptBytes }) => sum + (keptBytes?.(entriesBytes) ?? 0), entriesBytes);
   }
 
   /** Returns an upper estimate of the memory of `count` new objects, whose JSON has a total size of `bytes`. */
   memoryOf(bytes: number, count: number): number {
     const isKept = this.#observers.some(({ keptBytes }) => keptBytes !== undefined);
-    return (bytes + count * ENTRY_BYTES) * (isKept ? 1 + MAX_KEPT_FACTOR : 1);
+    return (bytes + count * entryBytes) * (isKept ? 1 + maxKeptFactor : 1);
   }
 
   /** True if the newest value of an object cannot be decrypted. */
@@ -268,10 +268,10 @@ export class WatchCache {
   }
 
   #drain(): void {
-    const until = performance.now() + SLICE_MS;
+    const until = performance.now() + sliceMs;
     while (this.#nextDue < this.#due.length) {
       this.#due[this.#nextDue++]!.flush();
-      if (this.#nextDue % SLICE_WATCHERS !== 0 || performance.now() < until) continue;
+      if (this.#nextDue % sliceWatchers !== 0 || performance.now() < until) continue;
       this.#draining = true;
       setImmediate(() => this.#drain());
       return;
@@ -303,7 +303,7 @@ export class WatchCache {
   #publish(event: CacheEvent): void {
     this.#ring.push(event);
     this.#ringBytes += event.entry.byteLength;
-    if (this.#ring.length > RING_EVENTS || this.#ringBytes > RING_BYTES) this.#trim();
+    if (this.#ring.length > ringEvents || this.#ringBytes > ringBytes) this.#trim();
     if (this.#watchers.size === 0) return;
     const frames = new Map<string, Buffer>();
     for (const bucket of this.#bucketsOf(event)) {

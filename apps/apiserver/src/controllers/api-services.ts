@@ -8,7 +8,7 @@ import { deleteObject } from '../writes/delete.ts';
 import { createIfMissing } from './create-if-missing.ts';
 
 /** Number of parallel writes. The store commits them together. */
-const AT_ONCE = 32;
+const atOnce = 32;
 
 const automanaged = 'kube-aggregator.kubernetes.io/automanaged';
 
@@ -45,8 +45,8 @@ export async function reconcileApiServices(registry: ServerRegistry, now: Date):
     else names.add(key);
   // `names` now contains the API versions without an APIService, and the APIServices without an API version.
   const left = [...names];
-  for (let at = 0; at < left.length; at += AT_ONCE)
-    await Promise.all(left.slice(at, at + AT_ONCE).map((name) => reconcileApiService(registry, name, now)));
+  for (let at = 0; at < left.length; at += atOnce)
+    await Promise.all(left.slice(at, at + atOnce).map((name) => reconcileApiService(registry, name, now)));
 }
 
 /** Returns the name of an APIService: `v1.apps` for `apps/v1`, and `v1.` for `v1`. */

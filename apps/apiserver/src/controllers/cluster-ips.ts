@@ -6,7 +6,7 @@ import { ipAddressFor } from '../registry/services/cluster-ips.ts';
 import { createIfMissing } from './create-if-missing.ts';
 
 /** Number of Services that are processed in one iteration of the event loop. */
-const BATCH = 100;
+const batch = 100;
 
 /** Creates the missing IPAddress objects for the cluster IPs of existing Services. */
 export async function createMissingIpAddresses(registry: ServerRegistry, now: Date): Promise<void> {
@@ -16,8 +16,8 @@ export async function createMissingIpAddresses(registry: ServerRegistry, now: Da
     if (ip !== '' && ip !== 'None') await createIfMissing(registry, ipAddresses, ipAddressFor(ip, service), now);
   };
   const entries = cache?.list() ?? [];
-  for (let at = 0; at < entries.length; at += BATCH) {
-    await Promise.all(entries.slice(at, at + BATCH).map((entry) => repair(entry.object as Service)));
+  for (let at = 0; at < entries.length; at += batch) {
+    await Promise.all(entries.slice(at, at + batch).map((entry) => repair(entry.object as Service)));
     await setImmediate();
   }
 }

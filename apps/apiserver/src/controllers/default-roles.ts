@@ -12,18 +12,18 @@ import type { Registry } from '../registry/registry.ts';
 import { storageKey } from '../registry/served.ts';
 
 /** Maximum number of operations in one transaction. By default, etcd allows 128. */
-const BATCH = 100;
-const ROUNDS = 5;
+const batch = 100;
+const rounds = 5;
 
 /**
  * Restores the default RBAC roles and bindings. Another apiserver may do this at the same time, so the result is
  * checked in further rounds until nothing is missing.
  */
 export async function reconcileDefaultRoles(registry: Registry, now: Date): Promise<void> {
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < rounds; round++) {
     const writes = planDefaultRbacObjects((plural, key) => lookUpPolicy(registry, plural, key));
     if (writes.length === 0) return;
-    for (let at = 0; at < writes.length; at += BATCH) await commit(registry, writes.slice(at, at + BATCH), now);
+    for (let at = 0; at < writes.length; at += batch) await commit(registry, writes.slice(at, at + batch), now);
     await registry.hub.sync();
   }
   throw new Error('the default roles could not be restored because they changed after each attempt');

@@ -2,7 +2,7 @@ import { flowSchemas, priorityLevelConfigurations, type FlowSchema, type Resourc
 import { applyDefaults } from '@wherry/api/defaults';
 import { clone, deepEqual, isNotFound, type KubeObject } from '@wherry/apimachinery';
 import {
-  AUTO_UPDATE_ANNOTATION,
+  autoUpdateAnnotation,
   defaultFlowSchemas,
   defaultPriorityLevels,
 } from '../access/flow-control/default-configuration.ts';
@@ -39,7 +39,7 @@ async function ensureAll<T extends KubeObject & { spec?: unknown }>(
     const found = served.cache.get(object.metadata.name)?.object as T | undefined;
     if (found === undefined) return createIfMissing(registry, resource, object, now);
     applyDefaults(resource as Resource, object);
-    const own = mandatory.has(object.metadata.name) || found.metadata.annotations?.[AUTO_UPDATE_ANNOTATION] === 'true';
+    const own = mandatory.has(object.metadata.name) || found.metadata.annotations?.[autoUpdateAnnotation] === 'true';
     if (!own || deepEqual(found.spec, object.spec)) return;
     const options = { user: apiserverUser, now, dryRun: false, subresource: '' };
     await updateUnlessGone(() =>

@@ -24,11 +24,11 @@ export interface KubernetesServiceOptions {
   serviceIps: IpRange;
 }
 
-const NAMESPACE = 'default';
-const NAME = 'kubernetes';
+const namespace = 'default';
+const serviceName = 'kubernetes';
 const port = { name: 'https', protocol: 'TCP' } as const;
-const DEFAULT_PORT = 6_443;
-const OWN_SLICE = /^kubernetes-\d{1,5}$/;
+const defaultPort = 6_443;
+const ownSlice = /^kubernetes-\d{1,5}$/;
 
 /** Creates and restores the Service default/kubernetes, its Endpoints and its EndpointSlices. */
 export async function reconcileKubernetesService(
@@ -81,20 +81,24 @@ export function kubernetesServiceObjects({ apiservers, serviceIps }: KubernetesS
     service: {
       kind: 'Service',
       apiVersion: 'v1',
-      metadata: { name: NAME, namespace: NAMESPACE, labels: component },
+      metadata: { name: serviceName, namespace: namespace, labels: component },
       spec: {
         type: 'ClusterIP',
         clusterIP,
         clusterIPs: [clusterIP],
         sessionAffinity: 'None',
-        ports: [{ ...port, port: 443, targetPort: apiservers[0]?.port ?? DEFAULT_PORT }],
+        ports: [{ ...port, port: 443, targetPort: apiservers[0]?.port ?? defaultPort }],
       },
     },
     addresses: {
       kind: 'Endpoints',
       apiVersion: 'v1',
       // The apiserver maintains the EndpointSlices itself, so the Endpoints must not be mirrored.
-      metadata: { name: NAME, namespace: NAMESPACE, labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' } },
+      metadata: {
+        name: serviceName,
+        namespace: namespace,
+        labels: { 'endpointslice.kubernetes.io/skip-mirror': 'true' },
+      },
       subsets: byPort.map(([number, group]) => ({
         addresses: group.map(({ ip }) => ({ ip })),
         ports: [{ ...port, port: number }],
@@ -104,9 +108,9 @@ export function kubernetesServiceObjects({ apiservers, serviceIps }: KubernetesS
       kind: 'EndpointSlice',
       apiVersion: 'discovery.k8s.io/v1',
       metadata: {
-        name: i === 0 ? NAME : `${NAME}-${number}`,
-        namespace: NAMESPACE,
-        labels: { 'kubernetes.io/service-name': NAME },
+        name: i === 0 ? serviceName : `${serviceName}-${number}`,
+        namespace: namespace,
+        labels: { 'kubernetes.io/service-name': serviceName },
       },
       addressType: 'IPv4',
       endpoints: group.map(({ ip }) => ({ addresses: [ip], conditions: { ready: true } })),
@@ -119,11 +123,11 @@ export function kubernetesServiceObjects({ apiservers, serviceIps }: KubernetesS
 async function removeOtherSlices(registry: ServerRegistry, wanted: ReadonlySet<string>, now: Date): Promise<void> {
   const { group, version, plural } = endpointSlices as Resource;
   const served = findServed(registry, group, version, plural)!;
-  for (const { object } of served.cache.list(NAMESPACE)) {
+  for (const { object } of served.cache.list(namespace)) {
     const { name, labels } = (object as EndpointSlice).metadata;
-    if (wanted.has(name) || !OWN_SLICE.test(name) || labels?.['kubernetes.io/service-name'] !== NAME) continue;
+    if (wanted.has(name) || !ownSlice.test(name) || labels?.['kubernetes.io/service-name'] !== serviceName) continue;
     try {
-      await deleteObject(registry, served, `${NAMESPACE}/${name}`, name, {}, { user: apiserverUser, now });
+      await deleteObject(registry, served, `${namespace}/${name}`, name, {}, { user: apiserverUser, now });
     } catch (error) {
       // Another apiserver has already deleted or changed the slice.
       if (!isConflict(error) && !isNotFound(error)) throw error;
@@ -140,7 +144,7 @@ async function ensure(
 ): Promise<void> {
   const served = findServed(registry, resource.group, resource.version, resource.plural)!;
   const { name } = wanted.metadata;
-  const key = `${NAMESPACE}/${name}`;
+  const key = `${namespace}/${name}`;
   const options = { user: apiserverUser, now, dryRun: false, subresource: '' };
   const settle = (found: KubeObject): KubeObject => {
     const object = clone(found);
@@ -152,7 +156,7 @@ async function ensure(
     const present = served.cache.get(key)?.object;
     if (present === undefined) {
       applyDefaults(resource, wanted);
-      await createObject(registry, served, wanted, NAMESPACE, options);
+      await createObject(registry, served, wanted, namespace, options);
     } else if (!deepEqual(settle(present), present)) {
       await updateObject(registry, served, key, name, options, settle);
     }

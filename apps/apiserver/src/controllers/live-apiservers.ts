@@ -6,9 +6,9 @@ export interface ApiserverAddress {
   readonly port: number;
 }
 
-const PREFIX = '/registry/masterleases/';
+const prefix = '/registry/masterleases/';
 /** Duration of the lease, as in upstream. It is long enough for several failed renewals. */
-const TTL_SECONDS = 15;
+const ttlSeconds = 15;
 
 /**
  * Lists the running apiservers. Each one has a record in the store with a lease, so the record of a crashed apiserver
@@ -34,7 +34,7 @@ export class LiveApiservers {
         this.#lease = 0;
       }
     }
-    if (this.#lease === 0) this.#lease = (await this.#storage.grantLease(TTL_SECONDS)).id;
+    if (this.#lease === 0) this.#lease = (await this.#storage.grantLease(ttlSeconds)).id;
     const key = this.#key();
     const { kv } = await this.#storage.get(key);
     if (kv?.lease === this.#lease) return;
@@ -48,7 +48,7 @@ export class LiveApiservers {
 
   /** Returns the running apiservers, sorted by port and then by address. */
   async list(): Promise<ApiserverAddress[]> {
-    const { items } = await this.#storage.list(PREFIX);
+    const { items } = await this.#storage.list(prefix);
     const found = items.map(({ value }) => JSON.parse(Buffer.from(value).toString('utf8')) as ApiserverAddress);
     return found.sort((a, b) => a.port - b.port || (a.ip < b.ip ? -1 : 1));
   }
@@ -61,6 +61,6 @@ export class LiveApiservers {
   }
 
   #key(): string {
-    return `${PREFIX}${this.#self.ip}:${this.#self.port}`;
+    return `${prefix}${this.#self.ip}:${this.#self.port}`;
   }
 }

@@ -1,7 +1,7 @@
 import { configMaps, endpointSlices, endpoints, services } from '@wherry/api';
 import { Informer, RestClient } from '@wherry/client';
 import { openMemoryStore, type Storage } from '@wherry/store';
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { parseIpRange } from '../registry/services/ip-range.ts';
 import { createCompactor } from '../storage/compaction.ts';
@@ -28,7 +28,7 @@ async function shown(cluster: TestApiserver): Promise<{ subsets: string[]; slice
   };
 }
 
-it('lists all live apiservers in default/kubernetes, and removes one that has stopped', async () => {
+test('lists all live apiservers in default/kubernetes, and removes one that has stopped', async () => {
   const storage = await openMemoryStore();
   const start = (advertiseAddress: string) => startTestApiserver({ storage, advertiseAddress });
   const first = await start('192.0.2.1');
@@ -49,7 +49,7 @@ it('lists all live apiservers in default/kubernetes, and removes one that has st
   await storage[Symbol.asyncDispose]();
 });
 
-it('can start several at the same time on an empty store', async () => {
+test('can start several at the same time on an empty store', async () => {
   const storage = await openMemoryStore();
   const addresses = ['192.0.2.1', '192.0.2.2', '192.0.2.3'];
   const all = await Promise.all(addresses.map((advertiseAddress) => startTestApiserver({ storage, advertiseAddress })));
@@ -64,7 +64,7 @@ it('can start several at the same time on an empty store', async () => {
   await storage[Symbol.asyncDispose]();
 });
 
-it('ends its watches while its store has no leader, so that clients continue at another apiserver', async () => {
+test('ends its watches while its store has no leader, so that clients continue at another apiserver', async () => {
   const storage = await openMemoryStore();
   let tell: (reachable: boolean) => void = () => undefined;
   const first = await startTestApiserver({ storage, storeReachable: (listener) => (tell = listener) });
@@ -90,7 +90,7 @@ it('ends its watches while its store has no leader, so that clients continue at 
   await storage[Symbol.asyncDispose]();
 });
 
-it('creates one slice for apiservers with the same port, and none for loopback addresses', () => {
+test('creates one slice for apiservers with the same port, and none for loopback addresses', () => {
   const at = (...ips: string[]) =>
     kubernetesServiceObjects({ serviceIps, apiservers: ips.map((ip) => ({ ip, port: 6443 })) });
   const { slices, addresses } = at('192.0.2.1', '192.0.2.2');
@@ -103,7 +103,7 @@ it('creates one slice for apiservers with the same port, and none for loopback a
   expect(alone.service.spec.ports).toMatchObject([{ targetPort: 6443 }]);
 });
 
-it('removes an apiserver when its lease has expired, and adds it again when it returns', async () => {
+test('removes an apiserver when its lease has expired, and adds it again when it returns', async () => {
   const storage = await openMemoryStore();
   const [a, b] = [
     { ip: '192.0.2.1', port: 6443 },
@@ -125,7 +125,7 @@ it('removes an apiserver when its lease has expired, and adds it again when it r
   await storage[Symbol.asyncDispose]();
 });
 
-it('compacts once in each interval with any number of apiservers, also after one of them has stopped', async () => {
+test('compacts once in each interval with any number of apiservers, also after one of them has stopped', async () => {
   const storage = await openMemoryStore();
   const compact = vi.spyOn(storage, 'compact');
   const write = (s: Storage) => s.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.from('x') }] });

@@ -10,7 +10,7 @@ import { reconcileKubernetesService } from './kubernetes-service.ts';
 import type { LiveApiservers } from './live-apiservers.ts';
 import { addUpstreamChecks } from './start-hooks.ts';
 
-const LEAVE_MS = 1_000;
+const leaveMs = 1_000;
 
 interface SystemObjectsOptions {
   readonly registry: ServerRegistry;
@@ -60,7 +60,7 @@ export class SystemObjects {
   }
 
   /**
-   * Removes this apiserver from the endpoints of the Service default/kubernetes. Gives up after LEAVE_MS; the lease
+   * Removes this apiserver from the endpoints of the Service default/kubernetes. Gives up after leaveMs; the lease
    * then expires.
    */
   async leave(): Promise<void> {
@@ -73,7 +73,7 @@ export class SystemObjects {
     const tried = left().catch((error: unknown) =>
       log.warn({ err: error }, 'apiserver was not removed from the endpoints'),
     );
-    await Promise.race([tried, sleep(LEAVE_MS, undefined, { ref: false })]);
+    await Promise.race([tried, sleep(leaveMs, undefined, { ref: false })]);
   }
 
   async #reconcileRoles(): Promise<void> {

@@ -31,10 +31,10 @@ const versions: Readonly<Record<string, number>> = {
   'autoscaling/v2': 30,
   'flowcontrol.apiserver.k8s.io/v1': 21,
 };
-const CUSTOM = { groupPriorityMinimum: 1_000, versionPriority: 100 };
-const VERSION = 15;
+const customPriorities = { groupPriorityMinimum: 1_000, versionPriority: 100 };
+const defaultVersionPriority = 15;
 /** The priorities of apiregistration.k8s.io, which has no APIService. Discovery lists it first. */
-const OWN = { groupPriorityMinimum: 20_000, versionPriority: VERSION };
+const own = { groupPriorityMinimum: 20_000, versionPriority: defaultVersionPriority };
 
 export type ApiServicePriorities = Pick<APIService['spec'], 'groupPriorityMinimum' | 'versionPriority'>;
 
@@ -44,9 +44,12 @@ export function defaultApiServicePriorities({
   version,
   custom,
 }: Pick<Resource, 'group' | 'version' | 'custom'>): ApiServicePriorities {
-  if (group === apiServices.group) return OWN;
-  if (!isBuiltInGroup(group, custom)) return CUSTOM;
-  return { groupPriorityMinimum: groups[group] ?? 0, versionPriority: versions[`${group}/${version}`] ?? VERSION };
+  if (group === apiServices.group) return own;
+  if (!isBuiltInGroup(group, custom)) return customPriorities;
+  return {
+    groupPriorityMinimum: groups[group] ?? 0,
+    versionPriority: versions[`${group}/${version}`] ?? defaultVersionPriority,
+  };
 }
 
 export function isBuiltInGroup(group: string, custom: boolean | undefined): boolean {

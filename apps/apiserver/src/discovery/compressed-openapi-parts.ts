@@ -63,7 +63,7 @@ async function makeCustomPart(form: OpenApiFormat, resource: Resource): Promise<
 }
 
 /** Number of built-in resources that are described before other tasks get a turn. Some schemas are large. */
-const STEP = 3;
+const step = 3;
 
 /**
  * Creates the parts of built-in resources.
@@ -78,9 +78,9 @@ export async function createBuiltInParts(
   known: Map<string, string>,
 ): Promise<CompressedOpenApiPart[]> {
   const parts: CompressedOpenApiPart[] = [];
-  for (let at = 0; at < Math.max(1, resources.length); at += STEP) {
+  for (let at = 0; at < Math.max(1, resources.length); at += step) {
     await nextTurn();
-    const { paths, definitions } = createOpenApiPart(form, group, version, resources.slice(at, at + STEP));
+    const { paths, definitions } = createOpenApiPart(form, group, version, resources.slice(at, at + step));
     const added = Object.entries(definitions).filter(([id]) => !known.has(id));
     for (const [id, definition] of added) known.set(id, JSON.stringify(definition));
     await nextTurn();

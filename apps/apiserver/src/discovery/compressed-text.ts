@@ -6,7 +6,7 @@ const compress = promisify<Buffer, object, Buffer>(deflateRaw);
 /** Level 1 is the fastest, as in upstream. Z_FULL_FLUSH makes each part independent of the others. */
 const options = { level: 1, finishFlush: constants.Z_FULL_FLUSH };
 /** Maximum size of texts to compress on the main thread. For them, that is faster than a call of zlib's thread pool. */
-const SMALL_BYTES = 64 * 1024;
+const smallBytes = 64 * 1024;
 
 /**
  * A compressed part of a document. Any parts can be joined to one gzip file without compressing them again. For this,
@@ -25,7 +25,7 @@ export interface CompressedText {
 export async function compressText(text: Buffer | string): Promise<CompressedText> {
   const bytes = typeof text === 'string' ? Buffer.from(text) : text;
   const hash = createHash('sha512').update(bytes).digest('hex');
-  const compressed = bytes.length <= SMALL_BYTES ? deflateRawSync(bytes, options) : await compress(bytes, options);
+  const compressed = bytes.length <= smallBytes ? deflateRawSync(bytes, options) : await compress(bytes, options);
   // zlib returns a slice of a larger buffer. The copy allows the larger buffer to be freed.
   const deflated = Buffer.allocUnsafeSlow(compressed.length);
   compressed.copy(deflated);
@@ -36,9 +36,9 @@ export function decompressText({ deflated }: CompressedText): Buffer {
   return inflateRawSync(deflated, { finishFlush: constants.Z_SYNC_FLUSH });
 }
 
-const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
+const header = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 0xff]);
 /** An empty final block, which ends the deflate stream. */
-const LAST = Buffer.from([3, 0]);
+const last = Buffer.from([3, 0]);
 
 /** Joins compressed texts to a gzip file (RFC 1952). */
 export function joinAsGzip(texts: readonly CompressedText[]): Buffer[] {
@@ -51,11 +51,11 @@ export function joinAsGzip(texts: readonly CompressedText[]): Buffer[] {
   const trailer = Buffer.alloc(8);
   trailer.writeUInt32LE(crc, 0);
   trailer.writeUInt32LE(length % 2 ** 32, 4);
-  return [HEADER, ...texts.map(({ deflated }) => deflated), LAST, trailer];
+  return [header, ...texts.map(({ deflated }) => deflated), last, trailer];
 }
 
-const POLYNOMIAL = 0xedb88320;
-const ONE = 0x80000000;
+const polynomial = 0xedb88320;
+const one = 0x80000000;
 
 /**
  * Multiplies two polynomials modulo the CRC-32 polynomial. The highest bit is the coefficient of x^0 (as in
@@ -64,9 +64,9 @@ const ONE = 0x80000000;
 function multiply(a: number, b: number): number {
   let product = 0;
   let shifted = b;
-  for (let bit = ONE; bit !== 0; bit >>>= 1) {
+  for (let bit = one; bit !== 0; bit >>>= 1) {
     if (a & bit) product ^= shifted;
-    shifted = shifted & 1 ? (shifted >>> 1) ^ POLYNOMIAL : shifted >>> 1;
+    shifted = shifted & 1 ? (shifted >>> 1) ^ polynomial : shifted >>> 1;
   }
   return product >>> 0;
 }
@@ -77,7 +77,7 @@ for (let n = 1; n < 56; n++) squares.push(multiply(squares[n - 1]!, squares[n - 
 
 /** Returns x^(8 * bytes) modulo the CRC-32 polynomial. */
 function powerOf(bytes: number): number {
-  let power = ONE;
+  let power = one;
   for (let rest = bytes, n = 3; rest > 0; rest = Math.floor(rest / 2), n++)
     if (rest % 2 === 1) power = multiply(squares[n]!, power);
   return power;

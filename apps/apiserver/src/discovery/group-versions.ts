@@ -38,7 +38,7 @@ export interface ApiGroup {
   readonly versions: readonly GroupVersion[];
 }
 
-const API_SERVICES = 'apiregistration.k8s.io/v1/apiservices';
+const apiServices = 'apiregistration.k8s.io/v1/apiservices';
 
 /** All API groups and versions of the apiserver. Only groups that have changed are updated, at the next access. */
 export class GroupVersions {
@@ -103,7 +103,7 @@ export class GroupVersions {
     const remote = this.#remotes.of(group, version);
     const served = remote ? [] : this.#served.in(apiVersionOf({ group, version }));
     if (remote === undefined && served.length === 0) return undefined;
-    const registered = this.#served.get(API_SERVICES)?.cache.get(`${version}.${group}`)?.object as
+    const registered = this.#served.get(apiServices)?.cache.get(`${version}.${group}`)?.object as
       | APIService
       | undefined;
     const priorities =

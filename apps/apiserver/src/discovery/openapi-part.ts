@@ -8,8 +8,8 @@ export interface OpenApiPart {
   definitions: Record<string, object>;
 }
 
-const DEFINITIONS = '#/definitions/';
-const PARAMETERS = '#/parameters/';
+const definitionsPrefix = '#/definitions/';
+const parametersPrefix = '#/parameters/';
 
 /**
  * Extracts the paths that start with `prefix` from an OpenAPI v2 document, with the definitions that they refer to.
@@ -21,8 +21,8 @@ export function extractOpenApiPart(document: Json, prefix: string): OpenApiPart 
   const wanted: string[] = [];
   const take = (value: object): object =>
     mapReferences(value, (reference) => {
-      if (reference.startsWith(PARAMETERS)) return getOwn(parameters, reference.slice(PARAMETERS.length));
-      wanted.push(reference.slice(DEFINITIONS.length));
+      if (reference.startsWith(parametersPrefix)) return getOwn(parameters, reference.slice(parametersPrefix.length));
+      wanted.push(reference.slice(definitionsPrefix.length));
       return undefined;
     });
   for (const [path, item] of Object.entries(paths)) if (path.startsWith(prefix)) part.paths[path] = take(item);
@@ -51,8 +51,8 @@ export function renameConflictingDefinitions(
   if (names.size === 0) return part;
   const rename = (value: object): object =>
     mapReferences(value, (reference) => {
-      const name = names.get(reference.slice(DEFINITIONS.length));
-      return name === undefined ? undefined : { $ref: DEFINITIONS + name };
+      const name = names.get(reference.slice(definitionsPrefix.length));
+      return name === undefined ? undefined : { $ref: definitionsPrefix + name };
     });
   const renamed = (entries: Record<string, object>, nameOf: (key: string) => string): Record<string, object> =>
     Object.fromEntries(Object.entries(entries).map(([key, value]) => [nameOf(key), rename(value)]));

@@ -190,9 +190,9 @@ function double(number: number, value: number | bigint): Part {
   return { number, value: new Double(Number(value)) };
 }
 
-const VARINT = 0;
-const EIGHT_BYTES = 1;
-const DELIMITED = 2;
+const varint = 0;
+const eightBytes = 1;
+const delimited = 2;
 const writer = new ProtobufWriter();
 
 function encode(part: Part): Buffer {
@@ -207,7 +207,7 @@ function encode(part: Part): Buffer {
 
 function headOf(number: number, length: number): Buffer {
   writer.varint(length);
-  writer.varint(number * 8 + DELIMITED);
+  writer.varint(number * 8 + delimited);
   return writer.take();
 }
 
@@ -216,15 +216,15 @@ function write(part: Part): void {
   const { number, value } = part;
   if (isNumeric(value)) {
     writer.varint(value);
-    writer.varint(number * 8 + VARINT);
+    writer.varint(number * 8 + varint);
   } else if (value instanceof Double) {
     writer.double(value.value);
-    writer.varint(number * 8 + EIGHT_BYTES);
+    writer.varint(number * 8 + eightBytes);
   } else {
     const after = writer.length;
     if (typeof value === 'string') writer.text(value);
     else for (let i = value.length - 1; i >= 0; i--) write(value[i]);
     writer.varint(writer.length - after);
-    writer.varint(number * 8 + DELIMITED);
+    writer.varint(number * 8 + delimited);
   }
 }

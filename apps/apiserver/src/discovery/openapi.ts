@@ -7,7 +7,7 @@ import { CustomResourceParts } from './compressed-openapi-parts.ts';
 import { OpenApiV2Builder, type OpenApiV2Format } from './openapi-v2.ts';
 import { OpenApiV3Documents } from './openapi-v3.ts';
 
-const YEAR_MS = 365 * 86_400_000;
+const yearMs = 365 * 86_400_000;
 const json = 'application/json';
 const protobuf = /^application\/com\.github\.proto-openapi\.spec\.v2[.@]v1\.0\+protobuf$/;
 /**
@@ -90,7 +90,7 @@ function serve(
   const headers: Record<string, string> = { etag: JSON.stringify(document.hash), vary: 'Accept' };
   if (context.query.get('hash') === document.hash) {
     headers['cache-control'] = 'public, immutable';
-    headers['expires'] = new Date(context.now.getTime() + YEAR_MS).toUTCString();
+    headers['expires'] = new Date(context.now.getTime() + yearMs).toUTCString();
   }
   if (context.headers['if-none-match'] === headers['etag']) return { status: 304, contentType, body: '', headers };
   if (!('gzip' in document)) return { status: 200, contentType, body: document.body, headers };

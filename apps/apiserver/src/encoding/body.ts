@@ -128,7 +128,7 @@ export async function parseYamlBody(body: Buffer): Promise<ParsedBody> {
   return readYaml(body.toString());
 }
 
-const SUMMARY_BYTES = 30;
+const summaryBytes = 30;
 
 /**
  * Returns the beginning of the body for error messages. As in upstream, it is hexadecimal unless it begins like a JSON
@@ -136,9 +136,9 @@ const SUMMARY_BYTES = 30;
  */
 function summary(body: Buffer): string {
   if (body.length === 0) return '<empty>';
-  const shown = body.subarray(0, SUMMARY_BYTES);
+  const shown = body.subarray(0, summaryBytes);
   const text = body[0] === 0x7b ? shown.toString() : shown.toString('hex');
-  return body.length > SUMMARY_BYTES ? `${text} ...` : text;
+  return body.length > summaryBytes ? `${text} ...` : text;
 }
 
 function kindOf(schema: ObjectSchema): string {

@@ -85,13 +85,13 @@ function* buffersOf(pieces: Iterable<BodyPiece>): Iterable<Buffer> {
 }
 
 /** Larger bodies are indented while they are sent, so that other requests can run in between. */
-const SMALL_BODY_BYTES = 64 * 1024;
+const smallBodyBytes = 64 * 1024;
 
 function indent(answer: EncodableAnswer): EncodableAnswer {
   const { body } = answer;
   if (typeof body === 'string' || Buffer.isBuffer(body)) {
     const pieces = indentJson([Buffer.from(body)]);
-    if (body.length <= SMALL_BODY_BYTES) return { ...answer, body: Buffer.concat([...pieces]) };
+    if (body.length <= smallBodyBytes) return { ...answer, body: Buffer.concat([...pieces]) };
     return { ...answer, body: pieces, length: undefined, gzip: undefined };
   }
   return { ...answer, body: indentJson(buffersOf(body)), length: undefined, gzip: undefined };

@@ -9,10 +9,10 @@ export function jsonSyntaxError(text: string): string {
     if (error instanceof SyntaxProblem) return error.message;
     throw error;
   }
-  return END;
+  return end;
 }
 
-const END = 'unexpected end of JSON input';
+const end = 'unexpected end of JSON input';
 
 class SyntaxProblem extends Error {}
 
@@ -50,7 +50,7 @@ class Scanner {
       this.#space();
       if (this.#at >= this.#text.length) {
         if (expecting === 'nothing') return;
-        throw new SyntaxProblem(END);
+        throw new SyntaxProblem(end);
       }
       expecting = this.#step(expecting, this.#text[this.#at]!);
     }
@@ -115,7 +115,7 @@ class Scanner {
     this.#at++;
     for (;;) {
       const char = this.#text[this.#at];
-      if (char === undefined) throw new SyntaxProblem(END);
+      if (char === undefined) throw new SyntaxProblem(end);
       if (char === '"') break;
       if (char < ' ') throw this.#wrong('in string literal');
       this.#at++;
@@ -126,13 +126,13 @@ class Scanner {
 
   #escape(): void {
     const char = this.#text[this.#at];
-    if (char === undefined) throw new SyntaxProblem(END);
+    if (char === undefined) throw new SyntaxProblem(end);
     if (!'"\\/bfnrtu'.includes(char)) throw this.#wrong('in string escape code');
     this.#at++;
     if (char !== 'u') return;
     for (let i = 0; i < 4; i++, this.#at++) {
       const digit = this.#text[this.#at];
-      if (digit === undefined) throw new SyntaxProblem(END);
+      if (digit === undefined) throw new SyntaxProblem(end);
       if (!/[0-9a-fA-F]/.test(digit)) throw this.#wrong('in \\u hexadecimal character escape');
     }
   }
@@ -149,7 +149,7 @@ class Scanner {
       }
       this.#at++;
       if (i === 2 && '+-'.includes(this.#text[this.#at] ?? ' ')) this.#at++;
-      throw this.#at >= this.#text.length ? new SyntaxProblem(END) : this.#wrong(where);
+      throw this.#at >= this.#text.length ? new SyntaxProblem(end) : this.#wrong(where);
     }
   }
 
@@ -158,7 +158,7 @@ class Scanner {
     if (word === undefined) throw this.#wrong('looking for beginning of value');
     for (let i = 0; i < word.length; i++, this.#at++) {
       const found = this.#text[this.#at];
-      if (found === undefined) throw new SyntaxProblem(END);
+      if (found === undefined) throw new SyntaxProblem(end);
       if (found !== word[i]) throw this.#wrong(`in literal ${word} (expecting '${word[i]}')`);
     }
   }

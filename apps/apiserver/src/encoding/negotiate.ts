@@ -70,12 +70,12 @@ function transformOf(parameters: ReadonlyMap<string, string>): MetaKindTransform
 
 const transforms = new Set(['Table', 'PartialObjectMetadata', 'PartialObjectMetadataList']);
 /** Maximum number of entries of the Accept header to read. */
-const MAX_RANGES = 32;
+const maxRanges = 32;
 
 /** Returns the entries of the Accept header, sorted by quality. Wildcards come last. */
 function rangesOf(accept: string): Range[] {
   const ranges: Range[] = [];
-  for (const text of accept.split(',', MAX_RANGES)) {
+  for (const text of accept.split(',', maxRanges)) {
     const [type = '', ...rest] = text.split(';').map((part) => part.trim());
     const parameters = new Map<string, string>();
     for (const part of rest) {

@@ -8,11 +8,11 @@ const opens = new Set([0x7b, 0x5b]);
 const closes = new Set([0x7d, 0x5d]);
 
 /** Deeper levels are not indented further. Otherwise a megabyte of deeply nested data would become a gigabyte. */
-const MAX_LEVEL = 64;
-const lines = Array.from({ length: MAX_LEVEL + 1 }, (_, level) => Buffer.from(`\n${'  '.repeat(level)}`));
+const maxLevel = 64;
+const lines = Array.from({ length: maxLevel + 1 }, (_, level) => Buffer.from(`\n${'  '.repeat(level)}`));
 const oneSpace = Buffer.of(space);
 /** The number of bytes that are indented in one step. */
-const STEP_BYTES = 8 * 1024;
+const stepBytes = 8 * 1024;
 
 /** Indents JSON that arrives in several pieces, for the query parameter `pretty`. */
 export class PrettyJson {
@@ -59,12 +59,12 @@ export class PrettyJson {
   }
 
   #line(): Buffer {
-    return lines[Math.min(this.#depth, MAX_LEVEL)]!;
+    return lines[Math.min(this.#depth, maxLevel)]!;
   }
 }
 
 export function* indentJson(pieces: Iterable<Buffer>): Iterable<Buffer> {
   const pretty = new PrettyJson();
   for (const piece of pieces)
-    for (let at = 0; at < piece.length; at += STEP_BYTES) yield pretty.write(piece.subarray(at, at + STEP_BYTES));
+    for (let at = 0; at < piece.length; at += stepBytes) yield pretty.write(piece.subarray(at, at + stepBytes));
 }

@@ -4,15 +4,15 @@ import { Composer, CST, isCollection, isPair, Lexer, LineCounter, Parser } from 
 import { interruptAfterCpuTime } from '../cache/cpu-limit.ts';
 
 /** Limits for the memory of the parser. A line with a key and a value has eight tokens. */
-const MAX_TOKENS = 1_200_000;
-const MAX_DEPTH = 500;
-const MAX_DIRECTIVES = 100;
+const maxTokens = 1_200_000;
+const maxDepth = 500;
+const maxDirectives = 100;
 
-const STEP_TOKENS = 64;
+const stepTokens = 64;
 /** The number of list items and map entries that the library converts to nodes in one step. */
-const STEP_ITEMS = 1_000;
+const stepItems = 1_000;
 /** Texts up to this length cannot keep the library busy for long. */
-const SHORT_TEXT = 16 * 1024;
+const shortText = 16 * 1024;
 
 export interface YamlDocument {
   /** The root node, or null for an empty document. */
@@ -45,16 +45,16 @@ function* tokensOf(text: string, parser: Parser): Steps<CST.Token[]> {
       if (token.type === 'document' && ++documents > 1) return false;
       if (token.type !== 'comment' && token.type !== 'newline' && token.type !== 'space') tokens.push(token);
       if (token.type === 'error') return false;
-      if (tokens.length > MAX_DIRECTIVES) throw unreadableYaml(`more than ${MAX_DIRECTIVES} directives`);
+      if (tokens.length > maxDirectives) throw unreadableYaml(`more than ${maxDirectives} directives`);
     }
     return true;
   };
   let count = 0;
   for (const lexeme of new Lexer().lex(text)) {
     if (!add(parser.next(lexeme))) return tokens;
-    if (parser.stack.length > MAX_DEPTH) throw unreadableYaml(`exceeded max depth of ${MAX_DEPTH}`);
-    if (++count > MAX_TOKENS) throw unreadableYaml(`more than ${MAX_TOKENS} tokens; use JSON for objects of this size`);
-    if (count % STEP_TOKENS === 0) yield;
+    if (parser.stack.length > maxDepth) throw unreadableYaml(`exceeded max depth of ${maxDepth}`);
+    if (++count > maxTokens) throw unreadableYaml(`more than ${maxTokens} tokens; use JSON for objects of this size`);
+    if (count % stepTokens === 0) yield;
   }
   add(parser.end());
   return tokens;
@@ -91,7 +91,7 @@ class StepwiseComposer {
     for (const [index, { key, value }] of items.entries()) {
       size += 1 + (CST.isCollection(value) ? yield* this.#shrink(value) : 0);
       if (CST.isCollection(key)) size += yield* this.#shrink(key);
-      if (size < STEP_ITEMS && (from === 0 || index < items.length - 1)) continue;
+      if (size < stepItems && (from === 0 || index < items.length - 1)) continue;
       yield;
       for (const node of this.#nodesOf(collection, from, index + 1)) nodes.push(node);
       [from, size] = [index + 1, 0];
@@ -120,7 +120,7 @@ class StepwiseComposer {
     const options = { ...exactYamlOptions, uniqueKeys: false, keepSourceTokens: this.#taken.size > 0 };
     const compose = () => [...new Composer(options).compose(tokens, true, this.#text.length)][0]!;
     const { errors, contents } =
-      this.#text.length <= SHORT_TEXT ? compose() : interruptAfterCpuTime('parsing YAML', compose);
+      this.#text.length <= shortText ? compose() : interruptAfterCpuTime('parsing YAML', compose);
     if (errors[0] !== undefined) throw unreadableYaml(errors[0].message.split('\n', 1)[0]!);
     if (this.#taken.size > 0) this.#putBack(contents);
     return contents;

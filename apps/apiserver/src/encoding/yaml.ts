@@ -33,7 +33,7 @@ export function* listToYaml(list: Readonly<Record<string, unknown>>, items: Iter
  * Maximum number of spaces for the indentation of one object. The rest of it is written in flow style, which has none.
  * Otherwise a megabyte of deeply nested data would become a gigabyte.
  */
-const MAX_INDENTATION = 8 * 1024 * 1024;
+const maxIndentation = 8 * 1024 * 1024;
 
 class YamlWriter {
   #indentation = 0;
@@ -44,7 +44,7 @@ class YamlWriter {
     const keys = Array.isArray(value) ? undefined : Object.keys(value).sort();
     const count = (keys ?? (value as unknown[])).length;
     this.#indentation += count * indent.length;
-    if (count === 0 || this.#indentation > MAX_INDENTATION) return escapeForYaml(JSON.stringify(value));
+    if (count === 0 || this.#indentation > maxIndentation) return escapeForYaml(JSON.stringify(value));
     const [newLine, inner] = [`\n${indent}`, `${indent}  `];
     let text = '';
     for (let i = 0; i < count; i++) {
@@ -62,7 +62,7 @@ class YamlWriter {
     // As in upstream, lists are not indented below their key.
     const inner = Array.isArray(value) ? indent : `${indent}  `;
     const count = Array.isArray(value) ? value.length : Object.keys(value).length;
-    const isFlow = count === 0 || this.#indentation + count * inner.length > MAX_INDENTATION;
+    const isFlow = count === 0 || this.#indentation + count * inner.length > maxIndentation;
     return `${isFlow ? ' ' : `\n${inner}`}${this.value(value, inner)}`;
   }
 }

@@ -6,8 +6,8 @@ import { trustAnchors, type TrustAnchors } from '@wherry/basics';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
 import { pickReadyEndpoint } from '../registry/services/endpoints.ts';
 
-const MAX_ANSWER_BYTES = 3 * 1024 * 1024;
-const MAX_SHOWN_LETTERS = 2_048;
+const maxAnswerBytes = 3 * 1024 * 1024;
+const maxShownLetters = 2_048;
 
 /**
  * Every request uses a new connection, because the server may have just closed an idle one. TLS sessions are resumed.
@@ -108,7 +108,7 @@ async function readText(answer: IncomingMessage): Promise<string> {
   let size = 0;
   for await (const part of answer as AsyncIterable<Buffer>) {
     size += part.length;
-    if (size > MAX_ANSWER_BYTES) throw new BadAnswer(`the response has more than ${MAX_ANSWER_BYTES} bytes`);
+    if (size > maxAnswerBytes) throw new BadAnswer(`the response has more than ${maxAnswerBytes} bytes`);
     parts.push(part);
   }
   return Buffer.concat(parts).toString();
@@ -117,7 +117,7 @@ async function readText(answer: IncomingMessage): Promise<string> {
 function describeStatus(code: number, text: string): string {
   if (code === 404) return 'the server could not find the requested resource';
   if (code < 500) return `the server responded with the status code ${code} but did not return more information`;
-  const shown = text.trim().slice(0, MAX_SHOWN_LETTERS) || 'unknown';
+  const shown = text.trim().slice(0, maxShownLetters) || 'unknown';
   return `an error on the server (${JSON.stringify(shown)}) has prevented the request from succeeding`;
 }
 

@@ -48,9 +48,9 @@ export interface DispatchOptions {
 }
 
 /** Requests with larger bodies are processed one by one, because a group of them would block the event loop. */
-const SMALL_BODY_BYTES = 8 * 1024;
+const smallBodyBytes = 8 * 1024;
 /** Interval of the check for requests that have timed out. */
-const SWEEP_MS = 1_000;
+const sweepMs = 1_000;
 
 const mutatingVerbs = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
@@ -66,7 +66,7 @@ export class Dispatcher {
   constructor(options: DispatchOptions) {
     this.#options = options;
     this.#signals = new DisconnectSignals(options.stopping);
-    const timer = setInterval(() => this.#sweep(), SWEEP_MS);
+    const timer = setInterval(() => this.#sweep(), sweepMs);
     timer.unref();
     options.stopping.addEventListener('abort', () => clearInterval(timer), { once: true });
   }
@@ -235,7 +235,7 @@ function isUrgent({ url = '' }: IncomingMessage): boolean {
 
 function hasSmallBody({ headers }: IncomingMessage): boolean {
   const announced = headers['content-length'];
-  return announced !== undefined && Number(announced) <= SMALL_BODY_BYTES;
+  return announced !== undefined && Number(announced) <= smallBodyBytes;
 }
 
 /** Returns the audit ID that the client has sent, or a new one. */

@@ -4,7 +4,7 @@ import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { configMap, refusal } from '../testing/objects.ts';
-import { HISTORY_PATH } from '../verbs/past.ts';
+import { historyPath } from '../verbs/past.ts';
 
 const minute = 60_000;
 let cluster: TestApiserver;
@@ -19,7 +19,7 @@ interface Point {
   resourceVersion: string;
 }
 const ask = <T = Point>(at?: string, client = cluster.client): Promise<T> =>
-  client.request<T>({ method: 'GET', path: HISTORY_PATH, query: at === undefined ? {} : { at } });
+  client.request<T>({ method: 'GET', path: historyPath, query: at === undefined ? {} : { at } });
 
 const create = async (name: string): Promise<Point> => {
   const { metadata } = await cluster.client.resource(configMaps).create(configMap(name));
@@ -55,7 +55,7 @@ test('a time before the history is 410, and anything else 400', async () => {
     const { status } = await refusal(ask(at));
     expect(status).toMatchObject({ code: 400, message: expect.stringContaining(JSON.stringify(at)) as unknown });
   }
-  const error = await refusal(cluster.client.request({ method: 'POST', path: HISTORY_PATH }));
+  const error = await refusal(cluster.client.request({ method: 'POST', path: historyPath }));
   expect(error.status.code).toBe(405);
 });
 
@@ -63,11 +63,11 @@ test('the history needs a permission of its own', async () => {
   await using client = new RestClient(await cluster.configFor('reader'));
   expect((await refusal(ask('-1m', client))).status).toMatchObject({
     code: 403,
-    message: `forbidden: User "reader" cannot get path "${HISTORY_PATH}"`,
+    message: `forbidden: User "reader" cannot get path "${historyPath}"`,
   });
   await cluster.client.resource(clusterRoles).create({
     metadata: { name: 'history-reader' },
-    rules: [{ nonResourceURLs: [HISTORY_PATH], verbs: ['get'] }],
+    rules: [{ nonResourceURLs: [historyPath], verbs: ['get'] }],
   });
   await cluster.client.resource(clusterRoleBindings).create({
     metadata: { name: 'history-reader' },

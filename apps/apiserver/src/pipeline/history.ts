@@ -6,7 +6,7 @@ import { jsonAnswer, type Answer, type RequestContext } from '../request/context
 import type { HistoryEraser } from '../storage/history-eraser.ts';
 
 /** Time that a DELETE request waits for the members of the store. It is less than the timeout of requests. */
-const ERASE_WAIT_MS = 25_000;
+const eraseWaitMs = 25_000;
 
 /**
  * Answers GET requests for HISTORY_PATH, which converts times to resource versions. With the parameter `at`, returns
@@ -22,7 +22,7 @@ export async function answerHistory(
   if (method === 'DELETE') {
     if (query.has('dryRun')) throw badRequest('dryRun is not supported for this path');
     const { revision, pendingMembers } = await eraser.erase(
-      AbortSignal.any([signal, AbortSignal.timeout(ERASE_WAIT_MS)]),
+      AbortSignal.any([signal, AbortSignal.timeout(eraseWaitMs)]),
     );
     return jsonAnswer(pendingMembers.length === 0 ? 200 : 202, { resourceVersion: String(revision), pendingMembers });
   }

@@ -2,12 +2,12 @@ import type { IncomingMessage } from 'node:http';
 import type { Server } from 'node:https';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
-import { KEEP_ALIVE_MS, secureTls } from '@wherry/daemon';
+import { keepAliveMs, secureTls } from '@wherry/daemon';
 import type { Response } from '../request/context.ts';
 import { errorToStatus } from '../request/error-status.ts';
 import { Http2Connection, type Http2Options } from './http2/connection.ts';
 import { loadFastify } from './load-fastify.ts';
-import { MAX_BODY_BYTES } from './read-body.ts';
+import { maxBodyBytes } from './read-body.ts';
 
 export interface ListenOptions {
   host: string;
@@ -33,25 +33,25 @@ export interface Listener {
  * Maximum length of a path in Fastify. It is longer than any valid path, so that the dispatcher reports invalid paths,
  * and not Fastify.
  */
-const MAX_PARAM_LENGTH = 8_192;
+const maxParamLength = 8_192;
 /** Maximum size of the URL and the headers of a request, as in upstream. Selectors make long URLs. */
-const MAX_HEADER_BYTES = 1024 * 1024;
-const MAX_HEADERS = 4_000;
-const MAX_STREAMS = 1_000;
-const STREAM_WINDOW = 1024 * 1024;
+const maxHeaderBytes = 1024 * 1024;
+const maxHeaders = 4_000;
+const maxStreams = 1_000;
+const streamWindow = 1024 * 1024;
 /** Maximum size of the unread request bodies of one HTTP/2 connection. */
-const MAX_UNREAD_BYTES = 256 * 1024 * 1024;
-const HEADERS_TIMEOUT_MS = 10_000;
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+const maxUnreadBytes = 256 * 1024 * 1024;
+const headersTimeoutMs = 10_000;
+const handshakeTimeoutMs = 10_000;
 /**
- * Limits for the HTTP/2 streams that a client causes to be reset: RESET_BURST at once, and after that
- * RESETS_PER_SECOND. A client that exceeds them is disconnected.
+ * Limits for the HTTP/2 streams that a client causes to be reset: resetBurst at once, and after that
+ * resetsPerSecond. A client that exceeds them is disconnected.
  */
-const RESET_BURST = 1_000;
-const RESETS_PER_SECOND = 33;
-const REQUEST_TIMEOUT_MS = 60_000;
+const resetBurst = 1_000;
+const resetsPerSecond = 33;
+const requestTimeoutMs = 60_000;
 /** How long a rejected client may continue to send. Closing the connection earlier would lose the response. */
-const LINGER_MS = 5_000;
+const lingerMs = 5_000;
 
 /**
  * Serves HTTP/2 and HTTP/1.1 on one TLS port. Clients select the protocol with ALPN. Fastify serves only HTTP/1.1, with
@@ -114,15 +114,15 @@ function createApp(options: ListenOptions) {
       requestCert: true,
       rejectUnauthorized: false,
       ...secureTls,
-      handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-      maxHeaderSize: MAX_HEADER_BYTES,
-      headersTimeout: HEADERS_TIMEOUT_MS,
+      handshakeTimeout: handshakeTimeoutMs,
+      maxHeaderSize: maxHeaderBytes,
+      headersTimeout: headersTimeoutMs,
       shouldUpgradeCallback: options.takesUpgrade,
     } as object,
-    requestTimeout: REQUEST_TIMEOUT_MS,
-    keepAliveTimeout: KEEP_ALIVE_MS,
-    bodyLimit: MAX_BODY_BYTES,
-    routerOptions: { maxParamLength: MAX_PARAM_LENGTH, ignoreTrailingSlash: false },
+    requestTimeout: requestTimeoutMs,
+    keepAliveTimeout: keepAliveMs,
+    bodyLimit: maxBodyBytes,
+    routerOptions: { maxParamLength: maxParamLength, ignoreTrailingSlash: false },
     exposeHeadRoutes: false,
     // Bodies are validated with the schemas of the kinds, so ajv's compilers are never loaded.
     schemaController: { compilersFactory: { buildValidator: noCompiler, buildSerializer: noCompiler } },
@@ -155,13 +155,13 @@ function divideByProtocol(server: Server, serve: (socket: TLSSocket) => void): v
 
 function http2Options({ onRequest }: ListenOptions): Http2Options {
   return {
-    maxStreams: MAX_STREAMS,
-    streamWindow: STREAM_WINDOW,
-    maxUnreadBytes: MAX_UNREAD_BYTES,
-    headers: { maxBytes: MAX_HEADER_BYTES, maxFields: MAX_HEADERS },
-    resetBurst: RESET_BURST,
-    resetsPerSecond: RESETS_PER_SECOND,
-    openingMs: HEADERS_TIMEOUT_MS,
+    maxStreams: maxStreams,
+    streamWindow: streamWindow,
+    maxUnreadBytes: maxUnreadBytes,
+    headers: { maxBytes: maxHeaderBytes, maxFields: maxHeaders },
+    resetBurst: resetBurst,
+    resetsPerSecond: resetsPerSecond,
+    openingMs: headersTimeoutMs,
     onRequest(request, response) {
       const [asked, answer] = [request as unknown as IncomingMessage, response as unknown as Response];
       onRequest(asked, answer).catch((error: unknown) => sendError(answer, error));
@@ -179,7 +179,7 @@ function refuseMalformed(error: Error & { code?: string }, socket: Duplex): void
   }
   const status = error.code === 'HPE_HEADER_OVERFLOW' ? '431 Request Header Fields Too Large' : '400 Bad Request';
   socket.end(`HTTP/1.1 ${status}\r\nContent-Type: text/plain; charset=utf-8\r\nConnection: close\r\n\r\n${status}`);
-  setTimeout(() => socket.destroy(), LINGER_MS).unref();
+  setTimeout(() => socket.destroy(), lingerMs).unref();
 }
 
 function noCompiler(): never {

@@ -6,8 +6,8 @@ import type { WriteTimes } from '../cache/write-times/write-times.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import type { OpenApiEndpoints } from '../discovery/openapi.ts';
 import type { HistoryEraser } from '../storage/history-eraser.ts';
-import { TRACE_PATH, type Tracer } from '../trace/tracer.ts';
-import { HISTORY_PATH } from '../verbs/past.ts';
+import { tracePath, type Tracer } from '../trace/tracer.ts';
+import { historyPath } from '../verbs/past.ts';
 import { answerHistory } from './history.ts';
 import { jsonAnswer, textAnswer, type Answer, type RequestContext } from '../request/context.ts';
 
@@ -44,8 +44,8 @@ export async function answerNonResourceUrl(context: RequestContext, options: Non
     return { status: 200, contentType, body };
   }
   if (path === '/metrics/slis') return options.health.metrics();
-  if (path === TRACE_PATH) return options.tracer.answer(context);
-  if (path === HISTORY_PATH) return answerHistory(context, options.writeTimes, options.eraser);
+  if (path === tracePath) return options.tracer.answer(context);
+  if (path === historyPath) return answerHistory(context, options.writeTimes, options.eraser);
   if (path.startsWith('/api')) {
     const answer = await options.discovery.answer(context, options.advertised());
     if (answer) return toRead(context, answer);
@@ -74,8 +74,8 @@ const rootPaths = [
   '/api',
   '/api/v1',
   '/apis',
-  HISTORY_PATH,
-  TRACE_PATH,
+  historyPath,
+  tracePath,
   '/flagz',
   '/healthz',
   '/livez',
@@ -89,7 +89,7 @@ const rootPaths = [
   '/version',
 ];
 
-const MAX_AGE_SECONDS = 3_600;
+const maxAgeSeconds = 3_600;
 
 /**
  * Answers requests for OpenID Connect discovery, with which other servers verify service account tokens. Returns
@@ -111,6 +111,6 @@ function answerIssuer(path: string, keys: ServiceAccountKeys | undefined, host: 
 }
 
 function answer(contentType: string, value: unknown): Answer {
-  const headers = { 'cache-control': `public, max-age=${MAX_AGE_SECONDS}` };
+  const headers = { 'cache-control': `public, max-age=${maxAgeSeconds}` };
   return { status: 200, contentType, body: JSON.stringify(value), headers };
 }

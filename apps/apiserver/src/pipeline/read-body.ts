@@ -4,13 +4,13 @@ import { requestTooLarge, statusError } from '@wherry/apimachinery';
 import { Http2Request } from './http2/request.ts';
 
 /** Upstream's limit for request bodies. */
-export const MAX_BODY_BYTES = 3 * 1024 * 1024;
+export const maxBodyBytes = 3 * 1024 * 1024;
 
 /**
  * Bodies up to this size are read and discarded before the error is sent. A client that still writes when the server
  * closes the connection would not see the response.
  */
-const MAX_DISCARDED_BYTES = 4 * MAX_BODY_BYTES;
+const maxDiscardedBytes = 4 * maxBodyBytes;
 
 /**
  * Reads the whole body.
@@ -20,7 +20,7 @@ export function readBody(request: IncomingMessage): Promise<Buffer | undefined> 
   // The client can leave while the request waits. Its body is then gone, and no event would end the reading.
   if (request.destroyed) return Promise.reject(disconnected());
   const announced = Number(request.headers['content-length'] ?? 0);
-  if (announced > MAX_BODY_BYTES) return refuse(request, announced);
+  if (announced > maxBodyBytes) return refuse(request, announced);
   if (request instanceof Http2Request && request.complete) return Promise.resolve(withinLimit(request.takeBody()));
   return new Promise((resolve, reject) => {
     let chunks: Buffer[] | undefined;
@@ -28,7 +28,7 @@ export function readBody(request: IncomingMessage): Promise<Buffer | undefined> 
     let size = 0;
     request.on('data', (chunk: Buffer) => {
       size += chunk.length;
-      if (size > MAX_BODY_BYTES) {
+      if (size > maxBodyBytes) {
         request.pause();
         reject(tooLarge());
       } else if (first === undefined) first = chunk;
@@ -43,12 +43,12 @@ export function readBody(request: IncomingMessage): Promise<Buffer | undefined> 
 }
 
 function withinLimit(body: Buffer | undefined): Buffer | undefined {
-  if (body !== undefined && body.length > MAX_BODY_BYTES) throw tooLarge();
+  if (body !== undefined && body.length > maxBodyBytes) throw tooLarge();
   return body;
 }
 
 async function refuse(request: IncomingMessage, announced: number): Promise<never> {
-  if (announced <= MAX_DISCARDED_BYTES) {
+  if (announced <= maxDiscardedBytes) {
     request.resume();
     // It does not matter whether the client disconnected.
     await finished(request, { writable: false }).catch(() => undefined);
@@ -61,5 +61,5 @@ function disconnected() {
 }
 
 function tooLarge() {
-  return requestTooLarge(`limit is ${MAX_BODY_BYTES}`);
+  return requestTooLarge(`limit is ${maxBodyBytes}`);
 }

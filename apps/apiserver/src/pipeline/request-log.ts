@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import type { Logger } from '@wherry/daemon';
 import { StorageError } from '@wherry/store';
 import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
-import { errorForLog, MAX_NAME, MAX_TEXT, truncate } from '../request/recorded-text.ts';
+import { errorForLog, maxName, maxText, truncate } from '../request/recorded-text.ts';
 import { parseRequestInfo } from '../request/request-info.ts';
 import { waitingTimeMs } from '../request/waiting-time.ts';
 import type { ApiserverMetrics } from './metrics.ts';
@@ -27,7 +27,7 @@ export class RequestLog {
   ): void {
     if (seen === undefined) return;
     const { info, query } = seen;
-    const isApply = info.verb === 'patch' && request.headers['content-type']?.startsWith(APPLY) === true;
+    const isApply = info.verb === 'patch' && request.headers['content-type']?.startsWith(apply) === true;
     const dryRun = query.size > 0 && writes.has(info.verb) ? dryRunOf(query) : '';
     this.#metrics.requests.observe({
       info,
@@ -67,16 +67,16 @@ export class RequestLog {
     // A full store is logged once, and not for each write that it refuses.
     if (error instanceof StorageError && error.code === 'no-space') return;
     const err = errorForLog(parseRequestInfo(method, url.split('?', 1)[0]!, undefined), error);
-    this.#log.error({ method: truncate(method, MAX_NAME), url: truncate(url, MAX_TEXT), err }, 'request failed');
+    this.#log.error({ method: truncate(method, maxName), url: truncate(url, maxText), err }, 'request failed');
   }
 }
 
 function fieldsOf({ info, user }: IdentifiedRequest): object {
-  return { verb: truncate(info.verb, MAX_NAME), path: truncate(info.path, MAX_TEXT), user: user?.name };
+  return { verb: truncate(info.verb, maxName), path: truncate(info.path, maxText), user: user?.name };
 }
 
 /** The beginning of the media types of server-side apply: YAML or CBOR. */
-const APPLY = 'application/apply-patch+';
+const apply = 'application/apply-patch+';
 const writes = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
 function dryRunOf(query: URLSearchParams): '' | 'All' | 'invalid' {

@@ -96,24 +96,24 @@ export class RequestSeries {
 
   *lines(): Iterable<string> {
     const sets = [this.#others, ...this.#resources.values().flatMap((byPlural) => byPlural.values())];
-    yield metricHeader('apiserver_request_total', REQUESTS, 'counter');
+    yield metricHeader('apiserver_request_total', requestsHelp, 'counter');
     for (const { series } of sets)
       for (const { labels, requests } of series.values()) yield `apiserver_request_total{${labels}} ${requests}\n`;
-    yield metricHeader(DURATIONS, 'Response latency distribution in seconds.', 'histogram');
+    yield metricHeader(durationsMetric, 'Response latency distribution in seconds.', 'histogram');
     for (const { durations } of sets)
-      for (const { labels, all } of durations.values()) yield histogramLines(DURATIONS, labels, all);
+      for (const { labels, all } of durations.values()) yield histogramLines(durationsMetric, labels, all);
     yield metricHeader(
-      SLIS,
+      slisMetric,
       'Response latency distribution in seconds, without waiting for webhooks and seats.',
       'histogram',
     );
     for (const { slis } of sets)
-      for (const { labels, histogram } of slis.values()) yield histogramLines(SLIS, labels, histogram);
-    yield metricHeader(TERMINATIONS, 'Number of requests which apiserver terminated in self-defense.', 'counter');
+      for (const { labels, histogram } of slis.values()) yield histogramLines(slisMetric, labels, histogram);
+    yield metricHeader(terminationsMetric, 'Number of requests which apiserver terminated in self-defense.', 'counter');
     for (const { terminations } of sets)
-      for (const [labels, count] of terminations) yield `${TERMINATIONS}{${labels}} ${count}\n`;
-    yield metricHeader(DEPRECATED, 'Gauge of deprecated APIs that have been requested.', 'gauge');
-    for (const { deprecated } of sets) for (const labels of deprecated) yield `${DEPRECATED}{${labels}} 1\n`;
+      for (const [labels, count] of terminations) yield `${terminationsMetric}{${labels}} ${count}\n`;
+    yield metricHeader(deprecatedMetric, 'Gauge of deprecated APIs that have been requested.', 'gauge');
+    for (const { deprecated } of sets) for (const labels of deprecated) yield `${deprecatedMetric}{${labels}} 1\n`;
   }
 
   #setOf(info: RequestInfo): SeriesSet {
@@ -189,11 +189,11 @@ function probeOf({ path }: RequestInfo): string {
   return /^\/(?:healthz|livez|readyz)(?=\/|$)/.exec(path)?.[0] ?? '';
 }
 
-const REQUESTS = 'Counter of apiserver requests by verb, resource, scope and code.';
-const DURATIONS = 'apiserver_request_duration_seconds';
-const SLIS = 'apiserver_request_sli_duration_seconds';
-const TERMINATIONS = 'apiserver_request_terminations_total';
-const DEPRECATED = 'apiserver_requested_deprecated_apis';
+const requestsHelp = 'Counter of apiserver requests by verb, resource, scope and code.';
+const durationsMetric = 'apiserver_request_duration_seconds';
+const slisMetric = 'apiserver_request_sli_duration_seconds';
+const terminationsMetric = 'apiserver_request_terminations_total';
+const deprecatedMetric = 'apiserver_requested_deprecated_apis';
 
 const methods = new Map(Object.entries({ create: 'POST', update: 'PUT', deletecollection: 'DELETE' }));
 const otherVerbs = new Set(['get', 'list', 'watch', 'patch', 'delete', 'post', 'put', 'head']);

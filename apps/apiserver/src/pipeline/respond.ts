@@ -8,11 +8,11 @@ import { waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, Response } from '../request/context.ts';
 
 /** Number of pieces of a body after which other requests may get a turn on the event loop. */
-const STEP_PIECES = 16;
-const FLUSH_BYTES = 128 * 1024;
+const stepPieces = 16;
+const flushBytes = 128 * 1024;
 /** Responses above this size are compressed, with a low level, as in upstream: a LAN is too fast for higher levels. */
-const GZIP_BYTES = 128 * 1024;
-const GZIP_LEVEL = 1;
+const gzipBytes = 128 * 1024;
+const gzipLevel = 1;
 
 export type ResponseHeaders = Record<string, string | number | string[]>;
 
@@ -48,7 +48,7 @@ async function write(
   const { body, status, length } = answer;
   if (typeof body === 'string' || Buffer.isBuffer(body)) {
     const size = Buffer.byteLength(body);
-    if (size > GZIP_BYTES && acceptsGzip(request)) {
+    if (size > gzipBytes && acceptsGzip(request)) {
       await writeGzip(response, status, headers, [Buffer.from(body)]);
       return;
     }
@@ -67,8 +67,8 @@ async function write(
   }
   const chunks = chunksOf(body);
   const first = await chunks.next();
-  const whole = first.done === true || first.value.length < FLUSH_BYTES;
-  if ((length === undefined ? !whole : length > GZIP_BYTES) && acceptsGzip(request)) {
+  const whole = first.done === true || first.value.length < flushBytes;
+  if ((length === undefined ? !whole : length > gzipBytes) && acceptsGzip(request)) {
     await writeGzip(response, status, headers, resume(first, chunks));
     return;
   }
@@ -101,7 +101,7 @@ async function writeGzip(
   announceGzip(headers);
   response.writeHead(status, headers);
   try {
-    await pipeline(Readable.from(chunks), createGzip({ level: GZIP_LEVEL }), response);
+    await pipeline(Readable.from(chunks), createGzip({ level: gzipLevel }), response);
   } catch (error) {
     // A client that disconnects is no error.
     if (!isResponseClosed(response)) throw error;
@@ -119,12 +119,12 @@ async function* chunksOf(pieces: Iterable<BodyPiece>): AsyncGenerator<Buffer, un
   for (const piece of pieces) {
     pending.push(piece);
     size += piece.byteLength;
-    if (size >= FLUSH_BYTES) {
+    if (size >= flushBytes) {
       yield joinBodyPieces(pending);
       pending = [];
       size = 0;
     }
-    if ((++count % STEP_PIECES === 0 || size === 0) && isTurnOver()) await nextTurn();
+    if ((++count % stepPieces === 0 || size === 0) && isTurnOver()) await nextTurn();
   }
   if (size > 0) yield joinBodyPieces(pending);
   return undefined;
@@ -147,27 +147,27 @@ function acceptsGzip(request: IncomingMessage | undefined): boolean {
 
 /**
  * Maximum total length of all warnings in a response, as in upstream. If they are longer, each warning is truncated to
- * MAX_LETTERS_EACH characters.
+ * maxLettersEach characters.
  */
-const MAX_LETTERS = 4 * 1024;
-const MAX_LETTERS_EACH = 256;
-/** Later warnings would not fit into MAX_LETTERS. */
-const MAX_WARNINGS = 1_000;
+const maxLetters = 4 * 1024;
+const maxLettersEach = 256;
+/** Later warnings would not fit into maxLetters. */
+const maxWarnings = 1_000;
 
 /**
  * Returns the Warning headers of a response, without duplicates and within the limits of clients. Like upstream, omits
  * warnings with control characters, which a header cannot contain. They come from the names of unknown fields.
  */
 export function warningHeaders(warnings: readonly string[]): string[] {
-  let texts = [...new Set(warnings.slice(0, MAX_WARNINGS))].filter((text) => text !== '' && !/\p{Cc}/u.test(text));
-  if (lettersIn(texts) > MAX_LETTERS) {
+  let texts = [...new Set(warnings.slice(0, maxWarnings))].filter((text) => text !== '' && !/\p{Cc}/u.test(text));
+  if (lettersIn(texts) > maxLetters) {
     // A character has at most two UTF-16 units.
     texts = texts.map((text) =>
-      Array.from(text.slice(0, 2 * MAX_LETTERS_EACH))
-        .slice(0, MAX_LETTERS_EACH)
+      Array.from(text.slice(0, 2 * maxLettersEach))
+        .slice(0, maxLettersEach)
         .join(''),
     );
-    while (lettersIn(texts) > MAX_LETTERS) texts.pop();
+    while (lettersIn(texts) > maxLetters) texts.pop();
   }
   // Node writes one byte for each character of a header, and rejects larger characters.
   return texts.map((text) => Buffer.from(`299 - ${JSON.stringify(text)}`).toString('latin1'));

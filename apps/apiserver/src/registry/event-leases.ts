@@ -1,7 +1,7 @@
 import type { Storage } from '@wherry/store';
 
 /** Events that are created within this time share a lease, so the store may keep them longer by up to this time. */
-const SHARE_MS = 60_000;
+const shareMs = 60_000;
 
 /** Grants the leases with which the store deletes Events after --event-ttl. */
 export class EventLeases {
@@ -18,8 +18,8 @@ export class EventLeases {
   /** Returns the lease for an Event that is created at `now`. */
   async leaseFor(now: Date): Promise<number> {
     if (this.#current === undefined || now.getTime() >= this.#until) {
-      this.#until = now.getTime() + SHARE_MS;
-      this.#current = this.#storage.grantLease(this.#ttlSeconds + SHARE_MS / 1_000).then((lease) => lease.id);
+      this.#until = now.getTime() + shareMs;
+      this.#current = this.#storage.grantLease(this.#ttlSeconds + shareMs / 1_000).then((lease) => lease.id);
     }
     const current = this.#current;
     try {

@@ -10,10 +10,10 @@ import {
 } from '@wherry/apimachinery';
 import type { Served } from './served.ts';
 
-const ALPHABET = 'bcdfghjklmnpqrstvwxz2456789';
-const SUFFIX_LENGTH = 5;
-const RANDOM_POOL = 1_024;
-const MAX_NAME = 63;
+const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
+const suffixLength = 5;
+const randomPool = 1_024;
+const maxName = 63;
 
 /** The last result of formatMetaTime. All writes of one second need the same text, and toISOString() is slow. */
 let formatted = { seconds: Number.NaN, text: '' };
@@ -70,8 +70,8 @@ export function removeRepeatedOwners(meta: ObjectMeta, warn: ((text: string) => 
 /** Returns `base` with five random characters. A long base is truncated. */
 export function generateName(base: string): string {
   let suffix = '';
-  for (let i = 0; i < SUFFIX_LENGTH; i++) suffix += ALPHABET[randomByte() % ALPHABET.length];
-  return base.slice(0, MAX_NAME - SUFFIX_LENGTH) + suffix;
+  for (let i = 0; i < suffixLength; i++) suffix += alphabet[randomByte() % alphabet.length];
+  return base.slice(0, maxName - suffixLength) + suffix;
 }
 
 let random = randomBytes(0);
@@ -83,7 +83,7 @@ let used = 0;
  */
 function randomByte(): number {
   if (used === random.length) {
-    random = randomBytes(RANDOM_POOL);
+    random = randomBytes(randomPool);
     used = 0;
   }
   return random[used++]!;

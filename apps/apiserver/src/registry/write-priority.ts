@@ -2,7 +2,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { WritePriority } from '../storage/capacity/capacity.ts';
 
 /** The most that a write other than `growth` may add to an object. */
-const SMALL_BYTES = 16 * 1024;
+const smallBytes = 16 * 1024;
 const systemNamespaces = new Set(['kube-system', 'kube-public', 'kube-node-lease']);
 /** Kinds whose new objects keep running components working: leader election, and renewed certificates. */
 const upkeepKinds = new Set(['Lease', 'CertificateSigningRequest']);
@@ -25,7 +25,7 @@ export interface WriteFacts {
  */
 export function writePriority({ kind, object, old, addedBytes, isBookkeeping }: WriteFacts): WritePriority {
   if (addedBytes <= 0) return 'essential';
-  if (addedBytes > SMALL_BYTES || kind === 'Event') return 'growth';
+  if (addedBytes > smallBytes || kind === 'Event') return 'growth';
   const { namespace = '', name, deletionTimestamp, finalizers = [] } = object.metadata;
   if (old !== undefined && deletionTimestamp !== undefined) {
     if (isBookkeeping || finalizers.length < (old().metadata.finalizers ?? []).length) return 'essential';

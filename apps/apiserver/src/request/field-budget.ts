@@ -10,13 +10,13 @@ import type { RequestContext } from './context.ts';
  */
 
 /** The number of fields of all large writes in progress: two and a half of the largest objects for each GiB of heap. */
-const CAPACITY = Math.max(1.25, (2.5 * getHeapStatistics().heap_size_limit) / 2 ** 30) * maxFields;
+const capacity = Math.max(1.25, (2.5 * getHeapStatistics().heap_size_limit) / 2 ** 30) * maxFields;
 /** Writes with fewer fields need no reservation. */
-const FREE_FIELDS = 2_000;
+const freeFields = 2_000;
 /** Before a body is parsed, its size is the estimate for its fields. The shortest field in JSON is `{},`. */
-const MIN_FIELD_BYTES = 3;
+const minFieldBytes = 3;
 /** This much text needs the memory of one field. */
-const TEXT_BYTES_PER_FIELD = 50;
+const textBytesPerField = 50;
 
 interface Reservation {
   fields: number;
@@ -34,10 +34,10 @@ export async function withFieldBudget<T>(
   stored: Entry | undefined,
   handle: () => Promise<T>,
 ): Promise<T> {
-  const fields = chargedFields(((context.body?.length ?? 0) + (stored?.byteLength ?? 0)) / MIN_FIELD_BYTES);
+  const fields = chargedFields(((context.body?.length ?? 0) + (stored?.byteLength ?? 0)) / minFieldBytes);
   const reservation = { fields, stored };
   reservations.set(context, reservation);
-  const hasRoom = reservedFields + fields <= CAPACITY;
+  const hasRoom = reservedFields + fields <= capacity;
   if (hasRoom) reservedFields += fields;
   else await waitForRoom(reservation, context.signal);
   try {
@@ -58,18 +58,17 @@ export function chargeFields(context: RequestContext, schema: Schema, value: unk
   const reservation = reservations.get(context);
   const stored = reservation?.stored;
   // A stored object can have more fields, from defaults or from an earlier release. It must remain possible to change it.
-  if (count > maxFields && !(stored && count <= countFields(schema, stored.object) + FREE_FIELDS))
-    throw tooManyFields();
+  if (count > maxFields && !(stored && count <= countFields(schema, stored.object) + freeFields)) throw tooManyFields();
   if (reservation === undefined) return;
-  const textFields = (context.body?.length ?? 0) / TEXT_BYTES_PER_FIELD;
-  const fields = chargedFields(count + textFields + (stored?.byteLength ?? 0) / MIN_FIELD_BYTES);
-  if (reservedFields - reservation.fields + fields > CAPACITY)
+  const textFields = (context.body?.length ?? 0) / textBytesPerField;
+  const fields = chargedFields(count + textFields + (stored?.byteLength ?? 0) / minFieldBytes);
+  if (reservedFields - reservation.fields + fields > capacity)
     throw tooManyRequests('too many large objects are being written, please try again later', 1);
   resize(reservation, fields);
 }
 
 function chargedFields(fields: number): number {
-  return fields < FREE_FIELDS ? 0 : Math.min(maxFields, Math.ceil(fields));
+  return fields < freeFields ? 0 : Math.min(maxFields, Math.ceil(fields));
 }
 
 function waitForRoom(reservation: Reservation, disconnected: AbortSignal): Promise<void> {
@@ -94,7 +93,7 @@ function resize(reservation: Reservation, fields: number): void {
   reservation.fields = fields;
   if (!isSmaller) return;
   for (const [next, start] of waiting) {
-    if (reservedFields + next.fields > CAPACITY) continue;
+    if (reservedFields + next.fields > capacity) continue;
     reservedFields += next.fields;
     waiting.delete(next);
     start();

@@ -4,11 +4,11 @@ import type { RequestInfo } from './request-info.ts';
 export type RequestTarget = Pick<RequestInfo, 'group' | 'resource' | 'subresource'>;
 
 /** Maximum length of a URL or a message in the audit log and in the apiserver's own log. */
-export const MAX_TEXT = 4_096;
+export const maxText = 4_096;
 /** Maximum length of a name in these logs and in the trace. Valid names are shorter. */
-export const MAX_NAME = 512;
+export const maxName = 512;
 /** Replaces a text that can contain the value of a Secret. */
-export const OMITTED = '(omitted, because it can contain secret values)';
+export const omitted = '(omitted, because it can contain secret values)';
 
 /** Shortens a text whose length a client decides. */
 export function truncate(text: string, maxLength: number): string {
@@ -26,7 +26,7 @@ export function hasSecretValues({ group, resource, subresource }: RequestTarget)
 
 /** Returns the message of an error, a webhook or a policy about a request, as the apiserver may log it. */
 export function textForLog(target: RequestTarget | undefined, text: string): string {
-  return target !== undefined && hasSecretValues(target) ? OMITTED : truncate(text, MAX_TEXT);
+  return target !== undefined && hasSecretValues(target) ? omitted : truncate(text, maxText);
 }
 
 /** Returns an error for the field `err` of a log line: its type, its message as in textForLog, and its stack. */

@@ -34,7 +34,7 @@ const methodVerbs: Readonly<Record<string, string>> = {
 };
 const namespaceSubresources = new Set(['status', 'finalize']);
 /** Maximum number of segments in a path. */
-const MAX_SEGMENTS = 32;
+const maxSegments = 32;
 
 /**
  * Parses the method and URL of a request.
@@ -116,7 +116,7 @@ function split(path: string): string[] | undefined {
   const raw = path.split('/');
   raw.shift();
   if (raw.at(-1) === '') raw.pop();
-  if (raw.length > MAX_SEGMENTS) return undefined;
+  if (raw.length > maxSegments) return undefined;
   if (!path.includes('%')) return raw;
   try {
     return raw.map(decodeURIComponent);

@@ -27,7 +27,7 @@ export function runPeriodically(
 }
 
 const passing = new Set<StorageErrorCode>(['unavailable', 'unknown', 'no-leader', 'timeout']);
-const RETRY_MS = 200;
+const retryMs = 200;
 
 /**
  * Runs an idempotent task, and repeats it while the store is unavailable. Throws all other errors of the task, and the
@@ -46,7 +46,7 @@ export async function retryWhileUnavailable<R>(
       if (!(error instanceof StorageError) || !passing.has(error.code)) throw error;
       log.warn({ err: error, task: name }, 'store not available, trying again');
     }
-    await sleep(RETRY_MS, undefined, { signal });
+    await sleep(retryMs, undefined, { signal });
   }
 }
 

@@ -1,10 +1,10 @@
 import { openMemoryStore } from '@wherry/store';
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { createCompactor } from './compaction.ts';
 
 const put = (key: string, value: string) => ({ type: 'put' as const, key, value: Buffer.from(value) });
 
-it('keeps the revisions that are needed, and always those of one interval', async () => {
+test('keeps the revisions that are needed, and always those of one interval', async () => {
   await using storage = await openMemoryStore();
   const write = async () => (await storage.txn({ compares: [], success: [put('/a', 'x')] })).revision;
   const compact = vi.spyOn(storage, 'compact');
@@ -27,7 +27,7 @@ it('keeps the revisions that are needed, and always those of one interval', asyn
   expect((await storage.get('/a', { revision: third })).kv).toBeDefined();
 });
 
-it('gives up the history of a full store, which then accepts writes again', async () => {
+test('gives up the history of a full store, which then accepts writes again', async () => {
   await using storage = await openMemoryStore({ limits: { quotaBytes: 100_000 } });
   const write = () => storage.txn({ compares: [], success: [put('/a', 'x'.repeat(10_000))] });
   const run = createCompactor(storage, async () => {

@@ -4,7 +4,7 @@ import { StorageError, type Storage, type StorageErrorCode } from '@wherry/store
  * The key of upstream's algorithm for several apiservers: in each interval, only the apiserver that finds the key
  * unchanged compacts the store.
  */
-const KEY = 'compact_rev_key';
+const key = 'compact_rev_key';
 
 /**
  * Creates a task that compacts the store, to be run once in each interval. Only one of several apiservers compacts.
@@ -18,9 +18,9 @@ export function createCompactor(storage: Storage, oldestNeeded: () => Promise<nu
   const chooseTarget = async (newest: number): Promise<number> => {
     const target = Math.min(newest, await oldestNeeded());
     const { succeeded, results } = await storage.txn({
-      compares: [{ key: KEY, target: 'version', op: '=', value: version }],
-      success: [{ type: 'put', key: KEY, value: Buffer.from(String(target)) }],
-      failure: [{ type: 'get', key: KEY }],
+      compares: [{ key: key, target: 'version', op: '=', value: version }],
+      success: [{ type: 'put', key: key, value: Buffer.from(String(target)) }],
+      failure: [{ type: 'get', key: key }],
     });
     version = succeeded ? version + 1 : (results[0]?.kvs[0]?.version ?? 0);
     return succeeded ? target : 0;

@@ -7,8 +7,8 @@ import { rejectUpstreamData } from './upstream-data.ts';
 
 type Flags = DaemonContext<typeof storeFlags>['flags'];
 
-const RETRY_MS = 1_000;
-const READINESS_MS = 2_000;
+const retryMs = 1_000;
+const readinessMs = 2_000;
 
 /** Opens the etcd of --etcd-servers. Waits until it is available, because it may start later. */
 export async function openExternalEtcd(flags: Flags, log: Logger, signal: AbortSignal): Promise<Storage> {
@@ -27,7 +27,7 @@ export async function openExternalEtcd(flags: Flags, log: Logger, signal: AbortS
       if (!(error instanceof StorageError) || error.code !== 'unavailable') throw error;
       log.warn({ reason: error.message }, 'waiting for etcd');
     }
-    await sleep(RETRY_MS, undefined, { signal });
+    await sleep(retryMs, undefined, { signal });
   }
 }
 
@@ -37,7 +37,7 @@ export function addEtcdChecks(health: Health, storage: Storage): void {
     health.addCheck(
       name,
       () => {
-        const late = sleep(READINESS_MS, `no answer within ${READINESS_MS} ms`, { ref: false });
+        const late = sleep(readinessMs, `no answer within ${readinessMs} ms`, { ref: false });
         return Promise.race([storage.currentRevision('linearizable').then(() => true as const), late]);
       },
       { live: false },

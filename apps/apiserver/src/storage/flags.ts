@@ -1,5 +1,5 @@
 import { durationFlag, integerFlag, listFlag, mapFlag, stringFlag } from '@wherry/daemon';
-import { MIN_MEMORY_MIB } from './capacity/usable-memory.ts';
+import { minMemoryMib } from './capacity/usable-memory.ts';
 
 /**
  * Flags of the embedded store. Those that begin with --etcd correspond to etcd's own flags. With
@@ -44,7 +44,7 @@ export const storeFlags = {
     "Memory that the apiserver may use, in MiB, which limits the size of the store; defaults to Node's heap limit, " +
       "and to at most half of the host's memory",
     0,
-    { min: MIN_MEMORY_MIB },
+    { min: minMemoryMib },
   ),
   backupInterval: durationFlag('Interval between scheduled backups of the embedded store; 0 disables them', 0),
   backupDir: stringFlag('Directory for scheduled backups', '/var/lib/wherry/backups'),

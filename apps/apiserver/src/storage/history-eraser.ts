@@ -3,10 +3,10 @@ import type { Storage, Store } from '@wherry/store';
 import { compactTo } from './compaction.ts';
 
 /** Each write of this key asks all members to erase the compacted history from their files. */
-const REQUEST_KEY = '/wherry/erase-history';
+const requestKey = '/wherry/erase-history';
 /** The prefix of one key for each member. The value is the revision of the last request that the member has done. */
-const DONE_PREFIX = '/wherry/erased-history/';
-const POLL_MS = 100;
+const donePrefix = '/wherry/erased-history/';
+const pollMs = 100;
 
 /**
  * Erases the history of the store, such as values from before their encryption. A compaction alone leaves them in
@@ -27,14 +27,14 @@ export class HistoryEraser {
    * not when the signal is aborted. They do it as soon as they run.
    */
   async erase(signal: AbortSignal): Promise<{ revision: number; pendingMembers: string[] }> {
-    const revision = await this.#put(REQUEST_KEY, '');
+    const revision = await this.#put(requestKey, '');
     await compactTo(this.#storage, revision);
     for (;;) {
       const pendingMembers: string[] = [];
       for (const { id, name } of this.#member?.members() ?? [])
         if ((await this.#doneBy(id)) < revision) pendingMembers.push(name);
       if (pendingMembers.length === 0 || signal.aborted) return { revision, pendingMembers };
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
   }
 
@@ -42,7 +42,7 @@ export class HistoryEraser {
   async eraseIfRequested(): Promise<void> {
     if (this.#member === undefined) return;
     const { memberId } = this.#member.status();
-    const { kv } = await this.#storage.get(REQUEST_KEY, { consistency: 'serializable' });
+    const { kv } = await this.#storage.get(requestKey, { consistency: 'serializable' });
     if (kv === undefined || (await this.#doneBy(memberId)) >= kv.modRevision) return;
     // The apiserver that received the request may not have compacted the store yet, or may have crashed.
     await compactTo(this.#storage, kv.modRevision);
@@ -62,5 +62,5 @@ export class HistoryEraser {
 }
 
 function doneKey(memberId: number): string {
-  return DONE_PREFIX + memberId.toString(16);
+  return donePrefix + memberId.toString(16);
 }

@@ -1,5 +1,5 @@
 import { createLogger, Health } from '@wherry/daemon';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { addStoreChecks, LeaderWatch, waitForLeader } from './leader-watch.ts';
 
 function fakeMember() {
@@ -17,7 +17,7 @@ function fakeMember() {
 const log = createLogger('test');
 log.level = 'silent';
 
-it('reports a missing leader after several elections, and a new leader at once', () => {
+test('reports a missing leader after several elections, and a new leader at once', () => {
   const member = fakeMember();
   using watch = new LeaderWatch(member);
   const told: boolean[] = [];
@@ -34,7 +34,7 @@ it('reports a missing leader after several elections, and a new leader at once',
   expect(told).toEqual([false, true]);
 });
 
-it('counts new leaders after the first, and the same leader in a later term', () => {
+test('counts new leaders after the first, and the same leader in a later term', () => {
   const member = fakeMember();
   using watch = new LeaderWatch(member);
   expect(watch.changes).toBe(0);
@@ -51,7 +51,7 @@ it('counts new leaders after the first, and the same leader in a later term', ()
   expect(watch.changes).toBe(2);
 });
 
-it('is ready only with a leader, and live without one', async () => {
+test('is ready only with a leader, and live without one', async () => {
   const member = fakeMember();
   const health = new Health();
   addStoreChecks(health, member);
@@ -62,7 +62,7 @@ it('is ready only with a leader, and live without one', async () => {
   expect((await health.answer('/livez'))?.status).toBe(200);
 });
 
-it('waits for a leader until it is stopped', async () => {
+test('waits for a leader until it is stopped', async () => {
   const member = fakeMember();
   member.leader = 0;
   const stop = new AbortController();

@@ -8,15 +8,15 @@ export interface WatchedMember {
   linearize(): Promise<void>;
 }
 
-const RETRY_MS = 200;
-const LOG_EVERY_MS = 5_000;
-const READINESS_MS = 2_000;
-const LOOK_EVERY_MS = 250;
+const retryMs = 200;
+const logEveryMs = 5_000;
+const readinessMs = 2_000;
+const lookEveryMs = 250;
 /**
  * Time without a leader after which the store is reported as unreachable. Several elections fit into this time. If all
  * of them fail, this member is disconnected, or a majority of the members is down.
  */
-const LEADERLESS_MS = 5_000;
+const leaderlessMs = 5_000;
 
 /**
  * Resolves when this member has a leader and has applied all writes that were acknowledged before. Waits without a
@@ -29,12 +29,12 @@ export async function waitForLeader(member: WatchedMember, log: Logger, signal: 
     try {
       return await member.linearize();
     } catch (error) {
-      if (performance.now() - loggedMs > LOG_EVERY_MS) {
+      if (performance.now() - loggedMs > logEveryMs) {
         loggedMs = performance.now();
         log.warn({ reason: (error as Error).message }, 'waiting for a leader of the store');
       }
     }
-    await sleep(RETRY_MS, undefined, { signal });
+    await sleep(retryMs, undefined, { signal });
   }
 }
 
@@ -52,7 +52,7 @@ export class LeaderWatch implements Disposable {
   constructor(member: WatchedMember) {
     this.#member = member;
     this.look(performance.now());
-    this.#timer = setInterval(() => this.look(performance.now()), LOOK_EVERY_MS);
+    this.#timer = setInterval(() => this.look(performance.now()), lookEveryMs);
     this.#timer.unref();
   }
 
@@ -76,7 +76,7 @@ export class LeaderWatch implements Disposable {
       return;
     }
     this.#leaderlessSinceMs ??= nowMs;
-    if (nowMs - this.#leaderlessSinceMs >= LEADERLESS_MS) this.#report(false);
+    if (nowMs - this.#leaderlessSinceMs >= leaderlessMs) this.#report(false);
   }
 
   #report(reachable: boolean): void {
@@ -99,7 +99,7 @@ export function addStoreChecks(health: Health, member: WatchedMember): void {
   health.addCheck(
     'etcd-readiness',
     () => {
-      const late = sleep(READINESS_MS, `no answer within ${READINESS_MS} ms`, { ref: false });
+      const late = sleep(readinessMs, `no answer within ${readinessMs} ms`, { ref: false });
       return Promise.race([member.linearize().then(() => true as const), late]);
     },
     { live: false },

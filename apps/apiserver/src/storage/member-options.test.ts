@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { embeddedStoreOptions, type MemberFlags } from './member-options.ts';
 
 const alone: MemberFlags = {
@@ -17,7 +17,7 @@ const three: MemberFlags = {
   etcdInitialCluster: { a: 'https://10.0.0.1:2380', b: 'https://10.0.0.2:2380', c: 'https://[fd00::3]:2380' },
 };
 
-it('without a cluster, the store has a single member', () => {
+test('without a cluster, the store has a single member', () => {
   expect(embeddedStoreOptions(alone)).toEqual({
     name: 'default',
     cluster: undefined,
@@ -30,7 +30,7 @@ it('without a cluster, the store has a single member', () => {
   });
 });
 
-it('the address of the member comes from the cluster if no flag sets it', () => {
+test('the address of the member comes from the cluster if no flag sets it', () => {
   expect(embeddedStoreOptions({ ...three, etcdListenClientUrls: 'https://10.0.0.1:2379' })).toEqual({
     name: 'a',
     cluster: {
@@ -59,7 +59,7 @@ it('the address of the member comes from the cluster if no flag sets it', () => 
   expect(told.cluster).toMatchObject({ initialClusterState: 'existing', listenPeer: { host: '0.0.0.0', port: 2380 } });
 });
 
-it.each<[string, Partial<MemberFlags>]>([
+test.each<[string, Partial<MemberFlags>]>([
   ['couldn\'t find local name "x" in the initial cluster configuration', { etcdName: 'x' }],
   [
     '--etcd-initial-cluster has a=https://10.0.0.1:2380 but missing from --etcd-initial-advertise-peer-urls=https://10.0.0.9:2380',
@@ -79,7 +79,7 @@ it.each<[string, Partial<MemberFlags>]>([
   expect(() => embeddedStoreOptions({ ...three, ...given })).toThrow(message);
 });
 
-it('a listen address for other members needs a cluster', () => {
+test('a listen address for other members needs a cluster', () => {
   expect(() => embeddedStoreOptions({ ...alone, etcdListenPeerUrls: 'https://h:1' })).toThrow(
     'needs --etcd-initial-cluster',
   );

@@ -13,7 +13,7 @@ import { join } from 'node:path';
 import { createLogger } from '@wherry/daemon';
 import { openStore, type Store } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { backupFileName, findBackupsOfMember } from '@wherry/store/backup-files';
 import { type BackupOptions, runScheduledBackups } from './scheduled-backups.ts';
 
@@ -39,7 +39,7 @@ afterEach(async () => {
 const files = (): string[] => readdirSync(options.directory).toSorted();
 const own = (): string[] => findBackupsOfMember('a', files()).map(({ name }) => name);
 
-it('makes complete backups, and deletes only old ones of its own', async () => {
+test('makes complete backups, and deletes only old ones of its own', async () => {
   mkdirSync(options.directory);
   const others = ['notes.txt', backupFileName('b', 0), 'wherry-b.part'];
   for (const name of [...others, backupFileName('a', 0), backupFileName('a', 1_000)])
@@ -54,7 +54,7 @@ it('makes complete backups, and deletes only old ones of its own', async () => {
   expect(totalKeys).toBe(1);
 });
 
-it('records why a backup failed, until one succeeds', async () => {
+test('records why a backup failed, until one succeeds', async () => {
   let broken = true;
   const member = { backup: () => (broken ? Promise.reject(new Error('the disk is full')) : store.backup()) };
   const running = runScheduledBackups({ ...options, member });
@@ -69,7 +69,7 @@ it('records why a backup failed, until one succeeds', async () => {
   await running;
 });
 
-it('does not keep a damaged backup', async () => {
+test('does not keep a damaged backup', async () => {
   async function* damaged(): AsyncGenerator<Uint8Array> {
     let last: Uint8Array | undefined;
     for await (const chunk of (await store.backup()).chunks) {

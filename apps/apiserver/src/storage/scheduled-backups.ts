@@ -24,12 +24,12 @@ export interface BackupOptions {
   readonly signal: AbortSignal;
 }
 
-const RETRY_MS = 300_000;
+const retryMs = 300_000;
 /**
  * Maximum time until the next check whether a backup is due. The clock may change in the meantime, and timers are
  * limited to 24 days.
  */
-const MAX_SLEEP_MS = 3_600_000;
+const maxSleepMs = 3_600_000;
 
 /**
  * Backs up the store periodically until the signal is aborted. Also deletes old backups of this member, but no other
@@ -39,7 +39,7 @@ export async function runScheduledBackups(options: BackupOptions): Promise<void>
   const { directory, name, intervalMs, log, signal } = options;
   const errorFile = join(directory, backupErrorFileName(name));
   while (!signal.aborted) {
-    let delayMs = Math.min(RETRY_MS, intervalMs);
+    let delayMs = Math.min(retryMs, intervalMs);
     try {
       await mkdir(directory, { recursive: true, mode: 0o700 });
       delayMs = delayUntilNextBackup(findBackupsOfMember(name, await readdir(directory)), intervalMs, Date.now());
@@ -57,7 +57,7 @@ export async function runScheduledBackups(options: BackupOptions): Promise<void>
       await writeFile(errorFile, text, { mode: 0o600 }).catch(() => undefined);
     }
     // The sleep fails only if the signal is aborted, which also ends the loop.
-    await sleep(Math.min(delayMs, MAX_SLEEP_MS), undefined, { signal, ref: false }).catch(() => undefined);
+    await sleep(Math.min(delayMs, maxSleepMs), undefined, { signal, ref: false }).catch(() => undefined);
   }
 }
 

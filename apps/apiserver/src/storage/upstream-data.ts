@@ -1,9 +1,9 @@
 import type { Storage } from '@wherry/store';
 
 /** A key that exists in every cluster. */
-const KNOWN_KEY = '/registry/namespaces/default';
+const knownKey = '/registry/namespaces/default';
 /** The first bytes of all objects that upstream's apiserver stores. */
-const PROTOBUF = Buffer.from('k8s\0');
+const protobuf = Buffer.from('k8s\0');
 
 /**
  * Rejects an etcd in which upstream's apiserver has stored objects under the same key prefix. They are in protobuf,
@@ -11,8 +11,8 @@ const PROTOBUF = Buffer.from('k8s\0');
  * @throws {Error} if there are such objects
  */
 export async function rejectUpstreamData(storage: Pick<Storage, 'get'>, prefix: string): Promise<void> {
-  const { kv } = await storage.get(KNOWN_KEY);
-  if (kv === undefined || !Buffer.from(kv.value).subarray(0, PROTOBUF.length).equals(PROTOBUF)) return;
+  const { kv } = await storage.get(knownKey);
+  if (kv === undefined || !Buffer.from(kv.value).subarray(0, protobuf.length).equals(protobuf)) return;
   throw new Error(
     `this etcd has the data of another apiserver under the prefix ${prefix}, in a format that this one cannot read: choose an unused prefix with --etcd-prefix`,
   );

@@ -3,13 +3,13 @@ import type { Duplex } from 'node:stream';
 import { WebSocketServer, type WebSocket } from 'ws';
 
 /** Maximum size of a message. It is larger than a SPDY frame, and than the input that kubectl sends at once. */
-const MAX_MESSAGE_BYTES = 4 * 1024 * 1024;
+const maxMessageBytes = 4 * 1024 * 1024;
 
 const chosen = new WeakMap<IncomingMessage, string>();
 const server = new WebSocketServer({
   noServer: true,
   clientTracking: false,
-  maxPayload: MAX_MESSAGE_BYTES,
+  maxPayload: maxMessageBytes,
   perMessageDeflate: false,
 });
 server.on('headers', (headers, request) => {

@@ -46,8 +46,8 @@ export interface BackendRequest {
   answerTimeoutMs?: number | undefined;
 }
 
-const ANSWER_TIMEOUT_MS = 30_000;
-const MAX_IDLE_SOCKETS = 16;
+const answerTimeoutMs = 30_000;
+const maxIdleSockets = 16;
 
 /** The apiserver's connections to kubelets, pods and services. Redirects are never followed. */
 export class BackendConnector {
@@ -69,7 +69,7 @@ export class BackendConnector {
       ...trustAnchors(ca),
       rejectUnauthorized: ca !== undefined,
     };
-    const kept = { keepAlive: true, maxFreeSockets: MAX_IDLE_SOCKETS, timeout: 60_000 };
+    const kept = { keepAlive: true, maxFreeSockets: maxIdleSockets, timeout: 60_000 };
     this.#kubelets = new Agent({ ...kept, ...this.#tls });
     this.#trusting = new Agent(kept);
     this.#insecureKubelets = new Agent({ ...this.#tls, rejectUnauthorized: false });
@@ -88,7 +88,7 @@ export class BackendConnector {
             ...(isIP(to.host) === 0 ? { servername: to.host } : {}),
             ...this.#security(to, upgrade, insecure),
           });
-    const timeoutMs = outgoing.answerTimeoutMs ?? ANSWER_TIMEOUT_MS;
+    const timeoutMs = outgoing.answerTimeoutMs ?? answerTimeoutMs;
     // Only the time until the response headers is limited, because a stream may be silent for long.
     const timer = setTimeout(() => sent.destroy(new Error(`no answer from ${hostAndPort(to)} in time`)), timeoutMs);
     const answered = () => clearTimeout(timer);

@@ -9,7 +9,7 @@ import { findContainerTarget, kubeletPath, kubeletError, type AddressOptions } f
 
 const flags = ['follow', 'previous', 'timestamps'];
 const numbers = ['tailLines', 'limitBytes', 'sinceSeconds'];
-const MAX_ERROR_BYTES = 64 * 1024;
+const maxErrorBytes = 64 * 1024;
 
 /** Handles GET pods/NAME/log, by forwarding the log from the kubelet. */
 export async function answerPodLogs(
@@ -85,7 +85,7 @@ async function refusalOf(reply: IncomingMessage): Promise<StatusError> {
   let text = '';
   for await (const chunk of reply as AsyncIterable<Buffer>) {
     text += chunk.toString();
-    if (text.length > MAX_ERROR_BYTES) break;
+    if (text.length > maxErrorBytes) break;
   }
   return kubeletError(reply.statusCode ?? 500, text);
 }

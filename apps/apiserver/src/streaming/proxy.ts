@@ -12,7 +12,7 @@ import { HtmlRewriter, rewriteUrl, type LinkRules } from './rewrite-links.ts';
 import type { AddressOptions } from './target.ts';
 
 /** Time limit for the response headers of a backend. Applications may take long to respond. */
-const ANSWER_TIMEOUT_MS = 10 * 60_000;
+const answerTimeoutMs = 10 * 60_000;
 
 /**
  * Handles nodes/proxy, pods/proxy and services/proxy. Forwards the request to the backend and the response to the
@@ -34,7 +34,7 @@ export async function proxyRequest(
   }
   const { endpoint, path } = proxied;
   const headers = proxyHeaders(incoming, proxied);
-  const reply = await forwardRequest(context, connector, { endpoint, path, headers }, ANSWER_TIMEOUT_MS);
+  const reply = await forwardRequest(context, connector, { endpoint, path, headers }, answerTimeoutMs);
   return { stream: (response) => relay(reply, response, method, linkRules(context, proxied)) };
 }
 

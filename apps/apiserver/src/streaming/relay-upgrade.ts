@@ -25,10 +25,10 @@ export interface UpgradedConnection {
   socket: Duplex;
 }
 
-const MAX_ANSWER_BYTES = 64 * 1024;
-const ANSWER_BODY_TIMEOUT_MS = 10_000;
-const CLOSE_TIMEOUT_MS = 5_000;
-const STREAM_IDLE_MS = 4 * 3_600_000;
+const maxAnswerBytes = 64 * 1024;
+const answerBodyTimeoutMs = 10_000;
+const closeTimeoutMs = 5_000;
+const streamIdleMs = 4 * 3_600_000;
 
 /**
  * Waits until the backend upgrades the connection with status 101. Any other response, including redirects, is thrown
@@ -66,18 +66,18 @@ export async function awaitUpgrade(sent: ClientRequest, what: string): Promise<U
 async function readAnswer(reply: IncomingMessage): Promise<PlainResponse> {
   const chunks: Buffer[] = [];
   let size = 0;
-  const cut = setTimeout(() => reply.destroy(), ANSWER_BODY_TIMEOUT_MS);
+  const cut = setTimeout(() => reply.destroy(), answerBodyTimeoutMs);
   try {
     for await (const chunk of reply as AsyncIterable<Buffer>) {
       chunks.push(chunk);
       size += chunk.length;
-      if (size > MAX_ANSWER_BYTES) break;
+      if (size > maxAnswerBytes) break;
     }
   } finally {
     clearTimeout(cut);
   }
   const contentType = reply.headers['content-type'] ?? 'text/plain; charset=utf-8';
-  return { status: reply.statusCode ?? 500, contentType, body: Buffer.concat(chunks).subarray(0, MAX_ANSWER_BYTES) };
+  return { status: reply.statusCode ?? 500, contentType, body: Buffer.concat(chunks).subarray(0, maxAnswerBytes) };
 }
 
 /** Returns the backend's 101 response for the client. */
@@ -102,7 +102,7 @@ export function connectStreams(client: Duplex, backend: Duplex, stopping: AbortS
       socket.on('error', end);
       socket.once('close', end);
       const { setTimeout: setIdle } = socket as { setTimeout?: (ms: number, onIdle: () => void) => void };
-      setIdle?.call(socket, STREAM_IDLE_MS, end);
+      setIdle?.call(socket, streamIdleMs, end);
     }
     stopping.addEventListener('abort', end, { once: true });
     if (stopping.aborted || client.destroyed || backend.destroyed) return end();
@@ -128,6 +128,6 @@ export function sendResponseAndClose(
   socket.end(Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`), body]));
   // Discard further data from the client, and do not wait long until it closes the connection.
   socket.resume();
-  const cut = setTimeout(() => socket.destroy(), CLOSE_TIMEOUT_MS);
+  const cut = setTimeout(() => socket.destroy(), closeTimeoutMs);
   socket.once('close', () => clearTimeout(cut));
 }

@@ -20,7 +20,7 @@ export function rewriteUrl(text: string, { prefix, hosts }: LinkRules): string {
 const links =
   /^(action|background|cite|classid|codebase|data|formaction|href|icon|longdesc|manifest|poster|profile|src|usemap)$/i;
 const rawElements = new Set(['script', 'style', 'textarea', 'title', 'xmp']);
-const MAX_HELD = 64 * 1024;
+const maxHeld = 64 * 1024;
 
 /**
  * Rewrites the links of an HTML page in a stream. The page is read as latin1, so that all bytes outside of links stay
@@ -60,7 +60,7 @@ export class HtmlRewriter {
       result += this.#markup(text.slice(end, close));
       at = close;
     }
-    if (this.#held.length > MAX_HELD) {
+    if (this.#held.length > maxHeld) {
       result += this.#held;
       this.#held = '';
     }

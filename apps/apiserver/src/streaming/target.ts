@@ -20,7 +20,7 @@ export interface AddressOptions {
   withoutKubelets?: boolean | undefined;
 }
 
-const KUBELET_PORT = 10_250;
+const kubeletPort = 10_250;
 const pods = { group: '', resource: 'pods' };
 
 /**
@@ -79,7 +79,7 @@ export async function findKubelet(
   if (options.withoutKubelets === true)
     throw serviceUnavailable(`the node ${nodeName} is simulated and has no kubelet`);
   const host = addressOf(node);
-  const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT;
+  const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || kubeletPort;
   return { scheme: 'https', address: await resolveProxyableAddress(host, options), host, port, kubelet: true };
 }
 

@@ -60,7 +60,7 @@ export interface UpgradeOptions {
   answered(seen: IdentifiedRequest | undefined, code: number, auditId: string): void;
 }
 
-const MAX_UPGRADED = 2_000;
+const maxUpgraded = 2_000;
 let upgraded = 0;
 
 /** Handles the upgrade of a connection: authentication, authorization, then the stream. */
@@ -81,7 +81,7 @@ export async function handleUpgrade(
     audit = options.auditor?.audit({ request, seen, authorizer: options.registry.authorizer, auditId, arrivedAt });
     await audit?.begin();
     authorizeUpgrade(allow(seen, options.registry), seen.info, options.registry.authorizer);
-    if (upgraded > MAX_UPGRADED)
+    if (upgraded > maxUpgraded)
       throw tooManyRequests('Too many connections are being streamed on, please try again later.', 1);
     const over = await new Upgrade(request, socket, head, seen, audit, options).answer();
     options.answered(seen, 101, auditId);

@@ -8,23 +8,23 @@ import { RawClient } from './raw-client.ts';
  * A user with all permissions in one namespace sends arbitrary requests. None of them may cause an internal error, take
  * long, change a JavaScript prototype, or change anything outside that namespace.
  */
-const NAMESPACE = 'fuzz';
+const namespace = 'fuzz';
 const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const runs = isSoak ? 20_000 : 400;
-const MAX_CPU_MS = 1_000;
+const maxCpuMs = 1_000;
 let cluster: TestApiserver;
 let admin: RawClient;
 let raw: RawClient;
 
 beforeAll(async () => {
   cluster = await startTestApiserver();
-  await cluster.client.resource(namespaces).create({ metadata: { name: NAMESPACE }, spec: {} } as Namespace);
+  await cluster.client.resource(namespaces).create({ metadata: { name: namespace }, spec: {} } as Namespace);
   await cluster.client.resource(roles).create({
-    metadata: { name: 'all', namespace: NAMESPACE },
+    metadata: { name: 'all', namespace: namespace },
     rules: [{ apiGroups: ['*'], resources: ['*'], verbs: ['*'] }],
   });
   await cluster.client.resource(roleBindings).create({
-    metadata: { name: 'all', namespace: NAMESPACE },
+    metadata: { name: 'all', namespace: namespace },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'Role', name: 'all' },
     subjects: [{ kind: 'User', apiGroup: 'rbac.authorization.k8s.io', name: 'mallory' }],
   });
@@ -100,7 +100,7 @@ const path = fc.oneof(
       )
       .map(([root, kind, object, sub]) => {
         const end = object === null ? '' : `/${object}${sub === null ? '' : `/${sub}`}`;
-        return `${root}/namespaces/${NAMESPACE}/${kind}${end}`;
+        return `${root}/namespaces/${namespace}/${kind}${end}`;
       }),
   },
   {
@@ -190,7 +190,7 @@ const object = fc
     apiVersion: fc.constantFrom('v1', 'apps/v1', 'x', ''),
     kind: fc.constantFrom('ConfigMap', 'Pod', 'Secret', 'Service', 'List', ''),
     metadata: fc.oneof(
-      fc.record({ name, namespace: fc.constantFrom(NAMESPACE, 'default', '..') }, { requiredKeys: ['name'] }),
+      fc.record({ name, namespace: fc.constantFrom(namespace, 'default', '..') }, { requiredKeys: ['name'] }),
       hostile,
     ),
     data: fc.oneof(fc.dictionary(hostileKey, fc.string({ maxLength: 5 })), hostile),
@@ -303,7 +303,7 @@ const plausible = fc
     const whole = Object.assign(Object.create(null) as Record<string, unknown>, {
       apiVersion: of.apiVersion,
       kind: of.kind,
-      metadata: { name: called, namespace: NAMESPACE },
+      metadata: { name: called, namespace: namespace },
       ...of.rest,
     });
     if (extra !== null)
@@ -313,7 +313,7 @@ const plausible = fc
     const applies = isPatch && patchType === 'apply-patch+yaml';
     return {
       method,
-      path: `${of.root}/namespaces/${NAMESPACE}/${of.plural}${all ? '' : `/${called}`}`,
+      path: `${of.root}/namespaces/${namespace}/${of.plural}${all ? '' : `/${called}`}`,
       query: applies && asked === '' ? 'fieldManager=fuzz&force=true' : asked,
       body: Buffer.from(isPatch && !(own || applies) ? patch : JSON.stringify(method === 'DELETE' ? {} : whole)),
       contentType: isPatch ? `application/${patchType}` : 'application/json',
@@ -335,7 +335,7 @@ async function outside(): Promise<string[]> {
   const { items } = await cluster.storage.list('/registry/');
   return items
     .filter(
-      ({ key }) => !key.includes(`/${NAMESPACE}/`) && !/\/(leases|masterleases|events|ranges|ipaddresses)/.test(key),
+      ({ key }) => !key.includes(`/${namespace}/`) && !/\/(leases|masterleases|events|ranges|ipaddresses)/.test(key),
     )
     .map(({ key, modRevision }) => `${key} ${modRevision}`);
 }
@@ -366,7 +366,7 @@ test('the server answers arbitrary requests correctly and soon, and nothing outs
         answer.status,
         answer.body.toString(),
       ]);
-      expect((used.user + used.system) / 1_000).toBeLessThan(MAX_CPU_MS);
+      expect((used.user + used.system) / 1_000).toBeLessThan(maxCpuMs);
       expect(Object.keys(Object.prototype)).toEqual([]);
       expect(({} as Record<string, unknown>)['polluted']).toBeUndefined();
     }),

@@ -3,7 +3,7 @@ import { StatusError } from '@wherry/apimachinery';
 import { maximal, removeAt, replaceAt, type Json } from './maximal.ts';
 import { kindValues, variants } from './maximal-values.ts';
 
-const ATTEMPTS = 12;
+const attempts = 12;
 type Cause = { field?: string | undefined; reason?: string | undefined; message?: string | undefined };
 
 const keyOf = ({ group, kind }: Resource): string => `${group}/${kind}`;
@@ -70,7 +70,7 @@ export async function accepted<T>(object: Json, write: (object: Json) => Promise
       // Removes list items from the back, so that the remaining indexes stay valid.
       const found = causes.toSorted((a, b) => backwards(a.field ?? '', b.field ?? ''));
       const changed = found.filter((cause) => yieldTo(object, cause, tried));
-      if (changed.length === 0 || attempt === ATTEMPTS) throw error;
+      if (changed.length === 0 || attempt === attempts) throw error;
     }
   }
 }

@@ -1,5 +1,5 @@
 import { LineSplitter, type Query, type RestClient } from '@wherry/client';
-import { TRACE_PATH } from '../trace/tracer.ts';
+import { tracePath } from '../trace/tracer.ts';
 
 export type Line = Readonly<Record<string, unknown>>;
 
@@ -11,7 +11,7 @@ export interface TestTrace extends AsyncDisposable {
 
 /** Reads the trace. Resolves when requests from now on are reported. */
 export async function readTrace(client: RestClient, query: Query = {}): Promise<TestTrace> {
-  const { body } = await client.stream({ method: 'GET', path: TRACE_PATH, query });
+  const { body } = await client.stream({ method: 'GET', path: tracePath, query });
   const next = async (): Promise<Line> => {
     const { value, done } = await lines.next();
     if (done === true) throw new Error('the trace has ended');

@@ -14,7 +14,7 @@ afterAll(() => cluster.close());
 
 const kept = new Set<string>();
 const stored = (resources as readonly Resource[]).filter((resource) => resource.stored !== false);
-const ATTEMPTS = 12;
+const attempts = 12;
 
 describe('every field that a client writes can be read by all clients', () => {
   const cases = stored.flatMap((resource) =>
@@ -78,7 +78,7 @@ async function unopposed<T>(write: () => Promise<T>): Promise<T> {
     try {
       return await write();
     } catch (error) {
-      if (!isConflict(error) || attempt === ATTEMPTS) throw error;
+      if (!isConflict(error) || attempt === attempts) throw error;
     }
   }
 }

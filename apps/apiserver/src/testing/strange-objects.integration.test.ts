@@ -16,10 +16,10 @@ import { strangeRequest, type Sample, type StrangeRequest } from './strange-requ
 const isSoak = process.env['WHERRY_SOAK'] !== undefined;
 const seed = Number(process.env['FUZZ_SEED'] ?? (isSoak ? Date.now() % 2 ** 31 : 1));
 const runs = Number(process.env['FUZZ_RUNS'] ?? (isSoak ? 20_000 : 300));
-const ROUNDS = isSoak ? 10 : 2;
-const MAX_CPU_MS = 1_000;
-const MAX_WAIT_MS = 30_000;
-const MAX_GROWTH = 64 * 1024 * 1024;
+const rounds = isSoak ? 10 : 2;
+const maxCpuMs = 1_000;
+const maxWaitMs = 30_000;
+const maxGrowth = 64 * 1024 * 1024;
 
 let cluster: TestApiserver;
 let raw: RawClient;
@@ -67,8 +67,8 @@ test('strange objects are accepted or refused, quickly and without errors of the
   const statuses: Record<number, number> = {};
   const faults = new Map<string, string>();
   const heaps: number[] = [];
-  for (let round = 0; round < ROUNDS; round++) {
-    for (let i = 0; i < runs / ROUNDS; i++) {
+  for (let round = 0; round < rounds; round++) {
+    for (let i = 0; i < runs / rounds; i++) {
       const sample = await sampleOf(random.pick(stored));
       const request = strangeRequest(random, sample);
       const cpu = process.threadCpuUsage();
@@ -78,7 +78,7 @@ test('strange objects are accepted or refused, quickly and without errors of the
       if (answer.status === 404 && !sample.isDryRun) await store(sample);
       if (answer.status >= 500 && !isUpstreams(answer))
         faults.set(answer.body.toString().slice(0, 300), describe(request, answer));
-      else if ((user + system) / 1_000 > MAX_CPU_MS) faults.set(`slow ${request.path}`, describe(request, answer));
+      else if ((user + system) / 1_000 > maxCpuMs) faults.set(`slow ${request.path}`, describe(request, answer));
     }
     heaps.push(await heapAfterCleanup());
   }
@@ -92,7 +92,7 @@ test('strange objects are accepted or refused, quickly and without errors of the
   expect(Object.keys(Object.prototype)).toEqual([]);
   // Requests that are all rejected early would prove little.
   expect((statuses[200] ?? 0) + (statuses[201] ?? 0)).toBeGreaterThan(runs / 20);
-  expect(heaps.at(-1)! - heaps[0]!).toBeLessThan(MAX_GROWTH);
+  expect(heaps.at(-1)! - heaps[0]!).toBeLessThan(maxGrowth);
   expect((await raw.send('GET', '/readyz')).status).toBe(200);
   expect((await cluster.client.resource(customResourceDefinitions).list()).items).toEqual([]);
 }, 3_600_000);
@@ -115,7 +115,7 @@ function isUpstreams({ body }: RawAnswer): boolean {
 /** An answer with the status 599 stands for none. */
 async function send({ method, path, headers, body }: StrangeRequest): Promise<RawAnswer> {
   try {
-    return await raw.send(method, path, { body, headers, timeoutMs: MAX_WAIT_MS });
+    return await raw.send(method, path, { body, headers, timeoutMs: maxWaitMs });
   } catch (error) {
     return { status: 599, headers: {}, body: Buffer.from(String(error)) };
   }

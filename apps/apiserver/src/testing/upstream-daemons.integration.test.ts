@@ -3,8 +3,8 @@ import { startTestApiserver, type TestApiserver } from '../../../../test/fixture
 import { RawClient } from './raw-client.ts';
 
 // The requests that upstream's daemons of v1.36 send when they start, with their users and their media types.
-const PROTOBUF = 'application/vnd.kubernetes.protobuf, application/json';
-const METADATA = 'application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
+const protobuf = 'application/vnd.kubernetes.protobuf, application/json';
+const metadata = 'application/vnd.kubernetes.protobuf;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
 
 let cluster: TestApiserver;
 beforeAll(async () => {
@@ -25,7 +25,7 @@ async function as<T>(user: string, groups: string[], act: (client: RawClient) =>
  * Lists each path, then watches it for one second with initial events. Returns the requests that were not answered in
  * protobuf.
  */
-async function informers(client: RawClient, paths: readonly string[], accept = PROTOBUF): Promise<string[]> {
+async function informers(client: RawClient, paths: readonly string[], accept = protobuf): Promise<string[]> {
   const refused: string[] = [];
   const inform = async (path: string) => {
     const mark = path.includes('?') ? '&' : '?';
@@ -85,7 +85,7 @@ test.concurrent('the garbage collector lists and watches the metadata of pods, t
   const paths = ['/api/v1/pods', '/apis/apps/v1/replicasets', ...claims];
   const user = 'system:serviceaccount:kube-system:generic-garbage-collector';
   const groups = ['system:serviceaccounts', 'system:serviceaccounts:kube-system'];
-  expect(await as(user, groups, (client) => informers(client, paths, METADATA))).toEqual([]);
+  expect(await as(user, groups, (client) => informers(client, paths, metadata))).toEqual([]);
 });
 
 test.concurrent('leases of the leaders', async () => {
@@ -98,7 +98,7 @@ test.concurrent('leases of the leaders', async () => {
         metadata: { name, namespace: 'kube-system' },
         spec: { holderIdentity: 'me', leaseDurationSeconds: 15 },
       });
-      const headers = { 'content-type': 'application/json', accept: PROTOBUF };
+      const headers = { 'content-type': 'application/json', accept: protobuf };
       expect((await client.send('POST', leases, { body, headers })).status).toBe(201);
       expect((await client.send('GET', `${leases}/${name}`, { headers })).status).toBe(200);
     });
@@ -107,7 +107,7 @@ test.concurrent('leases of the leaders', async () => {
 
 test.concurrent('a kubelet can register and watch its own objects', { timeout: 60_000 }, async () => {
   await as('system:node:n1', ['system:nodes'], async (client) => {
-    const headers = { 'content-type': 'application/json', accept: PROTOBUF };
+    const headers = { 'content-type': 'application/json', accept: protobuf };
     const post = async (path: string, object: object) =>
       (await client.send('POST', path, { body: JSON.stringify(object), headers })).status;
     expect(await post('/api/v1/nodes', { apiVersion: 'v1', kind: 'Node', metadata: { name: 'n1' } })).toBe(201);

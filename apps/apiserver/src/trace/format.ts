@@ -4,7 +4,7 @@ import { quoteJson } from '../audit/quote-json.ts';
 import { formatMicroTime } from '../audit/timestamp.ts';
 import type { Entry } from '../cache/entry.ts';
 import type { WatchEventType } from '../cache/watcher.ts';
-import { MAX_NAME, truncate } from '../request/recorded-text.ts';
+import { maxName, truncate } from '../request/recorded-text.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 
 /** The client that has sent a request or opened a watch. */
@@ -35,8 +35,8 @@ export interface AnsweredRequest {
   readonly endedAt: number;
 }
 
-const MAX_USER_AGENT = 256;
-const MAX_PATH = 8_192;
+const maxUserAgent = 256;
+const maxPath = 8_192;
 
 /**
  * Formats a request as a line of JSON. The text is built without JSON.stringify(), which would delay the request for
@@ -47,7 +47,7 @@ export function formatRequestMessage(request: AnsweredRequest): string {
   let text = `{"type":"REQUEST","time":"${formatMicroTime(request.startedAt)}","endTime":"${formatMicroTime(request.endedAt)}"`;
   text += formatClient(request.client);
   text += `,"verb":${quoteName(info.verb)},"code":${code}`;
-  if (!info.isResource) return `${text},"path":${quoteJson(truncate(info.path, MAX_PATH))}}\n`;
+  if (!info.isResource) return `${text},"path":${quoteJson(truncate(info.path, maxPath))}}\n`;
   text += formatSubject(subject);
   if (info.subresource !== '') text += `,"subresource":${quoteName(info.subresource)}`;
   return `${text}${written === undefined ? '' : formatEntry(subject, written)}}\n`;
@@ -81,7 +81,7 @@ export function formatStoreMessage(isLeader: boolean, at: number): string {
 }
 
 function formatClient({ user, userAgent, from }: TraceClient): string {
-  const text = `,"user":${quoteJson(user)},"userAgent":${quoteJson(userAgent.slice(0, MAX_USER_AGENT))}`;
+  const text = `,"user":${quoteJson(user)},"userAgent":${quoteJson(userAgent.slice(0, maxUserAgent))}`;
   return from === '' ? text : `${text},"from":${quoteJson(from)}`;
 }
 
@@ -94,7 +94,7 @@ function formatSubject({ group, kind, namespace, name }: TraceSubject): string {
 
 /** Quotes a part of a request. One long URL must not fill the buffer of a reader. */
 function quoteName(text: string): string {
-  return quoteJson(truncate(text, MAX_NAME));
+  return quoteJson(truncate(text, maxName));
 }
 
 /** The object that was formatted last. Many watches deliver the same event, one after the other. */

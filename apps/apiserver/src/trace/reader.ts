@@ -6,12 +6,12 @@ import { formatLostMessage } from './format.ts';
 /**
  * Maximum length of the messages that a reader has not received yet. Above it, new messages are dropped and counted.
  */
-const MAX_WAITING = 1024 * 1024;
+const maxWaiting = 1024 * 1024;
 /**
  * How long messages are collected before they are sent together. Sending each one alone would take longer than
  * formatting it.
  */
-const FLUSH_MS = 20;
+const flushMs = 20;
 
 /** Sends the messages of the trace to one client. Drops messages if the client reads too slowly. */
 export class TraceReader {
@@ -45,7 +45,7 @@ export class TraceReader {
   }
 
   #hasRoom(): boolean {
-    return this.#pendingLength + this.#response.writableLength < MAX_WAITING;
+    return this.#pendingLength + this.#response.writableLength < maxWaiting;
   }
 
   #reportLost(): void {
@@ -58,7 +58,7 @@ export class TraceReader {
   #add(line: string): void {
     this.#pending.push(line);
     this.#pendingLength += line.length;
-    this.#timer ??= setTimeout(() => this.#flush(), FLUSH_MS).unref();
+    this.#timer ??= setTimeout(() => this.#flush(), flushMs).unref();
   }
 
   #flush(): void {

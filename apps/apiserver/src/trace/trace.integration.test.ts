@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { configMap, pod, refusal, take } from '../testing/objects.ts';
 import { readTrace, type Line } from '../testing/read-trace.ts';
-import { TRACE_PATH } from './tracer.ts';
+import { tracePath } from './tracer.ts';
 
 let cluster: TestApiserver;
 beforeAll(async () => {
@@ -153,7 +153,7 @@ test('a filter selects namespaces, kinds and names, and refuses a kind that does
     { verb: 'list', kind: 'ConfigMap', namespace: 'default' },
     { verb: 'list', kind: 'Pod', namespace: 'default' },
   ]);
-  const error = await refusal(cluster.client.request({ method: 'GET', path: TRACE_PATH, query: { kind: 'Pot' } }));
+  const error = await refusal(cluster.client.request({ method: 'GET', path: tracePath, query: { kind: 'Pot' } }));
   expect(error.status).toMatchObject({ code: 400, message: 'no kind "Pot" is registered' });
 });
 
@@ -172,7 +172,7 @@ test('the trace reports whether the apiserver has the leader of the store, and w
 });
 
 test('only GET is allowed', async () => {
-  const error = await refusal(cluster.client.request({ method: 'POST', path: TRACE_PATH }));
+  const error = await refusal(cluster.client.request({ method: 'POST', path: tracePath }));
   expect(error.status.code).toBe(405);
 });
 
@@ -190,11 +190,11 @@ test('the trace needs a permission of its own', async () => {
     const error = await refusal(readTrace(client));
     expect(error.status).toMatchObject({
       code: 403,
-      message: `forbidden: User "reader" cannot get path "${TRACE_PATH}"`,
+      message: `forbidden: User "reader" cannot get path "${tracePath}"`,
     });
     await cluster.client.resource(clusterRoles).create({
       metadata: { name: 'trace-reader' },
-      rules: [{ nonResourceURLs: [TRACE_PATH], verbs: ['get'] }],
+      rules: [{ nonResourceURLs: [tracePath], verbs: ['get'] }],
     });
     await bind('traces', 'trace-reader');
     await using trace = await readTrace(client);
@@ -213,7 +213,7 @@ test('the trace needs a permission of its own', async () => {
 });
 
 test('a reader that is too slow loses messages, and learns how many', async () => {
-  const { body } = await cluster.client.stream({ method: 'GET', path: TRACE_PATH });
+  const { body } = await cluster.client.stream({ method: 'GET', path: tracePath });
   const path = `/missing/${'x'.repeat(8_000)}`;
   const count = 400;
   await Promise.all(Array.from({ length: count }, () => refusal(cluster.client.request({ method: 'GET', path }))));

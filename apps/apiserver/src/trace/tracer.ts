@@ -27,14 +27,14 @@ export interface TracerOptions {
   isStoreLeader?: (() => boolean) | undefined;
 }
 
-export const TRACE_PATH = '/debug/wherry/trace';
+export const tracePath = '/debug/wherry/trace';
 /** Maximum number of clients that read the trace at the same time. Each may need 1 MB for unsent messages. */
-const MAX_READERS = 32;
+const maxReaders = 32;
 /**
  * Interval at which the trace checks for a new leader while it has readers. The store does not report a change by
  * itself.
  */
-const LEADER_POLL_MS = 1_000;
+const leaderPollMs = 1_000;
 
 /** Reports requests and delivered watch events to clients that read the trace. */
 export class Tracer {
@@ -53,8 +53,8 @@ export class Tracer {
   answer(context: RequestContext): Answer {
     if (context.method !== 'GET') throw methodNotAllowed();
     const wants = parseTraceFilter(context.query, (kind) => this.#options.isKind(kind));
-    if (this.#readers.size >= MAX_READERS)
-      throw statusError(429, 'TooManyRequests', `the trace already has ${MAX_READERS} readers`);
+    if (this.#readers.size >= maxReaders)
+      throw statusError(429, 'TooManyRequests', `the trace already has ${maxReaders} readers`);
     return { stream: (response) => this.#stream(response, new TraceReader(response, wants), context.signal) };
   }
 
@@ -119,7 +119,7 @@ export class Tracer {
       if (isLeader === this.#isStoreLeader) return;
       this.#isStoreLeader = isLeader;
       for (const reader of this.#readers) reader.send(formatStoreMessage(isLeader, performance.now()));
-    }, LEADER_POLL_MS).unref();
+    }, leaderPollMs).unref();
   }
 }
 

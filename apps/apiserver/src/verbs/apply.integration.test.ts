@@ -11,8 +11,8 @@ beforeAll(async () => {
 afterAll(() => cluster.close());
 
 const inDefault = { namespace: 'default' };
-const MAPS = '/api/v1/namespaces/default/configmaps';
-const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
+const maps = '/api/v1/namespaces/default/configmaps';
+const deploymentsPath = '/apis/apps/v1/namespaces/default/deployments';
 
 interface Sent {
   type?: string;
@@ -47,10 +47,10 @@ const mapOf = (name: string, data: Record<string, string>, metadata: object = {}
   data,
 });
 const applyMap = (name: string, data: Record<string, string>, manager?: string, query?: string) =>
-  apply(`${MAPS}/${name}`, mapOf(name, data), manager, query);
+  apply(`${maps}/${name}`, mapOf(name, data), manager, query);
 const applyDeployment = (name: string, spec: object, manager?: string, query?: string) =>
   apply<Deployment>(
-    `${DEPLOYMENTS}/${name}`,
+    `${deploymentsPath}/${name}`,
     { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name }, spec },
     manager,
     query,
@@ -95,15 +95,15 @@ describe('an apply', () => {
 
   test('of YAML is read as such', async () => {
     const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: yaml\ndata:\n  k: "1"\n';
-    expect((await apply(`${MAPS}/yaml`, yaml)).data).toEqual({ k: '1' });
+    expect((await apply(`${maps}/yaml`, yaml)).data).toEqual({ k: '1' });
     const twice = `${yaml}  k: "2"\n`;
-    expect((await apply(`${MAPS}/yaml`, twice)).data).toEqual({ k: '2' });
-    const error = await refusal(apply(`${MAPS}/yaml`, twice, 'a', '&fieldValidation=Strict'));
+    expect((await apply(`${maps}/yaml`, twice)).data).toEqual({ k: '2' });
+    const error = await refusal(apply(`${maps}/yaml`, twice, 'a', '&fieldValidation=Strict'));
     expect([error.code, error.message]).toEqual([
       400,
       'error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  line 7: key "k" already set in map',
     ]);
-    expect((await refusal(apply(`${MAPS}/yaml`, 'a: [', 'a'))).message).toMatch(
+    expect((await refusal(apply(`${maps}/yaml`, 'a: [', 'a'))).message).toMatch(
       /^error decoding YAML: error converting YAML/,
     );
   });
@@ -112,7 +112,7 @@ describe('an apply', () => {
     await applyMap('given-up', { mine: '1', theirs: '1' });
     await send(
       'PATCH',
-      `${MAPS}/given-up`,
+      `${maps}/given-up`,
       { data: { theirs: '2', more: '3' } },
       { type: 'application/merge-patch+json' },
     );
@@ -154,7 +154,7 @@ describe('an apply', () => {
   });
 
   test('refuses to change what others manage, and is told whom', async () => {
-    const first = await send<Deployment>('POST', DEPLOYMENTS, deployment('refused', 1), {
+    const first = await send<Deployment>('POST', deploymentsPath, deployment('refused', 1), {
       query: 'fieldManager=kubectl-client-side-apply',
     });
     const error = await refusal(applyDeployment('refused', { replicas: 3, ...workload('refused') }));
@@ -191,14 +191,14 @@ describe('an apply', () => {
 
   test('is told to name a manager', async () => {
     const error = await refusal(
-      send('PATCH', `${MAPS}/nobody`, mapOf('nobody', {}), { type: 'application/apply-patch+yaml' }),
+      send('PATCH', `${maps}/nobody`, mapOf('nobody', {}), { type: 'application/apply-patch+yaml' }),
     );
     expect([error.code, error.message]).toEqual([
       422,
       'PatchOptions.meta.k8s.io "" is invalid: fieldManager: Required value: is required for apply patch',
     ]);
     const forced = await refusal(
-      send('PATCH', `${MAPS}/nobody`, {}, { type: 'application/merge-patch+json', query: 'force=true' }),
+      send('PATCH', `${maps}/nobody`, {}, { type: 'application/merge-patch+json', query: 'force=true' }),
     );
     expect(forced.message).toBe(
       'PatchOptions.meta.k8s.io "" is invalid: force: Forbidden: may not be specified for non-apply patch',
@@ -240,7 +240,7 @@ describe('an apply', () => {
       'the namespace of the object (other) does not match the namespace on the request (default)',
     ],
   ])('%s is refused', async (_, body, message) => {
-    const error = await refusal(apply(`${MAPS}/x`, body));
+    const error = await refusal(apply(`${maps}/x`, body));
     expect([error.code, error.message]).toEqual([400, message]);
   });
 
@@ -256,21 +256,21 @@ describe('an apply', () => {
   });
 
   test('names the object that it is about by its uid and its version', async () => {
-    const error = await refusal(apply(`${MAPS}/ghost`, mapOf('ghost', {}, { uid: 'u' })));
+    const error = await refusal(apply(`${maps}/ghost`, mapOf('ghost', {}, { uid: 'u' })));
     expect([error.code, error.message]).toEqual([
       409,
       'Operation cannot be fulfilled on configmaps "ghost": uid mismatch: the provided object specified uid u, and no existing object was found',
     ]);
     const made = await applyMap('ghost', { k: '1' });
-    const wrong = await refusal(apply(`${MAPS}/ghost`, mapOf('ghost', {}, { uid: 'u' })));
+    const wrong = await refusal(apply(`${maps}/ghost`, mapOf('ghost', {}, { uid: 'u' })));
     expect([wrong.code, wrong.message]).toEqual([
       422,
       'ConfigMap "ghost" is invalid: metadata.uid: Invalid value: "u": field is immutable',
     ]);
     const { uid, resourceVersion } = made.metadata;
-    const next = await apply(`${MAPS}/ghost`, mapOf('ghost', { k: '2' }, { uid, resourceVersion }));
+    const next = await apply(`${maps}/ghost`, mapOf('ghost', { k: '2' }, { uid, resourceVersion }));
     expect(next.data).toEqual({ k: '2' });
-    const stale = await refusal(apply(`${MAPS}/ghost`, mapOf('ghost', { k: '3' }, { uid, resourceVersion })));
+    const stale = await refusal(apply(`${maps}/ghost`, mapOf('ghost', { k: '3' }, { uid, resourceVersion })));
     expect([stale.code, stale.message]).toEqual([
       409,
       'Operation cannot be fulfilled on configmaps "ghost": the object has been modified; please apply your changes to the latest version and try again',
@@ -320,7 +320,7 @@ describe('an apply', () => {
 describe('an apply after other writes', () => {
   test('finds an owner for what nobody owned', async () => {
     const made = await cluster.client.resource(configMaps).create(configMap('unowned', { k: 'v' }));
-    const cleared = await send<ConfigMap>('PUT', `${MAPS}/unowned`, {
+    const cleared = await send<ConfigMap>('PUT', `${maps}/unowned`, {
       ...made,
       metadata: { ...made.metadata, managedFields: [] },
     });
@@ -338,7 +338,7 @@ describe('an apply after other writes', () => {
     const first = { ...configMap('over', { k: 'v' }), apiVersion: 'v1', kind: 'ConfigMap' };
     await send(
       'POST',
-      MAPS,
+      maps,
       { ...first, metadata: { ...first.metadata, annotations: { [annotation]: last({ k: 'v' }) } } },
       { query: 'fieldManager=kubectl-client-side-apply' },
     );
@@ -351,7 +351,7 @@ describe('an apply after other writes', () => {
     // What somebody else changed since is theirs.
     await send(
       'PATCH',
-      `${MAPS}/over`,
+      `${maps}/over`,
       { data: { k: 'x' } },
       { type: 'application/merge-patch+json', query: 'fieldManager=theirs' },
     );
@@ -396,14 +396,14 @@ describe('an apply after other writes', () => {
 
 describe('ordinary writes', () => {
   test('are managed by the User-Agent up to its slash, or by whom the request names', async () => {
-    const made = await send<ConfigMap>('POST', MAPS, configMap('agent', { k: 'v' }), {
+    const made = await send<ConfigMap>('POST', maps, configMap('agent', { k: 'v' }), {
       agent: 'kubelet/v1.36.0 (linux/amd64)',
     });
     expect(managers(made)).toEqual(['Update kubelet']);
     expect(made.metadata.managedFields?.[0]?.fieldsV1).toEqual({ 'f:data': { '.': {}, 'f:k': {} } });
     const next = await send<ConfigMap>(
       'PUT',
-      `${MAPS}/agent`,
+      `${maps}/agent`,
       { ...made, data: { k: 'w', l: 'x' } },
       { query: 'fieldManager=me' },
     );
@@ -413,7 +413,7 @@ describe('ordinary writes', () => {
   });
 
   test('of a new workload own everything that was said and defaulted, but not what the server fills in', async () => {
-    const made = await send<Deployment>('POST', DEPLOYMENTS, deployment('owned'));
+    const made = await send<Deployment>('POST', deploymentsPath, deployment('owned'));
     expect(made.metadata.managedFields).toHaveLength(1);
     expect(made.metadata.managedFields?.[0]?.fieldsV1).toEqual({
       'f:spec': {
@@ -451,9 +451,9 @@ describe('ordinary writes', () => {
   });
 
   test('of the status are managed apart, and own nothing of the rest', async () => {
-    const made = await send<Deployment>('POST', DEPLOYMENTS, deployment('status'));
+    const made = await send<Deployment>('POST', deploymentsPath, deployment('status'));
     const body = { ...made, status: { replicas: 1 }, spec: { ...made.spec, replicas: 9 } };
-    const next = await send<Deployment>('PUT', `${DEPLOYMENTS}/status/status`, body, {
+    const next = await send<Deployment>('PUT', `${deploymentsPath}/status/status`, body, {
       query: 'fieldManager=controller',
     });
     const entry = entryOf(next, 'controller');
@@ -461,7 +461,7 @@ describe('ordinary writes', () => {
     expect(entry?.fieldsV1).toEqual({ 'f:status': { 'f:replicas': {} } });
     const main = await send<Deployment>(
       'PUT',
-      `${DEPLOYMENTS}/status`,
+      `${deploymentsPath}/status`,
       { ...next, status: { replicas: 5 } },
       { query: 'fieldManager=main' },
     );
@@ -471,7 +471,7 @@ describe('ordinary writes', () => {
   test('of the status by apply own the status alone', async () => {
     await applyDeployment('status-applied', { replicas: 1, ...workload('status-applied') });
     const next = await apply<Deployment>(
-      `${DEPLOYMENTS}/status-applied/status`,
+      `${deploymentsPath}/status-applied/status`,
       {
         apiVersion: 'apps/v1',
         kind: 'Deployment',
@@ -489,7 +489,7 @@ describe('ordinary writes', () => {
     });
     const nowhere = await refusal(
       apply(
-        `${DEPLOYMENTS}/nowhere/status`,
+        `${deploymentsPath}/nowhere/status`,
         { apiVersion: 'apps/v1', kind: 'Deployment', metadata: { name: 'nowhere' } },
         's',
       ),
@@ -501,7 +501,7 @@ describe('ordinary writes', () => {
     await applyDeployment('scaled', { replicas: 1, ...workload('scaled') });
     await send(
       'PATCH',
-      `${DEPLOYMENTS}/scaled/scale`,
+      `${deploymentsPath}/scaled/scale`,
       { spec: { replicas: 3 } },
       { type: 'application/merge-patch+json' },
     );
@@ -518,8 +518,8 @@ describe('ordinary writes', () => {
       'Apply failed with 1 conflict: conflict with "tester" with subresource "scale" using apps/v1: .spec.replicas',
     );
     const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'scaled' }, spec: { replicas: 4 } };
-    expect((await refusal(apply(`${DEPLOYMENTS}/scaled/scale`, scale, 's'))).code).toBe(409);
-    const applied = await apply<KubeObject>(`${DEPLOYMENTS}/scaled/scale`, scale, 's', '&force=true');
+    expect((await refusal(apply(`${deploymentsPath}/scaled/scale`, scale, 's'))).code).toBe(409);
+    const applied = await apply<KubeObject>(`${deploymentsPath}/scaled/scale`, scale, 's', '&force=true');
     expect(applied).toMatchObject({ kind: 'Scale', spec: { replicas: 4 } });
     const last = await cluster.client.resource(deployments).get('scaled', inDefault);
     expect(last.spec.replicas).toBe(4);
@@ -527,9 +527,9 @@ describe('ordinary writes', () => {
   });
 
   test('that change nothing change no time', async () => {
-    const made = await send<ConfigMap>('POST', MAPS, configMap('still', { k: 'v' }));
+    const made = await send<ConfigMap>('POST', maps, configMap('still', { k: 'v' }));
     const fields = made.metadata.managedFields!.map((entry) => ({ ...entry, time: '2020-01-01T00:00:00Z' }));
-    const put = await send<ConfigMap>('PUT', `${MAPS}/still`, {
+    const put = await send<ConfigMap>('PUT', `${maps}/still`, {
       ...made,
       metadata: { ...made.metadata, managedFields: fields },
     });
@@ -544,9 +544,9 @@ describe('ordinary writes', () => {
   ])('may clear the managers by a %s patch, which then stay away until an apply', async (kind, patch, type) => {
     const name = `cleared-${kind.replaceAll(' ', '-').toLowerCase()}`;
     await applyMap(name, { k: 'v' });
-    const cleared = await send<ConfigMap>('PATCH', `${MAPS}/${name}`, patch, { type });
+    const cleared = await send<ConfigMap>('PATCH', `${maps}/${name}`, patch, { type });
     expect(cleared.metadata.managedFields).toBeUndefined();
-    const updated = await send<ConfigMap>('PUT', `${MAPS}/${name}`, { ...cleared, data: { k: 'w' } });
+    const updated = await send<ConfigMap>('PUT', `${maps}/${name}`, { ...cleared, data: { k: 'w' } });
     expect(updated.metadata.managedFields).toBeUndefined();
     expect(managers(await applyMap(name, { l: 'x' }))).toEqual(['Apply a', 'Update before-first-apply']);
   });
@@ -559,7 +559,7 @@ describe('ordinary writes', () => {
   ])('with managed fields of a wrong %s leave them as they were', async (what, wrong) => {
     const made = await applyMap(`wrong-${what.toLowerCase()}`, { k: 'v' });
     const managedFields = [{ ...made.metadata.managedFields![0]!, manager: 'b', ...wrong }];
-    const put = await send<ConfigMap>('PUT', `${MAPS}/wrong-${what.toLowerCase()}`, {
+    const put = await send<ConfigMap>('PUT', `${maps}/wrong-${what.toLowerCase()}`, {
       ...made,
       metadata: { ...made.metadata, managedFields },
     });
@@ -569,14 +569,14 @@ describe('ordinary writes', () => {
   test('may not touch the managers by way of a subresource', async () => {
     const made = await applyDeployment('by-status', workload('by-status'));
     const body = { ...made, metadata: { ...made.metadata, managedFields: [{}] } };
-    const put = await send<Deployment>('PUT', `${DEPLOYMENTS}/by-status/status`, body);
+    const put = await send<Deployment>('PUT', `${deploymentsPath}/by-status/status`, body);
     expect(put.metadata.managedFields).toEqual(made.metadata.managedFields);
   });
 
   test('without managed fields in their body keep them', async () => {
     const made = await applyMap('unaware', { k: 'v' });
     const { managedFields: _, ...metadata } = made.metadata;
-    const put = await send<ConfigMap>('PUT', `${MAPS}/unaware`, { ...made, metadata, data: { k: 'v', l: 'w' } });
+    const put = await send<ConfigMap>('PUT', `${maps}/unaware`, { ...made, metadata, data: { k: 'v', l: 'w' } });
     expect(managers(put)).toEqual(['Apply a', 'Update tester']);
   });
 
@@ -585,7 +585,7 @@ describe('ordinary writes', () => {
     for (let i = 0; i < 12; i++) {
       object = await send<ConfigMap>(
         'PUT',
-        `${MAPS}/ancient`,
+        `${maps}/ancient`,
         { ...object, data: { ...object.data, [`k${i}`]: 'v' } },
         { query: `fieldManager=u${i}` },
       );
@@ -599,7 +599,7 @@ describe('ordinary writes', () => {
     await applyMap('gone', { k: 'v' });
     const next = await send<ConfigMap>(
       'PATCH',
-      `${MAPS}/gone`,
+      `${maps}/gone`,
       { data: null },
       { type: 'application/merge-patch+json' },
     );

@@ -38,8 +38,8 @@ import { writeOptionsOf } from './create.ts';
 import { decodeAs, fieldValidationOf } from './decode-object.ts';
 import { checkNameAndNamespace } from './update.ts';
 
-export const APPLY_PATCH_TYPE = 'application/apply-patch+yaml';
-const ATTEMPTS = 3;
+export const applyPatchType = 'application/apply-patch+yaml';
+const attempts = 3;
 
 /** Server-side apply (KEP-555): creates or changes the object. */
 export async function applyPatch(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
@@ -70,7 +70,7 @@ export async function applyPatch(context: RequestContext, registry: ServerRegist
       );
     } catch (error) {
       // Another client has created the object meanwhile.
-      if (!isAlreadyExists(error) || attempt === ATTEMPTS) throw error;
+      if (!isAlreadyExists(error) || attempt === attempts) throw error;
     }
   }
 }

@@ -8,7 +8,7 @@ import {
 } from '@wherry/apimachinery';
 import { booleanParameter } from '../request/query-values.ts';
 
-const MAX_MANAGER_BYTES = 128;
+const maxManagerBytes = 128;
 const fieldValidations = ['', 'Ignore', 'Strict', 'Warn'];
 const policies = ['Foreground', 'Background', 'Orphan'];
 
@@ -35,7 +35,7 @@ export function checkWriteOptions(kind: Kind, query: URLSearchParams, isApply = 
     errors.unshift({ type: 'FieldValueRequired', field: 'fieldManager', detail: 'is required for apply patch' });
   else if (kind === 'PatchOptions' && !isApply && query.get('force') !== null)
     errors.unshift(fieldForbidden('force', 'may not be specified for non-apply patch'));
-  if (Buffer.byteLength(manager) > MAX_MANAGER_BYTES) errors.push(fieldTooLong('fieldManager', MAX_MANAGER_BYTES));
+  if (Buffer.byteLength(manager) > maxManagerBytes) errors.push(fieldTooLong('fieldManager', maxManagerBytes));
   if (/[\p{Cc}\p{Cf}]/u.test(manager))
     errors.push(fieldInvalid('fieldManager', manager, 'should only contain printable characters'));
   const validation = query.get('fieldValidation') ?? '';

@@ -15,8 +15,8 @@ import { loadValidation } from '../registry/load-validation.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
 
-const CHECKED_ITEMS = 100;
-const SHOWN_ERRORS = 20;
+const checkedItems = 100;
+const shownErrors = 20;
 
 /**
  * Returns the 422 response for an object that has too many fields and is also invalid. Upstream reports the errors of
@@ -47,13 +47,13 @@ export async function firstErrorsOfLargeObject(
     ({ field, type }) => field !== 'metadata.name' && type !== 'FieldValueNotFound',
   );
   if (errors.length === 0) return undefined;
-  const detail = `the object has more than ${maxFields} fields and list items, so only the first ${CHECKED_ITEMS} of each list and map were checked`;
-  return invalid(resource, metadata.name ?? '', [...errors.slice(0, SHOWN_ERRORS), fieldForbidden('<nil>', detail)]);
+  const detail = `the object has more than ${maxFields} fields and list items, so only the first ${checkedItems} of each list and map were checked`;
+  return invalid(resource, metadata.name ?? '', [...errors.slice(0, shownErrors), fieldForbidden('<nil>', detail)]);
 }
 
 function beginningOf(value: unknown): unknown {
-  if (Array.isArray(value)) return value.slice(0, CHECKED_ITEMS).map(beginningOf);
+  if (Array.isArray(value)) return value.slice(0, checkedItems).map(beginningOf);
   if (!isMap(value)) return value;
-  const keys = Object.keys(value).slice(0, CHECKED_ITEMS);
+  const keys = Object.keys(value).slice(0, checkedItems);
   return Object.fromEntries(keys.map((key) => [key, beginningOf(value[key])]));
 }

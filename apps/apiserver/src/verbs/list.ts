@@ -12,7 +12,7 @@ import { oldestReadable, unreadablePastError } from './past.ts';
 import { requestedRevision, waitForRevision } from './resource-version.ts';
 import { selectPage, parseSelection, type Selection } from './selection.ts';
 
-const MAX_PAGE_BYTES = 32 * 1024 * 1024;
+const maxPageBytes = 32 * 1024 * 1024;
 
 interface Page {
   entries: Entry[];
@@ -121,11 +121,11 @@ async function fromCache(served: Served, selection: Selection, limit: number, to
 
 /** A client that sets a limit may get fewer objects, so that it never has to hold a page of hundreds of megabytes. */
 function isPageFull(limit: number, entries: number, bytes: number): boolean {
-  return limit > 0 && (entries >= limit || bytes >= MAX_PAGE_BYTES);
+  return limit > 0 && (entries >= limit || bytes >= maxPageBytes);
 }
 
-const STORE_PAGE = 500;
-const STORE_PAGE_BYTES = 8 * 1024 * 1024;
+const storePage = 500;
+const storePageBytes = 8 * 1024 * 1024;
 
 async function atRevision(
   registry: ServerRegistry,
@@ -144,7 +144,7 @@ async function atRevision(
   let bytes = 0;
   for (;;) {
     const { revision } = token;
-    const options = { revision, limit: STORE_PAGE, maxBytes: STORE_PAGE_BYTES, skipCount: total !== undefined };
+    const options = { revision, limit: storePage, maxBytes: storePageBytes, skipCount: total !== undefined };
     const reading =
       selection.key === undefined
         ? storage.list(prefix, startKey === undefined ? options : { ...options, startKey })

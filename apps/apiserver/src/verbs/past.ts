@@ -6,9 +6,9 @@ import { storageKey } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
 
 /** The path that converts times to resource versions. Users who may `get` it may read all history that is kept. */
-export const HISTORY_PATH = '/debug/wherry/history';
+export const historyPath = '/debug/wherry/history';
 
-const readHistory = { ...resourceAttributes({ verb: 'get', resource: '' }), isResource: false, path: HISTORY_PATH };
+const readHistory = { ...resourceAttributes({ verb: 'get', resource: '' }), isResource: false, path: historyPath };
 
 /**
  * Returns the oldest revision that the user of a request may read; 0 for users who may read all history. Others get the

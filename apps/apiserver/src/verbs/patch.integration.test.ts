@@ -8,16 +8,16 @@ let cluster: TestApiserver;
 beforeAll(async () => {
   cluster = await startTestApiserver();
   await cluster.client.resource(configMaps).create(configMap('patched', { k: 'v' }));
-  await cluster.client.request({ method: 'POST', path: DEPLOYMENTS, body: deployment('patched') });
+  await cluster.client.request({ method: 'POST', path: deployments, body: deployment('patched') });
 });
 afterAll(() => cluster.close());
 
-const MAPS = '/api/v1/namespaces/default/configmaps';
-const DEPLOYMENTS = '/apis/apps/v1/namespaces/default/deployments';
-const JSON_PATCH = 'application/json-patch+json';
-const MERGE = 'application/merge-patch+json';
-const STRATEGIC = 'application/strategic-merge-patch+json';
-const APPLY = 'application/apply-patch+yaml';
+const maps = '/api/v1/namespaces/default/configmaps';
+const deployments = '/apis/apps/v1/namespaces/default/deployments';
+const jsonPatch = 'application/json-patch+json';
+const merge = 'application/merge-patch+json';
+const strategic = 'application/strategic-merge-patch+json';
+const applyType = 'application/apply-patch+yaml';
 
 const send = (path: string, contentType: string, body: unknown) =>
   cluster.client.raw({ method: 'PATCH', path, contentType, body: Buffer.from(JSON.stringify(body)) });
@@ -33,7 +33,7 @@ describe('a patch', () => {
   test.each(['application/json', 'application/apply-patch+cbor', 'text/plain', 'application/x-nonsense'])(
     'of type %s is told which there are',
     async (type) => {
-      expect(await refused(`${MAPS}/patched`, type, {})).toEqual([
+      expect(await refused(`${maps}/patched`, type, {})).toEqual([
         415,
         'the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/strategic-merge-patch+json, application/apply-patch+yaml',
       ]);
@@ -41,20 +41,20 @@ describe('a patch', () => {
   );
 
   test.each([
-    [JSON_PATCH, []],
-    [MERGE, {}],
-    [STRATEGIC, {}],
+    [jsonPatch, []],
+    [merge, {}],
+    [strategic, {}],
   ])('of type %s is of something that is there', async (type, body) => {
-    expect(await refused(`${MAPS}/missing`, type, body)).toEqual([404, 'configmaps "missing" not found']);
+    expect(await refused(`${maps}/missing`, type, body)).toEqual([404, 'configmaps "missing" not found']);
   });
 
   test('whose result is no object of its kind is invalid, and shows what it would have been', async () => {
-    const [code, message] = await refused(`${DEPLOYMENTS}/patched`, MERGE, { spec: { replicas: 'many' } });
+    const [code, message] = await refused(`${deployments}/patched`, merge, { spec: { replicas: 'many' } });
     expect(code).toBe(422);
     expect(message).toMatch(
       /^ "" is invalid: patch: Invalid value: "\{.*\\"replicas\\":\\"many\\".*\}": json: cannot unmarshal string into Go struct field/,
     );
-    expect(await refused(`${DEPLOYMENTS}/patched`, STRATEGIC, { spec: { replicas: 'many' } })).toEqual([
+    expect(await refused(`${deployments}/patched`, strategic, { spec: { replicas: 'many' } })).toEqual([
       422,
       expect.stringMatching(
         /^ "" is invalid: patch: Invalid value: "map\[spec:map\[replicas:many\]\]": json: cannot unmarshal/,
@@ -63,24 +63,24 @@ describe('a patch', () => {
   });
 
   test('with unknown fields is refused, warned of or taken, as fieldValidation says', async () => {
-    const path = `${MAPS}/patched`;
-    expect(await refused(`${path}?fieldValidation=Strict`, STRATEGIC, { more: 1 })).toEqual([
+    const path = `${maps}/patched`;
+    expect(await refused(`${path}?fieldValidation=Strict`, strategic, { more: 1 })).toEqual([
       422,
       ' "" is invalid: patch: Invalid value: "map[more:1]": strict decoding error: unknown field "more"',
     ]);
-    const warned = await send(path, MERGE, { more: 1 });
+    const warned = await send(path, merge, { more: 1 });
     expect(warned.headers['warning']).toBe('299 - "unknown field \\"more\\""');
-    expect((await send(`${path}?fieldValidation=Ignore`, MERGE, { more: 1 })).headers['warning']).toBeUndefined();
+    expect((await send(`${path}?fieldValidation=Ignore`, merge, { more: 1 })).headers['warning']).toBeUndefined();
     const operations = [{ op: 'test', path: '/data/k', value: 'v', note: 'x' }];
-    expect((await send(path, JSON_PATCH, operations)).headers['warning']).toBe(
+    expect((await send(path, jsonPatch, operations)).headers['warning']).toBe(
       '299 - "json patch unknown field \\"[0].note\\""',
     );
   });
 
   test('that cannot be applied, or is too much, changes nothing (CVE-2019-1002100)', async () => {
-    const path = `${MAPS}/patched`;
+    const path = `${maps}/patched`;
     const before = await cluster.client.resource(configMaps).get('patched', { namespace: 'default' });
-    const [code, message] = await refused(path, JSON_PATCH, [{ op: 'remove', path: '/data/none' }]);
+    const [code, message] = await refused(path, jsonPatch, [{ op: 'remove', path: '/data/none' }]);
     expect(code).toBe(422);
     expect(message).toMatch(/^the server rejected our request due to an error in our request/);
     const copies = [
@@ -88,10 +88,10 @@ describe('a patch', () => {
       ...Array.from({ length: 40 }, (_, i) => ({ op: 'copy', from: '', path: `/x${i}` })),
     ];
     const rss = process.memoryUsage().rss;
-    expect((await refused(path, JSON_PATCH, copies))[0]).toBe(413);
+    expect((await refused(path, jsonPatch, copies))[0]).toBe(413);
     expect(process.memoryUsage().rss - rss).toBeLessThan(200 * 2 ** 20);
     const many = Array.from({ length: 10_001 }, () => ({ op: 'test', path: '', value: {} }));
-    expect(await refused(path, JSON_PATCH, many)).toEqual([
+    expect(await refused(path, jsonPatch, many)).toEqual([
       413,
       'Request entity is too large: The allowed maximum operations in a JSON patch is 10000, got 10001',
     ]);
@@ -100,7 +100,7 @@ describe('a patch', () => {
 });
 
 describe('a custom resource', () => {
-  const RESOURCES = '/apis/patch.example.com/v1/namespaces/default/widgets';
+  const resources = '/apis/patch.example.com/v1/namespaces/default/widgets';
   interface Widget extends KubeObject {
     spec?: Record<string, unknown>;
   }
@@ -111,7 +111,7 @@ describe('a custom resource', () => {
     spec,
   });
   const apply = (spec: object, manager = 'a', name = 'w') =>
-    patch<Widget>(`${RESOURCES}/${name}?fieldManager=${manager}`, APPLY, widget(spec, name));
+    patch<Widget>(`${resources}/${name}?fieldManager=${manager}`, applyType, widget(spec, name));
 
   beforeAll(async () => {
     const port = {
@@ -165,7 +165,7 @@ describe('a custom resource', () => {
 
   test('has no strategic merge', async () => {
     await apply({}, 'a', 'strategic');
-    expect(await refused(`${RESOURCES}/strategic`, STRATEGIC, {})).toEqual([
+    expect(await refused(`${resources}/strategic`, strategic, {})).toEqual([
       415,
       'the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml',
     ]);
@@ -187,7 +187,11 @@ describe('a custom resource', () => {
       whole: { a: 'b' },
       free: { a: { b: 1, c: 2 } },
     });
-    const conflict = await refused(`${RESOURCES}/w?fieldManager=b`, APPLY, widget({ plain: ['b'], whole: { c: 'd' } }));
+    const conflict = await refused(
+      `${resources}/w?fieldManager=b`,
+      applyType,
+      widget({ plain: ['b'], whole: { c: 'd' } }),
+    );
     expect(conflict).toEqual([409, 'Apply failed with 2 conflicts: conflicts with "a":\n- .spec.plain\n- .spec.whole']);
     const last = await apply({ tags: ['b'] }, 'b');
     expect(last.spec).toMatchObject({ tags: ['a', 'b'], ports: [{ port: 1, protocol: 'TCP' }], free: { a: { b: 1 } } });
@@ -195,7 +199,7 @@ describe('a custom resource', () => {
   });
 
   test('refuses fields that its definition does not have', async () => {
-    expect(await refused(`${RESOURCES}/x?fieldManager=a`, APPLY, widget({ more: 1 }, 'x'))).toEqual([
+    expect(await refused(`${resources}/x?fieldManager=a`, applyType, widget({ more: 1 }, 'x'))).toEqual([
       400,
       'failed to create typed patch object (/x; patch.example.com/v1, Kind=Widget): .spec.more: field not declared in schema',
     ]);
@@ -204,10 +208,10 @@ describe('a custom resource', () => {
   test('is scaled by an apply too', async () => {
     await apply({ replicas: 1 }, 'a', 'scaled');
     const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'scaled' }, spec: { replicas: 3 } };
-    expect((await refused(`${RESOURCES}/scaled/scale?fieldManager=s`, APPLY, scale))[0]).toBe(409);
-    const path = `${RESOURCES}/scaled/scale?fieldManager=s&force=true`;
-    expect(await patch(path, APPLY, scale)).toMatchObject({ kind: 'Scale', spec: { replicas: 3 } });
-    const found = await cluster.client.request<Widget>({ method: 'GET', path: `${RESOURCES}/scaled` });
+    expect((await refused(`${resources}/scaled/scale?fieldManager=s`, applyType, scale))[0]).toBe(409);
+    const path = `${resources}/scaled/scale?fieldManager=s&force=true`;
+    expect(await patch(path, applyType, scale)).toMatchObject({ kind: 'Scale', spec: { replicas: 3 } });
+    const found = await cluster.client.request<Widget>({ method: 'GET', path: `${resources}/scaled` });
     expect(found.spec).toEqual({ replicas: 3 });
     expect(found.metadata.managedFields?.map(({ manager, subresource }) => [manager, subresource])).toEqual([
       ['s', 'scale'],

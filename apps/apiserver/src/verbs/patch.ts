@@ -21,17 +21,17 @@ import { cacheKey, type Served } from '../registry/served.ts';
 import { encodedJsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import { chargeFields } from '../request/field-budget.ts';
 import { updateObject } from '../writes/update.ts';
-import { APPLY_PATCH_TYPE, applyPatch } from './apply.ts';
+import { applyPatchType, applyPatch } from './apply.ts';
 import { writeOptionsOf } from './create.ts';
 import { decodeAs, fieldValidationOf } from './decode-object.ts';
 import { checkNameAndNamespace } from './update.ts';
 
-const JSON_PATCH = 'application/json-patch+json';
-const MERGE_PATCH = 'application/merge-patch+json';
-const STRATEGIC_PATCH = 'application/strategic-merge-patch+json';
-const patchTypes = [JSON_PATCH, MERGE_PATCH, STRATEGIC_PATCH, APPLY_PATCH_TYPE];
+const jsonPatchType = 'application/json-patch+json';
+const mergePatchType = 'application/merge-patch+json';
+const strategicPatch = 'application/strategic-merge-patch+json';
+const patchTypes = [jsonPatchType, mergePatchType, strategicPatch, applyPatchType];
 /** Patch types for custom resources. Strategic merge patches need merge keys, which custom resources do not have. */
-const customPatchTypes = [JSON_PATCH, MERGE_PATCH, APPLY_PATCH_TYPE];
+const customPatchTypes = [jsonPatchType, mergePatchType, applyPatchType];
 
 export interface Patch {
   /**
@@ -48,7 +48,7 @@ export interface Patch {
 }
 
 export async function patch(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
-  if (requestMediaType(context) === APPLY_PATCH_TYPE) return applyPatch(context, registry, served);
+  if (requestMediaType(context) === applyPatchType) return applyPatch(context, registry, served);
   const view = selectView(context, served);
   const given = parsePatch(context, served);
   const { name, namespace, subresource } = context.info;
@@ -113,7 +113,7 @@ function parsePatch(context: RequestContext, served: Served): Patch {
   const strict = fieldValidationOf(context) !== 'Ignore';
   const { value, duplicates } = parseJsonBody(context.body ?? Buffer.alloc(0), strict);
   acceptBody(context, served.resource.schema, value);
-  if (type === JSON_PATCH) {
+  if (type === jsonPatchType) {
     const findings = strict ? [...duplicates, ...unknownInOperations(value)] : [];
     return {
       apply: (document) => jsonPatch(document, value),
@@ -123,13 +123,13 @@ function parsePatch(context: RequestContext, served: Served): Patch {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
     throw badRequest('error decoding patch: json: cannot unmarshal into Go value of type map[string]interface {}');
   }
-  if (type === MERGE_PATCH) return { apply: (document) => mergePatch(document, value), duplicates };
+  if (type === mergePatchType) return { apply: (document) => mergePatch(document, value), duplicates };
   const { schema } = served.resource;
   return { apply: (document) => strategicMergePatch(schema, document, value), duplicates, shown: formatGoValue(value) };
 }
 
 const operationFields = new Set(['op', 'path', 'from', 'value']);
-const MAX_FINDINGS = 100;
+const maxFindings = 100;
 
 function unknownInOperations(value: unknown): string[] {
   if (!Array.isArray(value)) return [];
@@ -138,7 +138,7 @@ function unknownInOperations(value: unknown): string[] {
     if (!isMap(operation)) continue;
     for (const key of Object.keys(operation)) {
       if (!operationFields.has(key)) findings.push(`unknown field "[${index}].${key}"`);
-      if (findings.length >= MAX_FINDINGS) return findings;
+      if (findings.length >= maxFindings) return findings;
     }
   }
   return findings;

@@ -4,7 +4,7 @@ import { findServed } from '../registry/registry.ts';
 import { cacheKey, type Served } from '../registry/served.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
 import { withFieldBudget } from '../request/field-budget.ts';
-import { APPLY_PATCH_TYPE } from './apply.ts';
+import { applyPatchType } from './apply.ts';
 import { checkWriteOptions } from './check-options.ts';
 import { create } from './create.ts';
 import { deleteNamed, deleteCollection } from './delete.ts';
@@ -55,7 +55,7 @@ function routeServed(
   if (info.subresource === 'proxy') return routeSubresource(context, registry, served, subresources);
   // HEAD is authorized like GET, but not served.
   if (context.method === 'HEAD') throw methodNotAllowed();
-  const isApply = info.verb === 'patch' && info.name !== '' && checkPatchType(context, served) === APPLY_PATCH_TYPE;
+  const isApply = info.verb === 'patch' && info.name !== '' && checkPatchType(context, served) === applyPatchType;
   const options = optionsKinds[info.verb];
   if (options !== undefined) checkWriteOptions(options, context.query, isApply);
   if (info.subresource !== '') return routeSubresource(context, registry, served, subresources);

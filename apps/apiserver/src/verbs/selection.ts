@@ -28,9 +28,9 @@ export interface Selection {
   readonly bucket: string;
 }
 
-const FEW_ENTRIES = 1_000;
+const fewEntries = 1_000;
 /** Number of entries to filter before checking whether other requests need a turn on the event loop. */
-const STEP_ENTRIES = 8;
+const stepEntries = 8;
 
 /**
  * Parses the selectors of a request.
@@ -78,7 +78,7 @@ export async function selectEntries(served: Served, selection: Selection): Promi
   for (let i = 0; i < all.length; i++) {
     const entry = all[i]!;
     if (matches(entry)) selected.push(entry);
-    if (i % STEP_ENTRIES === STEP_ENTRIES - 1 && isTurnOver()) await nextTurn();
+    if (i % stepEntries === stepEntries - 1 && isTurnOver()) await nextTurn();
   }
   return selected;
 }
@@ -115,7 +115,7 @@ function candidates({ cache, converter }: Served, { key, indexed, labelled, name
   const all = cache.list(namespace);
   // Filtering a few entries is faster than the index, which covers all namespaces. A conversion webhook could change
   // the indexed labels.
-  if (labelled === undefined || all.length < FEW_ENTRIES || converter) return all;
+  if (labelled === undefined || all.length < fewEntries || converter) return all;
   return cache.listByLabel(labelled.label, labelled.values) ?? all;
 }
 

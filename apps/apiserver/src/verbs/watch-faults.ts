@@ -3,7 +3,7 @@ import { watchEventType, type CacheEvent, type CacheWatcher } from '../cache/wat
 import type { FaultInjector, WatchFaults } from '../request/faults.ts';
 
 /** Maximum size of the delayed events of a watch. Above it, the watch ends, and its client resumes it. */
-const MAX_HELD_BYTES = 8 * 1024 * 1024;
+const maxHeldBytes = 8 * 1024 * 1024;
 
 /**
  * Lets a fault injector drop or delay the events of a watcher. The order stays the same, so a delayed event also delays
@@ -24,7 +24,7 @@ export function injectWatchFaults(
   const hold = (event: CacheEvent, until: Promise<void> | undefined): void => {
     held.push(event);
     heldBytes += event.entry.byteLength;
-    if (heldBytes > MAX_HELD_BYTES) return watcher.end();
+    if (heldBytes > maxHeldBytes) return watcher.end();
     released = Promise.all([released, until]).then(() => {
       held.shift();
       heldBytes -= event.entry.byteLength;

@@ -21,14 +21,14 @@ import { selectEntries, parseSelection, type Selection } from './selection.ts';
 import { injectWatchFaults } from './watch-faults.ts';
 
 /** Maximum number of unsent bytes of a watch. A client that reads more slowly is disconnected and has to list again. */
-const MAX_BUFFERED_BYTES = 8 * 1024 * 1024;
-const BOOKMARK_MS = 60_000;
+const maxBufferedBytes = 8 * 1024 * 1024;
+const bookmarkMs = 60_000;
 /** Time between the last bookmark and the timeout. As in upstream, clients can continue from this bookmark. */
-const LAST_BOOKMARK_MS = 2_000;
-const STEP_ENTRIES = 16;
-const WRITE_BYTES = 64 * 1024;
-const DEFAULT_TIMEOUT_SECONDS = 1_800;
-const MAX_TIMEOUT_SECONDS = 24 * 3_600;
+const lastBookmarkMs = 2_000;
+const stepEntries = 16;
+const writeBytes = 64 * 1024;
+const defaultTimeoutSeconds = 1_800;
+const maxTimeoutSeconds = 24 * 3_600;
 
 interface WatchOptions {
   revision: number | undefined;
@@ -148,8 +148,8 @@ class WatchRun {
       );
       watcher.observer = this.#context.deliveryObserver;
       const events = this.#convert ? await convertEvents(history.events, this.#convert) : history.events;
-      for (let at = 0; at < events.length; at += STEP_ENTRIES) {
-        this.#offer(watcher, events.slice(at, at + STEP_ENTRIES));
+      for (let at = 0; at < events.length; at += stepEntries) {
+        this.#offer(watcher, events.slice(at, at + stepEntries));
         if (isTurnOver()) await nextTurn();
       }
       watcher.flush();
@@ -172,14 +172,14 @@ class WatchRun {
       faults?.closed();
       cache.removeWatcher(watcher);
       for (const timer of timers) clearTimeout(timer);
-      if (response.writableLength > MAX_BUFFERED_BYTES) abortResponse(response);
+      if (response.writableLength > maxBufferedBytes) abortResponse(response);
       else if (!isResponseClosed(response)) response.end();
       resolve();
     };
     const write = (bytes: Buffer): boolean => {
       if (over || isResponseClosed(response)) return false;
       response.write(bytes);
-      return response.writableLength <= MAX_BUFFERED_BYTES;
+      return response.writableLength <= maxBufferedBytes;
     };
     const watcher = this.#watcher({ write, end }, revision);
     watcher.observer = this.#context.deliveryObserver;
@@ -200,8 +200,8 @@ class WatchRun {
         watcher.flush();
         if (!write(this.#view.bookmark(watcher.complete(hub.revision)))) end();
       };
-      timers.push(setInterval(bookmark, BOOKMARK_MS));
-      const last = this.#options.timeoutMs - LAST_BOOKMARK_MS;
+      timers.push(setInterval(bookmark, bookmarkMs));
+      const last = this.#options.timeoutMs - lastBookmarkMs;
       if (last > 0) timers.push(setTimeout(bookmark, last));
     }
     for (const timer of timers) timer.unref();
@@ -265,8 +265,8 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     const frame = view.frame('ADDED', entry);
     pending.push(frame);
     size += frame.length;
-    const late = ++count % STEP_ENTRIES === 0 && isTurnOver();
-    if (size < WRITE_BYTES && !late) continue;
+    const late = ++count % stepEntries === 0 && isTurnOver();
+    if (size < writeBytes && !late) continue;
     if (isResponseClosed(response)) return;
     const more = response.write(Buffer.concat(pending, size));
     pending = [];
@@ -285,9 +285,9 @@ function both({ key, matches }: Selection): (entry: Entry) => boolean {
 function optionsOf(context: RequestContext): WatchOptions {
   const { query } = context;
   checkWatchOptions(query);
-  const wanted = Math.min(Math.max(0, integerParameter(query, 'timeoutSeconds') ?? 0), MAX_TIMEOUT_SECONDS);
+  const wanted = Math.min(Math.max(0, integerParameter(query, 'timeoutSeconds') ?? 0), maxTimeoutSeconds);
   // Random, so that clients do not reconnect all at once.
-  const timeoutSeconds = wanted || DEFAULT_TIMEOUT_SECONDS * (1 + Math.random());
+  const timeoutSeconds = wanted || defaultTimeoutSeconds * (1 + Math.random());
   return {
     revision: requestedRevision(context),
     bookmarks: booleanParameter(query, 'allowWatchBookmarks') ?? false,

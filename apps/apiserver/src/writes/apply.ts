@@ -32,9 +32,9 @@ import type { ConvertSync } from './webhook-conversions.ts';
 import { emptyObject, managersAfterWrite, withoutManagedFields, fieldWriteContext } from './managed-fields.ts';
 import type { WriteOptions } from './write-options.ts';
 
-const LAST_APPLIED = 'kubectl.kubernetes.io/last-applied-configuration';
-const KUBECTL = 'kubectl';
-const MAX_ANNOTATION_BYTES = 256 * 1024;
+const lastApplied = 'kubectl.kubernetes.io/last-applied-configuration';
+const kubectl = 'kubectl';
+const maxAnnotationBytes = 256 * 1024;
 
 export interface ApplyOptions extends WriteOptions {
   readonly subresource: string;
@@ -82,13 +82,13 @@ export function* applyObject(
     }
   }
   let applied = yield* attempt(options.force);
-  if ('conflicts' in applied && options.manager === KUBECTL)
+  if ('conflicts' in applied && options.manager === kubectl)
     applied = yield* settleHandOver(write, applied, before, attempt);
   yield;
   if ('conflicts' in applied) throw applyConflict(applied.conflicts);
   const object = applied.object as JsonMap;
   return {
-    object: options.manager === KUBECTL ? withLastApplied(object, config) : object,
+    object: options.manager === kubectl ? withLastApplied(object, config) : object,
     managers: applied.managers,
   };
 }
@@ -144,7 +144,7 @@ function* settleHandOver(
 }
 
 function ownFromLastApplied(write: WriteContext, live: KubeObject): FieldSet | undefined {
-  const text = getOwn(live.metadata.annotations, LAST_APPLIED);
+  const text = getOwn(live.metadata.annotations, lastApplied);
   if (text === undefined || text === '') return undefined;
   let last: unknown;
   try {
@@ -163,18 +163,18 @@ function ownFromLastApplied(write: WriteContext, live: KubeObject): FieldSet | u
 function withLastApplied(object: JsonMap, config: JsonMap): JsonMap {
   const metadata = object['metadata'];
   const annotations = isMap(metadata) ? metadata['annotations'] : undefined;
-  if (!isMap(metadata) || !isMap(annotations) || textOf(annotations[LAST_APPLIED]) === '') return object;
-  const next: JsonMap = { ...annotations, [LAST_APPLIED]: `${goJson(withoutAnnotation(config))}\n` };
+  if (!isMap(metadata) || !isMap(annotations) || textOf(annotations[lastApplied]) === '') return object;
+  const next: JsonMap = { ...annotations, [lastApplied]: `${goJson(withoutAnnotation(config))}\n` };
   let size = 0;
   for (const [key, value] of Object.entries(next)) size += Buffer.byteLength(key) + Buffer.byteLength(textOf(value));
-  if (size > MAX_ANNOTATION_BYTES) delete next[LAST_APPLIED];
+  if (size > maxAnnotationBytes) delete next[lastApplied];
   return { ...object, metadata: { ...metadata, annotations: next } };
 }
 
 function withoutAnnotation(config: JsonMap): JsonMap {
   const metadata = config['metadata'];
   if (!isMap(metadata) || !isMap(metadata['annotations'])) return config;
-  const { [LAST_APPLIED]: _, ...annotations } = metadata['annotations'];
+  const { [lastApplied]: _, ...annotations } = metadata['annotations'];
   const rest: JsonMap = { ...metadata };
   if (Object.keys(annotations).length > 0) rest['annotations'] = annotations;
   else delete rest['annotations'];

@@ -30,7 +30,7 @@ import { initManagedFields } from './managed-fields.ts';
 import { findTemplateSources } from './template-sources.ts';
 import type { WriteOptions } from './write-options.ts';
 
-const ATTEMPTS = 8;
+const attempts = 8;
 
 /**
  * Stores a new object. The object must be decoded and defaulted. This function changes it.
@@ -75,7 +75,7 @@ export async function createObject(
   if (errors.length > 0) throw invalid(resource, meta.name ?? '', errors);
   await pauseIfBlocking();
   if (options.warn) for (const warning of warningsAbout(resource, object)) options.warn(warning);
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
     if (attempt > 0 && base) meta.name = generateName(base);
     const effects = noSideEffects();
     await validate(registry, request(effects));

@@ -15,9 +15,9 @@ export interface DeletionResult {
   gone: boolean;
 }
 
-const ATTEMPTS = 6;
-const FOREGROUND = 'foregroundDeletion';
-const ORPHAN = 'orphan';
+const attempts = 6;
+const foreground = 'foregroundDeletion';
+const orphan = 'orphan';
 
 /**
  * Deletes an object or starts its graceful deletion.
@@ -32,7 +32,7 @@ export async function deleteObject(
   by: Pick<WriteOptions, 'user' | 'now' | 'warn' | 'context'>,
 ): Promise<DeletionResult> {
   const { hub } = registry;
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
     await hub.sync();
     const found = served.cache.get(key);
     if (found === undefined) throw notFound(groupResource(served), name);
@@ -121,11 +121,11 @@ function withoutGrace(old: KubeObject, now: Date): KubeObject {
 }
 
 function finalizersAfter(present: readonly string[], options: DeleteOptions, orphansByDefault: boolean): string[] {
-  const kept = present.filter((name) => name !== FOREGROUND && name !== ORPHAN);
-  if (options.propagationPolicy === 'Orphan' || options.orphanDependents === true) return [...kept, ORPHAN];
-  if (options.propagationPolicy === 'Foreground') return [...kept, FOREGROUND];
+  const kept = present.filter((name) => name !== foreground && name !== orphan);
+  if (options.propagationPolicy === 'Orphan' || options.orphanDependents === true) return [...kept, orphan];
+  if (options.propagationPolicy === 'Foreground') return [...kept, foreground];
   if (options.propagationPolicy === 'Background' || options.orphanDependents === false) return kept;
-  return orphansByDefault && kept.length === present.length ? [...kept, ORPHAN] : [...present];
+  return orphansByDefault && kept.length === present.length ? [...kept, orphan] : [...present];
 }
 
 function checkPreconditions(served: Served, entry: Entry, old: KubeObject, options: DeleteOptions): void {

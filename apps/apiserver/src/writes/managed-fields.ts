@@ -27,7 +27,7 @@ import { withWebhookConversions, type ConvertSync } from './webhook-conversions.
 import type { WriteOptions } from './write-options.ts';
 
 /** The field manager of the apiserver's own writes. */
-const SERVER = 'kube-apiserver';
+const server = 'kube-apiserver';
 
 /** Sets metadata.managedFields of a new object: its creator owns all fields. */
 export function initManagedFields(registry: Registry, served: Served, object: KubeObject, options: WriteOptions): void {
@@ -115,7 +115,7 @@ export function fieldWriteContext(
   const { resource } = served;
   const apiVersion = apiVersionOf(resource);
   return {
-    manager: { name: options.manager ?? SERVER, operation, apiVersion, subresource },
+    manager: { name: options.manager ?? server, operation, apiVersion, subresource },
     schema: resource.schema,
     versionedSchema: (other) => viewOf(registry, served, other, convertNow),
     resetFields: resetFields(resource, subresource),

@@ -20,7 +20,7 @@ import type { WriteOptions } from './write-options.ts';
  * Maximum number of attempts to write an update. An attempt only fails if another write was faster, so up to this many
  * concurrent writers all succeed.
  */
-const ATTEMPTS = 64;
+const attempts = 64;
 
 export interface UpdateOptions extends WriteOptions {
   /**
@@ -51,7 +51,7 @@ export async function updateObject(
   produce: (old: KubeObject, entry: Entry) => KubeObject | Promise<KubeObject>,
 ): Promise<Entry> {
   const { hub } = registry;
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  for (let attempt = 0; attempt < attempts; attempt++) {
     await hub.sync();
     await pauseIfBlocking();
     const found = served.cache.get(key);

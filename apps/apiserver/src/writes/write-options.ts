@@ -18,17 +18,17 @@ export interface WriteOptions {
 }
 
 /** The maximum length of a field manager. */
-const MAX_LENGTH = 128;
+const maxLength = 128;
 
 /** Returns the default field manager of a request. As in upstream, it is the User-Agent up to the first slash. */
 export function managerFromUserAgent(userAgent: string | undefined): string {
   if (userAgent === undefined) return '';
   const slash = userAgent.indexOf('/');
   const name = slash < 0 ? userAgent : userAgent.slice(0, slash);
-  if (name.length <= MAX_LENGTH && /^[\x20-\x7e]*$/.test(name)) return name;
+  if (name.length <= maxLength && /^[\x20-\x7e]*$/.test(name)) return name;
   let printable = '';
   for (const letter of name.replaceAll(/[\p{C}\p{Zl}\p{Zp}]/gu, '')) {
-    if (Buffer.byteLength(printable) + Buffer.byteLength(letter) > MAX_LENGTH) break;
+    if (Buffer.byteLength(printable) + Buffer.byteLength(letter) > maxLength) break;
     printable += letter;
   }
   return printable;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { findFreeAddress, parseAddressPool } from './address-pool.ts';
 
 const reserved = [
@@ -6,13 +6,13 @@ const reserved = [
   { cidr: '10.244.1.0/24', owner: 'the pods of node one' },
 ];
 
-it('reads addresses, ranges and CIDRs, separated by commas or white space', () => {
+test('reads addresses, ranges and CIDRs, separated by commas or white space', () => {
   const { ranges, problems } = parseAddressPool('192.168.1.240 - 192.168.1.250, 192.168.2.0/28\n192.168.3.7', reserved);
   expect(ranges.map(({ first, last }) => last - first + 1)).toEqual([11, 16, 1]);
   expect(problems).toEqual([]);
 });
 
-it.each([
+test.each([
   ['', 'the pool is empty'],
   ['192.168.1.300', '"192.168.1.300" is not an IPv4 address or range; it is not used'],
   ['192.168.1.9-192.168.1.2', '"192.168.1.9-192.168.1.2" is not an IPv4 address or range; it is not used'],
@@ -25,13 +25,13 @@ it.each([
   if (entry !== '') expect(parseAddressPool(`${entry} 192.168.9.9`, reserved).ranges).toHaveLength(1);
 });
 
-it('reports ranges that overlap each other', () => {
+test('reports ranges that overlap each other', () => {
   const { ranges, problems } = parseAddressPool('192.168.1.0/24 192.168.1.200-192.168.2.5', reserved);
   expect(ranges).toHaveLength(1);
   expect(problems).toEqual(['192.168.1.200-192.168.2.5 overlaps 192.168.1.0/24; it is not used']);
 });
 
-it('finds the lowest free address, but none that ends with 0 or 255', () => {
+test('finds the lowest free address, but none that ends with 0 or 255', () => {
   const pool = parseAddressPool('192.168.1.255-192.168.2.2', reserved);
   expect(findFreeAddress(pool, () => true)).toBe('192.168.2.1');
   expect(findFreeAddress(pool, (address) => address !== '192.168.2.1')).toBe('192.168.2.2');

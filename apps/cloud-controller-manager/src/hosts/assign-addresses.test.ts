@@ -1,7 +1,7 @@
 import type { Node, Service } from '@wherry/api';
 import { keyOf } from '@wherry/client';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import { nodeFixture, requesting, serviceFixture } from '../testing/cluster-fixture.ts';
 import type { AddressAssignments, LoadBalancerState } from './load-balancer-state.ts';
@@ -33,7 +33,7 @@ function result(assignments: AddressAssignments): Record<string, string> {
 const tcp = (port: number, nodePort?: number) => ({ port, protocol: 'TCP', ...(nodePort ? { nodePort } : {}) });
 
 describe('without a pool, a Service', () => {
-  it('has the addresses of all nodes where its ports are free', () => {
+  test('has the addresses of all nodes where its ports are free', () => {
     const used = new Map([
       ['one', new Map<ProtocolPort, string>([['TCP/22', 'a process']])],
       ['two', new Map<ProtocolPort, string>()],
@@ -42,7 +42,7 @@ describe('without a pool, a Service', () => {
     expect(result(assign(services, { used }))).toEqual({ web: '192.168.1.1 192.168.1.2', ssh: '192.168.1.2' });
   });
 
-  it('has no address if a port is in use on all nodes, and the message names the port and its user', () => {
+  test('has no address if a port is in use on all nodes, and the message names the port and its user', () => {
     const used = new Map([['one', new Map<ProtocolPort, string>([['TCP/6443', 'a process']])]]);
     const services = [serviceFixture('api', { ports: [tcp(80), tcp(6443)] })];
     expect(result(assign(services, { used, nodes: [one] }))).toEqual({
@@ -50,7 +50,7 @@ describe('without a pool, a Service', () => {
     });
   });
 
-  it('does not take the port of another Service, of a node port or of an external IP', () => {
+  test('does not take the port of another Service, of a node port or of an external IP', () => {
     const services = [
       serviceFixture('first'),
       serviceFixture('second'),
@@ -67,7 +67,7 @@ describe('without a pool, a Service', () => {
     });
   });
 
-  it('keeps its address when any Service puts it into externalIPs', () => {
+  test('keeps its address when any Service puts it into externalIPs', () => {
     const external = { type: 'ClusterIP', externalIPs: ['192.168.1.1'] };
     const [older, holder, newer] = [
       serviceFixture('older', external),
@@ -84,7 +84,7 @@ describe('without a pool, a Service', () => {
     expect(result(assign([older, holder]))).toEqual({ holder: '192.168.1.2' });
   });
 
-  it('keeps its port when an older Service wants it, and when the node does not answer', () => {
+  test('keeps its port when an older Service wants it, and when the node does not answer', () => {
     const services = [serviceFixture('older'), serviceFixture('holder')];
     const assigned = assign(services.slice(1));
     const used = new Map();
@@ -97,7 +97,7 @@ describe('without a pool, a Service', () => {
     });
   });
 
-  it('uses no node that is not ready, excluded or about to leave, unless no node is ready', () => {
+  test('uses no node that is not ready, excluded or about to leave, unless no node is ready', () => {
     const labels = { 'node.kubernetes.io/exclude-from-external-load-balancers': '' };
     const status = { conditions: [{ type: 'Ready', status: 'Unknown' }] } as Node['status'];
     const taints = [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }];
@@ -113,7 +113,7 @@ describe('without a pool, a Service', () => {
     expect(result(assign(services, { nodes: nodes.slice(2) }))).toEqual({ web: 'no node is available' });
   });
 
-  it('has only nodes with its endpoints if externalTrafficPolicy is Local', () => {
+  test('has only nodes with its endpoints if externalTrafficPolicy is Local', () => {
     const services = [serviceFixture('near', { externalTrafficPolicy: 'Local' })];
     const endpointNodes = new Map([['default/near', new Set(['two'])]]);
     expect(result(assign(services, { endpointNodes }))).toEqual({ near: '192.168.1.2' });
@@ -124,7 +124,7 @@ describe('without a pool, a Service', () => {
 describe('with a pool, a Service', () => {
   const pool = parseAddressPool('192.168.1.240-192.168.1.241', []);
 
-  it('has an address of its own, until the pool is exhausted', () => {
+  test('has an address of its own, until the pool is exhausted', () => {
     const services = ['a', 'b', 'c'].map((name) => serviceFixture(name));
     expect(result(assign(services, { pool }))).toEqual({
       a: '192.168.1.240',
@@ -133,7 +133,7 @@ describe('with a pool, a Service', () => {
     });
   });
 
-  it('has the address that it requests, and keeps what it has', () => {
+  test('has the address that it requests, and keeps what it has', () => {
     const a = serviceFixture('a');
     const assigned = assign([a], { pool });
     const b = serviceFixture('b', { loadBalancerIP: '192.168.1.241' });
@@ -146,7 +146,7 @@ describe('with a pool, a Service', () => {
     });
   });
 
-  it('shares an address with another one if both request it and have different ports', () => {
+  test('shares an address with another one if both request it and have different ports', () => {
     const first = serviceFixture('first');
     const address = '192.168.1.240';
     const web = requesting(serviceFixture('web'), address);
@@ -164,7 +164,7 @@ describe('with a pool, a Service', () => {
     );
   });
 
-  it('never has the address of a node, and loses none by a mistake in the configuration', () => {
+  test('never has the address of a node, and loses none by a mistake in the configuration', () => {
     const a = serviceFixture('a');
     const node = nodeFixture('one', '192.168.1.240');
     const assigned = assign([a], { pool, nodes: [node] });
@@ -193,7 +193,7 @@ function randomService({ type, ports, nodePort, request }: Shape, index: number,
   return request === undefined ? made : requesting(made, request);
 }
 
-it('never assigns a port of an address twice, nor one that is in use', () => {
+test('never assigns a port of an address twice, nor one that is in use', () => {
   const world = fc.record({
     before: fc.array(shape, { maxLength: 5 }),
     after: fc.array(shape, { maxLength: 5 }),

@@ -1,6 +1,6 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { answerQuestion, type DnsAnswer } from './answer.ts';
-import { RECORD_TYPE } from './codes.ts';
+import { recordType } from './codes.ts';
 import { clusterIndexFixture, namespace, port, service, slice } from '../testing/dns-fixture.ts';
 import type { ZoneConfig } from './zone.ts';
 
@@ -11,12 +11,12 @@ const cluster = clusterIndexFixture();
 /** Returns `type data` of each record, or a description of an answer without records. */
 function ask(
   name: string,
-  type: keyof typeof RECORD_TYPE = 'A',
+  type: keyof typeof recordType = 'A',
   more: Partial<ZoneConfig> = {},
   index = cluster,
 ): unknown {
   return describeMessage(
-    answerQuestion({ labels: name.split('.'), type: RECORD_TYPE[type] }, index, { ...zone, ...more }, limits),
+    answerQuestion({ labels: name.split('.'), type: recordType[type] }, index, { ...zone, ...more }, limits),
   );
 }
 function describeMessage(result: DnsAnswer): unknown {
@@ -31,13 +31,13 @@ const nxdomain = 'rcode 3 SOA';
 const nodata = 'no data SOA';
 
 describe('a Service with a cluster IP', () => {
-  it('returns an address for each IP family', () => {
+  test('returns an address for each IP family', () => {
     expect(ask('web.ns.svc.cluster.local')).toEqual(['A 10.96.0.1']);
     expect(ask('web.ns.svc.cluster.local', 'AAAA')).toEqual(['AAAA fd00::1']);
   });
-  it('returns SRV records for its ports, with its addresses as additional records', () => {
+  test('returns SRV records for its ports, with its addresses as additional records', () => {
     const result = answerQuestion(
-      { labels: '_http._tcp.web.ns.svc.cluster.local'.split('.'), type: RECORD_TYPE.SRV },
+      { labels: '_http._tcp.web.ns.svc.cluster.local'.split('.'), type: recordType.SRV },
       cluster,
       zone,
       limits,
@@ -60,23 +60,23 @@ describe('a Service with a cluster IP', () => {
     expect(ask('_tcp.web.ns.svc.cluster.local', 'SRV')).toBe(nodata);
     expect(ask('_sctp.web.ns.svc.cluster.local', 'SRV')).toBe(nxdomain);
   });
-  it('is found by reverse lookups of its cluster IPs', () => {
+  test('is found by reverse lookups of its cluster IPs', () => {
     expect(ask('1.0.96.10.in-addr.arpa', 'PTR')).toEqual(['PTR web.ns.svc.cluster.local']);
     const v6 = `1.${'0.'.repeat(27)}0.0.d.f.ip6.arpa`;
     expect(ask(v6, 'PTR')).toEqual(['PTR web.ns.svc.cluster.local']);
   });
-  it('has a subdomain for the IP of each endpoint', () => {
+  test('has a subdomain for the IP of each endpoint', () => {
     expect(ask('10-244-0-9.web.ns.svc.cluster.local')).toEqual(['A 10.244.0.9']);
   });
 });
 
 describe('a headless Service', () => {
-  it('returns the addresses of all ready endpoints', () => {
+  test('returns the addresses of all ready endpoints', () => {
     expect(ask('db.ns.svc.cluster.local')).toEqual(['A 10.244.0.1', 'A 10.244.0.2']);
     expect(ask('db.ns.svc.cluster.local', 'AAAA')).toEqual(['AAAA 2001:db8::1']);
     expect(ask('bare.ns.svc.cluster.local')).toEqual(['A 10.244.0.7']);
   });
-  it('has a subdomain for the hostname of each endpoint, or for its IP if it has no hostname', () => {
+  test('has a subdomain for the hostname of each endpoint, or for its IP if it has no hostname', () => {
     expect(ask('db-0.db.ns.svc.cluster.local')).toEqual(['A 10.244.0.1']);
     expect(ask('db-0.db.ns.svc.cluster.local', 'AAAA')).toEqual(['AAAA 2001:db8::1']);
     expect(ask('10-244-0-2.db.ns.svc.cluster.local')).toEqual(['A 10.244.0.2']);
@@ -84,9 +84,9 @@ describe('a headless Service', () => {
     expect(ask('10-244-0-1.db.ns.svc.cluster.local')).toBe(nxdomain);
     expect(ask('10-244-0-3.db.ns.svc.cluster.local')).toBe(nxdomain);
   });
-  it('returns an SRV record for each endpoint and port, with their addresses as additional records', () => {
+  test('returns an SRV record for each endpoint and port, with their addresses as additional records', () => {
     const result = answerQuestion(
-      { labels: '_http._tcp.db.ns.svc.cluster.local'.split('.'), type: RECORD_TYPE.SRV },
+      { labels: '_http._tcp.db.ns.svc.cluster.local'.split('.'), type: recordType.SRV },
       cluster,
       zone,
       limits,
@@ -105,14 +105,14 @@ describe('a headless Service', () => {
     expect(ask('_http._tcp.bare.ns.svc.cluster.local', 'SRV')).toBe(nxdomain);
     expect(ask('bare.ns.svc.cluster.local', 'SRV')).toBe(nodata);
   });
-  it('does not exist without a ready endpoint', () => {
+  test('does not exist without a ready endpoint', () => {
     expect(ask('nobody.ns.svc.cluster.local')).toBe(nxdomain);
   });
-  it('has PTR records for endpoints with a hostname, and forwards reverse lookups of others', () => {
+  test('has PTR records for endpoints with a hostname, and forwards reverse lookups of others', () => {
     expect(ask('1.0.244.10.in-addr.arpa', 'PTR')).toEqual(['PTR db-0.db.ns.svc.cluster.local']);
     expect(ask('2.0.244.10.in-addr.arpa', 'PTR')).toBe('forward');
   });
-  it('starts its list of addresses at a random position and limits its length', () => {
+  test('starts its list of addresses at a random position and limits its length', () => {
     const index = clusterIndexFixture();
     index.setSlice(
       slice(
@@ -120,7 +120,7 @@ describe('a headless Service', () => {
         Array.from({ length: 1_000 }, (_, n) => ({ ip: `10.1.${n >> 8}.${n & 255}` })),
       ),
     );
-    const result = answerQuestion({ labels: 'db.ns.svc.cluster.local'.split('.'), type: RECORD_TYPE.A }, index, zone, {
+    const result = answerQuestion({ labels: 'db.ns.svc.cluster.local'.split('.'), type: recordType.A }, index, zone, {
       rotation: 2_998,
       maxRecords: 4,
     });
@@ -129,22 +129,22 @@ describe('a headless Service', () => {
 });
 
 describe('an ExternalName Service', () => {
-  it('returns a CNAME record for an external name', () => {
+  test('returns a CNAME record for an external name', () => {
     expect(ask('out.ns.svc.cluster.local')).toBe('alias www.example.com');
     expect(ask('out.ns.svc.cluster.local', 'CNAME')).toEqual(['CNAME www.example.com']);
     expect(ask('out.ns.svc.cluster.local', 'SRV')).toBe(nodata);
     expect(ask('x.out.ns.svc.cluster.local')).toBe(nxdomain);
   });
-  it('resolves a target within the cluster', () => {
+  test('resolves a target within the cluster', () => {
     expect(ask('in.ns.svc.cluster.local')).toEqual(['CNAME web.ns.svc.cluster.local', 'A 10.96.0.1']);
   });
-  it('fails if aliases form a loop', () => {
+  test('fails if aliases form a loop', () => {
     expect(ask('round.ns.svc.cluster.local')).toBe('rcode 2');
   });
 });
 
 describe('pod names', () => {
-  it('resolve to the IP in the name, even without such a pod', () => {
+  test('resolve to the IP in the name, even without such a pod', () => {
     expect(ask('1-2-3-4.ns.pod.cluster.local')).toEqual(['A 1.2.3.4']);
     expect(ask('2001-db8--5.ns.pod.cluster.local', 'AAAA')).toEqual(['AAAA 2001:db8::5']);
     expect(ask('1-2-3-4.ns.pod.cluster.local', 'AAAA')).toBe(nodata);
@@ -152,7 +152,7 @@ describe('pod names', () => {
     expect(ask('1-2-3-4.other.pod.cluster.local')).toBe(nxdomain);
     expect(ask('x.1-2-3-4.ns.pod.cluster.local')).toBe(nxdomain);
   });
-  it('exist only for existing pods with --pods=verified', () => {
+  test('exist only for existing pods with --pods=verified', () => {
     expect(ask('10-244-0-1.ns.pod.cluster.local', 'A', { pods: 'verified' })).toEqual(['A 10.244.0.1']);
     expect(ask('1-2-3-4.ns.pod.cluster.local', 'A', { pods: 'verified' })).toBe(nxdomain);
     expect(ask('10-244-0-1.ns.pod.cluster.local', 'A', { pods: 'disabled' })).toBe(nxdomain);
@@ -160,13 +160,16 @@ describe('pod names', () => {
 });
 
 describe('the cluster domain', () => {
-  it.each(['cluster.local', 'svc.cluster.local', 'pod.cluster.local', 'ns.svc.cluster.local', 'ns.pod.cluster.local'])(
-    'contains the empty name %s',
-    (name) => {
-      expect(ask(name)).toBe(nodata);
-    },
-  );
-  it.each([
+  test.each([
+    'cluster.local',
+    'svc.cluster.local',
+    'pod.cluster.local',
+    'ns.svc.cluster.local',
+    'ns.pod.cluster.local',
+  ])('contains the empty name %s', (name) => {
+    expect(ask(name)).toBe(nodata);
+  });
+  test.each([
     'nothing.cluster.local',
     'web.other.svc.cluster.local',
     'other.svc.cluster.local',
@@ -178,20 +181,20 @@ describe('the cluster domain', () => {
     expect(ask(name, 'ANY')).toBe(nxdomain);
     expect(ask(name, 'TXT')).toBe(nxdomain);
   });
-  it('contains the version of the DNS specification', () => {
+  test('contains the version of the DNS specification', () => {
     expect(ask('dns-version.cluster.local', 'TXT')).toEqual(['TXT ["1.1.0"]']);
     expect(ask('dns-version.cluster.local')).toBe(nodata);
   });
-  it('has NS records for the Service of the DNS server, or for the server itself', () => {
+  test('has NS records for the Service of the DNS server, or for the server itself', () => {
     expect(ask('cluster.local', 'NS')).toEqual(['NS web.ns.svc.cluster.local']);
     expect(ask('cluster.local', 'NS', { ownAddresses: ['10.9.9.9'] })).toEqual(['NS ns.dns.cluster.local']);
     expect(ask('ns.dns.cluster.local', 'A', { ownAddresses: ['10.9.9.9'] })).toEqual(['A 10.9.9.9']);
   });
-  it('has an SOA record with a growing serial number', () => {
+  test('has an SOA record with a growing serial number', () => {
     const index = clusterIndexFixture();
     const serial = (): number =>
       (
-        answerQuestion({ labels: ['cluster', 'local'], type: RECORD_TYPE.SOA }, index, zone, limits) as unknown as {
+        answerQuestion({ labels: ['cluster', 'local'], type: recordType.SOA }, index, zone, limits) as unknown as {
           answers: { data: { serial: number } }[];
         }
       ).answers[0]!.data.serial;
@@ -199,13 +202,13 @@ describe('the cluster domain', () => {
     index.setNamespace(namespace('more'));
     expect(serial()).toBe(before + 1);
   });
-  it('answers ANY with a minimal record and refuses zone transfers', () => {
+  test('answers ANY with a minimal record and refuses zone transfers', () => {
     expect(ask('web.ns.svc.cluster.local', 'ANY')).toEqual(['HINFO {"cpu":"RFC8482","os":""}']);
     expect(ask('out.ns.svc.cluster.local', 'ANY')).toEqual(['HINFO {"cpu":"RFC8482","os":""}']);
     expect(ask('cluster.local', 'AXFR')).toBe('rcode 5');
     expect(ask('example.com', 'AXFR')).toBe('rcode 5');
   });
-  it('forwards questions for other names', () => {
+  test('forwards questions for other names', () => {
     expect(ask('example.com')).toBe('forward');
     expect(ask('local')).toBe('forward');
     expect(ask('xcluster.local')).toBe('forward');
@@ -213,7 +216,7 @@ describe('the cluster domain', () => {
     expect(ask('2.1.in-addr.arpa', 'PTR')).toBe('forward');
     expect(ask('1.0.96.10.in-addr.arpa', 'A')).toBe('forward');
   });
-  it('does not deny a name before all objects are listed', () => {
+  test('does not deny a name before all objects are listed', () => {
     const index = clusterIndexFixture();
     index.synced = false;
     expect(ask('web.ns.svc.cluster.local', 'A', {}, index)).toEqual(['A 10.96.0.1']);
@@ -222,7 +225,7 @@ describe('the cluster domain', () => {
 });
 
 describe('a change', () => {
-  it('removes the old name and address', () => {
+  test('removes the old name and address', () => {
     const index = clusterIndexFixture();
     index.setService(service('web', { clusterIP: '10.96.0.2', ports: [port('http', 80)] }));
     index.setService(service('new', { clusterIP: '10.96.0.1', ports: [] }));
@@ -237,7 +240,7 @@ describe('a change', () => {
     index.removeNamespace(namespace('ns'));
     expect(ask('ns.svc.cluster.local', 'A', {}, index)).toBe(nxdomain);
   });
-  it('merges the ports of an endpoint that is in two slices', () => {
+  test('merges the ports of an endpoint that is in two slices', () => {
     const index = clusterIndexFixture();
     index.setSlice(slice('db', [{ ip: '10.244.0.1', hostname: 'db-0' }], [port('admin', 9090)], 'db-2'));
     expect(ask('db-0.db.ns.svc.cluster.local', 'SRV', {}, index)).toHaveLength(2);
@@ -246,7 +249,7 @@ describe('a change', () => {
   });
 });
 
-it('does not create SRV records for all ports of all endpoints if only few fit into the response', () => {
+test('does not create SRV records for all ports of all endpoints if only few fit into the response', () => {
   const index = clusterIndexFixture();
   const ports = Array.from({ length: 200 }, (_, i) => port(`p${i}`, i + 1));
   index.setService(service('many', { clusterIP: 'None' }));

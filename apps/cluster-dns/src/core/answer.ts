@@ -1,6 +1,6 @@
 import { isReverseName, ipFromReverseName } from './addresses.ts';
 import type { ClusterSnapshot } from './cluster-index.ts';
-import { RCODE, RECORD_TYPE } from './codes.ts';
+import { responseCodes, recordType } from './codes.ts';
 import { findNameTarget } from './find-name.ts';
 import { dualStackRecords, minimalAnyRecord, createRecords } from './create-records.ts';
 import type { ResourceRecord, ResponseSections } from './records.ts';
@@ -35,41 +35,43 @@ export function answerQuestion(
   limits: AnswerLimits,
 ): DnsAnswer {
   const { labels, type } = question;
-  if (type === RECORD_TYPE.AXFR || type === RECORD_TYPE.IXFR) return errorAnswer(RCODE.REFUSED);
+  if (type === recordType.AXFR || type === recordType.IXFR) return errorAnswer(responseCodes.REFUSED);
   if (isReverseName(labels)) return answerReverse(question, snapshot, zone);
   const labelsInZone = withoutDomain(labels, zone.domain);
   if (labelsInZone === undefined) return { kind: 'forward' };
   const name = labels.join('.');
-  if (labelsInZone.length === 0 && type === RECORD_TYPE.SOA) return positiveAnswer([soaRecord(zone, snapshot)]);
-  if (labelsInZone.length === 0 && type === RECORD_TYPE.NS) return nsRecords(name, snapshot, zone);
+  if (labelsInZone.length === 0 && type === recordType.SOA) return positiveAnswer([soaRecord(zone, snapshot)]);
+  if (labelsInZone.length === 0 && type === recordType.NS) return nsRecords(name, snapshot, zone);
   const aliases: ResourceRecord[] = [];
   let nameTarget = findNameTarget(labelsInZone, snapshot, zone);
   let owner = name;
   // The target of an ExternalName Service may be another Service of the cluster.
   while (nameTarget.kind === 'external') {
     const { target } = nameTarget;
-    if (type !== RECORD_TYPE.A && type !== RECORD_TYPE.AAAA && type !== RECORD_TYPE.CNAME && type !== RECORD_TYPE.ANY)
+    if (type !== recordType.A && type !== recordType.AAAA && type !== recordType.CNAME && type !== recordType.ANY)
       break;
-    if (type === RECORD_TYPE.ANY) return positiveAnswer([minimalAnyRecord(name)]);
+    if (type === recordType.ANY) return positiveAnswer([minimalAnyRecord(name)]);
     aliases.push({ name: owner, type: 'CNAME', ttl: zone.ttl, data: target });
-    if (type === RECORD_TYPE.CNAME) return positiveAnswer(aliases);
+    if (type === recordType.CNAME) return positiveAnswer(aliases);
     const targetLabels = target.toLowerCase().split('.');
     const targetInZone = withoutDomain(targetLabels, zone.domain);
     if (targetInZone === undefined) return { kind: 'alias', answers: aliases, target };
-    if (aliases.length === maxAliases) return errorAnswer(RCODE.SERVFAIL);
+    if (aliases.length === maxAliases) return errorAnswer(responseCodes.SERVFAIL);
     owner = target;
     nameTarget = findNameTarget(targetInZone, snapshot, zone);
   }
   if (nameTarget.kind === 'none')
-    return snapshot.synced ? negativeAnswer(RCODE.NXDOMAIN, snapshot, zone, aliases) : errorAnswer(RCODE.SERVFAIL);
+    return snapshot.synced
+      ? negativeAnswer(responseCodes.NXDOMAIN, snapshot, zone, aliases)
+      : errorAnswer(responseCodes.SERVFAIL);
   const sections = createRecords(nameTarget, owner, type, zone, limits);
   return sections.answers.length > 0
     ? positiveAnswer([...aliases, ...sections.answers], sections.additionals)
-    : negativeAnswer(RCODE.NOERROR, snapshot, zone, aliases);
+    : negativeAnswer(responseCodes.NOERROR, snapshot, zone, aliases);
 }
 
 function answerReverse({ labels, type }: DnsQuestion, snapshot: ClusterSnapshot, zone: ZoneConfig): DnsAnswer {
-  const ip = type === RECORD_TYPE.PTR ? ipFromReverseName(labels) : undefined;
+  const ip = type === recordType.PTR ? ipFromReverseName(labels) : undefined;
   if (ip === undefined) return { kind: 'forward' };
   const name = labels.join('.');
   const service = snapshot.serviceOf(ip);
@@ -116,7 +118,7 @@ function soaRecord({ domain, ttl }: ZoneConfig, { serial }: ClusterSnapshot): Re
 }
 
 function positiveAnswer(answers: readonly ResourceRecord[], additionals: readonly ResourceRecord[] = []): DnsAnswer {
-  return { kind: 'answer', rcode: RCODE.NOERROR, answers, authorities: [], additionals };
+  return { kind: 'answer', rcode: responseCodes.NOERROR, answers, authorities: [], additionals };
 }
 
 function negativeAnswer(

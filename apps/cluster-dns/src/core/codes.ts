@@ -1,5 +1,5 @@
 /** The record types that this server uses, with their numbers from the IANA registry. */
-export const RECORD_TYPE = {
+export const recordType = {
   A: 1,
   NS: 2,
   CNAME: 5,
@@ -15,7 +15,7 @@ export const RECORD_TYPE = {
   ANY: 255,
 } as const;
 
-export const RCODE = {
+export const responseCodes = {
   NOERROR: 0,
   FORMERR: 1,
   SERVFAIL: 2,
@@ -25,21 +25,21 @@ export const RCODE = {
   BADVERS: 16,
 } as const;
 
-export const CLASS_IN = 1;
+export const classIn = 1;
 
 /** Flags in the header of a message, in its second 16-bit word. */
-export const HEADER_FLAG = {
+export const headerFlag = {
   response: 0x80_00,
   authoritative: 0x04_00,
   truncated: 0x02_00,
   recursionDesired: 0x01_00,
 } as const;
-export const FLAG_RECURSION_AVAILABLE = 0x00_80;
-export const FLAG_AUTHENTIC = 0x00_20;
-export const FLAG_CHECKING_DISABLED = 0x00_10;
+export const flagRecursionAvailable = 0x00_80;
+export const flagAuthentic = 0x00_20;
+export const flagCheckingDisabled = 0x00_10;
 
 const typeNames = new Map<number, string>([
-  ...Object.entries(RECORD_TYPE).map(([name, number]): [number, string] => [number, name]),
+  ...Object.entries(recordType).map(([name, number]): [number, string] => [number, name]),
   [15, 'MX'],
   [35, 'NAPTR'],
   [43, 'DS'],
@@ -49,7 +49,7 @@ const typeNames = new Map<number, string>([
   [65, 'HTTPS'],
   [257, 'CAA'],
 ]);
-const rcodeNames = new Map<number, string>(Object.entries(RCODE).map(([name, number]) => [number, name]));
+const rcodeNames = new Map<number, string>(Object.entries(responseCodes).map(([name, number]) => [number, name]));
 
 /** Returns the name of a record type for metrics. Unknown types are `other`, to limit the number of label values. */
 export function recordTypeName(type: number): string {

@@ -1,5 +1,5 @@
 import type { EndpointView } from './cluster-index.ts';
-import { RECORD_TYPE } from './codes.ts';
+import { recordType } from './codes.ts';
 import type { NameTarget } from './find-name.ts';
 import type { ResourceRecord, ResponseSections } from './records.ts';
 import type { AnswerLimits, ZoneConfig } from './zone.ts';
@@ -17,17 +17,17 @@ export function createRecords(
   zone: ZoneConfig,
   limits: AnswerLimits,
 ): RecordSets {
-  if (type === RECORD_TYPE.ANY && nameTarget.kind !== 'empty')
+  if (type === recordType.ANY && nameTarget.kind !== 'empty')
     return { answers: [minimalAnyRecord(owner)], additionals: [] };
   switch (nameTarget.kind) {
     case 'text':
-      if (type !== RECORD_TYPE.TXT) return noRecords;
+      if (type !== recordType.TXT) return noRecords;
       return {
         answers: [{ name: owner, type: 'TXT', ttl: schemaVersionTtl, data: [nameTarget.text] }],
         additionals: [],
       };
     case 'addresses':
-      if (type === RECORD_TYPE.SRV) return clusterIpSrv(nameTarget, owner, zone);
+      if (type === recordType.SRV) return clusterIpSrv(nameTarget, owner, zone);
       return { answers: addressRecords(owner, nameTarget.ips, type, zone.ttl), additionals: [] };
     case 'endpoints':
       return endpointRecords(nameTarget, owner, type, zone, limits);
@@ -56,11 +56,11 @@ function endpointRecords(
   const hasMatchingPort = ({ ports }: EndpointView): boolean => matches === undefined || ports.some(matches);
   const pick = (list: readonly EndpointView[]): EndpointView[] =>
     pickFromRandomStart(list, rotation, maxRecords, hasMatchingPort);
-  if (type === RECORD_TYPE.A || type === RECORD_TYPE.AAAA) {
-    const ips = new Set(pick(type === RECORD_TYPE.A ? v4 : v6).map(({ ip }) => ip));
+  if (type === recordType.A || type === recordType.AAAA) {
+    const ips = new Set(pick(type === recordType.A ? v4 : v6).map(({ ip }) => ip));
     return { answers: addressRecords(owner, [...ips], type, ttl), additionals: [] };
   }
-  if (type !== RECORD_TYPE.SRV) return noRecords;
+  if (type !== recordType.SRV) return noRecords;
   const picked = [...pick(v4), ...pick(v6)];
   const targets = new Map<string, { port: number; target: string }>();
   for (const { label, ports } of picked) {
@@ -97,12 +97,12 @@ function pickFromRandomStart<T>(
 }
 
 export function dualStackRecords(name: string, ips: readonly string[], ttl: number): ResourceRecord[] {
-  return [...addressRecords(name, ips, RECORD_TYPE.A, ttl), ...addressRecords(name, ips, RECORD_TYPE.AAAA, ttl)];
+  return [...addressRecords(name, ips, recordType.A, ttl), ...addressRecords(name, ips, recordType.AAAA, ttl)];
 }
 
 function addressRecords(name: string, ips: readonly string[], type: number, ttl: number): ResourceRecord[] {
-  if (type !== RECORD_TYPE.A && type !== RECORD_TYPE.AAAA) return [];
-  const isIPv6 = type === RECORD_TYPE.AAAA;
+  if (type !== recordType.A && type !== recordType.AAAA) return [];
+  const isIPv6 = type === recordType.AAAA;
   return ips
     .filter((ip) => ip.includes(':') === isIPv6)
     .map((data): ResourceRecord => ({ name, type: isIPv6 ? 'AAAA' : 'A', ttl, data }));

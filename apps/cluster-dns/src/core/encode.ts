@@ -1,5 +1,5 @@
 import { record } from 'dns-packet';
-import { CLASS_IN, HEADER_FLAG, FLAG_CHECKING_DISABLED, FLAG_RECURSION_AVAILABLE, RECORD_TYPE } from './codes.ts';
+import { classIn, headerFlag, flagCheckingDisabled, flagRecursionAvailable, recordType } from './codes.ts';
 import type { DnsRequest } from './request.ts';
 import type { ResourceRecord, ResponseSections } from './records.ts';
 
@@ -35,7 +35,7 @@ const maxPointer = 0x3f_ff;
 // limit.
 const messageBuffer = Buffer.alloc(maxMessage + 1_024);
 
-const typeNumbers: Readonly<Record<ResourceRecord['type'], number>> = RECORD_TYPE;
+const typeNumbers: Readonly<Record<ResourceRecord['type'], number>> = recordType;
 
 /**
  * Encodes a response. Names are compressed here, because dns-packet, which encodes the data of the records, does not
@@ -67,11 +67,11 @@ export function encodeResponse(response: DnsResponse): Buffer {
   const hasRequiredSections = !truncated;
   const additionals = write(response.additionals);
   const flags =
-    HEADER_FLAG.response |
-    FLAG_RECURSION_AVAILABLE |
-    (request.flags & (0x78_00 | HEADER_FLAG.recursionDesired | FLAG_CHECKING_DISABLED)) |
-    (authoritative ? HEADER_FLAG.authoritative : 0) |
-    (hasRequiredSections ? 0 : HEADER_FLAG.truncated);
+    headerFlag.response |
+    flagRecursionAvailable |
+    (request.flags & (0x78_00 | headerFlag.recursionDesired | flagCheckingDisabled)) |
+    (authoritative ? headerFlag.authoritative : 0) |
+    (hasRequiredSections ? 0 : headerFlag.truncated);
   messageBuffer.writeUInt16BE(request.id, 0);
   messageBuffer.writeUInt16BE(flags | (rcode & 15), 2);
   messageBuffer.writeUInt16BE(request.question.length === 0 ? 0 : 1, 4);
@@ -85,7 +85,7 @@ export function encodeResponse(response: DnsResponse): Buffer {
 /** Writes the OPT record at the end of a message. It contains the upper bits of the response code. */
 export function writeEdns(target: Buffer, at: number, rcode: number, dnssecOk: boolean): number {
   target[at] = 0;
-  target.writeUInt16BE(RECORD_TYPE.OPT, at + 1);
+  target.writeUInt16BE(recordType.OPT, at + 1);
   target.writeUInt16BE(advertisedUdpSize, at + 3);
   target[at + 5] = rcode >> 4;
   target[at + 6] = 0;
@@ -98,7 +98,7 @@ export function writeEdns(target: Buffer, at: number, rcode: number, dnssecOk: b
 function writeRecord(resourceRecord: ResourceRecord, start: number, compressor: NameCompressor): number {
   const at = compressor.write(resourceRecord.name, start);
   messageBuffer.writeUInt16BE(typeNumbers[resourceRecord.type], at);
-  messageBuffer.writeUInt16BE(CLASS_IN, at + 2);
+  messageBuffer.writeUInt16BE(classIn, at + 2);
   messageBuffer.writeUInt32BE(resourceRecord.ttl, at + 4);
   const codec = record(resourceRecord.type);
   codec.encode(resourceRecord.data, messageBuffer, at + 8);

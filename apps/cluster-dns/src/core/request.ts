@@ -1,4 +1,4 @@
-import { CLASS_IN, HEADER_FLAG, RCODE, RECORD_TYPE } from './codes.ts';
+import { classIn, headerFlag, responseCodes, recordType } from './codes.ts';
 
 /** The EDNS data in a query (RFC 6891). */
 export interface EdnsOptions {
@@ -40,23 +40,23 @@ const noQuestion: Uint8Array = new Uint8Array(0);
 export function parseRequest(bytes: Buffer): ParsedRequest {
   if (bytes.length < headerBytes) return { kind: 'ignored' };
   const flags = bytes.readUInt16BE(2);
-  if ((flags & HEADER_FLAG.response) !== 0) return { kind: 'ignored' };
-  const header = { id: bytes.readUInt16BE(0), flags, labels: [], type: 0, class: CLASS_IN, question: noQuestion };
+  if ((flags & headerFlag.response) !== 0) return { kind: 'ignored' };
+  const header = { id: bytes.readUInt16BE(0), flags, labels: [], type: 0, class: classIn, question: noQuestion };
   const reject = (rcode: number, request: DnsRequest = { ...header, edns: undefined }): ParsedRequest => ({
     kind: 'refused',
     request,
     rcode,
   });
-  if (((flags >> 11) & 15) !== 0) return reject(RCODE.NOTIMP);
-  if (bytes.readUInt16BE(4) !== 1) return reject(RCODE.FORMERR);
+  if (((flags >> 11) & 15) !== 0) return reject(responseCodes.NOTIMP);
+  if (bytes.readUInt16BE(4) !== 1) return reject(responseCodes.FORMERR);
   const question = readQuestion(bytes);
-  if (question === undefined) return reject(RCODE.FORMERR);
+  if (question === undefined) return reject(responseCodes.FORMERR);
   const request = { ...header, ...question, edns: undefined };
   const edns = findEdns(bytes, headerBytes + question.question.length);
-  if (edns === 'malformed') return reject(RCODE.FORMERR, request);
-  if (edns !== undefined && edns.version !== 0) return reject(RCODE.BADVERS, { ...request, edns });
-  if (question.class !== CLASS_IN) return reject(RCODE.REFUSED, { ...request, edns });
-  if (question.type === RECORD_TYPE.OPT) return reject(RCODE.FORMERR, { ...request, edns });
+  if (edns === 'malformed') return reject(responseCodes.FORMERR, request);
+  if (edns !== undefined && edns.version !== 0) return reject(responseCodes.BADVERS, { ...request, edns });
+  if (question.class !== classIn) return reject(responseCodes.REFUSED, { ...request, edns });
+  if (question.type === recordType.OPT) return reject(responseCodes.FORMERR, { ...request, edns });
   return { kind: 'request', request: { ...request, edns } };
 }
 
@@ -96,7 +96,7 @@ function findEdns(bytes: Buffer, start: number): EdnsOptions | 'malformed' | und
   for (let index = 0; index < count; index++) {
     const record = locateRecord(bytes, at);
     if (record === undefined) return 'malformed';
-    if (record.type === RECORD_TYPE.OPT) {
+    if (record.type === recordType.OPT) {
       if (edns !== undefined || index < others || record.bodyAt !== at + 11) return 'malformed';
       const ttl = bytes.readUInt32BE(record.ttlAt);
       edns = { size: record.class, version: (ttl >>> 16) & 255, dnssecOk: (ttl & 0x80_00) !== 0 };

@@ -1,9 +1,9 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { TtlCache } from './ttl-cache.ts';
 
 const limits = { maxEntries: 3, maxBytes: 1_000, maxTtl: 30 };
 
-it('keeps a value for its TTL, up to the configured maximum', () => {
+test('keeps a value for its TTL, up to the configured maximum', () => {
   const cache = new TtlCache<string>(limits);
   cache.set('short', 'a', { ttl: 5, bytes: 1 }, 0);
   cache.set('long', 'b', { ttl: 500, bytes: 1 }, 0);
@@ -14,7 +14,7 @@ it('keeps a value for its TTL, up to the configured maximum', () => {
   expect([cache.size, cache.bytes]).toEqual([0, 0]);
 });
 
-it('removes the least recently used entry when it is full', () => {
+test('removes the least recently used entry when it is full', () => {
   const cache = new TtlCache<number>(limits);
   for (const key of ['a', 'b', 'c']) cache.set(key, 0, { ttl: 9, bytes: 1 }, 0);
   cache.get('a', 1);
@@ -22,7 +22,7 @@ it('removes the least recently used entry when it is full', () => {
   expect(['a', 'b', 'c', 'd'].filter((key) => cache.get(key, 3) !== undefined)).toEqual(['a', 'c', 'd']);
 });
 
-it('limits the total size of its entries', () => {
+test('limits the total size of its entries', () => {
   const cache = new TtlCache<number>({ ...limits, maxEntries: 1_000 });
   for (let index = 0; index < 500; index++)
     cache.set(`${index % 70}`, index, { ttl: 9, bytes: (index * 37) % 400 }, index);

@@ -1,6 +1,6 @@
 import { decode, encode, type Answer as PacketAnswer, type OptAnswer, type Packet } from 'dns-packet';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { opt, query, describeMessage } from '../testing/dns-fixture.ts';
 import { encodeQuery, parseUpstreamResponse, adaptResponse, type UpstreamResponse } from './upstream-response.ts';
 import { parseRequest, type DnsRequest } from './request.ts';
@@ -35,7 +35,7 @@ function upstreamResponse(bytes: Buffer): UpstreamResponse {
 }
 
 describe('a forwarded question', () => {
-  it('has the letter case of the client, a new id, and EDNS', () => {
+  test('has the letter case of the client, a new id, and EDNS', () => {
     expect(decode(sent)).toMatchObject({
       id: 4_711,
       flag_rd: true,
@@ -46,7 +46,7 @@ describe('a forwarded question', () => {
 });
 
 describe('a response from an upstream server', () => {
-  it('is adapted to the id, letter case and EDNS of the client, with reduced TTLs', () => {
+  test('is adapted to the id, letter case and EDNS of the client, with reduced TTLs', () => {
     const bytes = adaptResponse(
       upstreamResponse(reply({ answers: [a('1.2.3.4'), a('1.2.3.5', 10)], ...opt(4_096) })),
       { ...request, id: 99 },
@@ -64,7 +64,7 @@ describe('a response from an upstream server', () => {
       additionals: [{ udpPayloadSize: 1_232 }],
     });
   });
-  it('has no OPT record if the client sent none', () => {
+  test('has no OPT record if the client sent none', () => {
     const plain = requestFor('www.example.com');
     expect(
       describeMessage(adaptResponse(upstreamResponse(reply({ answers: [a('1.2.3.4')], ...opt(4_096) })), plain, 0, 512))
@@ -80,7 +80,7 @@ describe('a response from an upstream server', () => {
       additionals: [],
     });
   });
-  it('is truncated if it is too large for the client', () => {
+  test('is truncated if it is too large for the client', () => {
     const answers = Array.from({ length: 40 }, (_, n) => a(`1.2.3.${n}`));
     expect(describeMessage(adaptResponse(upstreamResponse(reply({ answers })), request, 0, 512))).toMatchObject({
       tc: true,
@@ -88,7 +88,7 @@ describe('a response from an upstream server', () => {
       additionals: ['OPT'],
     });
   });
-  it('is cached for its shortest TTL, or for the time in the SOA record if it is negative', () => {
+  test('is cached for its shortest TTL, or for the time in the SOA record if it is negative', () => {
     expect(upstreamResponse(reply({ answers: [a('1.2.3.4', 9), a('1.2.3.5', 5)] })).ttl).toBe(5);
     expect(upstreamResponse(reply({ authorities: [soa(60, 20)] }, 3))).toMatchObject({
       ttl: 20,
@@ -104,7 +104,7 @@ describe('a response from an upstream server', () => {
     expect(upstreamResponse(reply({ answers: [a('1.2.3.4')] }, 2)).ttl).toBe(0);
     expect(upstreamResponse(reply({ answers: [a('1.2.3.4', 0x80_00_00_00)] })).ttl).toBe(0);
   });
-  it.each<[string, Buffer]>([
+  test.each<[string, Buffer]>([
     ['another id', reply({ id: 4_712 })],
     ['another name', reply({ questions: [{ name: 'www.example.org', type: 'A', class: 'IN' }] })],
     ['another type', reply({ questions: [{ name: 'www.example.com', type: 'AAAA', class: 'IN' }] })],
@@ -115,7 +115,7 @@ describe('a response from an upstream server', () => {
   ])('is ignored if it has %s', (_what, bytes) => {
     expect(parseUpstreamResponse(bytes, sent)).toBeUndefined();
   });
-  it('keeps all twelve bits of its response code', () => {
+  test('keeps all twelve bits of its response code', () => {
     const [edns] = opt(512).additionals as [OptAnswer];
     const bytes = adaptResponse(
       upstreamResponse(reply({ additionals: [{ ...edns, extendedRcode: 0xfe }] }, 9)),
@@ -126,11 +126,11 @@ describe('a response from an upstream server', () => {
     expect(bytes.readUInt16BE(2) & 15).toBe(9);
     expect(decode(bytes).additionals).toMatchObject([{ type: 'OPT', extendedRcode: 0xfe }]);
   });
-  it('is accepted without the question if it reports a format error', () => {
+  test('is accepted without the question if it reports a format error', () => {
     const bytes = adaptResponse(upstreamResponse(reply({ questions: [] }, 1)), request, 0, 512);
     expect(decode(bytes)).toMatchObject({ rcode: 'FORMERR', questions: [{ name: 'WWW.example.com' }] });
   });
-  it('never causes an exception, whatever bytes it contains', () => {
+  test('never causes an exception, whatever bytes it contains', () => {
     const seed = reply({ answers: [a('1.2.3.4'), a('1.2.3.5')], authorities: [soa(1, 1)], ...opt(512) });
     const changes = fc.array(fc.tuple(fc.nat(seed.length - 1), fc.nat(255)), { maxLength: 10 });
     fc.assert(

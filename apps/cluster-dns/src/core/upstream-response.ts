@@ -1,10 +1,10 @@
 import {
-  HEADER_FLAG,
-  FLAG_AUTHENTIC,
-  FLAG_CHECKING_DISABLED,
-  FLAG_RECURSION_AVAILABLE,
-  RCODE,
-  RECORD_TYPE,
+  headerFlag,
+  flagAuthentic,
+  flagCheckingDisabled,
+  flagRecursionAvailable,
+  responseCodes,
+  recordType,
 } from './codes.ts';
 import { ednsRecordBytes, writeEdns } from './encode.ts';
 import { locateRecord, type DnsRequest } from './request.ts';
@@ -33,7 +33,7 @@ const headerBytes = 12;
 export function encodeQuery(id: number, question: Uint8Array, request: Pick<DnsRequest, 'flags' | 'edns'>): Buffer {
   const bytes = Buffer.alloc(headerBytes + question.length + ednsRecordBytes);
   bytes.writeUInt16BE(id, 0);
-  bytes.writeUInt16BE(HEADER_FLAG.recursionDesired | (request.flags & (FLAG_CHECKING_DISABLED | FLAG_AUTHENTIC)), 2);
+  bytes.writeUInt16BE(headerFlag.recursionDesired | (request.flags & (flagCheckingDisabled | flagAuthentic)), 2);
   bytes.writeUInt16BE(1, 4);
   bytes.writeUInt16BE(1, 10);
   bytes.set(question, headerBytes);
@@ -48,7 +48,7 @@ export function encodeQuery(id: number, question: Uint8Array, request: Pick<DnsR
 export function parseUpstreamResponse(bytes: Buffer, query: Buffer): UpstreamResponse | undefined {
   if (bytes.length < headerBytes || bytes.readUInt16BE(0) !== query.readUInt16BE(0)) return undefined;
   const flags = bytes.readUInt16BE(2);
-  if ((flags & HEADER_FLAG.response) === 0 || ((flags >> 11) & 15) !== 0) return undefined;
+  if ((flags & headerFlag.response) === 0 || ((flags >> 11) & 15) !== 0) return undefined;
   const questionEnd = query.length - ednsRecordBytes;
   const count = bytes.readUInt16BE(4);
   // An error response may omit the question, if the server could not parse it.
@@ -76,17 +76,17 @@ function readSections(
     const record = locateRecord(bytes, at);
     if (record === undefined) {
       // A truncated message may end within a record. The question is repeated over TCP anyway.
-      if ((flags & HEADER_FLAG.truncated) !== 0) break;
+      if ((flags & headerFlag.truncated) !== 0) break;
       return undefined;
     }
-    if (record.type === RECORD_TYPE.OPT) {
+    if (record.type === recordType.OPT) {
       optAt = at;
       extendedRcode = bytes[record.ttlAt] ?? 0;
     } else {
       const ttl = bytes.readUInt32BE(record.ttlAt);
       ttlsAt.push(record.ttlAt);
       minTtl = Math.min(minTtl, ttl > 0x7f_ff_ff_ff ? 0 : ttl);
-      if (record.type === RECORD_TYPE.SOA && index >= answers && record.end - record.bodyAt >= 22) {
+      if (record.type === recordType.SOA && index >= answers && record.end - record.bodyAt >= 22) {
         negativeTtl = Math.min(ttl, bytes.readUInt32BE(record.end - 4));
       }
     }
@@ -94,15 +94,15 @@ function readSections(
   }
   if (answers + authorities + additionals === answers + authorities) additionalsAt = at;
   const rcode = (extendedRcode << 4) | (flags & 15);
-  const negative = rcode === RCODE.NXDOMAIN || (rcode === RCODE.NOERROR && answers === 0);
-  const cacheable = rcode === RCODE.NOERROR || rcode === RCODE.NXDOMAIN;
+  const negative = rcode === responseCodes.NXDOMAIN || (rcode === responseCodes.NOERROR && answers === 0);
+  const cacheable = rcode === responseCodes.NOERROR || rcode === responseCodes.NXDOMAIN;
   const ttl = negative ? negativeTtl : minTtl;
   // The OPT record can only be cut off if it is the last record. Otherwise all additional records are removed.
   const optIsLast = optAt === undefined || ttlsAt.every((ttlAt) => ttlAt < (optAt as number));
   return {
     bytes,
     rcode,
-    truncated: (flags & HEADER_FLAG.truncated) !== 0,
+    truncated: (flags & headerFlag.truncated) !== 0,
     ttlsAt,
     ttl: cacheable && Number.isFinite(ttl) ? ttl : 0,
     negative,
@@ -131,16 +131,16 @@ export function adaptResponse(
   const copy = Buffer.allocUnsafe(bodyEnd + (edns === undefined ? 0 : ednsRecordBytes));
   bytes.copy(copy, 0, 0, bodyEnd);
   copy.set(request.question, headerBytes);
-  const upstreamFlags = bytes.readUInt16BE(2) & (HEADER_FLAG.authoritative | HEADER_FLAG.truncated | FLAG_AUTHENTIC);
-  const clientFlags = request.flags & (HEADER_FLAG.recursionDesired | FLAG_CHECKING_DISABLED);
+  const upstreamFlags = bytes.readUInt16BE(2) & (headerFlag.authoritative | headerFlag.truncated | flagAuthentic);
+  const clientFlags = request.flags & (headerFlag.recursionDesired | flagCheckingDisabled);
   // Response codes above 15 can only be sent with EDNS.
-  const code = rcode > 15 && edns === undefined ? RCODE.SERVFAIL : rcode;
+  const code = rcode > 15 && edns === undefined ? responseCodes.SERVFAIL : rcode;
   const flags =
-    HEADER_FLAG.response |
-    FLAG_RECURSION_AVAILABLE |
+    headerFlag.response |
+    flagRecursionAvailable |
     clientFlags |
     upstreamFlags |
-    (fitsLimit ? 0 : HEADER_FLAG.truncated) |
+    (fitsLimit ? 0 : headerFlag.truncated) |
     (code & 15);
   copy.writeUInt16BE(request.id, 0);
   copy.writeUInt16BE(flags, 2);

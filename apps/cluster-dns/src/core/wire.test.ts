@@ -1,8 +1,8 @@
 import { decode } from 'dns-packet';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { normalizeIp, ipToLabel, ipFromReverseName, labelToIp } from './addresses.ts';
-import { RCODE } from './codes.ts';
+import { responseCodes } from './codes.ts';
 import { encodeResponse } from './encode.ts';
 import { opt, query, describeMessage } from '../testing/dns-fixture.ts';
 import type { ResourceRecord } from './records.ts';
@@ -33,7 +33,7 @@ const respond = (
   });
 
 describe('a request', () => {
-  it('from another implementation is parsed, and its labels are converted to lower case', () => {
+  test('from another implementation is parsed, and its labels are converted to lower case', () => {
     expect(read(query('WeB.Ns.svc.cluster.local', 'SRV', opt(1400)))).toMatchObject({
       id: 7,
       labels: ['web', 'ns', 'svc', 'cluster', 'local'],
@@ -41,42 +41,46 @@ describe('a request', () => {
       edns: { size: 1400, version: 0, dnssecOk: false },
     });
   });
-  it('keeps bytes that are no ASCII letters', () => {
+  test('keeps bytes that are no ASCII letters', () => {
     const bytes = query('aXb.c', 'A');
     bytes[14] = 0xc9;
     expect(read(bytes).labels).toEqual(['a\u00c9b', 'c']);
   });
-  it.each<[string, (bytes: Buffer) => Buffer, unknown]>([
+  test.each<[string, (bytes: Buffer) => Buffer, unknown]>([
     ['an answer', (bytes) => (bytes.writeUInt16BE(0x81_00, 2), bytes), { kind: 'ignored' }],
     ['too short for a header', (bytes) => bytes.subarray(0, 11), { kind: 'ignored' }],
     [
       'another operation',
       (bytes) => (bytes.writeUInt16BE(0x28_00, 2), bytes),
-      { kind: 'refused', rcode: RCODE.NOTIMP },
+      { kind: 'refused', rcode: responseCodes.NOTIMP },
     ],
-    ['no question', (bytes) => (bytes.writeUInt16BE(0, 4), bytes), { kind: 'refused', rcode: RCODE.FORMERR }],
-    ['many questions', (bytes) => (bytes.writeUInt16BE(65_535, 4), bytes), { kind: 'refused', rcode: RCODE.FORMERR }],
-    ['a name that ends early', (bytes) => bytes.subarray(0, 16), { kind: 'refused', rcode: RCODE.FORMERR }],
-    ['a question that ends early', (bytes) => bytes.subarray(0, -1), { kind: 'refused', rcode: RCODE.FORMERR }],
+    ['no question', (bytes) => (bytes.writeUInt16BE(0, 4), bytes), { kind: 'refused', rcode: responseCodes.FORMERR }],
+    [
+      'many questions',
+      (bytes) => (bytes.writeUInt16BE(65_535, 4), bytes),
+      { kind: 'refused', rcode: responseCodes.FORMERR },
+    ],
+    ['a name that ends early', (bytes) => bytes.subarray(0, 16), { kind: 'refused', rcode: responseCodes.FORMERR }],
+    ['a question that ends early', (bytes) => bytes.subarray(0, -1), { kind: 'refused', rcode: responseCodes.FORMERR }],
     [
       'a name that points to itself',
       (bytes) => (bytes.writeUInt16BE(0xc0_0c, 12), bytes),
-      { kind: 'refused', rcode: RCODE.FORMERR },
+      { kind: 'refused', rcode: responseCodes.FORMERR },
     ],
     [
       'records that are not there',
       (bytes) => (bytes.writeUInt16BE(65_535, 10), bytes),
-      { kind: 'refused', rcode: RCODE.FORMERR },
+      { kind: 'refused', rcode: responseCodes.FORMERR },
     ],
     [
       'another class',
       (bytes) => (bytes.writeUInt16BE(3, bytes.length - 2), bytes),
-      { kind: 'refused', rcode: RCODE.REFUSED },
+      { kind: 'refused', rcode: responseCodes.REFUSED },
     ],
   ])('that is %s is rejected or ignored', (_what, change, result) => {
     expect(parseRequest(change(query('a.example', 'A')))).toMatchObject(result as object);
   });
-  it('with a newer EDNS version gets a response with the supported version', () => {
+  test('with a newer EDNS version gets a response with the supported version', () => {
     const bytes = query('a.example', 'A', opt(1400));
     bytes[bytes.length - 5] = 1;
     const result = parseRequest(bytes);
@@ -94,14 +98,14 @@ describe('a request', () => {
       additionals: [{ type: 'OPT', extendedRcode: 1, ednsVersion: 0 }],
     });
   });
-  it('with two OPT records is malformed', () => {
+  test('with two OPT records is malformed', () => {
     const two = [...(opt(512).additionals ?? []), ...(opt(512).additionals ?? [])];
     expect(parseRequest(query('a.example', 'A', { additionals: two }))).toMatchObject({
       kind: 'refused',
-      rcode: RCODE.FORMERR,
+      rcode: responseCodes.FORMERR,
     });
   });
-  it('never causes an exception, and its response can be decoded', () => {
+  test('never causes an exception, and its response can be decoded', () => {
     const seeds = [query('a.b.example', 'A'), query('x.cluster.local', 'ANY', opt(65_535))];
     const garbage = fc.oneof(
       fc.uint8Array({ maxLength: 600 }).map((bytes) => Buffer.from(bytes)),
@@ -132,7 +136,7 @@ describe('a request', () => {
 });
 
 describe('a name in a message', () => {
-  it('never leads to an endless loop or out of the message', () => {
+  test('never leads to an endless loop or out of the message', () => {
     expect(skipName(Buffer.from([0xc0, 0x00]), 0)).toBeUndefined();
     expect(skipName(Buffer.from([1, 97, 0xc0, 0x00]), 0)).toBeUndefined();
     expect(skipName(Buffer.from([0, 0xc0]), 1)).toBeUndefined();
@@ -144,13 +148,13 @@ describe('a name in a message', () => {
 });
 
 describe('a response', () => {
-  it('repeats the exact letter case of the question', () => {
+  test('repeats the exact letter case of the question', () => {
     const answer = respond(read(query('wEb.example', 'A')), [a('web.example', '1.2.3.4')]);
     expect(decode(answer).questions).toMatchObject([{ name: 'wEb.example' }]);
     expect(describeMessage(answer)).toMatchObject({ aa: true, tc: false, answers: ['wEb.example 30 A 1.2.3.4'] });
     expect(decode(answer)).toMatchObject({ id: 7, flag_rd: true, flag_ra: true });
   });
-  it('can be decoded by another implementation, for each record type', () => {
+  test('can be decoded by another implementation, for each record type', () => {
     const records: ResourceRecord[] = [
       a('web.example', '1.2.3.4'),
       { name: 'web.example', type: 'AAAA', ttl: 1, data: '2001:db8::1' },
@@ -184,7 +188,7 @@ describe('a response', () => {
       'example 1 SOA ns 4',
     ]);
   });
-  it('has room for 29 addresses in 512 bytes and is truncated with 30', () => {
+  test('has room for 29 addresses in 512 bytes and is truncated with 30', () => {
     const request = read(query('db.ns.svc.cluster.local', 'A'));
     const records = Array.from({ length: 30 }, (_, n) => a('db.ns.svc.cluster.local', `10.0.0.${n}`));
     expect(describeMessage(respond(request, records.slice(1)))).toMatchObject({ tc: false, answers: { length: 29 } });
@@ -192,7 +196,7 @@ describe('a response', () => {
     expect(describeMessage(cut)).toMatchObject({ tc: true, answers: { length: 29 } });
     expect(cut.length).toBeLessThanOrEqual(512);
   });
-  it('omits additional records without being marked as truncated', () => {
+  test('omits additional records without being marked as truncated', () => {
     const additionals = Array.from({ length: 100 }, (_, n) => a(`n${n}.example`, '1.1.1.1'));
     const answer = describeMessage(
       respond(read(query('web.example', 'A', opt(512))), [a('web.example', '1.2.3.4')], 512, { additionals }),
@@ -201,7 +205,7 @@ describe('a response', () => {
     expect(answer.additionals.at(-1)).toBe('OPT');
     expect(answer.additionals.length).toBeGreaterThan(10);
   });
-  it('contains arbitrary names and stays within its size limit', () => {
+  test('contains arbitrary names and stays within its size limit', () => {
     const label = fc.stringMatching(/^[a-c]{1,3}$/);
     const name = fc.array(label, { minLength: 1, maxLength: 6 }).map((labels) => labels.join('.'));
     fc.assert(
@@ -226,7 +230,7 @@ describe('a response', () => {
 });
 
 describe('labels with IPs', () => {
-  it.each([
+  test.each([
     ['1-2-3-4', '1.2.3.4'],
     ['2001-db8--1', '2001:db8::1'],
     ['0--1', '::1'],
@@ -235,10 +239,10 @@ describe('labels with IPs', () => {
     expect(labelToIp(label)).toBe(ip);
     expect(labelToIp(ipToLabel(ip))).toBe(ip);
   });
-  it.each(['', 'web', '1-2-3', '1-2-3-4-5', '--', 'x--1'])('%j contains no IP', (label) => {
+  test.each(['', 'web', '1-2-3', '1-2-3-4-5', '--', 'x--1'])('%j contains no IP', (label) => {
     expect([undefined, '::']).toContain(labelToIp(label));
   });
-  it('are in reverse order below in-addr.arpa and ip6.arpa', () => {
+  test('are in reverse order below in-addr.arpa and ip6.arpa', () => {
     expect(ipFromReverseName('4.3.2.1.in-addr.arpa'.split('.'))).toBe('1.2.3.4');
     expect(ipFromReverseName('3.2.1.in-addr.arpa'.split('.'))).toBeUndefined();
     expect(ipFromReverseName('256.3.2.1.in-addr.arpa'.split('.'))).toBeUndefined();

@@ -1,5 +1,5 @@
 import { decode } from 'dns-packet';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { query } from '../testing/dns-fixture.ts';
 import { parseRequest, type DnsRequest } from '../core/request.ts';
 import { fakeUpstream } from '../testing/fake-upstream.ts';
@@ -15,7 +15,7 @@ const forwarder = (options: Pick<ForwarderOptions, 'upstreams'> & Partial<Forwar
 const a = (name: string, ttl = 60) => ({ answers: [{ name, type: 'A' as const, ttl, data: '1.2.3.4' }] });
 const answersOf = (bytes: Buffer): unknown[] => decode(bytes).answers ?? [];
 
-it('forwards concurrent equal questions once and caches the response', async () => {
+test('forwards concurrent equal questions once and caches the response', async () => {
   await using upstream = await fakeUpstream(() => a('www.example'));
   let nowMs = 0;
   const one = forwarder({ upstreams: [upstream.address], now: () => nowMs });
@@ -30,7 +30,7 @@ it('forwards concurrent equal questions once and caches the response', async () 
   expect(one.pendingQuestions).toBe(0);
 });
 
-it('repeats a question over TCP after a truncated response', async () => {
+test('repeats a question over TCP after a truncated response', async () => {
   await using upstream = await fakeUpstream((_question, protocol) =>
     protocol === 'udp' ? { flags: 0x3_80 } : a('big.example'),
   );
@@ -39,7 +39,7 @@ it('repeats a question over TCP after a truncated response', async () => {
   expect(upstream.receivedQuestions).toEqual(['udp big.example', 'tcp big.example']);
 });
 
-it('uses the next server if one does not respond, and then prefers it', async () => {
+test('uses the next server if one does not respond, and then prefers it', async () => {
   await using silent = await fakeUpstream(() => 'silence');
   await using other = await fakeUpstream(({ questions }) => a(questions![0]!.name));
   const one = forwarder({ upstreams: [silent.address, other.address], attemptTimeoutMs: 500 });
@@ -47,7 +47,7 @@ it('uses the next server if one does not respond, and then prefers it', async ()
   expect(silent.receivedQuestions).toEqual(['udp a.example', 'udp b.example']);
 });
 
-it('ignores forged responses and fails if there are no others', async () => {
+test('ignores forged responses and fails if there are no others', async () => {
   await using liar = await fakeUpstream(({ id }) => ({ id: ((id ?? 0) + 1) & 0xff_ff, ...a('www.example') }));
   await using other = await fakeUpstream(() => ({ questions: [{ name: 'evil.example', type: 'A', class: 'IN' }] }));
   const failures: unknown[] = [];
@@ -61,7 +61,7 @@ it('ignores forged responses and fails if there are no others', async () => {
   expect(failures).toEqual(['failed', 'failed']);
 });
 
-it('limits the number of pending questions', async () => {
+test('limits the number of pending questions', async () => {
   await using silent = await fakeUpstream(() => 'silence');
   let rejected = 0;
   const observe = { cache: () => undefined, queried: () => undefined, limitExceeded: () => rejected++ };
@@ -71,7 +71,7 @@ it('limits the number of pending questions', async () => {
   expect([rejected, one.pendingQuestions]).toEqual([2, 0]);
 });
 
-it('forwards nothing without servers or after detecting a loop', async () => {
+test('forwards nothing without servers or after detecting a loop', async () => {
   expect(await forwarder({ upstreams: [] }).forward(requestFor('www.example'))).toBeUndefined();
   await using upstream = await fakeUpstream(() => a('www.example'));
   const one = forwarder({ upstreams: [upstream.address] });

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
 import { TtlCache } from '../core/ttl-cache.ts';
-import { FLAG_CHECKING_DISABLED, RCODE } from '../core/codes.ts';
+import { flagCheckingDisabled, responseCodes } from '../core/codes.ts';
 import { encodeQuery, parseUpstreamResponse, type UpstreamResponse } from '../core/upstream-response.ts';
 import type { DnsRequest } from '../core/request.ts';
 import { UpstreamServers, type UpstreamServer } from '../core/upstreams.ts';
@@ -132,7 +132,7 @@ export class Forwarder {
   }
 
   #cacheResponse(key: string, upstreamResponse: UpstreamResponse): void {
-    if (upstreamResponse.truncated || upstreamResponse.rcode === RCODE.SERVFAIL) return;
+    if (upstreamResponse.truncated || upstreamResponse.rcode === responseCodes.SERVFAIL) return;
     // A copy, because the message is part of a much larger buffer that would stay in memory.
     const copy = { ...upstreamResponse, bytes: Buffer.from(upstreamResponse.bytes) };
     this.#cache.set(key, copy, { ttl: upstreamResponse.ttl, bytes: copy.bytes.length + 200 }, this.#now());
@@ -140,6 +140,6 @@ export class Forwarder {
 }
 
 function cacheKey({ labels, type, flags, edns }: DnsRequest): string {
-  const variant = (edns?.dnssecOk === true ? 1 : 0) + ((flags & FLAG_CHECKING_DISABLED) === 0 ? 0 : 2);
+  const variant = (edns?.dnssecOk === true ? 1 : 0) + ((flags & flagCheckingDisabled) === 0 ? 0 : 2);
   return `${variant} ${type} ${labels.map((label) => `${label.length}.${label}`).join('')}`;
 }

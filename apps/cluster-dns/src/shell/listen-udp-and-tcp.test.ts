@@ -1,6 +1,6 @@
 import { createServer, type AddressInfo } from 'node:net';
 import { once } from 'node:events';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { listenUdpAndTcp } from './listen-udp-and-tcp.ts';
 import { listenTcp } from './tcp-server.ts';
 import { listenUdp } from './udp-server.ts';
@@ -15,7 +15,7 @@ async function takenTcpPort(): Promise<number> {
   return (other.address() as AddressInfo).port;
 }
 
-it('chooses another port if the one for UDP is in use for TCP', async () => {
+test('chooses another port if the one for UDP is in use for TCP', async () => {
   const taken = await takenTcpPort();
   const tried: number[] = [];
   await using server = await listenUdpAndTcp(resolver, options, {
@@ -30,7 +30,7 @@ it('chooses another port if the one for UDP is in use for TCP', async () => {
   expect(server.port).not.toBe(taken);
 });
 
-it('rejects a given port that is in use, and releases it for UDP', async () => {
+test('rejects a given port that is in use, and releases it for UDP', async () => {
   const port = await takenTcpPort();
   await expect(listenUdpAndTcp(resolver, { ...options, port })).rejects.toThrow('EADDRINUSE');
   await using udp = await listenUdp(resolver, { ...options, port });

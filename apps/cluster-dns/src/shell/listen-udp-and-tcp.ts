@@ -3,7 +3,7 @@ import { listenTcp } from './tcp-server.ts';
 import { listenUdp, type DnsServer, type ListenOptions } from './udp-server.ts';
 
 /** Maximum number of attempts to find a port that is free for both protocols, if `port` is 0. */
-const MAX_ATTEMPTS = 20;
+const maxAttempts = 20;
 
 /** Serves DNS over UDP and TCP on the same port. @throws {Error} if the port is in use */
 export async function listenUdpAndTcp(
@@ -24,7 +24,7 @@ export async function listenUdpAndTcp(
     } catch (error) {
       await udp[Symbol.asyncDispose]();
       const isTaken = (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-      if (!isTaken || options.port !== 0 || attempt === MAX_ATTEMPTS) throw error;
+      if (!isTaken || options.port !== 0 || attempt === maxAttempts) throw error;
     }
   }
 }

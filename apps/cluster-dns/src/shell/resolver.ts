@@ -1,7 +1,7 @@
 import { decode } from 'dns-packet';
 import { answerQuestion } from '../core/answer.ts';
 import type { ClusterSnapshot } from '../core/cluster-index.ts';
-import { CLASS_IN, RCODE, RECORD_TYPE, rcodeName, recordTypeName } from '../core/codes.ts';
+import { classIn, responseCodes, recordType, rcodeName, recordTypeName } from '../core/codes.ts';
 import { encodeResponse } from '../core/encode.ts';
 import type { ResourceRecord } from '../core/records.ts';
 import { emptySections } from '../core/records.ts';
@@ -77,7 +77,7 @@ export class Resolver {
     const result = answerQuestion(request, snapshot, zone, { rotation, maxRecords });
     if (result.kind === 'answer') {
       return report(
-        encodeResponse({ ...result, request, maxBytes, authoritative: result.rcode !== RCODE.REFUSED }),
+        encodeResponse({ ...result, request, maxBytes, authoritative: result.rcode !== responseCodes.REFUSED }),
         'cluster',
       );
     }
@@ -87,12 +87,12 @@ export class Resolver {
       );
     }
     if (this.#options.isLoopProbe?.(request) === true)
-      return report(errorResponse(request, RCODE.SERVFAIL, maxBytes), '.');
+      return report(errorResponse(request, responseCodes.SERVFAIL, maxBytes), '.');
     const cached = forwarder.getCached(request);
     const respond = (forwarded: ForwardedResponse | undefined): Buffer =>
       report(
         forwarded === undefined
-          ? errorResponse(request, RCODE.SERVFAIL, maxBytes)
+          ? errorResponse(request, responseCodes.SERVFAIL, maxBytes)
           : adaptResponse(forwarded.upstreamResponse, request, forwarded.ageSeconds, maxBytes),
         '.',
       );
@@ -110,7 +110,7 @@ export class Resolver {
     const { forwarder } = this.#options;
     const forwarded = forwarder.getCached(request) ?? (await forwarder.forward(request));
     const sections = { ...emptySections, answers: [...aliases, ...addressRecordsOf(forwarded)] };
-    const rcode = forwarded?.upstreamResponse.rcode ?? RCODE.SERVFAIL;
+    const rcode = forwarded?.upstreamResponse.rcode ?? responseCodes.SERVFAIL;
     return encodeResponse({ ...sections, request: originalRequest, rcode, maxBytes, authoritative: true });
   }
 }
@@ -129,9 +129,9 @@ function questionFor(name: string, { type, flags, id }: DnsRequest): DnsRequest 
   const labels = name.toLowerCase().split('.');
   const question = Buffer.concat([
     ...labels.map((label) => Buffer.concat([Buffer.of(label.length), Buffer.from(label, 'latin1')])),
-    Buffer.of(0, type >> 8, type & 255, 0, CLASS_IN),
+    Buffer.of(0, type >> 8, type & 255, 0, classIn),
   ]);
-  return { id, flags, labels, type, class: CLASS_IN, question, edns: undefined };
+  return { id, flags, labels, type, class: classIn, question, edns: undefined };
 }
 
 /** Returns the address and CNAME records of a forwarded response. */
@@ -153,7 +153,7 @@ function addressRecordsOf(forwarded: ForwardedResponse | undefined): ResourceRec
 
 /** Creates the question for the loop probe. Clients normally never send this record type. */
 export function createLoopProbeRequest(labels: readonly string[], id: number): DnsRequest {
-  return { ...questionFor(labels.join('.'), { ...emptyRequest, id, type: RECORD_TYPE.HINFO }) };
+  return { ...questionFor(labels.join('.'), { ...emptyRequest, id, type: recordType.HINFO }) };
 }
 
 const emptyRequest: DnsRequest = {
@@ -161,7 +161,7 @@ const emptyRequest: DnsRequest = {
   flags: 0,
   labels: [],
   type: 0,
-  class: CLASS_IN,
+  class: classIn,
   question: Buffer.alloc(0),
   edns: undefined,
 };

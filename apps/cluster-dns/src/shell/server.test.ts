@@ -2,7 +2,7 @@ import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { decode } from 'dns-packet';
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { clusterIndexFixture, opt, query, describeMessage, slice } from '../testing/dns-fixture.ts';
 import type { UpstreamServer } from '../core/upstreams.ts';
 import { fakeUpstream, type FakeUpstream } from '../testing/fake-upstream.ts';
@@ -108,7 +108,7 @@ async function receive(socket: Socket, count: number): Promise<Buffer[]> {
   return messages;
 }
 
-it('limits UDP responses to the size that the client accepts, and sends the whole answer over TCP', async () => {
+test('limits UDP responses to the size that the client accepts, and sends the whole answer over TCP', async () => {
   const { port } = await start();
   const name = 'bare.ns.svc.cluster.local';
   const small = await askUdp(port, query(name, 'A'));
@@ -123,7 +123,7 @@ it('limits UDP responses to the size that the client accepts, and sends the whol
   expect(describeMessage(whole!)).toMatchObject({ tc: false, answers: { length: 300 } });
 });
 
-it('answers many questions on one TCP connection, also when it is half-closed', async () => {
+test('answers many questions on one TCP connection, also when it is half-closed', async () => {
   const { port } = await start();
   const socket = connectTcp(port);
   const all = Buffer.concat(
@@ -136,7 +136,7 @@ it('answers many questions on one TCP connection, also when it is half-closed', 
   expect(answers.map((answer) => answer.readUInt16BE(0))).toEqual(Array.from({ length: 50 }, (_, id) => id));
 });
 
-it('closes TCP connections that are idle or send invalid data', async () => {
+test('closes TCP connections that are idle or send invalid data', async () => {
   const { port } = await start([], { limits: { maxConnections: 2, idleMs: 50, maxPendingQuestions: 2 } });
   const idle = connectTcp(port);
   idle.write(Buffer.of(0, 40, 1));
@@ -148,7 +148,7 @@ it('closes TCP connections that are idle or send invalid data', async () => {
   await once(invalidClient, 'close');
 });
 
-it('forwards questions for other names and caches the responses', async () => {
+test('forwards questions for other names and caches the responses', async () => {
   const upstream = await upstreamOf(() => ({
     answers: [{ name: 'www.example', type: 'A', ttl: 60, data: '1.2.3.4' }],
   }));
@@ -162,7 +162,7 @@ it('forwards questions for other names and caches the responses', async () => {
   expect(answered).toMatchObject([{ zone: '.', type: 'A', rcode: 'NOERROR', protocol: 'udp' }, { zone: '.' }]);
 });
 
-it('resolves an external ExternalName, with the response code of its target', async () => {
+test('resolves an external ExternalName, with the response code of its target', async () => {
   const upstream = await upstreamOf(({ questions }) => ({
     answers: [
       { name: questions![0]!.name, type: 'CNAME', ttl: 9, data: 'cdn.example.com' },
@@ -187,7 +187,7 @@ it('resolves an external ExternalName, with the response code of its target', as
   });
 });
 
-it('answers for cluster names while upstream servers do not respond', async () => {
+test('answers for cluster names while upstream servers do not respond', async () => {
   const silent = await upstreamOf(() => 'silence');
   const { port } = await start([silent.address], { attemptTimeoutMs: 100 });
   const waiting = askUdp(port, query('www.example', 'A'));
@@ -195,7 +195,7 @@ it('answers for cluster names while upstream servers do not respond', async () =
   expect(describeMessage(await waiting).rcode).toBe('SERVFAIL');
 });
 
-it('detects a forwarding loop and stops forwarding', async () => {
+test('detects a forwarding loop and stops forwarding', async () => {
   let serverPort = 0;
   const loopingUpstream = await upstreamOf((question) => {
     const { name, type } = question.questions![0]!;
@@ -210,7 +210,7 @@ it('detects a forwarding loop and stops forwarding', async () => {
   expect(loopingUpstream.receivedQuestions.every((question) => !question.includes('example'))).toBe(true);
 });
 
-it('still answers after receiving invalid UDP messages', async () => {
+test('still answers after receiving invalid UDP messages', async () => {
   const { port } = await start();
   const socket = createSocket('udp4');
   stack.defer(() => void socket.close());

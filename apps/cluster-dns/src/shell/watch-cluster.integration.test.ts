@@ -1,17 +1,17 @@
 import { endpointSlices, namespaces, pods, services, type Pod, type Service } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { answerQuestion } from '../core/answer.ts';
 import { ClusterIndex } from '../core/cluster-index.ts';
-import { RECORD_TYPE } from '../core/codes.ts';
+import { recordType } from '../core/codes.ts';
 import { slice } from '../testing/dns-fixture.ts';
 import { watchCluster } from './watch-cluster.ts';
 
 /** Retries a check until the watch events have arrived. */
 const waitUntil = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 20_000 });
 
-it('answers according to the current objects of an apiserver', async () => {
+test('answers according to the current objects of an apiserver', async () => {
   const cluster = await startTestApiserver();
   onTestFinished(() => cluster.close());
   await using client = new RestClient(cluster.config);
@@ -23,7 +23,7 @@ it('answers according to the current objects of an apiserver', async () => {
   const zone = { domain: 'cluster.local', ttl: 30, pods: 'verified', ownAddresses: [] } as const;
   const ask = (name: string): unknown => {
     const labels = `${name}.cluster.local`.split('.');
-    const result = answerQuestion({ labels, type: RECORD_TYPE.A }, index, zone, { rotation: 0, maxRecords: 10 });
+    const result = answerQuestion({ labels, type: recordType.A }, index, zone, { rotation: 0, maxRecords: 10 });
     return result.kind === 'answer'
       ? result.answers.map(({ data }) => JSON.stringify(data)).join() || result.rcode
       : result.kind;

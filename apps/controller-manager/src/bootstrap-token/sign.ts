@@ -11,7 +11,7 @@ interface SignerView {
   readonly secrets: readonly Secret[];
 }
 
-const KEY = 'kube-public/cluster-info';
+const clusterInfoKey = 'kube-public/cluster-info';
 const prefix = 'jws-kubeconfig-';
 
 /**
@@ -24,8 +24,8 @@ export function bootstrapSigner(): Controller<SignerView> {
     component: 'bootstrap-signer',
     workers: 1,
     inputs: [
-      objectInput(configMaps, (map) => (keyOf(map) === KEY ? [KEY] : [])),
-      objectInput(secrets, (secret) => (isBootstrapSecret(secret) ? [KEY] : [])),
+      objectInput(configMaps, (map) => (keyOf(map) === clusterInfoKey ? [clusterInfoKey] : [])),
+      objectInput(secrets, (secret) => (isBootstrapSecret(secret) ? [clusterInfoKey] : [])),
     ],
     outputs: { configmaps: ['update'] },
     view(key, { cache }) {

@@ -1,6 +1,6 @@
 import type { Secret } from '@wherry/api';
 
-const TYPE = 'bootstrap.kubernetes.io/token';
+const tokenSecretType = 'bootstrap.kubernetes.io/token';
 const prefix = 'bootstrap-token-';
 
 /** A token with which new nodes authenticate. */
@@ -14,7 +14,7 @@ export interface BootstrapToken {
 }
 
 export function isBootstrapSecret({ type, metadata }: Secret): boolean {
-  return type === TYPE && metadata.namespace === 'kube-system';
+  return type === tokenSecretType && metadata.namespace === 'kube-system';
 }
 
 /** Parses the Secret of a bootstrap token. Returns undefined for other Secrets, and for one with the wrong name. */

@@ -25,8 +25,8 @@ interface AggregatedResource {
   readonly subresources?: readonly { readonly subresource: string }[];
 }
 
-const AGGREGATED = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
-const ROOTS = ['/api', '/apis'];
+const aggregated = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+const roots = ['/api', '/apis'];
 
 /**
  * Reads all served resources with two requests, regardless of the number of API groups. Discovery is repeated often
@@ -43,11 +43,11 @@ export class AggregatedDiscovery {
 
   /** Returns the served resources. If nothing has changed, this is the same object as before. */
   async discover(): Promise<DiscoveredResources> {
-    const before = ROOTS.map((root) => this.#known.get(root)?.discovered);
-    const found = await Promise.all(ROOTS.map((root) => this.#read(root)));
+    const before = roots.map((root) => this.#known.get(root)?.discovered);
+    const found = await Promise.all(roots.map((root) => this.#read(root)));
     const parts = found.flatMap((part) => part ?? []);
     // The server does not support aggregated discovery.
-    if (parts.length < ROOTS.length) return discoverResources(this.#client);
+    if (parts.length < roots.length) return discoverResources(this.#client);
     if (this.#last === undefined || parts.some((part, i) => part !== before[i])) {
       this.#last = {
         resources: parts.flatMap(({ resources }) => resources),
@@ -62,7 +62,7 @@ export class AggregatedDiscovery {
     const { status, headers, body } = await this.#client.raw({
       method: 'GET',
       path,
-      accept: `${AGGREGATED},application/json`,
+      accept: `${aggregated},application/json`,
       headers: known === undefined ? {} : { 'if-none-match': known.etag },
     });
     if (status === 304 && known !== undefined) return known.discovered;

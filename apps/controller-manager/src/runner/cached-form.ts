@@ -3,7 +3,7 @@ import { findResource, type CustomResourceDefinition, type Resource, type Secret
 import { resourceName } from './resource-name.ts';
 
 /** The number of objects in one page of a list. Wherry's apiserver also limits the size of a page. */
-export const PAGE_SIZE = 10_000;
+export const pageSize = 10_000;
 
 const readSecretTypes = new Set(['bootstrap.kubernetes.io/token', 'kubernetes.io/service-account-token']);
 const readConfigMapNames = new Set(['cluster-info', 'kube-root-ca.crt']);

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { findResource, type Resource } from '@wherry/api';
 import { Informer, type Handler, type RestClient } from '@wherry/client';
-import { PAGE_SIZE, reductionOf } from './cached-form.ts';
+import { pageSize, reductionOf } from './cached-form.ts';
 import type { Cache, DiscoveredResources } from './controller.ts';
 import { indexersOf } from './indexes.ts';
 import { resourceName } from './resource-name.ts';
@@ -32,7 +32,7 @@ export class Informers implements Cache {
     if (known !== undefined) return known;
     const informer = new Informer<KubeObject>(this.#options.client, resource, {
       indexers: indexersOf(resource),
-      pageSize: PAGE_SIZE,
+      pageSize: pageSize,
       transform: reductionOf(resource),
       onError: (error, delayMs) => this.#options.onError(name, error, delayMs),
     });

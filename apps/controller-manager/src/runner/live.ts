@@ -3,7 +3,7 @@ import type { Resource, Scale } from '@wherry/api';
 import { listInPages, type RestClient } from '@wherry/client';
 import type { DiscoveredResources, LiveReader } from './controller.ts';
 import { AggregatedDiscovery } from './aggregated-discovery.ts';
-import { isListedAsMetadata, PAGE_SIZE } from './cached-form.ts';
+import { isListedAsMetadata, pageSize } from './cached-form.ts';
 import { resourceOfGroupKind, resourceOfKind, versionsOf } from './discover.ts';
 import { resourceName } from './resource-name.ts';
 
@@ -33,7 +33,7 @@ export function createLiveReader(client: RestClient, known: Map<string, Resource
     },
     list<T extends KubeObject>(resource: Resource<T>, namespace: string): Promise<KubeList<T>> {
       const metadataOnly = isListedAsMetadata(resource as Resource);
-      return listInPages(client.resource(resource), { namespace, limit: PAGE_SIZE, metadataOnly });
+      return listInPages(client.resource(resource), { namespace, limit: pageSize, metadataOnly });
     },
     ask<T extends KubeObject>(resource: Resource<T>, question: T): Promise<T> {
       return client.resource(resource).create(question);

@@ -14,10 +14,10 @@ interface TokenView {
   readonly rootCa: string | undefined;
 }
 
-const TYPE = 'kubernetes.io/service-account-token';
-const NAME = 'kubernetes.io/service-account.name';
-const UID = 'kubernetes.io/service-account.uid';
-const CLAIM = 'kubernetes.io/serviceaccount';
+const type = 'kubernetes.io/service-account-token';
+const nameAnnotation = 'kubernetes.io/service-account.name';
+const uidAnnotation = 'kubernetes.io/service-account.uid';
+const claim = 'kubernetes.io/serviceaccount';
 
 /**
  * Writes tokens to Secrets of the type kubernetes.io/service-account-token. Deletes the Secrets of deleted service
@@ -33,7 +33,7 @@ export function serviceAccountTokenController(
     component: 'serviceaccount-token-controller',
     workers,
     inputs: [
-      objectInput(secrets, (secret) => (secret.type === TYPE ? [keyOf(secret)] : [])),
+      objectInput(secrets, (secret) => (secret.type === type ? [keyOf(secret)] : [])),
       changeInput(serviceAccounts, (old, account, cache) => {
         const { namespace, name } = (account ?? old)!.metadata;
         // Only the creation and deletion of service accounts matter.
@@ -41,7 +41,7 @@ export function serviceAccountTokenController(
         return cache
           .list(secrets)
           .filter(
-            (secret) => secret.type === TYPE && secret.metadata.namespace === namespace && accountName(secret) === name,
+            (secret) => secret.type === type && secret.metadata.namespace === namespace && accountName(secret) === name,
           )
           .map(keyOf);
       }),
@@ -49,7 +49,7 @@ export function serviceAccountTokenController(
     outputs: { secrets: ['update', 'delete'] },
     async view(key, { cache }) {
       const secret = cache.get(secrets, key);
-      if (secret?.type !== TYPE || secret.metadata.deletionTimestamp !== undefined) return undefined;
+      if (secret?.type !== type || secret.metadata.deletionTimestamp !== undefined) return undefined;
       const account = cache.get(serviceAccounts, `${secret.metadata.namespace ?? ''}/${accountName(secret)}`);
       const needsToken = account !== undefined && (secret.data?.['token'] ?? '') === '';
       return {
@@ -74,16 +74,18 @@ function reconcileToken({ secret, account, token, rootCa }: TokenView): Plan {
   }
   const accountUid = account.metadata.uid ?? '';
   // The Secret belongs to a deleted service account with the same name.
-  if ((annotations[UID] ?? '') !== '' && annotations[UID] !== accountUid) return { delete: [remove] };
+  if ((annotations[uidAnnotation] ?? '') !== '' && annotations[uidAnnotation] !== accountUid)
+    return { delete: [remove] };
   const data = { ...secret.data };
   const base64 = (text: string) => Buffer.from(text).toString('base64');
   if (rootCa !== undefined) data['ca.crt'] = base64(rootCa);
   if ((data['namespace'] ?? '') === '') data['namespace'] = base64(namespace);
   if (token !== undefined) data['token'] = base64(token);
   const known = secret.data ?? {};
-  const same = annotations[UID] === accountUid && Object.entries(data).every(([key, value]) => known[key] === value);
+  const same =
+    annotations[uidAnnotation] === accountUid && Object.entries(data).every(([key, value]) => known[key] === value);
   if (same) return {};
-  const metadata = { ...secret.metadata, annotations: { ...annotations, [UID]: accountUid } };
+  const metadata = { ...secret.metadata, annotations: { ...annotations, [uidAnnotation]: accountUid } };
   const object: Secret = { ...secret, metadata, data };
   return { update: [{ resource: 'secrets', object }] };
 }
@@ -93,14 +95,14 @@ function legacyToken(key: KeyObject, secret: Secret, account: ServiceAccount): P
   const { namespace = '', name, uid = '' } = account.metadata;
   return signJwt(key, {
     iss: 'kubernetes/serviceaccount',
-    [`${CLAIM}/namespace`]: namespace,
-    [`${CLAIM}/secret.name`]: secret.metadata.name,
-    [`${CLAIM}/service-account.name`]: name,
-    [`${CLAIM}/service-account.uid`]: uid,
+    [`${claim}/namespace`]: namespace,
+    [`${claim}/secret.name`]: secret.metadata.name,
+    [`${claim}/service-account.name`]: name,
+    [`${claim}/service-account.uid`]: uid,
     sub: `system:serviceaccount:${namespace}:${name}`,
   });
 }
 
 function accountName({ metadata }: Secret): string {
-  return metadata.annotations?.[NAME] ?? '';
+  return metadata.annotations?.[nameAnnotation] ?? '';
 }

@@ -18,12 +18,12 @@ interface ApiGroupDiscoveryList {
   }[];
 }
 
-const ACCEPT = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
+const accept = 'application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList';
 
 /** Returns all kinds that the apiserver can list, each in its preferred version. */
 export async function discover(signal?: AbortSignal): Promise<ResourceType[]> {
   const lists = await Promise.all(
-    ['/api', '/apis'].map((path) => request<ApiGroupDiscoveryList>('GET', path, { accept: ACCEPT, signal })),
+    ['/api', '/apis'].map((path) => request<ApiGroupDiscoveryList>('GET', path, { accept: accept, signal })),
   );
   return lists.flatMap(({ items }) => items.flatMap(resourcesOf));
 }

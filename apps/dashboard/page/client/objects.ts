@@ -10,7 +10,7 @@ import {
 } from './resource.ts';
 
 /** Field manager of all changes that the page makes. */
-export const FIELD_MANAGER = 'wherry-dashboard';
+export const fieldManager = 'wherry-dashboard';
 
 export interface ListOptions {
   readonly namespace?: string | undefined;
@@ -40,11 +40,11 @@ export async function listObjects<T = KubeObject>(
 
 export function createObject<T = KubeObject>(resource: ResourceRef, object: KubeObject, query?: Query): Promise<T> {
   const path = collectionPath(resource, object.metadata.namespace);
-  return request('POST', path, { body: object, query: { fieldManager: FIELD_MANAGER, ...query } });
+  return request('POST', path, { body: object, query: { fieldManager: fieldManager, ...query } });
 }
 
 export function replaceObject<T = KubeObject>(ref: ObjectRef, object: KubeObject, query?: Query): Promise<T> {
-  return request('PUT', objectPath(ref), { body: object, query: { fieldManager: FIELD_MANAGER, ...query } });
+  return request('PUT', objectPath(ref), { body: object, query: { fieldManager: fieldManager, ...query } });
 }
 
 /** Changes the given fields, as a JSON merge patch: null removes a field, and lists are replaced. */
@@ -52,7 +52,7 @@ export function patchObject<T = KubeObject>(ref: ObjectRef, patch: object, subre
   return request('PATCH', objectPath(ref, subresource), {
     body: patch,
     contentType: 'application/merge-patch+json',
-    query: { fieldManager: FIELD_MANAGER },
+    query: { fieldManager: fieldManager },
   });
 }
 

@@ -36,11 +36,11 @@ export interface TableRow {
   readonly object: KubeObject;
 }
 
-const ACCEPT = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
+const accept = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
 export function listTable(resource: ResourceRef, options: ListOptions = {}): Promise<Table> {
   return request('GET', collectionPath(resource, options.namespace), {
-    accept: ACCEPT,
+    accept: accept,
     query: listQuery(options),
     signal: options.signal,
   });

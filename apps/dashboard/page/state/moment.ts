@@ -18,7 +18,7 @@ export interface History {
   readonly latest: Moment;
 }
 
-const PATH = '/debug/wherry/history';
+const path = '/debug/wherry/history';
 const moment = createStore<Moment | undefined>(undefined);
 
 /** Returns the past moment that all views show, or undefined for the present. */
@@ -37,7 +37,7 @@ export async function readHistory(signal: AbortSignal): Promise<History | undefi
   try {
     // Browsers report each failed request as an error of the page, but not the failure of a stream.
     let text = '';
-    for await (const line of streamLines(PATH, { signal })) text += line;
+    for await (const line of streamLines(path, { signal })) text += line;
     return JSON.parse(text) as History;
   } catch (error) {
     if (error instanceof StatusError && [403, 404].includes(error.code)) return undefined;
@@ -58,7 +58,7 @@ export function useMomentOfAddress(): boolean {
       return setReady(true);
     }
     const stop = new AbortController();
-    request<Moment>('GET', PATH, { query: { at }, signal: stop.signal })
+    request<Moment>('GET', path, { query: { at }, signal: stop.signal })
       .then(
         (found) => moment.set(found),
         (error: Error) => {

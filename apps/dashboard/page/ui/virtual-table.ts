@@ -23,7 +23,7 @@ export interface VirtualTableProps<T> {
   readonly onSort?: (column: string) => void;
 }
 
-export const ROW_HEIGHT = 44;
+export const rowHeight = 44;
 /** Number of rows above and below the visible ones that are also rendered, so that fast scrolling shows no gaps. */
 const overscan = 12;
 const characterWidth = 8.2;
@@ -54,10 +54,10 @@ export function VirtualTable<T>(props: VirtualTableProps<T>): VNode {
         </div>`;
       })}
     </div>
-    <div class="table-body" role="rowgroup" ref=${body} onKeyDown=${moveFocus} style=${{ height: `${rows.length * ROW_HEIGHT}px` }}>
+    <div class="table-body" role="rowgroup" ref=${body} onKeyDown=${moveFocus} style=${{ height: `${rows.length * rowHeight}px` }}>
       ${rows.slice(first, last).map(
         (row, index) => html`<div role="row" class="table-row" key=${keyOf(row)} aria-rowindex=${first + index + 2}
-          style=${{ gridTemplateColumns: template, top: `${(first + index) * ROW_HEIGHT}px` }}>
+          style=${{ gridTemplateColumns: template, top: `${(first + index) * rowHeight}px` }}>
           ${columns.map(
             ({ title, render, isNumber }) =>
               html`<div role="cell" key=${title} class=${isNumber ? 'number' : ''}>${render(row)}</div>`,
@@ -107,7 +107,7 @@ function useVisibleRows(element: { readonly current: HTMLElement | null }, count
     const update = (): void => {
       const above = -(element.current?.getBoundingClientRect().top ?? 0);
       // Only a change by several rows needs a new render.
-      setTop(Math.floor(Math.max(0, above) / ROW_HEIGHT / 4) * 4);
+      setTop(Math.floor(Math.max(0, above) / rowHeight / 4) * 4);
     };
     update();
     addEventListener('scroll', update, { passive: true });
@@ -117,7 +117,7 @@ function useVisibleRows(element: { readonly current: HTMLElement | null }, count
       removeEventListener('resize', update);
     };
   }, []);
-  const visible = Math.ceil(innerHeight / ROW_HEIGHT) + 4;
+  const visible = Math.ceil(innerHeight / rowHeight) + 4;
   const start = Math.max(0, Math.min(top, count - visible));
   return { first: Math.max(0, start - overscan), last: Math.min(count, start + visible + overscan) };
 }

@@ -4,11 +4,11 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Credentials } from '../server/access.ts';
 
 /** Maximum size of a request body. It is slightly more than the limit of the apiserver, which is 3 MiB. */
-export const MAX_BODY_BYTES: number = 4 << 20;
+export const maxBodyBytes: number = 4 << 20;
 
 /** Request headers that are forwarded to the apiserver. Cookies and credentials of the browser are not forwarded. */
-const REQUEST_HEADERS = ['accept', 'content-type', 'if-none-match'] as const;
-const RESPONSE_HEADERS = ['content-type', 'etag', 'retry-after', 'warning', 'audit-id'] as const;
+const requestHeaders = ['accept', 'content-type', 'if-none-match'] as const;
+const responseHeaders = ['content-type', 'etag', 'retry-after', 'warning', 'audit-id'] as const;
 
 /** Sends a request of the page to the apiserver, and its response to the page as it arrives. */
 export async function forwardRequest(
@@ -22,14 +22,14 @@ export async function forwardRequest(
   const { status, headers, body } = await client.forward({
     method: request.method,
     path,
-    headers: { ...pick(request.headers, REQUEST_HEADERS), ...credentials },
+    headers: { ...pick(request.headers, requestHeaders), ...credentials },
     body: request.body as Buffer | undefined,
     signal: disconnected.signal,
   });
   return reply
     .code(status)
     .headers({
-      ...pick(headers, RESPONSE_HEADERS),
+      ...pick(headers, responseHeaders),
       'cache-control': 'no-store',
       // If a browser should ever show the response, its scripts do not run.
       'content-security-policy': "default-src 'none'; sandbox",

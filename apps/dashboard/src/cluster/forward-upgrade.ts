@@ -2,11 +2,11 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { KEY_PROTOCOL, readProtocols, type Credentials } from '../server/access.ts';
+import { keyProtocol, readProtocols, type Credentials } from '../server/access.ts';
 import { pick } from './forward-request.ts';
-import { relayStream, STREAM_PROTOCOLS } from './relay-stream.ts';
+import { relayStream, streamProtocols } from './relay-stream.ts';
 
-const WEB_SOCKET_HEADERS = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
+const webSocketHeaders = ['sec-websocket-key', 'sec-websocket-version', 'sec-websocket-extensions'] as const;
 
 export interface UpgradeTarget {
   readonly path: string;
@@ -18,7 +18,7 @@ export interface UpgradeTarget {
 
 /**
  * Connects a WebSocket of the page with the apiserver, for exec, attach and port-forward. Sockets with one of
- * STREAM_PROTOCOLS get the response of an ordinary request instead.
+ * streamProtocols get the response of an ordinary request instead.
  */
 export async function forwardUpgrade(
   client: RestClient,
@@ -27,14 +27,14 @@ export async function forwardUpgrade(
 ): Promise<void> {
   const { path, credentials, socket, head } = target;
   // The key must not reach the apiserver, which can forward the protocols to a pod.
-  const protocols = readProtocols(request.headers).filter((name) => !name.startsWith(KEY_PROTOCOL));
+  const protocols = readProtocols(request.headers).filter((name) => !name.startsWith(keyProtocol));
   const offered = protocols.length === 0 ? {} : { 'sec-websocket-protocol': protocols.join(', ') };
-  const protocol = protocols.find((name) => Object.hasOwn(STREAM_PROTOCOLS, name));
+  const protocol = protocols.find((name) => Object.hasOwn(streamProtocols, name));
   if (protocol !== undefined) return relayStream(client, request, { ...target, protocol });
   try {
     const upstream = await client.upgrade(path, 'websocket', {
       method: 'GET',
-      headers: { ...pick(request.headers, WEB_SOCKET_HEADERS), ...offered, ...credentials },
+      headers: { ...pick(request.headers, webSocketHeaders), ...offered, ...credentials },
     });
     upstream.socket.on('error', () => socket.destroy());
     upstream.socket.once('close', () => socket.destroy());
@@ -44,7 +44,7 @@ export async function forwardUpgrade(
       'upgrade',
       'sec-websocket-accept',
       'sec-websocket-protocol',
-      ...WEB_SOCKET_HEADERS,
+      ...webSocketHeaders,
     ]);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${String(value)}\r\n`);
     socket.write(`HTTP/1.1 101 Switching Protocols\r\n${lines.join('')}\r\n`);

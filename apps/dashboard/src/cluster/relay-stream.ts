@@ -3,14 +3,14 @@ import type { Duplex } from 'node:stream';
 import type { RestClient, StreamResponse } from '@wherry/client';
 import { WebSocket, WebSocketServer } from 'ws';
 
-const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
+const table = 'application/json;as=Table;v=v1;g=meta.k8s.io,application/json';
 
 /**
  * WebSocket protocols for long responses, such as watches and logs. The value is the Accept header for the apiserver.
  */
-export const STREAM_PROTOCOLS: Readonly<Record<string, string>> = {
+export const streamProtocols: Readonly<Record<string, string>> = {
   'stream.wherry.io': 'application/json, */*',
-  'table.stream.wherry.io': TABLE,
+  'table.stream.wherry.io': table,
 };
 
 export interface StreamTarget {
@@ -28,7 +28,7 @@ const webSockets = new WebSocketServer({
   noServer: true,
   maxPayload: 1024,
   perMessageDeflate: false,
-  handleProtocols: (names) => [...names].find((name) => Object.hasOwn(STREAM_PROTOCOLS, name)) ?? false,
+  handleProtocols: (names) => [...names].find((name) => Object.hasOwn(streamProtocols, name)) ?? false,
 });
 
 /**
@@ -42,7 +42,7 @@ export function relayStream(client: RestClient, request: IncomingMessage, target
     const closed = new AbortController();
     webSocket.once('close', () => closed.abort());
     webSocket.on('error', () => webSocket.terminate());
-    const headers = { ...credentials, accept: STREAM_PROTOCOLS[protocol] as string };
+    const headers = { ...credentials, accept: streamProtocols[protocol] as string };
     client
       .forward({ method: 'GET', path, headers, body: undefined, signal: closed.signal })
       .then((response) => sendResponse(webSocket, response))

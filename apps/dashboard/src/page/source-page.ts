@@ -7,7 +7,7 @@ import { contentTypes } from './content-types.ts';
 import { importMap, libraryFolders } from './libraries.ts';
 import type { Page, PageFile } from './page.ts';
 
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 
 /** Folders that are served, by the start of their URL paths. */
 const folders: readonly (readonly [prefix: string, folder: string])[] = [
@@ -52,7 +52,9 @@ async function findFile(
   if (contentType === undefined || found === undefined) return undefined;
   const [prefix, name] = found;
   const [folder, path] = await Promise.all(
-    [ROOT + name, ROOT + name + urlPath.slice(prefix.length)].map((one) => realpath(one).catch(() => undefined)),
+    [checkoutRoot + name, checkoutRoot + name + urlPath.slice(prefix.length)].map((one) =>
+      realpath(one).catch(() => undefined),
+    ),
   );
   if (folder === undefined || path === undefined || !path.startsWith(folder + sep)) return undefined;
   const { mtimeMs } = await stat(path);

@@ -3,13 +3,13 @@ import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundledFiles } from './bundled-files.ts';
 
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 /**
  * Pattern for the files that users may read. Other files of the checkout are not served, such as its configuration and
  * its Git history.
  */
 const allowed = /^(apps|packages|docs)\/[\w./-]+$/;
-const MAX_BYTES = 1 << 20;
+const maxBytes = 1 << 20;
 
 /**
  * Returns the text of a file in Wherry's repository, or of the README of a folder. The page links to these files to
@@ -19,11 +19,11 @@ export async function readSource(path: string): Promise<string | undefined> {
   if (!allowed.test(path) || path.includes('node_modules')) return undefined;
   if (bundledFiles !== undefined)
     return `This Wherry was installed without its sources. In its repository, this is\n\n  ${path}\n`;
-  const folder = await realpath(ROOT);
-  const found = await realpath(join(ROOT, path)).catch(() => undefined);
+  const folder = await realpath(checkoutRoot);
+  const found = await realpath(join(checkoutRoot, path)).catch(() => undefined);
   if (found === undefined || !found.startsWith(folder + sep) || found.includes(`${sep}node_modules${sep}`))
     return undefined;
   const info = await stat(found);
   if (info.isDirectory()) return await readSource(`${path.replace(/\/$/, '')}/README.md`);
-  return /\.(ts|md)$/.test(found) && info.size <= MAX_BYTES ? await readFile(found, 'utf8') : undefined;
+  return /\.(ts|md)$/.test(found) && info.size <= maxBytes ? await readFile(found, 'utf8') : undefined;
 }

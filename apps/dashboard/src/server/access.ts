@@ -28,12 +28,12 @@ export interface NewSession {
 }
 
 /** Browsers cannot add headers to WebSockets, so the key is sent as a protocol with this prefix. */
-export const KEY_PROTOCOL = 'session-key.wherry.io.';
+export const keyProtocol = 'session-key.wherry.io.';
 
 /** Returns the key of the session that a request has, or an empty string. */
 export function readSessionKey(headers: IncomingHttpHeaders): string {
-  const protocol = readProtocols(headers).find((name) => name.startsWith(KEY_PROTOCOL));
-  return protocol?.slice(KEY_PROTOCOL.length) ?? String(headers['x-wherry-session-key'] ?? '');
+  const protocol = readProtocols(headers).find((name) => name.startsWith(keyProtocol));
+  return protocol?.slice(keyProtocol.length) ?? String(headers['x-wherry-session-key'] ?? '');
 }
 
 /** Returns the protocols that the request for a WebSocket offers. */

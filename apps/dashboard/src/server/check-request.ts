@@ -4,7 +4,7 @@ import type { IncomingHttpHeaders } from 'node:http';
  * Host names that always mean this host. A website can let its own domain point to 127.0.0.1, but it cannot use these
  * names.
  */
-const LOOPBACK_HOSTS: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]']);
+const loopbackHosts: ReadonlySet<string> = new Set(['localhost', '127.0.0.1', '[::1]']);
 
 /**
  * Detects requests that another web site caused. The cookie alone does not prevent them, because all ports of a host
@@ -26,7 +26,7 @@ export function findForeignOrigin(headers: IncomingHttpHeaders): string | undefi
  * to this host (DNS rebinding).
  */
 export function isLoopbackHost({ host = '' }: IncomingHttpHeaders): boolean {
-  return URL.canParse(`http://${host}`) && LOOPBACK_HOSTS.has(new URL(`http://${host}`).hostname);
+  return URL.canParse(`http://${host}`) && loopbackHosts.has(new URL(`http://${host}`).hostname);
 }
 
 /**

@@ -4,7 +4,7 @@ import type { Duplex } from 'node:stream';
 import { ConnectionError, type RestClient } from '@wherry/client';
 import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
 import { Apiservers } from '../cluster/apiservers.ts';
-import { forwardRequest, MAX_BODY_BYTES } from '../cluster/forward-request.ts';
+import { forwardRequest, maxBodyBytes } from '../cluster/forward-request.ts';
 import { forwardUpgrade, rejectUpgrade } from '../cluster/forward-upgrade.ts';
 import type { Page } from '../page/page.ts';
 import { readSource } from '../page/source-text.ts';
@@ -33,10 +33,10 @@ interface Rejection {
   readonly message: string;
 }
 
-const CLUSTER_PREFIX = '/cluster/';
+const clusterPrefix = '/cluster/';
 /** Path prefix for Wherry's source files. The page links to them, so that users can read what a component does. */
-const SOURCE_PREFIX = '/sources/';
-const FILE_PREFIXES = ['/page/', '/libraries/', '/packages/'];
+const sourcePrefix = '/sources/';
+const filePrefixes = ['/page/', '/libraries/', '/packages/'];
 const securityHeaders = {
   'x-content-type-options': 'nosniff',
   // With `no-referrer`, browsers send the login form without its origin.
@@ -49,7 +49,7 @@ const securityHeaders = {
 export async function serveDashboard(options: DashboardServerOptions): Promise<DashboardServer> {
   const { access, page } = options;
   const apiservers = new Apiservers(options.client);
-  const app = fastify({ bodyLimit: MAX_BODY_BYTES, forceCloseConnections: true });
+  const app = fastify({ bodyLimit: maxBodyBytes, forceCloseConnections: true });
   app.removeAllContentTypeParsers();
   app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
   app.addHook('onRequest', async (request, reply) => {
@@ -57,16 +57,16 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
     const rejection = findRejection(options, request.raw);
     return rejection && sendRejection(reply, rejection);
   });
-  app.all(`${CLUSTER_PREFIX}*`, (request, reply) => {
+  app.all(`${clusterPrefix}*`, (request, reply) => {
     const admitted = admitToCluster(access, request.raw);
     if ('code' in admitted) return sendRejection(reply, admitted);
     if (admitted.path === '/apiservers') return reply.send({ count: apiservers.count });
     return forwardRequest(options.client, request, reply, admitted);
   });
   // The files are the same in every installation of this version, so they need no cookie.
-  for (const prefix of FILE_PREFIXES) app.get(`${prefix}*`, (request, reply) => sendFile(page, request, reply));
-  app.get(`${SOURCE_PREFIX}*`, async (request, reply) => {
-    const text = await readSource(pathOf(request.raw).slice(SOURCE_PREFIX.length));
+  for (const prefix of filePrefixes) app.get(`${prefix}*`, (request, reply) => sendFile(page, request, reply));
+  app.get(`${sourcePrefix}*`, async (request, reply) => {
+    const text = await readSource(pathOf(request.raw).slice(sourcePrefix.length));
     return reply
       .code(text === undefined ? 404 : 200)
       .type('text/plain; charset=utf-8')
@@ -165,8 +165,8 @@ function admitToCluster(
   if (isActiveContent(headers))
     return { code: 403, message: 'Forbidden: responses of the cluster cannot be opened as a page' };
   // The router also accepts other spellings of the prefix, such as percent escapes.
-  if (!url.startsWith(CLUSTER_PREFIX)) return { code: 404, message: '404 page not found' };
-  return { path: url.slice(CLUSTER_PREFIX.length - 1), credentials };
+  if (!url.startsWith(clusterPrefix)) return { code: 404, message: '404 page not found' };
+  return { path: url.slice(clusterPrefix.length - 1), credentials };
 }
 
 function pathOf({ url = '/' }: IncomingMessage): string {

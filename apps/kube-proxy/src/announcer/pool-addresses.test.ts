@@ -1,5 +1,5 @@
 import type { Node } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { ServiceView } from '../core/rule-set.ts';
 import { service, slice } from '../testing/scenarios.ts';
 import { findInterfaceFor, poolAddresses, withoutAnnounced } from './pool-addresses.ts';
@@ -17,7 +17,7 @@ function view(name: string, source: string, ingress: object[], externalTrafficPo
   };
 }
 
-it('announces only addresses of the pool, never those of nodes', () => {
+test('announces only addresses of the pool, never those of nodes', () => {
   const views = [
     view('pool', 'pool', [{ ip: '192.0.2.1', ipMode: 'VIP' }]),
     view('moving', 'pool', [{ ip: '192.168.1.2', ipMode: 'Proxy' }]),
@@ -27,7 +27,7 @@ it('announces only addresses of the pool, never those of nodes', () => {
   expect(poolAddresses(views, 'node1', node)).toEqual(new Map([['192.0.2.1', true]]));
 });
 
-it('leaves an address to other nodes if this one is excluded or has no endpoint for the policy Local', () => {
+test('leaves an address to other nodes if this one is excluded or has no endpoint for the policy Local', () => {
   const shared = [{ ip: '192.0.2.1', ipMode: 'VIP' }];
   const views = [view('local', 'pool', shared, 'Local'), view('other', 'pool', shared)];
   expect(poolAddresses(views, 'node1', node).get('192.0.2.1')).toBe(false);
@@ -37,14 +37,14 @@ it('leaves an address to other nodes if this one is excluded or has no endpoint 
   expect(poolAddresses(views, 'node2', excluded).get('192.0.2.1')).toBe(false);
 });
 
-it('finds the interface whose neighbours ask for the address', () => {
+test('finds the interface whose neighbours ask for the address', () => {
   const at = (cidr: string) => [{ address: cidr.split('/')[0] as string, cidr, internal: false }];
   const interfaces = { eth0: at('192.168.1.5/24'), 'eth0:lb': at('192.0.2.1/32'), eth1: at('192.0.2.200/24') };
   expect(findInterfaceFor('192.0.2.1', interfaces)).toBe('eth1');
   expect(findInterfaceFor('203.0.113.1', interfaces)).toBeUndefined();
 });
 
-it('does not count announced addresses as the host’s own, also on an interface whose name leaves no room for a label', () => {
+test('does not count announced addresses as the host’s own, also on an interface whose name leaves no room for a label', () => {
   const at = (...cidrs: string[]) =>
     cidrs.map((cidr) => ({ address: cidr.split('/')[0] as string, cidr, internal: false }));
   const interfaces = {

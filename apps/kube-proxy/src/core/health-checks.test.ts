@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { healthChecks } from './health-checks.ts';
 import { service, slice } from '../testing/scenarios.ts';
 
@@ -11,7 +11,7 @@ const local = service('web', {
 });
 
 describe('the health check of a Service', () => {
-  it('counts the ready endpoints of this node, each once', () => {
+  test('counts the ready endpoints of this node, each once', () => {
     const slices = [
       slice(
         local,
@@ -26,7 +26,7 @@ describe('the health check of a Service', () => {
     expect(healthChecks([{ service: local, slices }], 'node3')[0]?.localEndpoints).toBe(0);
   });
 
-  it('exists only for load balancers with externalTrafficPolicy Local', () => {
+  test('exists only for load balancers with externalTrafficPolicy Local', () => {
     const of = (spec: (typeof local)['spec']): number =>
       healthChecks([{ service: service('web', { ...local.spec, ...spec }), slices: [] }], 'node1').length;
     expect(of({})).toBe(1);

@@ -1,11 +1,11 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseUsedPorts } from './host-sockets.ts';
 
 const header = '  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n';
 const line = (index: number, local: string, remote: string, state: string): string =>
   `${String(index).padStart(4)}: ${local} ${remote} ${state} 00000000:00000000 00:00000000 00000000     0        0 1 1\n`;
 
-it('finds listening TCP sockets and stops at the first connection, which the kernel lists after them', () => {
+test('finds listening TCP sockets and stops at the first connection, which the kernel lists after them', () => {
   const text =
     header +
     line(0, '00000000:0016', '00000000:0000', '0A') +
@@ -16,7 +16,7 @@ it('finds listening TCP sockets and stops at the first connection, which the ker
   expect(parseUsedPorts('tcp', text + connection)).toEqual({ ports: ['tcp/22', 'tcp/6443'], complete: true });
 });
 
-it('finds sockets of IPv6 that also receive IPv4, but not those of the loopback', () => {
+test('finds sockets of IPv6 that also receive IPv4, but not those of the loopback', () => {
   const none = `${'0'.repeat(32)}:0000`;
   const text =
     header +
@@ -27,7 +27,7 @@ it('finds sockets of IPv6 that also receive IPv4, but not those of the loopback'
   expect(parseUsedPorts('tcp', text).ports).toEqual(['tcp/80', 'tcp/83']);
 });
 
-it('finds UDP sockets that receive from everybody, not those of clients', () => {
+test('finds UDP sockets that receive from everybody, not those of clients', () => {
   const text =
     header +
     line(0, '0101A8C0:9C40', '0801A8C0:0035', '01') +

@@ -1,19 +1,19 @@
 import type { Node } from '@wherry/api';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { isNodeEligible, primaryAddress } from './node.ts';
 import { nodePortAddresses } from './nodeport-addresses.ts';
 
 const node = (parts: object): Node => ({ metadata: { name: 'node1' }, ...parts }) as Node;
 
 describe('isNodeEligible', () => {
-  it('is true for a node that is not being removed, and for an unknown node', () => {
+  test('is true for a node that is not being removed, and for an unknown node', () => {
     expect(isNodeEligible(undefined)).toBe(true);
     expect(isNodeEligible(node({ spec: { unschedulable: true, taints: [{ key: 'x', effect: 'NoExecute' }] } }))).toBe(
       true,
     );
   });
 
-  it('is false for a node that is being deleted or will be deleted by the autoscaler', () => {
+  test('is false for a node that is being deleted or will be deleted by the autoscaler', () => {
     expect(isNodeEligible(node({ metadata: { deletionTimestamp: '2026-01-01T00:00:00Z' } }))).toBe(false);
     const taints = [{ key: 'ToBeDeletedByClusterAutoscaler', effect: 'NoSchedule' }];
     expect(isNodeEligible(node({ spec: { taints } }))).toBe(false);
@@ -21,7 +21,7 @@ describe('isNodeEligible', () => {
 });
 
 describe('primaryAddress', () => {
-  it('prefers the internal IPv4 address to the external one', () => {
+  test('prefers the internal IPv4 address to the external one', () => {
     const addresses = [
       { type: 'Hostname', address: 'node1' },
       { type: 'ExternalIP', address: '203.0.113.5' },
@@ -37,12 +37,12 @@ describe('primaryAddress', () => {
 describe('nodePortAddresses', () => {
   const own = ['127.0.0.1', '192.168.1.5', '10.0.0.5', 'fe80::1'];
 
-  it('returns undefined for all addresses if there is no CIDR or one that contains everything', () => {
+  test('returns undefined for all addresses if there is no CIDR or one that contains everything', () => {
     expect(nodePortAddresses([], own, undefined)).toBeUndefined();
     expect(nodePortAddresses(['10.0.0.0/8', '0.0.0.0/0'], own, undefined)).toBeUndefined();
   });
 
-  it('returns the addresses of the node that are in a CIDR', () => {
+  test('returns the addresses of the node that are in a CIDR', () => {
     expect(nodePortAddresses(['192.168.0.0/16', '127.0.0.0/8', 'fe80::/10'], own, undefined)).toEqual([
       '127.0.0.1',
       '192.168.1.5',
@@ -50,12 +50,12 @@ describe('nodePortAddresses', () => {
     expect(nodePortAddresses(['172.16.0.0/12'], own, undefined)).toEqual([]);
   });
 
-  it("returns the primary address of the node for 'primary'", () => {
+  test("returns the primary address of the node for 'primary'", () => {
     expect(nodePortAddresses(['primary'], own, '192.168.1.5')).toEqual(['192.168.1.5']);
     expect(nodePortAddresses(['primary'], own, undefined)).toEqual([]);
   });
 
-  it.each(['10.0.0.0', '10.0.0.0/33', '10.0.0/8', 'eth0'])('rejects %s', (cidr) => {
+  test.each(['10.0.0.0', '10.0.0.0/33', '10.0.0/8', 'eth0'])('rejects %s', (cidr) => {
     expect(() => nodePortAddresses([cidr], own, undefined)).toThrow(`invalid CIDR address: "${cidr}"`);
   });
 });

@@ -1,5 +1,5 @@
 import type { EndpointSlice } from '@wherry/api';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ProgrammingLatency, secondsSince } from './programming-latency.ts';
 
 const changedAt = (time: string): EndpointSlice =>
@@ -9,14 +9,14 @@ const changedAt = (time: string): EndpointSlice =>
 const startMs = Date.parse('2026-01-01T00:00:00Z');
 
 describe('ProgrammingLatency', () => {
-  it('measures the time from a change until its rules are written, once', () => {
+  test('measures the time from a change until its rules are written, once', () => {
     const latency = new ProgrammingLatency(startMs);
     latency.record(changedAt('2026-01-01T00:00:01.500Z'));
     expect(secondsSince(latency.take(), startMs + 2_000)).toEqual([0.5]);
     expect(latency.take()).toEqual([]);
   });
 
-  it('ignores changes before the start and slices without a time', () => {
+  test('ignores changes before the start and slices without a time', () => {
     const latency = new ProgrammingLatency(startMs);
     for (const time of ['2025-12-31T23:59:59Z', 'yesterday']) latency.record(changedAt(time));
     latency.record(undefined);
@@ -24,7 +24,7 @@ describe('ProgrammingLatency', () => {
     expect(latency.take()).toEqual([]);
   });
 
-  it('keeps the times of changes that were not written, up to the limit', () => {
+  test('keeps the times of changes that were not written, up to the limit', () => {
     const latency = new ProgrammingLatency(startMs, 2);
     latency.record(changedAt('2026-01-01T00:00:01Z'));
     const taken = latency.take();

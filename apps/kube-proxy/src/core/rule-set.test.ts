@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { diff, type ObservedRules } from '@wherry/node-iptables';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { endpointChain, chainOwnership, servicePortChain } from './chain-names.ts';
 import { createRulePlanner, type ServiceView } from './rule-set.ts';
 import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.ts';
@@ -10,7 +10,7 @@ const nothing: ObservedRules = new Map();
 
 /** What a scenario adds to the rules of a cluster without Services. `UPDATE_GOLDEN=1` rewrites them: review that. */
 describe('the rules of each scenario are as kept in testdata', () => {
-  it.each(scenarios)('$name', ({ name, views, config, ruleContext }) => {
+  test.each(scenarios)('$name', ({ name, views, config, ruleContext }) => {
     const set = createRulePlanner({ ...defaultConfig, ...config })(views, ruleContext).rules;
     const before =
       name === 'no-services'
@@ -25,19 +25,19 @@ describe('the rules of each scenario are as kept in testdata', () => {
     expect(rules).toBe(readFileSync(file, 'utf8'));
   });
 
-  it('and no file is left over', () => {
+  test('and no file is left over', () => {
     expect(readdirSync(testdata).toSorted()).toEqual(scenarios.map(({ name }) => `${name}.rules`).toSorted());
   });
 });
 
 describe('chain names', () => {
-  it('are those of upstream', () => {
+  test('are those of upstream', () => {
     expect(servicePortChain('SVC', 'default/kubernetes:https', 'tcp')).toBe('KUBE-SVC-NPX46M4PTMTKRN6Y');
     expect(servicePortChain('SVC', 'kube-system/kube-dns:dns', 'udp')).toBe('KUBE-SVC-TCOU7JCQXEZGVUNU');
     expect(servicePortChain('SVC', 'kube-system/kube-dns:dns-tcp', 'tcp')).toBe('KUBE-SVC-ERIFXISQEP7F7OF4');
   });
 
-  it('fit into the 28 characters that the kernel takes', () => {
+  test('fit into the 28 characters that the kernel takes', () => {
     expect(endpointChain('a'.repeat(200), 'sctp', '255.255.255.255:65535').length).toBeLessThanOrEqual(28);
   });
 });
@@ -49,14 +49,14 @@ describe('planner', () => {
       return { service: one, slices: [slice(one, [['p', 8080]], [{ ip: `10.244.${n >> 8}.${n & 255}` }])] };
     });
 
-  it('gives the same rules whatever order the Services come in', () => {
+  test('gives the same rules whatever order the Services come in', () => {
     const views = many(20);
     const input = (order: readonly ServiceView[]): string =>
       diff(createRulePlanner(defaultConfig)(order).rules, nothing, chainOwnership).input;
     expect(input(views.toReversed())).toBe(input(views));
   });
 
-  it('keeps the very same chains for a Service that did not change', () => {
+  test('keeps the very same chains for a Service that did not change', () => {
     const build = createRulePlanner(defaultConfig);
     const views = many(3);
     const first = build(views).rules.nat?.chains ?? [];
@@ -66,7 +66,7 @@ describe('planner', () => {
     own(second).forEach((chain, index) => expect(chain).toBe(own(first)[index]));
   });
 
-  it('writes two chains when one endpoint of a thousand Services is replaced', () => {
+  test('writes two chains when one endpoint of a thousand Services is replaced', () => {
     const build = createRulePlanner(defaultConfig);
     const views = many(1000);
     const before = diff(build(views).rules, nothing, chainOwnership).after;
@@ -77,7 +77,7 @@ describe('planner', () => {
     expect(difference.input.split('\n').length).toBeLessThan(15);
   });
 
-  it('writes nothing when slices are written again with the same content', () => {
+  test('writes nothing when slices are written again with the same content', () => {
     const build = createRulePlanner(defaultConfig);
     const before = diff(build(many(5)).rules, nothing, chainOwnership).after;
     expect(diff(build(structuredClone(many(5))).rules, before, chainOwnership).input).toBe('');

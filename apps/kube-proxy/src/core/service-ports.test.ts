@@ -1,10 +1,10 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { simulatePacket } from '../testing/packet-simulation.ts';
 import { createRulePlanner } from './rule-set.ts';
 import { proxiedPorts } from './service-ports.ts';
 
-it('reads the source ranges of a load balancer from the older annotation, unless the field is set', () => {
+test('reads the source ranges of a load balancer from the older annotation, unless the field is set', () => {
   const rangesOf = (loadBalancerSourceRanges?: string[]) => {
     const spec = { type: 'LoadBalancer', clusterIP: '10.96.0.2', ports: [{ port: 80 }], loadBalancerSourceRanges };
     const annotations = { 'service.beta.kubernetes.io/load-balancer-source-ranges': '192.0.2.0/24, 10.0.0.0/8' };
@@ -14,7 +14,7 @@ it('reads the source ranges of a load balancer from the older annotation, unless
   expect(rangesOf(['203.0.113.0/24'])).toEqual(['203.0.113.0/24']);
 });
 
-it('sends each protocol of a port to the endpoint port with the same protocol', () => {
+test('sends each protocol of a port to the endpoint port with the same protocol', () => {
   const protocols = ['TCP', 'UDP', 'SCTP'];
   const ports = protocols.map((protocol) => ({ name: protocol.toLowerCase(), port: 80, protocol }));
   const web = service('web', { clusterIP: '10.96.0.2', ports });

@@ -1,6 +1,6 @@
 import { loadBalancer, type Service } from '@wherry/api';
 import { renderRule } from '@wherry/node-iptables';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { simulatePacket } from '../testing/packet-simulation.ts';
 import { defaultConfig, slice } from '../testing/scenarios.ts';
 import { createRulePlanner, type ServiceView } from './rule-set.ts';
@@ -34,30 +34,30 @@ function receiver(views: ServiceView[], destination: string, port: number, plan 
 }
 
 describe('an address from the pool', () => {
-  it('answers only at the ports of its Service', () => {
+  test('answers only at the ports of its Service', () => {
     const views = [balancer('pool', poolAddress)];
     const receivers = [80, 6443, 30_080].map((port) => receiver(views, poolAddress, port));
     expect(receivers).toEqual(['10.244.0.2:8080', 'REJECT', 'REJECT']);
     expect([6443, 30_080].map((port) => receiver(views, nodeAddress, port))).toEqual(['ACCEPT', '10.244.0.2:8080']);
   });
 
-  it('has no port that leads past loadBalancerSourceRanges', () => {
+  test('has no port that leads past loadBalancerSourceRanges', () => {
     const views = [balancer('pool', poolAddress, { loadBalancerSourceRanges: ['192.0.2.0/24'] })];
     expect([80, 30_080].map((port) => receiver(views, poolAddress, port))).toEqual(['DROP', 'REJECT']);
   });
 
-  it('does not close the ports of a node that has this address itself', () => {
+  test('does not close the ports of a node that has this address itself', () => {
     expect(receiver([balancer('pool', nodeAddress)], nodeAddress, 6443)).toBe('ACCEPT');
   });
 
-  it('has no ports for the external IPs of other Services', () => {
+  test('has no ports for the external IPs of other Services', () => {
     const tenant = view('a', 9, { externalIPs: [poolAddress], ports: [{ name: 'p', port: 81 }] });
     expect(receiver([tenant, balancer('pool', poolAddress)], poolAddress, 81)).toBe('REJECT');
   });
 });
 
 describe('external IPs', () => {
-  it.each([
+  test.each([
     ['a load balancer with an address from the pool', balancer('pool', poolAddress), poolAddress, 80],
     ['a cluster IP', view('web', 2), '10.96.0.2', 80],
     ['a NodePort', balancer('nodes', nodeAddress), nodeAddress, 30_080],
@@ -68,20 +68,20 @@ describe('external IPs', () => {
     expect(receiver([tenant, owner], '192.0.2.9', port)).toBe('10.244.0.1:8080');
   });
 
-  it.each([nodeAddress, '192.168.1.2'])('get no rule at the node address %s of a load balancer', (address) => {
+  test.each([nodeAddress, '192.168.1.2'])('get no rule at the node address %s of a load balancer', (address) => {
     const views = [view('a', 9, { externalIPs: [address] }), balancer('nodes', address)];
     const { nat, filter } = createRulePlanner(config)(views).rules;
     const rules = [...(nat?.chains ?? []), ...(filter?.chains ?? [])].flatMap((chain) => chain.rules.map(renderRule));
     expect(rules.filter((rule) => rule.includes('default/a:') && rule.includes(address))).toEqual([]);
   });
 
-  it('of a Service without endpoints do not reject the traffic of the owner', () => {
+  test('of a Service without endpoints do not reject the traffic of the owner', () => {
     const tenant = { ...view('a', 1, { externalIPs: ['192.0.2.1'] }), slices: [] };
     const { filter } = createRulePlanner(config)([tenant, view('web', 2, { externalIPs: ['192.0.2.1'] })]).rules;
     expect(filter?.chains.find(({ name }) => name === 'KUBE-EXTERNAL-SERVICES')?.rules).toEqual([]);
   });
 
-  it('stay with their Service when an older one adds them, and move when the Service is deleted', () => {
+  test('stay with their Service when an older one adds them, and move when the Service is deleted', () => {
     const plan = createRulePlanner(config);
     const [first, edited] = [
       view('web', 2, { externalIPs: ['192.0.2.1'] }),
@@ -92,13 +92,13 @@ describe('external IPs', () => {
     expect(receiver([edited], '192.0.2.1', 80, plan)).toBe('10.244.0.9:8080');
   });
 
-  it('can be shared by Services with different ports', () => {
+  test('can be shared by Services with different ports', () => {
     const other = view('a', 1, { externalIPs: ['192.0.2.1'], ports: [{ name: 'p', port: 81 }] });
     expect(receiver([other, view('web', 2, { externalIPs: ['192.0.2.1'] })], '192.0.2.1', 81)).toBe('10.244.0.1:8080');
   });
 });
 
-it.each([-1, 65_536])('the impossible port %i of an EndpointSlice reaches no rule', (port) => {
+test.each([-1, 65_536])('the impossible port %i of an EndpointSlice reaches no rule', (port) => {
   const { service } = view('web', 2);
   const slices = [slice(service, [['p', port]], [{ ip: '10.244.0.2' }])];
   expect(receiver([{ service, slices }], '10.96.0.2', 80)).toBe('REJECT');

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   recordSyncStart,
   recordChange,
@@ -18,15 +18,15 @@ function afterFirstSync(): SyncSchedule {
 }
 
 describe('schedule', () => {
-  it('begins with a full sync at once', () => {
+  test('begins with a full sync at once', () => {
     expect(nextSync(newSyncSchedule(5), limits)).toEqual({ atMs: 5, full: true });
   });
 
-  it('waits for the next full sync when nothing changes', () => {
+  test('waits for the next full sync when nothing changes', () => {
     expect(nextSync(afterFirstSync(), limits)).toEqual({ atMs: 20_000, full: true });
   });
 
-  it('syncs ten changes without a delay, and later ones at the minimum interval', () => {
+  test('syncs ten changes without a delay, and later ones at the minimum interval', () => {
     let schedule = afterFirstSync();
     const at: number[] = [];
     for (let n = 0; n < 12; n++) {
@@ -39,7 +39,7 @@ describe('schedule', () => {
     expect(at).toEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1_000, 2_000]);
   });
 
-  it('writes changes that arrive during a delay in one sync', () => {
+  test('writes changes that arrive during a delay in one sync', () => {
     let schedule = recordChange(afterFirstSync(), 0);
     for (let n = 0; n < 10; n++) schedule = recordChange(recordSyncStart(schedule, limits, 0), 0);
     schedule = recordChange(recordChange(schedule, 10), 500);
@@ -47,7 +47,7 @@ describe('schedule', () => {
     expect(nextSync(recordSyncStart(schedule, limits, 1_000), limits).full).toBe(true);
   });
 
-  it('syncs without delays if the minimum interval is zero', () => {
+  test('syncs without delays if the minimum interval is zero', () => {
     const free = { ...limits, minPeriodMs: 0 };
     let schedule = afterFirstSync();
     for (let n = 0; n < 10; n++)
@@ -55,11 +55,11 @@ describe('schedule', () => {
     expect(nextSync(recordChange(schedule, 7), free).atMs).toBe(7);
   });
 
-  it('turns a sync for a change into a full one if that is due', () => {
+  test('turns a sync for a change into a full one if that is due', () => {
     expect(nextSync(recordChange(afterFirstSync(), 25_000), limits)).toEqual({ atMs: 20_000, full: true });
   });
 
-  it('doubles the delay after each failure, up to the interval of full syncs, and then runs a full sync', () => {
+  test('doubles the delay after each failure, up to the interval of full syncs, and then runs a full sync', () => {
     let schedule = recordChange(afterFirstSync(), 0);
     const pauses: number[] = [];
     for (let n = 0; n < 9; n++) {
@@ -73,22 +73,22 @@ describe('schedule', () => {
     expect(nextSync(again, limits)).toEqual({ atMs: 5_000, full: false });
   });
 
-  it('does not retry sooner because something changed', () => {
+  test('does not retry sooner because something changed', () => {
     const schedule = recordChange(recordSyncFailure(recordSyncStart(afterFirstSync(), limits, 0), 0, 0), 10);
     expect(nextSync(schedule, limits).atMs).toBe(500);
   });
 });
 
 describe('isHealthy', () => {
-  it('is false before the first success', () => {
+  test('is false before the first success', () => {
     expect(isScheduleHealthy(newSyncSchedule(0), limits, 1)).toBe(false);
   });
 
-  it('stays true as long as nothing changes', () => {
+  test('stays true as long as nothing changes', () => {
     expect(isScheduleHealthy(afterFirstSync(), limits, 10_000_000)).toBe(true);
   });
 
-  it('is false once a change has waited for twice the full period', () => {
+  test('is false once a change has waited for twice the full period', () => {
     const schedule = recordSyncFailure(recordSyncStart(afterFirstSync(), limits, 0), 0, 50);
     expect(isScheduleHealthy(schedule, limits, 59_999)).toBe(true);
     expect(isScheduleHealthy(schedule, limits, 60_000)).toBe(false);

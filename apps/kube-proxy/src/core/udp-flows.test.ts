@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parseConntrackFlows, findStaleUdpFlows, type UdpServicePort } from './udp-flows.ts';
 
 const printed = `udp      17 29 src=10.244.0.9 dst=10.96.0.10 sport=40001 dport=53 src=10.244.0.5 dst=10.244.0.9 sport=53 dport=40001 [ASSURED] mark=0 use=1
@@ -14,7 +14,7 @@ const dns: UdpServicePort = { addresses: ['10.96.0.10'], port: 53, nodePort: 300
 const own = ['192.168.1.1'];
 
 describe('parseFlows', () => {
-  it('returns the destination and the replying address of UDP flows', () => {
+  test('returns the destination and the replying address of UDP flows', () => {
     const flows = parseConntrackFlows(printed);
     expect(flows).toHaveLength(5);
     expect(flows[0]).toEqual({ destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.5:53' });
@@ -23,7 +23,7 @@ describe('parseFlows', () => {
 });
 
 describe('staleFlows', () => {
-  it('finds flows to removed endpoints and flows without an endpoint, and ignores other traffic', () => {
+  test('finds flows to removed endpoints and flows without an endpoint, and ignores other traffic', () => {
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [dns], removed: [], own })).toEqual([
       { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6:53' },
       { destination: '10.96.0.10', port: 53, answeredBy: '10.96.0.10:53' },
@@ -31,13 +31,13 @@ describe('staleFlows', () => {
     ]);
   });
 
-  it('finds nothing if all flows match the rules', () => {
+  test('finds nothing if all flows match the rules', () => {
     const all = { ...dns, endpoints: ['10.244.0.5:53', '10.244.0.6:53', '10.96.0.10:53'] };
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [all], removed: [], own })).toEqual([]);
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [], removed: [], own })).toEqual([]);
   });
 
-  it('finds flows to the endpoints of a deleted Service, unless a new one has its address', () => {
+  test('finds flows to the endpoints of a deleted Service, unless a new one has its address', () => {
     const removed = [{ ...dns, endpoints: ['10.244.0.6:53'] }];
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current: [], removed, own })).toEqual([
       { destination: '10.96.0.10', port: 53, answeredBy: '10.244.0.6:53' },
@@ -47,7 +47,7 @@ describe('staleFlows', () => {
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current, removed, own })).toEqual([]);
   });
 
-  it('finds flows to another port of an endpoint', () => {
+  test('finds flows to another port of an endpoint', () => {
     const current = [{ ...dns, endpoints: ['10.244.0.5:5353'] }];
     expect(findStaleUdpFlows(parseConntrackFlows(printed), { current, removed: [], own })).toContainEqual({
       destination: '10.96.0.10',
@@ -56,7 +56,7 @@ describe('staleFlows', () => {
     });
   });
 
-  it('returns equal flows once', () => {
+  test('returns equal flows once', () => {
     const current = [{ ...dns, nodePort: undefined }];
     expect(findStaleUdpFlows(parseConntrackFlows(printed + printed), { current, removed: [], own: [] })).toHaveLength(
       2,

@@ -1,5 +1,5 @@
 import { diff, IptablesError, type ObservedRules, parseSave } from '@wherry/node-iptables';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { chainOwnership } from '../core/chain-names.ts';
 import { policyScenario } from '../testing/policy-scenario.ts';
 import { createRulePlanner, type ServiceView, type RuleContext } from '../core/rule-set.ts';
@@ -28,7 +28,7 @@ const web = service('web', { clusterIP: '10.96.10.1', ports: [{ name: 'http', po
 const view: ServiceView = { service: web, slices: [slice(web, [['http', 8080]], [{ ip: '10.244.0.5' }])] };
 
 describe('Proxier', () => {
-  it('keeps the policy rules of the previous process until the policies are known', async () => {
+  test('keeps the policy rules of the previous process until the policies are known', async () => {
     const tables = new FakeTables();
     let policies: RuleContext['policies'] = policyScenario;
     const ruleContext = (): RuleContext => ({ policies });
@@ -46,7 +46,7 @@ describe('Proxier', () => {
     expect(tables.inputs[3]).toContain('-X KUBE-NETWORK-POLICY');
   });
 
-  it('reads the tables only in full syncs', async () => {
+  test('reads the tables only in full syncs', async () => {
     const tables = new FakeTables();
     const proxier = new Proxier(tables, defaultConfig, () => []);
     await proxier.sync(true);
@@ -58,7 +58,7 @@ describe('Proxier', () => {
     expect(tables.inputs[2]).toBe(tables.inputs[0]);
   });
 
-  it('writes only the difference to the last sync', async () => {
+  test('writes only the difference to the last sync', async () => {
     const tables = new FakeTables();
     const views: ServiceView[] = [];
     const proxier = new Proxier(tables, defaultConfig, () => views);
@@ -69,7 +69,7 @@ describe('Proxier', () => {
     expect(result.rules.get('nat')).toEqual({ standing: 13, written: 6 });
   });
 
-  it('reads the tables again after a failure', async () => {
+  test('reads the tables again after a failure', async () => {
     const tables = new FakeTables();
     const proxier = new Proxier(tables, defaultConfig, () => [view]);
     await proxier.sync(true);

@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { SyncLoop } from './sync-loop.ts';
 
 const limits = { minPeriodMs: 0, fullPeriodMs: 3_600_000 };
 
 describe('SyncLoop', () => {
-  it('syncs fully first, then once for each change, and ends when aborted', async () => {
+  test('syncs fully first, then once for each change, and ends when aborted', async () => {
     const stop = new AbortController();
     const seen: boolean[] = [];
     const loop = new SyncLoop({
@@ -24,7 +24,7 @@ describe('SyncLoop', () => {
     expect(loop.healthy).toBe(true);
   });
 
-  it('writes a change during a sync in the next sync', async () => {
+  test('writes a change during a sync in the next sync', async () => {
     const stop = new AbortController();
     let syncs = 0;
     const loop = new SyncLoop({
@@ -41,7 +41,7 @@ describe('SyncLoop', () => {
     expect(syncs).toBe(2);
   });
 
-  it('reports a failure and then runs a full sync', async () => {
+  test('reports a failure and then runs a full sync', async () => {
     const stop = new AbortController();
     const seen: boolean[] = [];
     const failures: [unknown, number][] = [];

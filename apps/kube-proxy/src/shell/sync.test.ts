@@ -1,6 +1,6 @@
 import type { ObservedRules } from '@wherry/node-iptables';
 import { IptablesError } from '@wherry/node-iptables';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { ProxyConfig } from '../core/config.ts';
 import { ProgrammingLatency } from '../core/programming-latency.ts';
 import { defaultConfig } from '../testing/scenarios.ts';
@@ -45,7 +45,7 @@ function parts(): SyncDependencies & {
 }
 
 describe('makeSync', () => {
-  it('counts a sync as done though conntrack fails, and logs that once until it works again', async () => {
+  test('counts a sync as done though conntrack fails, and logs that once until it works again', async () => {
     const all = parts();
     const sync = createSync(all);
     await sync(true);
@@ -60,14 +60,14 @@ describe('makeSync', () => {
     expect(all.told).toHaveLength(2);
   });
 
-  it('counts a refused restore, and passes the error on', async () => {
+  test('counts a refused restore, and passes the error on', async () => {
     const all = parts();
     all.fail = new IptablesError('refused', 'line 3 failed');
     await expect(createSync(all)(false)).rejects.toThrow('line 3 failed');
     expect(all.counted).toEqual(['failed false']);
   });
 
-  it('takes up a changed configuration at the next full sync', async () => {
+  test('takes up a changed configuration at the next full sync', async () => {
     const all = parts();
     const sync = createSync(all);
     await sync(true);

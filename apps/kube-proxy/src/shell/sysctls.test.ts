@@ -1,7 +1,7 @@
 import { mkdtemp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ensureSysctl, requiredSysctls } from './sysctls.ts';
 
 const forward = { path: 'net/ipv4/ip_forward', value: '1', needed: 'all' };
@@ -14,23 +14,23 @@ async function rootWith(value: string): Promise<string> {
 }
 
 describe('ensureSysctl', () => {
-  it('does not write a setting that is correct', async () => {
+  test('does not write a setting that is correct', async () => {
     expect(await ensureSysctl(forward, await rootWith('1\n'))).toEqual({ kind: 'present' });
   });
 
-  it('changes a setting and returns the old value', async () => {
+  test('changes a setting and returns the old value', async () => {
     const root = await rootWith('0\n');
     expect(await ensureSysctl(forward, root)).toEqual({ kind: 'set', before: '0' });
     expect(await readFile(join(root, forward.path), 'utf8')).toBe('1');
   });
 
-  it('returns the reason of a failure', async () => {
+  test('returns the reason of a failure', async () => {
     expect(await ensureSysctl(forward, '/nonexistent')).toMatchObject({ kind: 'failed', reason: /ENOENT/ });
   });
 });
 
 describe('neededSysctls', () => {
-  it('contains route_localnet only for NodePorts on localhost', () => {
+  test('contains route_localnet only for NodePorts on localhost', () => {
     expect(requiredSysctls(false).map(({ path }) => path)).not.toContain('net/ipv4/conf/all/route_localnet');
     expect(requiredSysctls(true).map(({ path }) => path)).toContain('net/ipv4/conf/all/route_localnet');
   });

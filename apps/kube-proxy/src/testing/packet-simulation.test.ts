@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { type Packet, simulatePacket } from './packet-simulation.ts';
 import { createRulePlanner, type ServiceView } from '../core/rule-set.ts';
 import { defaultConfig, service, slice } from './scenarios.ts';
@@ -39,7 +39,7 @@ function usable(endpoints: Shape['endpoints']): Shape['endpoints'] {
   return ready.length > 0 ? ready : endpoints.filter((one) => one.serving && one.terminating);
 }
 
-it('sends each packet to an endpoint of its Service, and masquerades it if the reply would bypass this node', () => {
+test('sends each packet to an endpoint of its Service, and masquerades it if the reply would bypass this node', () => {
   const source = fc.constantFrom(...pods, '203.0.113.9', '192.168.1.1');
   const packet = fc.record({
     shapes: fc.array(serviceShape, { minLength: 1, maxLength: 4 }),

@@ -15,8 +15,8 @@ export interface RefusedUser {
 
 type SecurityOf<T extends { securityContext?: unknown }> = T['securityContext'];
 
-const MAX_UID = 2_147_483_647n;
-const MAX_INT64 = 9_223_372_036_854_775_807n;
+const maxUid = 2_147_483_647n;
+const maxInt64 = 9_223_372_036_854_775_807n;
 
 /**
  * Determines the user and the group of a container. The container's security context has priority over the pod's, and
@@ -60,9 +60,9 @@ function refusedImageUser(name: string): string | undefined {
     return `container has runAsNonRoot and image has non-numeric user (${name}), cannot verify user is non-root`;
   }
   if (uid === 0n) return 'container has runAsNonRoot and image will run as root';
-  if (uid > 0n && uid <= MAX_UID) return undefined;
-  const range = `must be between 0 and ${MAX_UID}, inclusive`;
-  return `container has runAsNonRoot and image has an invalid user id (${uid}). (Must be 1-(${MAX_UID})): ${range}`;
+  if (uid > 0n && uid <= maxUid) return undefined;
+  const range = `must be between 0 and ${maxUid}, inclusive`;
+  return `container has runAsNonRoot and image has an invalid user id (${uid}). (Must be 1-(${maxUid})): ${range}`;
 }
 
 /** Parses a uid as Docker does: "00" and "+0" are root too. */
@@ -70,6 +70,6 @@ function parseUid(text: string): bigint | undefined {
   const [, sign, digits] = /^([+-]?)(\d+)$/.exec(text) ?? [];
   if (digits === undefined) return undefined;
   const value = BigInt(digits);
-  if (value > MAX_INT64) return undefined;
+  if (value > maxInt64) return undefined;
   return sign === '-' ? -value : value;
 }

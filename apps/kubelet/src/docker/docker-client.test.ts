@@ -5,10 +5,10 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { expect, it, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { selectApiVersion, createDockerClient } from './docker-client.ts';
 
-it('a call to an engine that does not answer fails after the time limit', async () => {
+test('a call to an engine that does not answer fails after the time limit', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'engine-'));
   const silent = createServer().listen(join(dir, 'docker.sock'));
   await once(silent, 'listening');

@@ -14,7 +14,7 @@ const redirects = new Set([301, 302, 303, 307, 308]);
  * Algorithms for the key exchange. A post-quantum one would take most of the CPU time of a probe, which rarely leaves the
  * node.
  */
-const KEY_EXCHANGES = 'X25519:P-256:P-384:P-521';
+const keyExchanges = 'X25519:P-256:P-384:P-521';
 /** TLS settings of all probes, created for the first HTTPS probe. */
 let secureContext: SecureContext | undefined;
 
@@ -67,7 +67,7 @@ async function get(
 ): Promise<HttpResponse> {
   const isHttps = url.protocol === 'https:';
   const send = isHttps ? httpsRequest : httpRequest;
-  if (isHttps) secureContext ??= createSecureContext({ ecdhCurve: KEY_EXCHANGES });
+  if (isHttps) secureContext ??= createSecureContext({ ecdhCurve: keyExchanges });
   const tls = isHttps ? { secureContext, rejectUnauthorized: false } : {};
   try {
     return await new Promise((resolve, reject) => {

@@ -10,7 +10,7 @@ interface Request {
   port: number;
 }
 
-const CONNECT_TIMEOUT_MS = 10_000;
+const connectTimeoutMs = 10_000;
 
 process.on('message', ({ id, port }: Request) => {
   connect('127.0.0.1', port)
@@ -30,7 +30,7 @@ function connect(host: string, port: number): Promise<Socket> {
     const socket = new Socket();
     // The socket is paused, because the kubelet must receive all data.
     socket.pause();
-    socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error(`connect to ${host}:${port}: timed out`)));
+    socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`connect to ${host}:${port}: timed out`)));
     socket.once('error', reject);
     socket.connect(port, host, () => {
       socket.setTimeout(0);

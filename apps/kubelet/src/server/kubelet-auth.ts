@@ -4,7 +4,7 @@ import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { HttpError } from './http-error.ts';
 
 /** Time for which results are cached, because metrics scrapers send the same token again and again. */
-const CACHE_TTL_MS = 60_000;
+const cacheTtlMs = 60_000;
 
 /**
  * Authenticates and authorizes requests to the kubelet. The apiserver has a client certificate with full access. All
@@ -18,7 +18,7 @@ export class KubeletAuth {
   /** @param acceptCertificates whether client certificates are accepted, which needs --client-ca-file */
   constructor({ client, nodeName }: Pick<KubeletComponents, 'client' | 'nodeName'>, acceptCertificates: boolean) {
     this.#nodeName = nodeName;
-    this.#auth = new DelegatedAuth(client, { acceptCertificates, cacheTtlMs: CACHE_TTL_MS });
+    this.#auth = new DelegatedAuth(client, { acceptCertificates, cacheTtlMs: cacheTtlMs });
   }
 
   /**

@@ -8,10 +8,10 @@ interface Helper {
   errors: string;
 }
 
-const IDLE_MS = 30_000;
-const ANSWER_TIMEOUT_MS = 20_000;
-const MAX_WAITING = 200;
-const CONNECT_TIMEOUT_MS = 10_000;
+const idleMs = 30_000;
+const answerTimeoutMs = 20_000;
+const maxWaiting = 200;
+const connectTimeoutMs = 10_000;
 const script = new URL('./connect-inside.ts', import.meta.url).pathname;
 
 /**
@@ -27,7 +27,7 @@ export class PodDialer {
   dialHost(port: number): Promise<Socket> {
     return new Promise((resolve, reject) => {
       const socket = new Socket({ allowHalfOpen: true });
-      socket.setTimeout(CONNECT_TIMEOUT_MS, () => socket.destroy(new Error(`connect to port ${port}: timed out`)));
+      socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`connect to port ${port}: timed out`)));
       socket.once('error', reject);
       socket.connect(port, 'localhost', () => {
         socket.setTimeout(0);
@@ -43,11 +43,11 @@ export class PodDialer {
    */
   dial(sandboxId: string, pid: number, port: number): Promise<Socket> {
     const helper = this.#helper(sandboxId, pid);
-    if (helper.waiting.size >= MAX_WAITING) return Promise.reject(new Error('too many pending connections'));
+    if (helper.waiting.size >= maxWaiting) return Promise.reject(new Error('too many pending connections'));
     const id = this.#nextId++;
     clearTimeout(helper.timer);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => settle(() => reject(new Error('timed out'))), ANSWER_TIMEOUT_MS);
+      const timer = setTimeout(() => settle(() => reject(new Error('timed out'))), answerTimeoutMs);
       const settle = (finish: () => void): void => {
         clearTimeout(timer);
         helper.waiting.delete(id);
@@ -72,7 +72,7 @@ export class PodDialer {
     clearTimeout(helper.timer);
     helper.timer = setTimeout(() => {
       if (helper.child.connected) helper.child.disconnect();
-    }, IDLE_MS);
+    }, idleMs);
     helper.timer.unref();
   }
 

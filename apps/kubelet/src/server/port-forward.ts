@@ -18,8 +18,8 @@ export interface ForwardedPod {
   readonly dial: DialPod;
 }
 
-const PAIR_TIMEOUT_MS = 30_000;
-const MAX_PORTS = 100;
+const pairTimeoutMs = 30_000;
+const maxPorts = 100;
 
 /**
  * Serves port-forward over SPDY. The client opens two streams for each connection, one for data and one for errors.
@@ -51,7 +51,7 @@ export class PortForwardPairs {
       const timer = setTimeout(() => {
         this.#unpairedStreams.delete(id);
         stream.destroy();
-      }, PAIR_TIMEOUT_MS);
+      }, pairTimeoutMs);
       this.#unpairedStreams.set(id, { stream, timer });
       stream.once('close', () => {
         if (this.#unpairedStreams.get(id)?.stream !== stream) return;
@@ -87,7 +87,7 @@ export function parseForwardedPorts(query: URLSearchParams): number[] {
     if (port === undefined) throw new HttpError(400, `unable to parse ${JSON.stringify(text)} as a port`);
     ports.push(port);
   }
-  if (ports.length > MAX_PORTS) throw new HttpError(400, 'too many ports');
+  if (ports.length > maxPorts) throw new HttpError(400, 'too many ports');
   return ports;
 }
 

@@ -40,7 +40,7 @@ export interface SessionStatus {
   readonly [field: string]: unknown;
 }
 
-const CREATION_TIMEOUT_MS = 30_000;
+const creationTimeoutMs = 30_000;
 
 /**
  * Parses the query parameters input, output, error and tty of the kubelet's API.
@@ -117,7 +117,7 @@ export class SpdyStreams {
       };
       const timer = setTimeout(
         () => reject(new Error('timed out waiting for client to create streams')),
-        CREATION_TIMEOUT_MS,
+        creationTimeoutMs,
       );
       this.#changed.push(check);
       check();

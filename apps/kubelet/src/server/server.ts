@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TLSSocket } from 'node:tls';
 import type { ContainerStatus, Pod } from '@wherry/api';
-import { KEEP_ALIVE_MS, secureTls, type HealthResponse } from '@wherry/daemon';
+import { keepAliveMs, secureTls, type HealthResponse } from '@wherry/daemon';
 import {
   portForwardProtocol,
   portForwardProtocols,
@@ -66,7 +66,7 @@ export class KubeletServer {
     this.#server = createServer({ ...tls, maxHeaderSize }, (request, response) => void this.#answer(request, response));
     this.#server.on('upgrade', (request, socket: Duplex, head) => void this.#upgrade(request, socket, head));
     this.#server.maxConnections = 1_000;
-    this.#server.keepAliveTimeout = KEEP_ALIVE_MS;
+    this.#server.keepAliveTimeout = keepAliveMs;
   }
 
   #tlsSettings({ cert, key }: { readonly cert: string; readonly key: string }) {

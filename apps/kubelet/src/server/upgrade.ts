@@ -16,7 +16,7 @@ import { WebSocketServer } from 'ws';
 import { HttpError } from './http-error.ts';
 
 /** Maximum size of a WebSocket message, as in upstream. */
-const MAX_MESSAGE_BYTES = 32 << 20;
+const maxMessageBytes = 32 << 20;
 
 export type UpgradeKind = 'websocket' | 'spdy';
 
@@ -38,7 +38,7 @@ export function upgradeKind(request: IncomingMessage): UpgradeKind {
 export class Upgrader {
   readonly #webSockets = new WebSocketServer({
     noServer: true,
-    maxPayload: MAX_MESSAGE_BYTES,
+    maxPayload: maxMessageBytes,
     perMessageDeflate: false,
     handleProtocols: (_offered, request) => this.#chosenProtocols.get(request) || false,
   });

@@ -3,7 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { internalError, StatusError } from '@wherry/apimachinery';
-import { type Health, KEEP_ALIVE_MS, type Logger, secureTls } from '@wherry/daemon';
+import { type Health, keepAliveMs, type Logger, secureTls } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
 import type { KeyPair } from '@wherry/pki';
 import type { MetricsApi } from '../core/metrics-api.ts';
@@ -51,7 +51,7 @@ export async function serveApi(options: ApiServerOptions): Promise<ApiServer> {
     });
   });
   server.requestTimeout = 30_000;
-  server.keepAliveTimeout = KEEP_ALIVE_MS;
+  server.keepAliveTimeout = keepAliveMs;
   server.maxConnections = maxConnections;
   await listen(server, options);
   const close = (): Promise<void> =>

@@ -5,9 +5,9 @@ import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
 /**
  * Matches the declaration of a schema in TypeScript's output, which contains the complete types of all nested schemas.
  */
-const SCHEMA_DECLARATION = /^export declare const (\w+): (.*?)ObjectSchema & .*?Typed<\{[\s\S]*?^\};$/gm;
-const DERIVED_TYPE = /^export type (\w+) = Static<typeof \1>;\n/gm;
-const TYPE_NAMES = /^export (?:type|interface) (\w+)\b/gm;
+const schemaDeclaration = /^export declare const (\w+): (.*?)ObjectSchema & .*?Typed<\{[\s\S]*?^\};$/gm;
+const derivedType = /^export type (\w+) = Static<typeof \1>;\n/gm;
+const typeNames = /^export (?:type|interface) (\w+)\b/gm;
 
 interface NamedSchema {
   readonly name: string;
@@ -24,7 +24,7 @@ export class SchemaTypes {
 
   /** Registers the names of a module's schemas. All modules must be added before the first call of `shorten`. */
   async add(source: string, declarations: string): Promise<void> {
-    const names = new Set([...declarations.matchAll(TYPE_NAMES)].map(([, name]) => name));
+    const names = new Set([...declarations.matchAll(typeNames)].map(([, name]) => name));
     if (!declarations.includes('ObjectSchema')) return;
     const exported = (await import(pathToFileURL(source).href)) as Record<string, unknown>;
     for (const [name, value] of Object.entries(exported))
@@ -33,7 +33,7 @@ export class SchemaTypes {
 
   shorten(source: string, declarations: string): string {
     const schemas = new Map([...this.#named].map(([schema, named]) => [`${named.source} ${named.name}`, schema]));
-    return declarations.replace(DERIVED_TYPE, '').replace(SCHEMA_DECLARATION, (whole, name: string, prefix: string) => {
+    return declarations.replace(derivedType, '').replace(schemaDeclaration, (whole, name: string, prefix: string) => {
       const schema = schemas.get(`${source} ${name}`);
       if (schema?.type !== 'object')
         throw new Error(`${source} exports the schema ${name} without a type of the same name`);

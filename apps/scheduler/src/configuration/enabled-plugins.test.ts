@@ -1,5 +1,5 @@
 import { formatFieldError } from '@wherry/apimachinery';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { enabledPlugins, type AvailablePlugins } from './enabled-plugins.ts';
 import type { ExtensionPoint, PluginsConfiguration } from './schema.ts';
 import { validatePlugins } from './validate-plugins.ts';
@@ -26,30 +26,30 @@ const named = (...names: string[]) => names.map((name) => ({ name }));
 const errorsOf = (plugins: PluginsConfiguration): string[] =>
   validatePlugins('plugins', 'a', plugins, available).map(formatFieldError);
 
-it('runs the default plugins in their order and with their weights', () => {
+test('runs the default plugins in their order and with their weights', () => {
   expect(at('filter', {})).toBe('NodeName TaintToleration NodePorts');
   expect(at('score', {})).toBe('TaintToleration:3 ImageLocality');
 });
 
-it('runs added plugins after the default ones, and disabled ones not at all', () => {
+test('runs added plugins after the default ones, and disabled ones not at all', () => {
   const score = { enabled: [{ name: 'CustomPlugin1', weight: 5 }], disabled: named('TaintToleration') };
   expect(at('score', { score })).toBe('ImageLocality CustomPlugin1:5');
   expect(at('filter', { score })).toBe('NodeName TaintToleration NodePorts');
 });
 
-it('replaces the default plugins of an extension point after disabling *', () => {
+test('replaces the default plugins of an extension point after disabling *', () => {
   const score = { enabled: named('ImageLocality'), disabled: named('*') };
   expect(at('score', { score })).toBe('ImageLocality');
   expect(at('score', { score: { disabled: named('*') } })).toBe('');
 });
 
-it('gives a default plugin a new weight, at its place for multiPoint and at the front for Score', () => {
+test('gives a default plugin a new weight, at its place for multiPoint and at the front for Score', () => {
   const enabled = [{ name: 'ImageLocality', weight: 7 }];
   expect(at('score', { multiPoint: { enabled } })).toBe('TaintToleration:3 ImageLocality:7');
   expect(at('score', { score: { enabled } })).toBe('ImageLocality:7 TaintToleration:3');
 });
 
-it('disables a plugin at all extension points with multiPoint', () => {
+test('disables a plugin at all extension points with multiPoint', () => {
   expect(at('filter', { multiPoint: { disabled: named('TaintToleration') } })).toBe('NodeName NodePorts');
   expect(at('score', { multiPoint: { disabled: named('TaintToleration') } })).toBe('ImageLocality');
 });
@@ -57,26 +57,26 @@ it('disables a plugin at all extension points with multiPoint', () => {
 describe('the precedence of multiPoint and the other extension points', () => {
   const onlyListed = (...names: string[]) => ({ enabled: named(...names), disabled: named('*') });
 
-  it('MultiPoint plugins run at all their extension points', () => {
+  test('MultiPoint plugins run at all their extension points', () => {
     const multiPoint = onlyListed('CustomQueueSort', 'CustomPlugin1', 'CustomPlugin2');
     expect(at('score', { multiPoint })).toBe('CustomPlugin1 CustomPlugin2');
     expect(at('queueSort', { multiPoint })).toBe('CustomQueueSort');
   });
 
-  it('a plugin can be disabled at one extension point', () => {
+  test('a plugin can be disabled at one extension point', () => {
     const multiPoint = onlyListed('CustomPlugin1', 'CustomPlugin2');
     const plugins = { multiPoint, score: { disabled: named('CustomPlugin1') } };
     expect([at('filter', plugins), at('score', plugins)]).toEqual(['CustomPlugin1 CustomPlugin2', 'CustomPlugin2']);
   });
 
-  it('the specific extension point takes precedence in order and weight', () => {
+  test('the specific extension point takes precedence in order and weight', () => {
     const multiPoint = onlyListed('DefaultPlugin1', 'CustomPlugin1', 'CustomPlugin2');
     const score = { enabled: [{ name: 'CustomPlugin2', weight: 5 }, { name: 'DefaultPlugin2' }] };
     expect(at('score', { multiPoint, score })).toBe('CustomPlugin2:5 DefaultPlugin1 CustomPlugin1 DefaultPlugin2');
   });
 });
 
-it('reports plugins that do not exist, lack the extension point or are repeated, all at once', () => {
+test('reports plugins that do not exist, lack the extension point or are repeated, all at once', () => {
   const plugins = {
     multiPoint: { enabled: named('Foo', 'VolumeZone') },
     filter: { enabled: named('Foo', 'NodeName', 'NodeName'), disabled: named('VolumeZone', 'Typo') },
@@ -95,7 +95,7 @@ it('reports plugins that do not exist, lack the extension point or are repeated,
   ]);
 });
 
-it('reports profiles that cannot sort the queue or bind pods', () => {
+test('reports profiles that cannot sort the queue or bind pods', () => {
   expect(errorsOf({})).toEqual([]);
   expect(errorsOf({ queueSort: { disabled: named('*') }, bind: { disabled: named('DefaultBinder') } })).toEqual([
     'plugins.queueSort: Invalid value: []: only one queue sort plugin required for profile with scheduler name "a", but got 0',

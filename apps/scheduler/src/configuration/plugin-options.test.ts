@@ -1,5 +1,5 @@
 import { formatFieldError } from '@wherry/apimachinery';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { validatePluginArgs } from './plugin-options.ts';
 import type { PluginArgs } from './schema.ts';
@@ -7,7 +7,7 @@ import type { PluginArgs } from './schema.ts';
 const check = <K extends keyof PluginArgs>(name: K, yaml: string): string[] =>
   validatePluginArgs(name, 'args', parse(yaml) as PluginArgs[K]).map(formatFieldError);
 
-it('checks the arguments of NodeResourcesFit', () => {
+test('checks the arguments of NodeResourcesFit', () => {
   const yaml = `
     ignoredResources: [a b]
     ignoredResourceGroups: [a/b]
@@ -34,7 +34,7 @@ it('checks the arguments of NodeResourcesFit', () => {
   ]);
 });
 
-it('checks the arguments of PodTopologySpread', () => {
+test('checks the arguments of PodTopologySpread', () => {
   const yaml = `
     defaultConstraints:
       - { maxSkew: 0, topologyKey: "", whenUnsatisfiable: x, labelSelector: {} }
@@ -50,7 +50,7 @@ it('checks the arguments of PodTopologySpread', () => {
   ]);
 });
 
-it('checks the ranges of the other plugins', () => {
+test('checks the ranges of the other plugins', () => {
   expect(check('InterPodAffinity', 'hardPodAffinityWeight: 101')).toEqual([
     'args.hardPodAffinityWeight: Invalid value: 101: not in valid range [0, 100]',
   ]);
@@ -67,7 +67,7 @@ it('checks the ranges of the other plugins', () => {
   ]);
 });
 
-it('checks the node affinity that is added to all pods', () => {
+test('checks the node affinity that is added to all pods', () => {
   const yaml = `
     addedAffinity:
       requiredDuringSchedulingIgnoredDuringExecution:

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { defaultConfiguration, readConfiguration } from './read-configuration.ts';
 
@@ -17,7 +17,7 @@ const problems = (yaml: string): string => {
   return 'none';
 };
 
-it('has the defaults of upstream without any field', () => {
+test('has the defaults of upstream without any field', () => {
   const { profiles, ...others } = defaultConfiguration;
   expect(others).toEqual({
     parallelism: 16,
@@ -36,7 +36,7 @@ it('has the defaults of upstream without any field', () => {
   });
 });
 
-it('reads the global settings, and the flags that the file contains', () => {
+test('reads the global settings, and the flags that the file contains', () => {
   const { configuration, flags } = read(`
     podInitialBackoffSeconds: 2
     podMaxBackoffSeconds: 60
@@ -62,7 +62,7 @@ it('reads the global settings, and the flags that the file contains', () => {
   });
 });
 
-it('finds plugin files relative to the configuration, with their own arguments', () => {
+test('finds plugin files relative to the configuration, with their own arguments', () => {
   const { configuration } = read(`
     profiles:
       - plugins: { multiPoint: { enabled: [{ name: Racks }] } }
@@ -72,7 +72,7 @@ it('finds plugin files relative to the configuration, with their own arguments',
   ]);
 });
 
-it('does not check resources that only extenders manage', () => {
+test('does not check resources that only extenders manage', () => {
   const { configuration } = read(`
     extenders:
       - urlPrefix: http://localhost:1
@@ -81,7 +81,7 @@ it('does not check resources that only extenders manage', () => {
 });
 
 describe('invalid files', () => {
-  it('reports all unknown fields and wrong types at once', () => {
+  test('reports all unknown fields and wrong types at once', () => {
     const message = problems(`
       podInitialBackof: 3
       podMaxBackoffSeconds: ten
@@ -99,7 +99,7 @@ describe('invalid files', () => {
       expect(message).toContain(part);
   });
 
-  it('reports all invalid values at once, with their paths', () => {
+  test('reports all invalid values at once, with their paths', () => {
     const message = problems(`
       parallelism: 0
       percentageOfNodesToScore: 101
@@ -118,7 +118,7 @@ describe('invalid files', () => {
     ]);
   });
 
-  it.each([
+  test.each([
     ['enableProfiling: true', 'enableProfiling: Forbidden: this scheduler has no endpoints for profiling'],
     [
       'clientConnection: { contentType: application/vnd.kubernetes.protobuf }',
@@ -140,7 +140,7 @@ describe('invalid files', () => {
     expect(problems(yaml)).toBe(message);
   });
 
-  it.each([
+  test.each([
     [
       'pluginConfig: [{ name: Mine }]',
       'profiles[0].pluginConfig[0].args.file: Invalid value: null: plugin "Mine" is not built in, so this must be the path of its TypeScript or JavaScript file',
@@ -153,14 +153,14 @@ describe('invalid files', () => {
     expect(problems(`profiles: [{ ${profile} }]`)).toBe(message);
   });
 
-  it('accepts only this kind and version', () => {
+  test('accepts only this kind and version', () => {
     expect(() => readConfiguration({ parallelism: 3 }, '.')).toThrow("Object 'Kind' is missing");
     expect(() => readConfiguration({ kind: 'KubeSchedulerConfiguration', apiVersion: 'x/v1beta3' }, '.')).toThrow(
       'no kind "KubeSchedulerConfiguration" is registered for version "x/v1beta3"',
     );
   });
 
-  it('checks extenders', () => {
+  test('checks extenders', () => {
     const message = problems(`
       extenders:
         - { urlPrefix: "http://a", prioritizeVerb: p, bindVerb: b, managedResources: [{ name: cpu }], httpTimeout: soon }

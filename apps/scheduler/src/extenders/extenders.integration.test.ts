@@ -4,7 +4,7 @@ import { createServer as createHttpsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { createCa, issue } from '@wherry/pki';
-import { afterAll, beforeEach, expect, it } from 'vitest';
+import { afterAll, beforeEach, expect, test } from 'vitest';
 import type { ExtenderConfiguration } from '../configuration/schema.ts';
 import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { startScheduler } from '../testing/scheduler-fixture.ts';
@@ -58,7 +58,7 @@ async function schedule(
   return await fixture.outcomeOf(podFixture({ name: 'p', ...pod }));
 }
 
-it('uses only the nodes that the extender accepts, and prefers those with high priorities', async () => {
+test('uses only the nodes that the extender accepts, and prefers those with high priorities', async () => {
   answers['filter'] = () => ({ NodeNames: ['b', 'c'], FailedNodes: { a: 'no licence' } });
   answers['prioritize'] = () => [
     { Host: 'b', Score: 1 },
@@ -68,12 +68,12 @@ it('uses only the nodes that the extender accepts, and prefers those with high p
   expect(requests).toEqual(['filter p', 'prioritize p']);
 });
 
-it('reports the reasons of the extender if no node is left', async () => {
+test('reports the reasons of the extender if no node is left', async () => {
   answers['filter'] = () => ({ NodeNames: [], FailedNodes: { a: 'no licence', b: 'no licence', c: 'too hot' } });
   expect(await schedule({ filterVerb: 'filter' })).toMatch(/^0\/3 nodes are available: 1 too hot, 2 no licence\./);
 });
 
-it('lets the extender bind pods', async () => {
+test('lets the extender bind pods', async () => {
   answers['bind'] = () => ({ Error: 'the binder refuses' });
   expect(await schedule({ bindVerb: 'bind' })).toBe(`running Bind plugin "${url}": the binder refuses`);
   expect(requests).toEqual([
@@ -81,7 +81,7 @@ it('lets the extender bind pods', async () => {
   ]);
 });
 
-it('only asks about pods with a managed resource', async () => {
+test('only asks about pods with a managed resource', async () => {
   const managedResources = [{ name: 'example.com/gpu', ignoredByScheduler: true }];
   expect(await schedule({ filterVerb: 'filter', managedResources })).toMatch(/^[abc]$/);
   expect(requests).toEqual([]);
@@ -91,7 +91,7 @@ it('only asks about pods with a managed resource', async () => {
   expect(requests).toEqual(['filter p']);
 });
 
-it.each([
+test.each([
   ['does not answer', 'silence', 'no response after 0.2s'],
   ['returns something else', 'html', 'returned invalid JSON'],
   ['redirects to another address', 'redirect', 'code 307'],
@@ -103,7 +103,7 @@ it.each([
   expect(requests).not.toContain('elsewhere p');
 });
 
-it('verifies the certificate of the extender', async () => {
+test('verifies the certificate of the extender', async () => {
   const extender = { urlPrefix: secureUrl, filterVerb: 'filter', enableHTTPS: true };
   expect(await schedule(extender)).toMatch(/certificate/);
   const caData = Buffer.from(ca.cert).toString('base64');
@@ -112,7 +112,7 @@ it('verifies the certificate of the extender', async () => {
   expect(await schedule({ ...extender, tlsConfig: { insecure: true } })).toMatch(/^[abc]$/);
 });
 
-it('lets the extender choose the victims of a preemption', async () => {
+test('lets the extender choose the victims of a preemption', async () => {
   answers['preempt'] = () => ({ NodeNameToMetaVictims: { b: { Pods: [{ UID: 'pod-low-b' }] } } });
   await using fixture = await startScheduler({ extenders: [{ urlPrefix: url, preemptVerb: 'preempt' }] }, '.');
   for (const on of ['a', 'b', 'c']) {

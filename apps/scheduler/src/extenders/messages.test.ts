@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { NodeInfo } from '../framework/node-info.ts';
 import { createPodInfo } from '../framework/pod-info.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
@@ -21,7 +21,7 @@ const pod = createPodInfo(podFixture({ name: 'p' }));
 const victim = createPodInfo(podFixture({ name: 'v', on: 'a' }));
 const candidates = [{ node: 'a', victims: [victim], violations: 1 }];
 
-it('sends nodes, or only their names to extenders with a cache', () => {
+test('sends nodes, or only their names to extenders with a cache', () => {
   const [first] = nodes;
   expect(createExtenderArgs(pod, nodes.slice(0, 1), false)).toEqual({
     Pod: pod.pod,
@@ -31,7 +31,7 @@ it('sends nodes, or only their names to extenders with a cache', () => {
   expect(createExtenderArgs(pod, nodes, true)).toEqual({ Pod: pod.pod, Nodes: null, NodeNames: ['a', 'b', 'c'] });
 });
 
-it('reads the rejected nodes with their reasons, whatever the letter case of the fields', () => {
+test('reads the rejected nodes with their reasons, whatever the letter case of the fields', () => {
   const rejections = readFilterResult(
     { nodenames: ['a'], failedNodes: { b: 'no licence' }, FailedAndUnresolvableNodes: { c: 'wrong region' } },
     nodes,
@@ -45,7 +45,7 @@ it('reads the rejected nodes with their reasons, whatever the letter case of the
   expect([...readFilterResult({ Nodes: { items } }, nodes, 'http://x').keys()]).toEqual(['b']);
 });
 
-it('refuses errors and unknown nodes', () => {
+test('refuses errors and unknown nodes', () => {
   expect(() => readFilterResult({ Error: 'out of order' }, nodes, 'http://x')).toThrow('out of order');
   expect(() => readFilterResult({ NodeNames: ['z'] }, nodes, 'http://x')).toThrow(
     'extender "http://x" claims a filtered node "z" which is not found in the input node list',
@@ -55,14 +55,14 @@ it('refuses errors and unknown nodes', () => {
   expect(() => readPrioritizeResult([{ Host: 'a', Score: 'high' }])).toThrow('invalid score "high"');
 });
 
-it('reads priorities', () => {
+test('reads priorities', () => {
   expect([...readPrioritizeResult([{ Host: 'a', Score: 3 }, { host: 'b' }])]).toEqual([
     ['a', 3],
     ['b', 0],
   ]);
 });
 
-it('exchanges the victims of a preemption', () => {
+test('exchanges the victims of a preemption', () => {
   expect(createPreemptionArgs(pod, candidates, true)).toEqual({
     Pod: pod.pod,
     NodeNameToVictims: null,
@@ -79,6 +79,6 @@ it('exchanges the victims of a preemption', () => {
   expect(() => read({ z: { Pods: [{ UID: 'pod-v' }] } })).toThrow('selected the unknown node "z"');
 });
 
-it('sends the identity of a pod and its node to binders', () => {
+test('sends the identity of a pod and its node to binders', () => {
   expect(createBindingArgs(pod, 'a')).toEqual({ PodName: 'p', PodNamespace: 'default', PodUID: 'pod-p', Node: 'a' });
 });

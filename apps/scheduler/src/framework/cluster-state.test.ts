@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { defaultProfile } from '../testing/default-profile.ts';
 import { ClusterState } from './cluster-state.ts';
 import { fitErrorMessage } from './diagnosis.ts';
@@ -27,7 +27,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   fc.record({ do: fc.constantFrom('move', 'node', 'lose'), pod: fc.nat(11), node: fc.nat(3) }),
 ) as fc.Arbitrary<Step>;
 
-it('keeps its sums equal to a count from scratch, and never decides beyond what a node has', () => {
+test('keeps its sums equal to a count from scratch, and never decides beyond what a node has', () => {
   fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.integer({ min: 0, max: 1_500 }), fc.option(fc.constantFrom(80, 81), { nil: undefined })), {
@@ -92,7 +92,7 @@ it('keeps its sums equal to a count from scratch, and never decides beyond what 
   );
 });
 
-it('refuses to assume a pod twice, and keeps a confirmed pod that is forgotten', () => {
+test('refuses to assume a pod twice, and keeps a confirmed pod that is forgotten', () => {
   const state = new ClusterState();
   state.setNode(nodeFixture({ name: 'n' }));
   const info = createPodInfo(podFixture({ name: 'p', cpu: '1' }));
@@ -103,18 +103,18 @@ it('refuses to assume a pod twice, and keeps a confirmed pod that is forgotten',
   expect(state.isPlaced('default/p')).toBe(true);
 });
 
-it('looks at all nodes of small clusters, and at a shrinking part of large ones', () => {
+test('looks at all nodes of small clusters, and at a shrinking part of large ones', () => {
   expect([1, 99, 100, 200, 1_000, 5_000, 10_000].map((nodes) => feasibleNodesToFind(nodes, 0))).toEqual([
     1, 99, 100, 100, 420, 500, 500,
   ]);
 });
 
-it('compares the configured share of the nodes, and never fewer than 100', () => {
+test('compares the configured share of the nodes, and never fewer than 100', () => {
   expect([50, 200, 1_000, 5_000].map((nodes) => feasibleNodesToFind(nodes, 30))).toEqual([50, 100, 300, 1_500]);
   expect(feasibleNodesToFind(5_000, 100)).toBe(5_000);
 });
 
-it('has exact sums again after a pod with huge requests has left its node', () => {
+test('has exact sums again after a pod with huge requests has left its node', () => {
   const node = new NodeInfo('n');
   const huge = createPodInfo(podFixture({ name: 'huge', cpu: '9P' }));
   node.addPod(createPodInfo(podFixture({ name: 'small', cpu: '100m' })));

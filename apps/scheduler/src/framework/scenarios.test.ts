@@ -1,5 +1,5 @@
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { defaultProfile } from '../testing/default-profile.ts';
 import { ClusterState } from './cluster-state.ts';
@@ -75,7 +75,7 @@ function decide(state: ClusterState, info: PodInfo): string {
 /** `UPDATE_GOLDEN=1` rewrites what is expected: review that. */
 describe('scenarios', () => {
   for (const file of readdirSync(directory).filter((name) => name.endsWith('.yaml'))) {
-    it(file.replace('.yaml', '').replaceAll('-', ' '), () => {
+    test(file.replace('.yaml', '').replaceAll('-', ' '), () => {
       const outcome = play(parse(readFileSync(new URL(file, directory), 'utf8')) as Scenario);
       const golden = new URL(file.replace('.yaml', '.txt'), directory);
       if (process.env['UPDATE_GOLDEN'] === '1') writeFileSync(golden, outcome);

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { defaultProfiles } from '../testing/default-profile.ts';
 import { ClusterState } from './cluster-state.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
@@ -20,14 +20,14 @@ const pop = (queue: SchedulingQueue, nowMs: number): QueuedPod => {
 };
 const fit = new Set(['NodeResourcesFit']);
 
-it('gives the highest priority first, then the one that waited longest', () => {
+test('gives the highest priority first, then the one that waited longest', () => {
   const queue = queueOf(pod('a'), pod('b', 10), pod('c'), pod('d', 10));
   const order = ['b', 'd', 'a', 'c'];
   expect(order.map(() => pop(queue, 100).info.pod.metadata.name)).toEqual(order);
   expect(queue.pop(100)).toBeUndefined();
 });
 
-it('backs off after an error: 1 s, doubled up to 10 s', () => {
+test('backs off after an error: 1 s, doubled up to 10 s', () => {
   const queue = queueOf(pod('a'));
   let nowMs = 0;
   const waits: number[] = [];
@@ -41,7 +41,7 @@ it('backs off after an error: 1 s, doubled up to 10 s', () => {
   expect(waits).toEqual([1_000, 2_000, 4_000, 8_000, 10_000, 10_000]);
 });
 
-it('wakes an unschedulable pod by what may help it, after its back-off, and by nothing else', () => {
+test('wakes an unschedulable pod by what may help it, after its back-off, and by nothing else', () => {
   const state = new ClusterState();
   const small = state.setNode(nodeFixture({ name: 'small', cpu: '500m' }));
   const large = state.setNode(nodeFixture({ name: 'large' }));
@@ -57,14 +57,14 @@ it('wakes an unschedulable pod by what may help it, after its back-off, and by n
   expect(queue.counts.active).toBe(1);
 });
 
-it('wakes every pod that had no node at all by the first node', () => {
+test('wakes every pod that had no node at all by the first node', () => {
   const state = new ClusterState();
   const queue = queueOf(pod('a'), pod('b'));
   for (const next of [pop(queue, 5), pop(queue, 5)]) queue.fail(next, new Set(), 5);
   expect(queue.wake({ type: 'node-added', node: state.setNode(nodeFixture({ name: 'n' })) }, 60_000)).toBe(2);
 });
 
-it('tries an unschedulable pod again after five minutes whatever happened', () => {
+test('tries an unschedulable pod again after five minutes whatever happened', () => {
   const queue = queueOf(pod('a'));
   queue.fail(pop(queue, 0), fit, 0);
   queue.flushUnschedulable(299_999);
@@ -73,7 +73,7 @@ it('tries an unschedulable pod again after five minutes whatever happened', () =
   expect(queue.counts.active).toBe(1);
 });
 
-it('holds gated pods until their gates are gone', () => {
+test('holds gated pods until their gates are gone', () => {
   const gated = podFixture({ name: 'a', spec: { schedulingGates: [{ name: 'g' }] } });
   const queue = queueOf(createPodInfo(gated));
   expect(queue.counts.gated).toBe(1);
@@ -82,7 +82,7 @@ it('holds gated pods until their gates are gone', () => {
   expect(pop(queue, 3).info.pod.metadata.name).toBe('a');
 });
 
-it('forgets a pod deleted while it waits or is decided on, and takes a new one of its name', () => {
+test('forgets a pod deleted while it waits or is decided on, and takes a new one of its name', () => {
   const queue = queueOf(pod('a'));
   const first = pop(queue, 0);
   queue.delete('default/a');
@@ -92,7 +92,7 @@ it('forgets a pod deleted while it waits or is decided on, and takes a new one o
   expect(pop(queue, 2).info.uid).toBe('second');
 });
 
-it('does not move a pod for a change of its status, and uses the newest of it', () => {
+test('does not move a pod for a change of its status, and uses the newest of it', () => {
   const queue = queueOf(pod('a'));
   queue.fail(pop(queue, 0), fit, 0);
   queue.update(pod('a', 0, '2'), false, 60_000);
@@ -101,7 +101,7 @@ it('does not move a pod for a change of its status, and uses the newest of it', 
   expect(pop(queue, 60_000).info.requests.cpuMilli).toBe(500);
 });
 
-it('wakes pods when what stood in their way no longer counts', () => {
+test('wakes pods when what stood in their way no longer counts', () => {
   const state = new ClusterState();
   const node = state.setNode(nodeFixture({ name: 'n', labels: { zone: 'a' } }));
   const labelSelector = { matchLabels: { app: 'x' } };
@@ -129,7 +129,7 @@ it('wakes pods when what stood in their way no longer counts', () => {
   expect(queue.wake({ type: 'pod-freed', freed: createPodInfo(podFixture({ ...x, name: 'last' })) }, 10)).toBe(1);
 });
 
-it('does not keep deleted pods while nobody takes pods from it', () => {
+test('does not keep deleted pods while nobody takes pods from it', () => {
   const push = vi.spyOn(Heap.prototype, 'push');
   const queue = queueOf(pod('stays'));
   for (let i = 0; i < 1_000; i++) {

@@ -1,6 +1,6 @@
 import type { Node, Pod } from '@wherry/api';
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { defaultProfile, defaultProfiles } from '../testing/default-profile.ts';
 import { nodeChanges } from './cluster-event.ts';
 import { ClusterState } from './cluster-state.ts';
@@ -149,7 +149,7 @@ class World {
   }
 }
 
-it.each([
+test.each([
   ['on small nodes', steps(node, pod)],
   ['beside others that it minds', steps(roomyNode, choosyPod)],
 ])('never leaves a pod waiting for which there is a node, and never loses one: %s', (_case, changes) => {

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { startScheduler, type SchedulerFixture } from '../testing/scheduler-fixture.ts';
 
@@ -64,16 +64,16 @@ async function schedule(behavior: string, schedulerName = 'licensed'): Promise<s
   return outcome;
 }
 
-it('selects a node with the scores of the plugin, and asks it before the binding', async () => {
+test('selects a node with the scores of the plugin, and asks it before the binding', async () => {
   expect(await schedule('')).toBe('b');
   expect(await schedule('prevent')).toBe('running PreBind plugin "Licences": no address left');
 });
 
-it('rejects nodes with the reasons of the plugin', async () => {
+test('rejects nodes with the reasons of the plugin', async () => {
   expect(await schedule('refuse')).toMatch(/^0\/2 nodes are available: 1 no licence on a, 1 no licence on b\./);
 });
 
-it.each([
+test.each([
   ['throw', 'disk on fire'],
   ['reject', 'not a licence'],
   ['nonsense', 'filter returned true, but must return a reason or undefined'],
@@ -85,14 +85,14 @@ it.each([
   expect(await schedule('')).toBe('b');
 });
 
-it.each(['loop', 'wait'])('stops a plugin that does not answer in time (%s), but no other pods', async (behavior) => {
+test.each(['loop', 'wait'])('stops a plugin that does not answer in time (%s), but no other pods', async (behavior) => {
   const failing = schedule(behavior, 'impatient');
   expect(await fixture.outcomeOf(podFixture({ name: `other-${behavior}` }))).toMatch(/^[ab]$/);
   expect(await schedule('')).toBe('b');
   expect(await failing).toBe('running Filter plugin "Licences": no result after 0.2s');
 });
 
-it('knows the pods on each node, and the victims of a preemption', async () => {
+test('knows the pods on each node, and the victims of a preemption', async () => {
   const pod = (name: string, priority: number) => podFixture({ name, spec: { schedulerName: 'licensed', priority } });
   const pods = [pod('first', 0), pod('second', 0)];
   expect(await fixture.outcomeOf(pods[0]!)).toBe('b');
@@ -102,7 +102,7 @@ it('knows the pods on each node, and the victims of a preemption', async () => {
   expect(await schedule('')).toBe('b');
 });
 
-it('evicts no pod from a node that the plugin rejects', async () => {
+test('evicts no pod from a node that the plugin rejects', async () => {
   const full = podFixture({ name: 'full', cpu: 4, memory: '1Gi' });
   const others = ['a', 'b'].map((on) => podFixture({ name: `on-${on}`, on, cpu: 4, memory: '1Gi' }));
   for (const other of others) fixture.scheduler.setPod(undefined, other);
@@ -119,13 +119,13 @@ it('evicts no pod from a node that the plugin rejects', async () => {
   for (const pod of [full, ...others]) fixture.scheduler.removePod(pod);
 });
 
-it('refuses scores out of range', async () => {
+test('refuses scores out of range', async () => {
   expect(await schedule('overrate')).toBe(
     'running Score plugin "Licences": score returned 101, but must return a number from 0 to 100',
   );
 });
 
-it.each([
+test.each([
   ['export const plugin = {};', 'the file has no plugin as its default export'],
   ['export default { filtr() {} };', 'unknown method filtr, expected one of filter, score, preBind'],
   ['export default {};', 'the plugin has none of the methods filter, score, preBind'],

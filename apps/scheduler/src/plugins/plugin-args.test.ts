@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { createProfile } from '../create-profile.ts';
@@ -55,7 +55,7 @@ describe('NodeResourcesFit', () => {
     pods: [{ name: 'a', on: 'used', cpu: 2, memory: '4Gi' }],
   };
 
-  it('prefers empty nodes by default, and used ones with MostAllocated', () => {
+  test('prefers empty nodes by default, and used ones with MostAllocated', () => {
     const pod = { name: 'p', cpu: 1, memory: '1Gi' };
     expect(schedule(profileWith('[]', 'NodeResourcesFit'), full, pod)).toBe('empty');
     const packed = profileWith(
@@ -69,7 +69,7 @@ describe('NodeResourcesFit', () => {
    * Upstream's documented example of bin packing: 2 example.com/foo, 256 MB and 2 CPUs are requested, with the weights
    * 5, 1 and 3. The first node has the score 5 and the second one 7 of 10.
    */
-  it('scores the documented example of RequestedToCapacityRatio', () => {
+  test('scores the documented example of RequestedToCapacityRatio', () => {
     const strategy: ScoringStrategy = {
       type: 'RequestedToCapacityRatio',
       resources: [
@@ -94,7 +94,7 @@ describe('NodeResourcesFit', () => {
     expect(scoreOf(8, { name: 'a', cpu: 6, memory: '512Mi', other: foo(2) })).toBe(69);
   });
 
-  it('does not check ignored resources and groups', () => {
+  test('does not check ignored resources and groups', () => {
     const pod = { name: 'p', other: { 'example.com/gpu': '1', 'other.com/x': '1' } };
     const cluster = { nodes: [{ name: 'n' }] };
     expect(schedule(profileWith('[]'), cluster, pod)).toContain('1 Insufficient example.com/gpu');
@@ -103,7 +103,7 @@ describe('NodeResourcesFit', () => {
   });
 });
 
-it('NodeResourcesBalancedAllocation compares the configured resources', () => {
+test('NodeResourcesBalancedAllocation compares the configured resources', () => {
   const gpu = { 'example.com/gpu': '4' };
   const cluster: Cluster = {
     nodes: [
@@ -124,7 +124,7 @@ it('NodeResourcesBalancedAllocation compares the configured resources', () => {
   expect(schedule(profile, cluster, { name: 'p', cpu: 2, other: { 'example.com/gpu': '1' } })).toBe('b');
 });
 
-it('NodeAffinity adds terms to all pods', () => {
+test('NodeAffinity adds terms to all pods', () => {
   const cluster: Cluster = {
     nodes: [
       { name: 'a', labels: { pool: 'general' } },
@@ -165,7 +165,7 @@ describe('PodTopologySpread', () => {
       'PodTopologySpread',
     );
 
-  it('applies the default constraints to pods of a Service without their own', () => {
+  test('applies the default constraints to pods of a Service without their own', () => {
     const replica = { name: 'p', labels: { app: 'web' } };
     expect(schedule(profile('DoNotSchedule'), cluster, replica)).toBe('b');
     expect(schedule(profile('ScheduleAnyway'), cluster, replica)).toBe('b');
@@ -174,7 +174,7 @@ describe('PodTopologySpread', () => {
     );
   });
 
-  it('does not apply them to other pods', () => {
+  test('does not apply them to other pods', () => {
     expect(schedule(profile('DoNotSchedule'), cluster, { name: 'p', cpu: 2 })).toBe('a');
   });
 });
@@ -199,18 +199,18 @@ describe('InterPodAffinity', () => {
   const profile = (args: string): Profile =>
     profileWith(`[{ name: InterPodAffinity, args: { ${args} } }]`, 'InterPodAffinity');
 
-  it('ignores the required affinity of existing pods with hardPodAffinityWeight 0', () => {
+  test('ignores the required affinity of existing pods with hardPodAffinityWeight 0', () => {
     expect(schedule(profile('hardPodAffinityWeight: 1'), clusterWith('required'), db)).toBe('b');
     expect(schedule(profile('hardPodAffinityWeight: 0'), clusterWith('required'), db)).toBe('a');
   });
 
-  it('ignores the preferences of existing pods with ignorePreferredTermsOfExistingPods', () => {
+  test('ignores the preferences of existing pods with ignorePreferredTermsOfExistingPods', () => {
     expect(schedule(profile(''), clusterWith('preferred'), db)).toBe('b');
     expect(schedule(profile('ignorePreferredTermsOfExistingPods: true'), clusterWith('preferred'), db)).toBe('a');
   });
 });
 
-it('DefaultPreemption ends its search after the configured number of candidates', () => {
+test('DefaultPreemption ends its search after the configured number of candidates', () => {
   const state = new ClusterState();
   for (let i = 0; i < 20; i++) {
     state.setNode(nodeFixture({ name: `n${i}`, cpu: 1 }));

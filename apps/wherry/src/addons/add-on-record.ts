@@ -9,7 +9,7 @@ import type { ManifestValues } from './manifest.ts';
  * choice, `enabled` or `disabled`, and `dns.applied` the values and objects of the last update as JSON.
  */
 const [namespace, name] = ['kube-system', 'wherry-addons'];
-export const ADD_ON_FIELD_MANAGER = 'wherry-addons';
+export const addOnFieldManager = 'wherry-addons';
 
 export interface AppliedObject {
   readonly apiVersion: string;
@@ -76,13 +76,13 @@ export async function recordAppliedAddOn(client: RestClient, addOn: string, appl
 /** Writes only the given keys, because other add-ons may be updated at the same time. */
 async function writeData(client: RestClient, data: Record<string, string>): Promise<void> {
   const resource = client.resource(configMaps);
-  const patch = () => resource.patch(name, { data }, { type: 'merge', namespace, fieldManager: ADD_ON_FIELD_MANAGER });
+  const patch = () => resource.patch(name, { data }, { type: 'merge', namespace, fieldManager: addOnFieldManager });
   try {
     await patch();
   } catch (error) {
     if (!isStatusReason(error, 'NotFound')) throw error;
     try {
-      await resource.create({ metadata: { name, namespace }, data }, { fieldManager: ADD_ON_FIELD_MANAGER });
+      await resource.create({ metadata: { name, namespace }, data }, { fieldManager: addOnFieldManager });
     } catch (failure) {
       if (!isStatusReason(failure, 'AlreadyExists')) throw failure;
       await patch();

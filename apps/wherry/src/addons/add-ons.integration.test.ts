@@ -24,7 +24,7 @@ import { sortForCreation, renderManifest, readManifest, builtInResourceOf } from
 import { readAddOnRecords, recordAppliedAddOn, recordAddOnChoice } from './add-on-record.ts';
 import { updateAddOn } from './update-add-on.ts';
 
-const RELEASED = ['dns', 'storage'];
+const released = ['dns', 'storage'];
 const inSystem = { namespace: 'kube-system' };
 
 const silent = new Progress(new PassThrough().resume() as unknown as NodeJS.WriteStream);
@@ -43,7 +43,7 @@ afterEach(async () => {
 });
 
 const update = (options: { imageOf?: (app: string) => Promise<string> } = {}): Promise<AddOnResult[]> =>
-  keepAddOnsCurrent(cluster.client, { names: RELEASED, progress: silent, ...options });
+  keepAddOnsCurrent(cluster.client, { names: released, progress: silent, ...options });
 const dnsServer = (): Promise<Deployment> => cluster.client.resource(deployments).get('cluster-dns', inSystem);
 const storageClass = () => cluster.client.resource(storageClasses).get('local-path');
 
@@ -63,7 +63,7 @@ async function applyClientSide(name: string): Promise<void> {
 }
 
 test('the default add-ons are applied, and a second update writes nothing', async () => {
-  expect(await update()).toEqual(RELEASED.map((name) => ({ name, state: 'updated', messages: [] })));
+  expect(await update()).toEqual(released.map((name) => ({ name, state: 'updated', messages: [] })));
   const [dns, storage] = [await dnsServer(), await storageClass()];
   expect(dns.metadata.labels).toMatchObject({ 'k8s-app': 'kube-dns', 'wherry.io/add-on': 'dns' });
   await update();

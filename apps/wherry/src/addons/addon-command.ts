@@ -17,7 +17,7 @@ import { readAddOnRecords, recordAddOnChoice } from './add-on-record.ts';
 import { waitForAddOn } from './wait-for-add-on.ts';
 import { readWorkloadStatuses } from './workload-status.ts';
 
-const WAIT_MS = 120_000;
+const waitMs = 120_000;
 
 const listCommand = defineCommand({
   name: 'list',
@@ -60,7 +60,7 @@ wherry addon enable dns --force-conflicts`,
     'force-conflicts': bool(
       'Overwrite fields that other field managers have changed, and objects that the add-on did not create',
     ),
-    timeout: duration('The length of time to wait until the add-on is ready; zero means do not wait', WAIT_MS),
+    timeout: duration('The length of time to wait until the add-on is ready; zero means do not wait', waitMs),
   },
   run: async (invocation) => {
     const { flags, io, err, out } = invocation;

@@ -11,11 +11,11 @@ import {
 import type { Resource } from '@wherry/api';
 import { statusOf } from '@wherry/command-line';
 import type { AddOn } from './add-on-list.ts';
-import { ADD_ON_LABEL } from './manifest.ts';
-import { type AddOnRecord, ADD_ON_FIELD_MANAGER } from './add-on-record.ts';
+import { addOnLabel } from './manifest.ts';
+import { type AddOnRecord, addOnFieldManager } from './add-on-record.ts';
 
 /** Field manager of `wherry apply` and `kubectl apply`, with which earlier versions created add-ons. */
-const CLIENT_SIDE_MANAGER = 'kubectl-client-side-apply';
+const clientSideManager = 'kubectl-client-side-apply';
 
 /** A field of an add-on's object that a user has changed or removed. Updates of the add-on leave it unchanged. */
 export interface KeptField {
@@ -34,7 +34,7 @@ export type ObjectCreator = 'add-on' | 'released' | 'other';
 export function objectCreatorOf(live: KubeObject, addOn: AddOn, record: AddOnRecord): ObjectCreator {
   const managers = managersOf(live);
   // The label is missing if an update failed after it had taken over the fields, or if a user removed it.
-  const isOwn = live.metadata.labels?.[ADD_ON_LABEL] === addOn.name || managers.some(isAddOnManager);
+  const isOwn = live.metadata.labels?.[addOnLabel] === addOn.name || managers.some(isAddOnManager);
   if (isOwn) return 'add-on';
   const isReleased = addOn.isReleased === true && record.applied === undefined;
   return isReleased && managers.some(isClientSide) ? 'released' : 'other';
@@ -46,7 +46,7 @@ export function objectCreatorOf(live: KubeObject, addOn: AddOn, record: AddOnRec
 export function takeOverFields(live: KubeObject): ManagedFieldsEntry[] {
   return formatManagers(
     managersOf(live).map((manager) =>
-      isClientSide(manager) ? { ...manager, name: ADD_ON_FIELD_MANAGER, operation: 'Apply' } : manager,
+      isClientSide(manager) ? { ...manager, name: addOnFieldManager, operation: 'Apply' } : manager,
     ),
   );
 }
@@ -99,11 +99,11 @@ function managersOf({ metadata }: KubeObject): FieldManager[] {
 }
 
 function isAddOnManager({ name, operation }: FieldManager): boolean {
-  return name === ADD_ON_FIELD_MANAGER && operation === 'Apply';
+  return name === addOnFieldManager && operation === 'Apply';
 }
 
 function isClientSide({ name, operation, subresource }: FieldManager): boolean {
-  return name === CLIENT_SIDE_MANAGER && operation === 'Update' && subresource === '';
+  return name === clientSideManager && operation === 'Update' && subresource === '';
 }
 
 function intersection(a: FieldSet, b: FieldSet): FieldSet {

@@ -5,7 +5,7 @@ import { parseAllDocuments } from 'yaml';
 import { type AddOn, addOnManifestPath } from './add-on-list.ts';
 
 /** Label on all objects of an add-on. Its value is the name of the add-on. */
-export const ADD_ON_LABEL = 'wherry.io/add-on';
+export const addOnLabel = 'wherry.io/add-on';
 
 /** Values that differ between clusters. They replace the values in the manifests of the add-ons. */
 export interface ManifestValues {
@@ -17,11 +17,11 @@ export interface ManifestValues {
   readonly volumeFolder?: string | undefined;
 }
 
-const APP_IMAGE = /^wherry\/([\w-]+):1$/;
+const appImage = /^wherry\/([\w-]+):1$/;
 /** Kinds that other objects need. They are applied first, in this order. */
-const FIRST_KINDS = ['Namespace', 'CustomResourceDefinition', 'ServiceAccount', 'ConfigMap', 'Secret'];
+const firstKinds = ['Namespace', 'CustomResourceDefinition', 'ServiceAccount', 'ConfigMap', 'Secret'];
 /** Kinds that make the cluster use an add-on, for example send requests to its webhook. They are applied last. */
-const LAST_KINDS = ['APIService', 'IngressClass', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
+const lastKinds = ['APIService', 'IngressClass', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
 
 export function readManifest({ name }: AddOn): KubeObject[] {
   const documents = parseAllDocuments(readFileSync(addOnManifestPath(name), 'utf8'));
@@ -34,7 +34,7 @@ export function readManifest({ name }: AddOn): KubeObject[] {
 
 /** Returns the names of Wherry's apps, such as `cluster-dns`, whose images the pods of an add-on use. */
 export function wherryAppsOf(objects: readonly KubeObject[]): string[] {
-  const images = objects.flatMap(containersOf).map(({ image }) => APP_IMAGE.exec(String(image))?.[1]);
+  const images = objects.flatMap(containersOf).map(({ image }) => appImage.exec(String(image))?.[1]);
   return [...new Set(images.filter((app) => app !== undefined))];
 }
 
@@ -44,9 +44,9 @@ export function wherryAppsOf(objects: readonly KubeObject[]): string[] {
 export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], values: ManifestValues): KubeObject[] {
   return sortForCreation(manifest).map((original) => {
     const object = clone(original) as KubeObject & { spec?: JsonMap; parameters?: JsonMap };
-    object.metadata.labels = { ...object.metadata.labels, [ADD_ON_LABEL]: addOn.name };
+    object.metadata.labels = { ...object.metadata.labels, [addOnLabel]: addOn.name };
     for (const container of containersOf(object)) {
-      const app = APP_IMAGE.exec(String(container['image']))?.[1];
+      const app = appImage.exec(String(container['image']))?.[1];
       const image = app === undefined ? undefined : values.images?.[app];
       if (image !== undefined) container['image'] = image;
     }
@@ -62,8 +62,8 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
 /** Sorts objects in the order in which they can be created. Objects of equal rank keep the order of the manifest. */
 export function sortForCreation(objects: readonly KubeObject[]): KubeObject[] {
   const rank = ({ kind = '' }: KubeObject): number => {
-    const first = FIRST_KINDS.indexOf(kind);
-    return first >= 0 ? first - FIRST_KINDS.length : LAST_KINDS.includes(kind) ? 1 : 0;
+    const first = firstKinds.indexOf(kind);
+    return first >= 0 ? first - firstKinds.length : lastKinds.includes(kind) ? 1 : 0;
   };
   return objects.toSorted((a, b) => rank(a) - rank(b));
 }

@@ -3,7 +3,7 @@ import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 
 /** Maximum number of attempts while other programs change the objects. */
-const MAX_ROUNDS = 5;
+const maxRounds = 5;
 
 /** Objects whose status contains addresses of a load balancer. */
 type Balanced = Service | Ingress;
@@ -66,7 +66,7 @@ async function releaseAll<T extends Balanced>(
 ): Promise<{ messages: string[]; failed: boolean }> {
   const messages = new Set<string>();
   let problems: string[] = [];
-  for (let round = 0; round < MAX_ROUNDS; round++) {
+  for (let round = 0; round < maxRounds; round++) {
     // An earlier write of the add-on may still be in progress, so the list is read until nothing is left.
     const { items } = await client.resource(kind.resource).list();
     const used = items.filter((object) => kind.isUsed(object, wasInstalled));

@@ -16,12 +16,12 @@ import {
   takeOverFields,
 } from './field-ownership.ts';
 import { builtInResourceOf } from './manifest.ts';
-import { type AddOnRecord, type AppliedObject, ADD_ON_FIELD_MANAGER } from './add-on-record.ts';
+import { type AddOnRecord, type AppliedObject, addOnFieldManager } from './add-on-record.ts';
 
 /** Maximum number of attempts if other clients change an object at the same time. */
-const MAX_ATTEMPTS = 5;
-const DELETION_TIMEOUT_MS = 60_000;
-const POLL_MS = 100;
+const maxAttempts = 5;
+const deletionTimeoutMs = 60_000;
+const pollMs = 100;
 
 export interface UpdateResult {
   readonly objects: readonly AppliedObject[];
@@ -102,12 +102,12 @@ async function applyObject(
   let configuration = omitFields(resource.schema, manifest, removed);
   for (let attempt = 1; ; attempt++) {
     try {
-      const options = { type: 'apply', namespace, fieldManager: ADD_ON_FIELD_MANAGER, force } as const;
+      const options = { type: 'apply', namespace, fieldManager: addOnFieldManager, force } as const;
       const applied = await client.resource(resource).patch(name, configuration, options);
       return { fields: fieldsToRecord(resource, { manifest, live: applied, removed }), kept };
     } catch (error) {
       const conflicts = fieldConflictsOf(error);
-      if (conflicts.length === 0 || attempt === MAX_ATTEMPTS) throw error;
+      if (conflicts.length === 0 || attempt === maxAttempts) throw error;
       kept.push(...conflicts);
       const paths = conflicts.map(({ field }) => field);
       configuration = omitFields(resource.schema, configuration, fieldsAtPaths(resource.schema, configuration, paths));
@@ -129,10 +129,10 @@ async function takeOver(client: RestClient, found: KubeObject): Promise<void> {
       { op: 'replace', path: '/metadata/resourceVersion', value: live.metadata.resourceVersion },
     ];
     try {
-      await resource.patch(name, patch, { type: 'json', namespace, fieldManager: ADD_ON_FIELD_MANAGER });
+      await resource.patch(name, patch, { type: 'json', namespace, fieldManager: addOnFieldManager });
       return;
     } catch (error) {
-      if (!isStatusReason(error, 'Conflict') || attempt === MAX_ATTEMPTS) throw error;
+      if (!isStatusReason(error, 'Conflict') || attempt === maxAttempts) throw error;
       live = await resource.get(name, { namespace });
     }
   }
@@ -182,13 +182,13 @@ export async function deleteAddOnObjects(
  * Returns an object if it exists. Waits until a deletion in progress is complete, for example after "addon disable".
  */
 async function getUnlessDeleted(client: RestClient, object: KubeObject): Promise<KubeObject | undefined> {
-  const deadline = performance.now() + DELETION_TIMEOUT_MS;
+  const deadline = performance.now() + deletionTimeoutMs;
   for (;;) {
     const live = await getIfExists(client, object);
     if (live?.metadata.deletionTimestamp === undefined) return live;
     if (performance.now() > deadline)
-      throw new Error(`${describe(object)} is still being deleted after ${DELETION_TIMEOUT_MS / 1000} seconds`);
-    await sleep(POLL_MS);
+      throw new Error(`${describe(object)} is still being deleted after ${deletionTimeoutMs / 1000} seconds`);
+    await sleep(pollMs);
   }
 }
 

@@ -4,7 +4,7 @@ import { addOns } from './add-on-list.ts';
 import { readManifest } from './manifest.ts';
 import { readWorkloadStatuses } from './workload-status.ts';
 
-const POLL_MS = 250;
+const pollMs = 250;
 
 /**
  * Waits until all pods of an add-on are ready.
@@ -23,6 +23,6 @@ export async function waitForAddOn(
     const problem = pending.map((workload) => workload.problem).find((one) => one !== undefined);
     if (problem?.isLasting === true || performance.now() > deadline)
       throw new Error(problem?.message ?? `its pods were not ready after ${timeoutMs / 1000} seconds`);
-    await sleep(POLL_MS, undefined, { signal });
+    await sleep(pollMs, undefined, { signal });
   }
 }

@@ -21,9 +21,9 @@ export interface PodProblem {
 }
 
 /** Reasons of waiting containers that are part of a normal start. */
-const STARTING = ['ContainerCreating', 'PodInitializing'];
+const starting = ['ContainerCreating', 'PodInitializing'];
 /** Reasons of waiting containers that only a user can resolve. */
-const LASTING = ['ErrImageNeverPull', 'ImagePullBackOff', 'InvalidImageName'];
+const lasting = ['ErrImageNeverPull', 'ImagePullBackOff', 'InvalidImageName'];
 
 /** Reads the state of the Deployments and DaemonSets in a manifest. */
 export async function readWorkloadStatuses(
@@ -70,10 +70,10 @@ export function podProblem({ metadata, status }: Pod): PodProblem | undefined {
   for (const { state, ready } of containers) {
     // A terminated container that is not ready has failed, and will be restarted.
     const { reason = '', message } = state?.waiting ?? (ready ? undefined : state?.terminated) ?? {};
-    if (reason === '' || reason === 'Completed' || STARTING.includes(reason)) continue;
+    if (reason === '' || reason === 'Completed' || starting.includes(reason)) continue;
     return {
       message: `${pod}: ${reason}${message === undefined ? '' : `: ${message}`}`,
-      isLasting: LASTING.includes(reason),
+      isLasting: lasting.includes(reason),
     };
   }
   const scheduled = status?.conditions?.find(({ type }) => type === 'PodScheduled');

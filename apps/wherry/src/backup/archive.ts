@@ -17,11 +17,11 @@ import { extract, pack } from 'tar-stream';
  *
  * Readers ignore unknown entries and fields. A change that an older program would misread needs a new version.
  */
-export const BACKUP_VERSION = 1;
-export const SNAPSHOT_ENTRY = 'store.snapshot';
-const MANIFEST_ENTRY = 'wherry-backup.json';
-const CHECKSUMS_ENTRY = 'SHA256SUMS';
-const MAX_TEXT_BYTES = 4 * 1024 * 1024;
+export const backupVersion = 1;
+export const snapshotEntry = 'store.snapshot';
+const manifestEntry = 'wherry-backup.json';
+const checksumsEntry = 'SHA256SUMS';
+const maxTextBytes = 4 * 1024 * 1024;
 
 export interface BackupManifest {
   version: number;
@@ -49,7 +49,7 @@ export function packBackup(manifest: BackupManifest, entries: readonly BackupEnt
   const fill = async (): Promise<void> => {
     let checksums = '';
     for (const { name, size, content } of [
-      textEntry(MANIFEST_ENTRY, `${JSON.stringify(manifest, null, 2)}\n`),
+      textEntry(manifestEntry, `${JSON.stringify(manifest, null, 2)}\n`),
       ...entries,
     ]) {
       const hash = createHash('sha256');
@@ -62,7 +62,7 @@ export function packBackup(manifest: BackupManifest, entries: readonly BackupEnt
       await pipe(hashing, archive.entry({ ...header, name, size }));
       checksums += `${hash.digest('hex')}  ${name}\n`;
     }
-    archive.entry({ ...header, name: CHECKSUMS_ENTRY }, checksums);
+    archive.entry({ ...header, name: checksumsEntry }, checksums);
     archive.finalize();
   };
   fill().catch((error: unknown) => archive.destroy(error as Error));
@@ -71,12 +71,12 @@ export function packBackup(manifest: BackupManifest, entries: readonly BackupEnt
 
 /** Whether the first bytes of a file are those of a backup. A tar archive begins with the name of its first entry. */
 export function startsLikeBackup(head: Buffer): boolean {
-  return head.toString('latin1', 0, MANIFEST_ENTRY.length + 1) === `${MANIFEST_ENTRY}\0`;
+  return head.toString('latin1', 0, manifestEntry.length + 1) === `${manifestEntry}\0`;
 }
 
 export async function isBackupFile(path: string): Promise<boolean> {
   await using file = await open(path, 'r');
-  const { buffer } = await file.read(Buffer.alloc(MANIFEST_ENTRY.length + 1));
+  const { buffer } = await file.read(Buffer.alloc(manifestEntry.length + 1));
   return startsLikeBackup(buffer);
 }
 
@@ -90,10 +90,10 @@ export async function verifyBackup(path: string): Promise<BackupManifest> {
   let found = '';
   try {
     for await (const { name, content } of readEntries(path)) {
-      const isText = name === MANIFEST_ENTRY || name === CHECKSUMS_ENTRY;
+      const isText = name === manifestEntry || name === checksumsEntry;
       const { checksum, text } = await digest(content, isText);
-      if (name === MANIFEST_ENTRY) manifest = parseManifest(path, text);
-      if (name === CHECKSUMS_ENTRY) expected = text;
+      if (name === manifestEntry) manifest = parseManifest(path, text);
+      if (name === checksumsEntry) expected = text;
       else found += `${checksum}  ${name}\n`;
     }
     if (manifest === undefined || expected === undefined) throw new Error('it is incomplete');
@@ -108,10 +108,10 @@ export async function verifyBackup(path: string): Promise<BackupManifest> {
 /** Yields the snapshot of the store in a backup. */
 export async function* readStoreSnapshot(path: string): AsyncGenerator<Uint8Array> {
   for await (const { name, content } of readEntries(path)) {
-    if (name === SNAPSHOT_ENTRY) return yield* content;
+    if (name === snapshotEntry) return yield* content;
     await digest(content, false);
   }
-  throw new CliError(`the backup ${path} has no ${SNAPSHOT_ENTRY}`);
+  throw new CliError(`the backup ${path} has no ${snapshotEntry}`);
 }
 
 /** Yields the entries of a tar archive. The caller must read the content of each before it asks for the next. */
@@ -133,7 +133,7 @@ async function digest(
     hash.update(chunk);
     if (!isText) continue;
     bytes += chunk.length;
-    if (bytes > MAX_TEXT_BYTES) throw new Error('its manifest or its list of checksums is too large');
+    if (bytes > maxTextBytes) throw new Error('its manifest or its list of checksums is too large');
     chunks.push(chunk);
   }
   return { checksum: hash.digest('hex'), text: Buffer.concat(chunks).toString() };
@@ -141,9 +141,9 @@ async function digest(
 
 function parseManifest(path: string, text: string): BackupManifest {
   const manifest = JSON.parse(text) as BackupManifest;
-  if (manifest.version > BACKUP_VERSION)
+  if (manifest.version > backupVersion)
     throw new CliError(
-      `the backup ${path} has version ${manifest.version}, but this program reads only versions up to ${BACKUP_VERSION}; use a newer version of Wherry`,
+      `the backup ${path} has version ${manifest.version}, but this program reads only versions up to ${backupVersion}; use a newer version of Wherry`,
     );
   return manifest;
 }

@@ -13,7 +13,7 @@ import { snapshotChunks } from '../etcd/snapshot.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { readUpSettings } from '../up/cluster-settings.ts';
-import { BACKUP_VERSION, type BackupManifest, packBackup, SNAPSHOT_ENTRY } from './archive.ts';
+import { backupVersion, type BackupManifest, packBackup, snapshotEntry } from './archive.ts';
 import { readHostFiles } from './host-files.ts';
 
 export const backupCommand = defineCommand({
@@ -45,7 +45,7 @@ wherry etcd snapshot status ~/wherry.backup`,
     for await (const chunk of verifiedSnapshot(snapshotChunks(etcd))) await snapshot.writeFile(chunk);
     const read = () => snapshot.createReadStream({ start: 0, autoClose: false });
     const manifest: BackupManifest = {
-      version: BACKUP_VERSION,
+      version: backupVersion,
       createdAt: io.now().toISOString(),
       wherryVersion: describeBuild(await buildInfo()),
       setup: host === undefined ? 'up' : 'init',
@@ -53,7 +53,7 @@ wherry etcd snapshot status ~/wherry.backup`,
       folders: { config: paths.config, state: paths.state },
       revision: (await snapshotStatus(read())).revision,
     };
-    const store = { name: SNAPSHOT_ENTRY, size: (await snapshot.stat()).size, content: read() };
+    const store = { name: snapshotEntry, size: (await snapshot.stat()).size, content: read() };
     const bytes = await writePrivateFile(path, packBackup(manifest, [...entries, store]));
     for (const reason of skipped) io.stderr.write(`Warning: the backup does not contain ${reason}\n`);
     invocation.out(`Backup saved at ${file} (${formatBytes(bytes)})\n`);

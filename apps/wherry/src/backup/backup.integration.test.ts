@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
 import { writePrivateFile } from '../etcd/backup-file.ts';
 import { clusterPaths } from '../host/paths.ts';
@@ -47,7 +47,7 @@ afterAll(async () => {
   rmSync(folder, { recursive: true });
 });
 
-it('writes one private tar archive with the store, the keys, the settings and the files that they name', async () => {
+test('writes one private tar archive with the store, the keys, the settings and the files that they name', async () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);
   expect(readdirSync(folder).filter((name) => name.startsWith('cluster.backup'))).toEqual(['cluster.backup']);
   const extracted = join(folder, 'extracted');
@@ -61,7 +61,7 @@ it('writes one private tar archive with the store, the keys, the settings and th
   expect(await verifyBackup(file)).toMatchObject({ version: 1, setup: 'up', revision: 2 });
 });
 
-it('is accepted by the commands for snapshots', async () => {
+test('is accepted by the commands for snapshots', async () => {
   expect(JSON.parse((await wherry('etcd', 'snapshot', 'status', file, '-o', 'json')).out)).toMatchObject({
     revision: 2,
   });
@@ -69,7 +69,7 @@ it('is accepted by the commands for snapshots', async () => {
   expect(restored).toMatchObject({ code: 0, out: 'Restored 1 keys at revision 2 into restored\n' });
 });
 
-it('restores nothing from a file that is damaged or incomplete', async () => {
+test('restores nothing from a file that is damaged or incomplete', async () => {
   const bytes = readFileSync(file);
   const changedAt = (text: string): Buffer =>
     Buffer.from(bytes).fill('#', bytes.lastIndexOf(text), bytes.lastIndexOf(text) + 1);
@@ -88,12 +88,12 @@ it('restores nothing from a file that is damaged or incomplete', async () => {
   }
 });
 
-it('refuses a file of a later version', async () => {
+test('refuses a file of a later version', async () => {
   await writePrivateFile(join(folder, 'later'), packBackup({ ...(await verifyBackup(file)), version: 2 }, []));
   expect((await wherry('etcd', 'snapshot', 'status', 'later')).err).toContain('use a newer version of Wherry');
 });
 
-it('keeps the earlier file if the backup fails', async () => {
+test('keeps the earlier file if the backup fails', async () => {
   const before = readFileSync(file);
   const names = readdirSync(folder);
   const unreachable = await wherry(
@@ -109,7 +109,7 @@ it('keeps the earlier file if the backup fails', async () => {
   expect(readdirSync(folder)).toEqual(names);
 });
 
-it('does not include an earlier backup from the configuration folder', async () => {
+test('does not include an earlier backup from the configuration folder', async () => {
   const inside = join(paths.config, 'inside.backup');
   await backup(inside);
   expect((await backup(inside)).err).toBe(`Warning: the backup does not contain ${inside}: it is a backup\n`);

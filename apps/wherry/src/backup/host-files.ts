@@ -7,9 +7,9 @@ import { filesInFlags } from '../settings/extra-args.ts';
 import { extraArgsOf, type Settings } from '../settings/settings.ts';
 import { type BackupEntry, startsLikeBackup } from './archive.ts';
 
-const MAX_FILE_BYTES = 4 * 1024 * 1024;
+const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */
-const MAX_DEPTH = 4;
+const maxDepth = 4;
 
 export interface HostFiles {
   entries: BackupEntry[];
@@ -47,10 +47,10 @@ function addFolder(files: HostFiles, paths: ClusterPaths, folder: string, depth:
     if ([paths.state, paths.run, paths.log].includes(path)) continue;
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats?.isDirectory()) {
-      if (depth < MAX_DEPTH) addFolder(files, paths, path, depth + 1);
+      if (depth < maxDepth) addFolder(files, paths, path, depth + 1);
       else files.skipped.push(`${path}: it is nested too deeply`);
     } else if (!stats?.isFile()) files.skipped.push(`${path}: it is not a regular file`);
-    else if (stats.size > MAX_FILE_BYTES) files.skipped.push(`${path}: it is too large for a configuration file`);
+    else if (stats.size > maxFileBytes) files.skipped.push(`${path}: it is too large for a configuration file`);
     else {
       const bytes = readFileSync(path);
       // An earlier backup may contain values that have been deleted or encrypted since.

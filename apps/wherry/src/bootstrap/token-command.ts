@@ -28,7 +28,7 @@ import {
 import { buildJoinCommand } from './join-instructions.ts';
 import { toKubeadmBootstrapToken, formatTokenTable } from './token-table.ts';
 
-const DAY_MS = 86_400_000;
+const dayMs = 86_400_000;
 
 const createCommand = defineCommand({
   name: 'create',
@@ -44,7 +44,7 @@ wherry token create --print-join-command
 wherry token create --print-join-command --certificate-key=KEY`,
   flags: {
     ...homeFlag,
-    ttl: duration('Lifetime of the token (e.g. 1s, 2m, 3h); 0 for no expiration', DAY_MS),
+    ttl: duration('Lifetime of the token (e.g. 1s, 2m, 3h); 0 for no expiration', dayMs),
     usages: list('Purposes that the token can be used for: signing, authentication (default: both)'),
     groups: list(`Groups that the token authenticates as (default: ${defaultBootstrapTokenGroup})`),
     description: string('Human-readable description of the purpose of the token'),

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build, type Metafile, type Plugin } from 'esbuild';
 
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
-const PAGE = join(ROOT, 'apps/dashboard/page');
+const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
+const page = join(checkoutRoot, 'apps/dashboard/page');
 
 export interface BundledDashboard {
   /** Files of the web page by URL path, compressed with gzip and encoded as base64. */
@@ -26,8 +26,8 @@ export function bundleDashboard(): Promise<BundledDashboard> {
 
 async function buildPage(): Promise<BundledDashboard> {
   const { outputFiles, metafile } = await build({
-    absWorkingDir: ROOT,
-    entryPoints: { main: join(PAGE, 'main.ts'), style: join(PAGE, 'style.css') },
+    absWorkingDir: checkoutRoot,
+    entryPoints: { main: join(page, 'main.ts'), style: join(page, 'style.css') },
     // esbuild needs a folder for the paths of the files, although nothing is written.
     outdir: '/page',
     write: false,
@@ -44,7 +44,7 @@ async function buildPage(): Promise<BundledDashboard> {
     plugins: [libraryStyles],
   });
   const files = outputFiles.map(({ path, contents }) => [path, contents] as const);
-  const icon = [`/page/icon.svg`, await readFile(join(PAGE, 'icon.svg'))] as const;
+  const icon = [`/page/icon.svg`, await readFile(join(page, 'icon.svg'))] as const;
   const compressed = [...files, icon].map(([path, contents]) => [path, compress(contents)]);
   return { files: Object.fromEntries(compressed), metafile };
 }
@@ -60,6 +60,8 @@ function compress(contents: Uint8Array): string {
 const libraryStyles: Plugin = {
   name: 'library-styles',
   setup({ onResolve }) {
-    onResolve({ filter: /^\/libraries\// }, ({ path }) => ({ path: join(ROOT, 'node_modules', path.slice(11)) }));
+    onResolve({ filter: /^\/libraries\// }, ({ path }) => ({
+      path: join(checkoutRoot, 'node_modules', path.slice(11)),
+    }));
   },
 };

@@ -7,12 +7,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { POD_PROGRAMS } from '../daemons/pod-programs.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { podPrograms } from '../daemons/pod-programs.ts';
 
 const run = promisify(execFile);
-const SCRIPT = fileURLToPath(new URL('../../../../scripts/bundle', import.meta.url));
-const DAEMONS = ['apiserver', 'controller-manager', 'kube-proxy', 'kubelet', 'scheduler', ...POD_PROGRAMS];
+const script = fileURLToPath(new URL('../../../../scripts/bundle', import.meta.url));
+const daemonNames = ['apiserver', 'controller-manager', 'kube-proxy', 'kubelet', 'scheduler', ...podPrograms];
 
 let folder = '';
 let bundle = '';
@@ -33,7 +33,7 @@ const options = () => ({ cwd: folder, env: { PATH: process.env['PATH'], HOME: fo
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wherry-bundle-'));
   bundle = join(folder, 'bundle');
-  await run(SCRIPT, [bundle], { timeout: 120_000 });
+  await run(script, [bundle], { timeout: 120_000 });
 }, 120_000);
 
 afterAll(() => {
@@ -42,18 +42,18 @@ afterAll(() => {
 });
 
 describe('a bundle without access to the rest of the repository', () => {
-  it.for(DAEMONS)('%s prints its version when all of its possible imports are loaded', async (daemon) => {
+  test.for(daemonNames)('%s prints its version when all of its possible imports are loaded', async (daemon) => {
     const reachable = `--import=${programFile('import-reachable')}`;
     const { stdout } = await run(process.execPath, [reachable, ...confined(daemon), '--help'], options());
     expect(stdout).toContain('Usage: ');
     expect(stdout).toContain('--log-file');
   });
 
-  it.for(POD_PROGRAMS)('%s has only ASCII characters, so that V8 needs one byte for each', (program) => {
+  test.for(podPrograms)('%s has only ASCII characters, so that V8 needs one byte for each', (program) => {
     expect(/[^\0-\x7f]+/.exec(readFileSync(programFile(program), 'utf8'))).toBeNull();
   });
 
-  it('contains all files that its programs read', () => {
+  test('contains all files that its programs read', () => {
     expect(readdirSync(join(bundle, 'deploy')).sort()).toEqual([
       'addons',
       'audit-policy.json',
@@ -64,12 +64,12 @@ describe('a bundle without access to the rest of the repository', () => {
     ]);
   });
 
-  it('has files in place of the links', () => {
+  test('has files in place of the links', () => {
     for (const name of ['cluster-dns.yaml', 'local-path.yaml'])
       expect(lstatSync(join(bundle, 'deploy', name)).isFile(), name).toBe(true);
   });
 
-  it('names the packages whose code it contains, with their licenses', () => {
+  test('names the packages whose code it contains, with their licenses', () => {
     const notices = readFileSync(join(bundle, 'lib/THIRD-PARTY-NOTICES'), 'utf8');
     expect(notices).toMatch(/^fastify \d\S+ \(MIT\)\n {2}Copyright/m);
     expect(notices).toMatch(/^classic-level /m);
@@ -79,7 +79,7 @@ describe('a bundle without access to the rest of the repository', () => {
     expect(readFileSync(join(bundle, 'LICENSE'), 'utf8')).toContain('Apache License');
   });
 
-  it('prints its version with the Node from PATH and with the Node next to the launcher', async () => {
+  test('prints its version with the Node from PATH and with the Node next to the launcher', async () => {
     const { stdout } = await run(join(bundle, 'bin/wherry'), ['version', '--client', '-o', 'json'], options());
     expect(JSON.parse(stdout)).toMatchObject({
       wherryVersion: expect.stringMatching(/^\d+\.\d+\.\d+$/),
@@ -87,7 +87,7 @@ describe('a bundle without access to the rest of the repository', () => {
     });
   });
 
-  it('runs an apiserver with a store on disk, and a client from the same bundle', async () => {
+  test('runs an apiserver with a store on disk, and a client from the same bundle', async () => {
     const kubeconfig = await startApiserver();
     const wherry = async (...args: string[]): Promise<string> => {
       const command = [...confined('wherry'), `--kubeconfig=${kubeconfig}`, ...args];

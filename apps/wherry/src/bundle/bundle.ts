@@ -3,17 +3,17 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildInfo } from '@wherry/build-info';
 import { build, type BuildOptions } from 'esbuild';
-import { POD_PROGRAMS } from '../daemons/pod-programs.ts';
+import { podPrograms } from '../daemons/pod-programs.ts';
 import { deployFilePath, programPath } from '../daemons/program-path.ts';
 import { bundleDashboard } from './bundle-dashboard.ts';
-import { LICENSE_NOTICES_FILE, readLicenseNotices } from './license-notices.ts';
+import { licenseNoticesFile, readLicenseNotices } from './license-notices.ts';
 import { sourceSubstitutionPlugin } from './source-substitutions.ts';
 
-const ROOT = fileURLToPath(new URL('../../../../', import.meta.url));
+const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Programs that share code. esbuild puts common code and code that is loaded on demand into separate files. */
-const SHARED_PROGRAMS = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'wherry'] as const;
+const sharedPrograms = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'wherry'] as const;
 /** Scripts that run in a separate process or thread, or before the main module of a program. */
-const SCRIPTS: Readonly<Record<string, string>> = {
+const scriptSources: Readonly<Record<string, string>> = {
   compose: 'apps/wherry/src/compose/main.ts',
   'connect-inside': 'apps/kubelet/src/server/connect-inside.ts',
   'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
@@ -21,13 +21,13 @@ const SCRIPTS: Readonly<Record<string, string>> = {
 };
 
 /** Files of deploy/ that the programs read at run time. */
-const DEPLOY_FILES = ['addons', 'audit-policy.json', 'cluster-dns.yaml', 'demo', 'local-path.yaml', 'systemd'] as const;
+const deployFiles = ['addons', 'audit-policy.json', 'cluster-dns.yaml', 'demo', 'local-path.yaml', 'systemd'] as const;
 
 /**
  * Options for programs in pods. Removing white space saves 1.5 MB of memory in each process. Names and short lines are
  * kept, so that stack traces can be read.
  */
-const COMPACT = { minifyWhitespace: true, lineLimit: 160 } as const;
+const compact = { minifyWhitespace: true, lineLimit: 160 } as const;
 
 export interface BundleProgramsOptions {
   /** Additional modules to bundle, by the name of their output file. */
@@ -45,20 +45,20 @@ export async function bundlePrograms(
   const options = { ...defaults, external: [...(defaults.external ?? []), ...external] };
   const mainFiles = (apps: readonly string[]): Record<string, string> =>
     Object.fromEntries(apps.map((app) => [app, programPath(app)]));
-  const scripts = Object.entries(SCRIPTS).map(([name, path]) => [name, `${ROOT}${path}`]);
+  const scripts = Object.entries(scriptSources).map(([name, path]) => [name, `${checkoutRoot}${path}`]);
   const shared = await build({
     ...options,
     outdir: folder,
-    entryPoints: { ...mainFiles(SHARED_PROGRAMS), ...Object.fromEntries(scripts), ...modules },
+    entryPoints: { ...mainFiles(sharedPrograms), ...Object.fromEntries(scripts), ...modules },
     splitting: true,
     metafile: true,
   });
   // Each of these programs is a single file, because its container image contains only that file.
   const alone = await build({
     ...options,
-    ...COMPACT,
+    ...compact,
     outdir: folder,
-    entryPoints: mainFiles(POD_PROGRAMS),
+    entryPoints: mainFiles(podPrograms),
     metafile: true,
   });
   const outputs = [shared, alone].flatMap(({ metafile }) => Object.values(metafile.outputs));
@@ -71,8 +71,8 @@ export async function bundlePrograms(
     );
   const page = await bundleDashboard();
   writeFileSync(
-    join(folder, LICENSE_NOTICES_FILE),
-    readLicenseNotices(ROOT, [shared.metafile, alone.metafile, page.metafile]),
+    join(folder, licenseNoticesFile),
+    readLicenseNotices(checkoutRoot, [shared.metafile, alone.metafile, page.metafile]),
   );
   return outputs.reduce((sum, { bytes }) => sum + bytes, 0);
 }
@@ -82,7 +82,7 @@ export async function bundlePrograms(
  * contain links.
  */
 export function copyDeployFiles(folder: string): void {
-  for (const name of DEPLOY_FILES)
+  for (const name of deployFiles)
     cpSync(deployFilePath(name), join(folder, name), { recursive: true, dereference: true });
 }
 
@@ -101,8 +101,8 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
   // `outdir` is required, although nothing is written to it.
   const { outputFiles, metafile } = await build({
     ...(await buildOptions()),
-    ...COMPACT,
-    entryPoints: Object.fromEntries(POD_PROGRAMS.map((app) => [app, programPath(app)])),
+    ...compact,
+    entryPoints: Object.fromEntries(podPrograms.map((app) => [app, programPath(app)])),
     outdir: '/',
     write: false,
     metafile: true,
@@ -114,14 +114,14 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
     if (file === undefined) throw new Error(`esbuild returned no contents for ${path}`);
     const app = basename(path, '.mjs');
     const parts = [{ inputs: {}, outputs: { [path]: output } }, ...(app === 'dashboard' ? [page.metafile] : [])];
-    programs.set(app, { program: file.contents, notices: readLicenseNotices(ROOT, parts) });
+    programs.set(app, { program: file.contents, notices: readLicenseNotices(checkoutRoot, parts) });
   }
   return programs;
 }
 
 async function buildOptions(): Promise<BuildOptions> {
   return {
-    absWorkingDir: ROOT,
+    absWorkingDir: checkoutRoot,
     bundle: true,
     platform: 'node',
     format: 'esm',
@@ -132,10 +132,10 @@ async function buildOptions(): Promise<BuildOptions> {
     loader: { '.node': 'copy' },
     // The ES module version of `yaml` is used, because esbuild loses the export names of a CommonJS package that is
     // imported dynamically.
-    alias: { yaml: `${ROOT}node_modules/yaml/browser/index.js` },
+    alias: { yaml: `${checkoutRoot}node_modules/yaml/browser/index.js` },
     // esbuild is needed only in the source tree, never by a bundled program.
     external: ['esbuild'],
-    plugins: [sourceSubstitutionPlugin(new Set(Object.keys(SCRIPTS)))],
+    plugins: [sourceSubstitutionPlugin(new Set(Object.keys(scriptSources)))],
     // Only values that depend on the sources are included, so that the same sources always give the same bytes.
     define: { WHERRY_BUILD: JSON.stringify(await buildInfo()) },
     legalComments: 'none',

@@ -11,15 +11,15 @@ interface BundledPackage {
   readonly texts: readonly string[];
 }
 
-const HEADING = `Wherry contains code of the following npm packages. Each license text is printed once, below the packages
+const heading = `Wherry contains code of the following npm packages. Each license text is printed once, below the packages
 that it applies to.`;
-const RULE = '='.repeat(80);
+const rule = '='.repeat(80);
 /** Copyright lines, except the one with placeholders in the appendix of the Apache license. */
-const IS_COPYRIGHT = /^copyright\b(?!.*[[{]yyyy)/i;
-const IS_HEAD = /^\s*(copyright\b.*|\(?(the )?(mit|isc) license( \((mit|isc)\))?\)?|)\s*$/i;
+const isCopyright = /^copyright\b(?!.*[[{]yyyy)/i;
+const isHead = /^\s*(copyright\b.*|\(?(the )?(mit|isc) license( \((mit|isc)\))?\)?|)\s*$/i;
 
 /** Name of the file with the notices, in the folder of the programs. */
-export const LICENSE_NOTICES_FILE = 'THIRD-PARTY-NOTICES';
+export const licenseNoticesFile = 'THIRD-PARTY-NOTICES';
 
 /** Returns the notices of all packages whose code is in the outputs of builds that ran in the folder `root`. */
 export function readLicenseNotices(root: string, metafiles: readonly Metafile[]): string {
@@ -64,8 +64,8 @@ export function formatLicenseNotices(packages: readonly BundledPackage[]): strin
     }
   const printed = sections
     .values()
-    .map(({ owners, body }) => [RULE, ...owners, ...(body === '' ? [] : ['', body])].join('\n'));
-  return `${[HEADING, ...printed].join('\n\n')}\n`;
+    .map(({ owners, body }) => [rule, ...owners, ...(body === '' ? [] : ['', body])].join('\n'));
+  return `${[heading, ...printed].join('\n\n')}\n`;
 }
 
 /** Splits a license text into its copyright lines and its terms. */
@@ -75,10 +75,10 @@ function split(text: string): { copyright: string[]; body: string } {
     .trim()
     .split(/(?<=\n.*END OF TERMS AND CONDITIONS)\n/);
   const lines = terms.split('\n');
-  const start = lines.findIndex((line) => !IS_HEAD.test(line));
+  const start = lines.findIndex((line) => !isHead.test(line));
   const head = start === -1 ? lines : lines.slice(0, start);
   return {
-    copyright: [...head, ...appendix.split('\n')].map((line) => line.trim()).filter((line) => IS_COPYRIGHT.test(line)),
+    copyright: [...head, ...appendix.split('\n')].map((line) => line.trim()).filter((line) => isCopyright.test(line)),
     body: start === -1 ? '' : lines.slice(start).join('\n'),
   };
 }

@@ -4,7 +4,7 @@ import type { Loader, Plugin } from 'esbuild';
 import { bundleDashboard } from './bundle-dashboard.ts';
 
 /** Compiled addons of classic-level for Linux with glibc. A bundle runs only on the architecture of its build. */
-const LEVELDB_ADDONS: Readonly<Record<string, string>> = {
+const leveldbAddons: Readonly<Record<string, string>> = {
   x64: 'classic-level.node',
   arm64: 'classic-level.armv8.node',
 };
@@ -22,14 +22,14 @@ const substitutes: readonly [ending: string, contents: string][] = [
   ['/node_modules/docker-modem/lib/ssh.js', throwingModule('connecting to Docker over SSH is not supported')],
   [
     '/node_modules/classic-level/binding.js',
-    `module.exports = require('./prebuilds/${process.platform}-${process.arch}/${LEVELDB_ADDONS[process.arch]}');`,
+    `module.exports = require('./prebuilds/${process.platform}-${process.arch}/${leveldbAddons[process.arch]}');`,
   ],
 ];
 
 /** Calls that load a package on demand, in a way that esbuild does not recognize. */
-const DEFERRED_REQUIRE = /createRequire\(import\.meta\.url\)(?=\(')/g;
+const deferredRequire = /createRequire\(import\.meta\.url\)(?=\(')/g;
 /** References to scripts that are started by their path. */
-const SCRIPT_URL = /new URL\('\.\/([\w-]+)\.ts', import\.meta\.url\)/g;
+const scriptUrl = /new URL\('\.\/([\w-]+)\.ts', import\.meta\.url\)/g;
 
 /**
  * Returns an esbuild plugin that changes sources which esbuild cannot bundle unchanged.
@@ -48,7 +48,7 @@ export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>): Plugin {
       });
       onLoad({ filter: /\/(apps|packages)\/[\w-]+\/src\/.*\.ts$/ }, async ({ path }) => {
         const source = await readFile(path, 'utf8');
-        const contents = source.replace(DEFERRED_REQUIRE, 'require').replace(SCRIPT_URL, (_, name: string) => {
+        const contents = source.replace(deferredRequire, 'require').replace(scriptUrl, (_, name: string) => {
           if (!scripts.has(name)) throw new Error(`${basename(path)} runs ${name}.ts, which is not in the bundle`);
           return `new URL('./${name}.mjs', import.meta.url)`;
         });

@@ -11,10 +11,10 @@ import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { runWherry } from '../up/run-wherry.ts';
 import { passesHealthCheck } from './load-balancer.ts';
 
-const PORT = 8080;
-const READY_TIMEOUT_MS = 900_000;
-const REQUEST_TIMEOUT_MS = 2_000;
-const POLL_MS = 500;
+const demoPort = 8080;
+const readyTimeoutMs = 900_000;
+const requestTimeoutMs = 2_000;
+const pollMs = 500;
 
 /**
  * Sets up the cluster of docker-compose.yml after its apiservers have started, like `wherry init`: bootstrap objects,
@@ -59,7 +59,7 @@ export async function runDemo(
       (error: unknown) => response.writeHead(503).end(String(error)),
     );
   });
-  server.listen(PORT);
+  server.listen(demoPort);
   if (!signal.aborted) await once(signal, 'abort');
   server.close();
   server.closeAllConnections();
@@ -85,20 +85,20 @@ async function areReady(client: RestClient, names: readonly string[]): Promise<v
 }
 
 async function fetchText(url: string): Promise<string> {
-  const response = await fetch(url, { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
+  const response = await fetch(url, { signal: AbortSignal.timeout(requestTimeoutMs) });
   if (!response.ok) throw new Error(`${url} answers ${response.status}`);
   return response.text();
 }
 
 async function eventually<T>(attempt: () => Promise<T>, signal: AbortSignal): Promise<T> {
-  const deadline = performance.now() + READY_TIMEOUT_MS;
+  const deadline = performance.now() + readyTimeoutMs;
   for (;;) {
     try {
       return await attempt();
     } catch (error) {
       signal.throwIfAborted();
       if (performance.now() > deadline) throw error;
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
   }
 }

@@ -1,8 +1,8 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { serveLoadBalancerPool } from './load-balancer.ts';
 
-const MAX_PENDING = 256;
-const ANSWER_TIMEOUT_MS = 5_000;
+const maxPending = 256;
+const answerTimeoutMs = 5_000;
 
 /**
  * Forwards DNS queries of pods to Docker's resolver. Docker provides it on 127.0.0.11 in the node's container, which
@@ -13,7 +13,7 @@ export async function relayDns(address: string, port: number, upstream: string, 
   let pending = 0;
   server.on('message', (question, from) => {
     // Queries above the limit are dropped; DNS clients repeat them.
-    if (pending >= MAX_PENDING) return;
+    if (pending >= maxPending) return;
     pending++;
     void forwardQuery(question, upstream)
       .then((answer) => answer && server.send(answer, from.port, from.address))
@@ -34,7 +34,7 @@ export async function relayDns(address: string, port: number, upstream: string, 
 function forwardQuery(question: Buffer, upstream: string): Promise<Buffer | undefined> {
   return new Promise((resolve) => {
     const socket: Socket = createSocket('udp4');
-    const timer = setTimeout(() => finish(undefined), ANSWER_TIMEOUT_MS);
+    const timer = setTimeout(() => finish(undefined), answerTimeoutMs);
     const finish = (answer: Buffer | undefined): void => {
       clearTimeout(timer);
       socket.close();

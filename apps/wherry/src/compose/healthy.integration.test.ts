@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { HANGS, startHangingDaemon, type HangingDaemon } from '../../../../test/fixture/hanging-daemon.ts';
+import { hangs, startHangingDaemon, type HangingDaemon } from '../../../../test/fixture/hanging-daemon.ts';
 import { hasEnded } from '../host/proc.ts';
 
 const inRepository = (path: string): string => fileURLToPath(new URL(`../../../../${path}`, import.meta.url));
@@ -16,13 +16,13 @@ async function check({ program, url }: HangingDaemon): Promise<unknown> {
   return code;
 }
 
-it.each(HANGS)('the health check of a container kills a daemon that hangs because of %s', async (hang) => {
+test.each(hangs)('the health check of a container kills a daemon that hangs because of %s', async (hang) => {
   await using daemon = await startHangingDaemon(hang);
   expect(await check(daemon)).toBe(1);
   expect(await daemon.ended).toBe('SIGKILL');
 });
 
-it.each(['a long start', 'a breakpoint'] as const)(
+test.each(['a long start', 'a breakpoint'] as const)(
   'the health check fails, but kills no daemon during %s',
   async (hang) => {
     await using daemon = await startHangingDaemon(hang);
@@ -31,7 +31,7 @@ it.each(['a long start', 'a breakpoint'] as const)(
   },
 );
 
-it('the containers of the daemons can be ended by their health check', () => {
+test('the containers of the daemons can be ended by their health check', () => {
   type Service = { command: string[]; init?: boolean; healthcheck?: { test: string[]; timeout?: string } };
   const { services } = parse(readFileSync(inRepository('docker-compose.yml'), 'utf8'), { merge: true }) as {
     services: Record<string, Service>;

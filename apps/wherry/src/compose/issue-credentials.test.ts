@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { issueCredentials } from './issue-credentials.ts';
 
 let root = '';
@@ -20,7 +20,7 @@ afterAll(() => {
   rmSync(root, { recursive: true, force: true });
 });
 
-it('gives a node its own identity, but no keys of CAs or other nodes', () => {
+test('gives a node its own identity, but no keys of CAs or other nodes', () => {
   const keys = files('node-1').filter((name) => name.endsWith('.key') || name.endsWith('.kubeconfig'));
   expect(keys.sort()).toEqual([
     'kube-proxy.kubeconfig',
@@ -33,19 +33,19 @@ it('gives a node its own identity, but no keys of CAs or other nodes', () => {
   expect(subject).toContain('O=system:nodes');
 });
 
-it('creates apiserver certificates for all containers, the load balancer and the requested names', () => {
+test('creates apiserver certificates for all containers, the load balancer and the requested names', () => {
   const names = new X509Certificate(read('control-plane/pki/apiserver.crt')).subjectAltName;
   for (const name of ['apiserver-1', 'apiserver-2', 'load-balancer', 'kubernetes.default.svc', 'cluster.test'])
     expect(names).toContain(`DNS:${name}`);
   for (const address of ['127.0.0.1', '10.96.0.1', '192.0.2.7']) expect(names).toContain(`IP Address:${address}`);
 });
 
-it('creates admin kubeconfigs for use inside and outside of the containers', () => {
+test('creates admin kubeconfigs for use inside and outside of the containers', () => {
   expect(read('admin/admin.kubeconfig')).toContain('server: https://load-balancer:6443');
   expect(read('admin/outside/admin.kubeconfig')).toContain('server: https://127.0.0.1:6443');
 });
 
-it('keeps all files when it runs again', async () => {
+test('keeps all files when it runs again', async () => {
   const before = files('.')
     .sort()
     .map((name) => [name, name.includes('.') ? read(name) : '']);
@@ -57,7 +57,7 @@ it('keeps all files when it runs again', async () => {
   ).toEqual(before);
 });
 
-it('requires the names of the apiservers', async () => {
+test('requires the names of the apiservers', async () => {
   await expect(issueCredentials(['node-1'], root)).rejects.toThrow(
     'expected the names of the apiservers, --, and the names of the nodes',
   );

@@ -5,18 +5,22 @@ import { writeKubeconfigs } from '../host/kubeconfigs.ts';
 import { clusterPaths } from '../host/paths.ts';
 
 /** Folder with one volume for each node, so that no node can read the keys of another one. */
-const ROOT = '/credentials';
+const credentialsRoot = '/credentials';
 /** Address of the Service default/kubernetes, the first one of the service range. */
-const API_SERVICE_IP = '10.96.0.1';
-const LOAD_BALANCER = 'load-balancer';
-const INTERNAL_URL = `https://${LOAD_BALANCER}:6443`;
+const apiServiceIp = '10.96.0.1';
+const loadBalancer = 'load-balancer';
+const internalUrl = `https://${loadBalancer}:6443`;
 
 /**
  * Creates missing certificates and kubeconfigs for the control plane, the nodes and the administrator. The
  * administrator gets two kubeconfigs: one for the network of the containers, and one for the published port.
  * @param names container names of the apiservers, then `--`, then container names of the nodes
  */
-export async function issueCredentials(names: readonly string[], root = ROOT, now = new Date()): Promise<void> {
+export async function issueCredentials(
+  names: readonly string[],
+  root = credentialsRoot,
+  now = new Date(),
+): Promise<void> {
   const end = names.indexOf('--');
   if (end < 1) throw new Error('expected the names of the apiservers, --, and the names of the nodes');
   const [apiservers, nodes] = [names.slice(0, end), names.slice(end + 1)];
@@ -32,13 +36,13 @@ export async function issueCredentials(names: readonly string[], root = ROOT, no
   const isAddress = (name: string): boolean => /^[\d.]+$/.test(name);
   const { ca } = await ensureClusterPki({
     dir: controlPlane.pki,
-    dnsNames: ['localhost', LOAD_BALANCER, ...apiservers, ...inCluster, ...others.filter((name) => !isAddress(name))],
-    ipAddresses: ['127.0.0.1', API_SERVICE_IP, ...others.filter(isAddress)],
+    dnsNames: ['localhost', loadBalancer, ...apiservers, ...inCluster, ...others.filter((name) => !isAddress(name))],
+    ipAddresses: ['127.0.0.1', apiServiceIp, ...others.filter(isAddress)],
     now,
   });
   const member = { commonName: 'member', dnsNames: [...apiservers], ipAddresses: [] };
   await ensureEtcdPki({ dir: controlPlane.pki, ...member, now });
-  const containerConfig = { ca, servers: [INTERNAL_URL], now };
+  const containerConfig = { ca, servers: [internalUrl], now };
   await writeKubeconfigs(controlPlane, { ...containerConfig, nodeName: '' }, ['controller-manager', 'scheduler']);
   for (const nodeName of nodes) {
     const paths = folder(nodeName);

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import { serveLoadBalancerPool, type LoadBalancerPool, parseLoadBalancerPool } from './load-balancer.ts';
 
 const servers: Server[] = [];
@@ -41,7 +41,7 @@ async function sendText(port: number, payload: string): Promise<string> {
 }
 
 describe('a pool', () => {
-  it('is parsed from an argument', () => {
+  test('is parsed from an argument', () => {
     expect(parseLoadBalancerPool('6443=a:1,b:2/readyz')).toEqual({
       port: 6443,
       backends: [
@@ -53,18 +53,18 @@ describe('a pool', () => {
     expect(parseLoadBalancerPool('80=a:1')).toEqual({ port: 80, backends: [{ host: 'a', port: 1 }], path: undefined });
   });
 
-  it.for(['', '80', '80=', '80=a', '80=a:b', 'x=a:1', '80=a:1,,b:2'])('rejects %j', (value) => {
+  test.for(['', '80', '80=', '80=a', '80=a:b', 'x=a:1', '80=a:1,,b:2'])('rejects %j', (value) => {
     expect(() => parseLoadBalancerPool(value)).toThrow('expected PORT=HOST:PORT');
   });
 });
 
 describe('a load balancer', () => {
-  it('forwards data in both directions until both sides have ended', async () => {
+  test('forwards data in both directions until both sides have ended', async () => {
     const port = await balancer([await backend('a')]);
     expect(await sendText(port, 'hello')).toBe('a hello');
   });
 
-  it('chooses the backend with the fewest connections', async () => {
+  test('chooses the backend with the fewest connections', async () => {
     const port = await balancer([await backend('a'), await backend('b')]);
     const open = [1, 2, 3, 4].map(() => connect(port, '127.0.0.1'));
     const names: string[] = [];
@@ -73,7 +73,7 @@ describe('a load balancer', () => {
     for (const socket of open) socket.destroy();
   });
 
-  it('uses another backend while one is unreachable', async () => {
+  test('uses another backend while one is unreachable', async () => {
     const [a, b] = [await backend('a'), await backend('b')];
     const port = await balancer([a, b]);
     a.server.close();
@@ -89,7 +89,7 @@ describe('a load balancer', () => {
     expect(await sendText(port, '')).toBe('back');
   });
 
-  it('closes the connections of a backend that no longer responds', async () => {
+  test('closes the connections of a backend that no longer responds', async () => {
     const a = await backend('a');
     const port = await balancer([a]);
     const socket = connect(port, '127.0.0.1');

@@ -21,12 +21,12 @@ interface Backend {
   open: Set<Socket>;
 }
 
-const CHECK_EVERY_MS = 1_000;
-const CHECK_TIMEOUT_MS = 3_000;
+const checkEveryMs = 1_000;
+const checkTimeoutMs = 3_000;
 /** Number of consecutive failures after which a backend is unhealthy. A single one can happen on a busy machine. */
-const MAX_FAILURES = 3;
-const CONNECT_TIMEOUT_MS = 2_000;
-const MAX_CONNECTIONS = 4_096;
+const maxFailures = 3;
+const connectTimeoutMs = 2_000;
+const maxConnections = 4_096;
 
 const resolver = new Resolver({ timeout: 1_000, tries: 1 });
 /**
@@ -63,11 +63,11 @@ export async function serveLoadBalancerPool(
   signal: AbortSignal,
   listening: (port: number) => void = () => {},
 ): Promise<void> {
-  const backends: Backend[] = pool.backends.map((backend) => ({ ...backend, failures: MAX_FAILURES, open: new Set() }));
+  const backends: Backend[] = pool.backends.map((backend) => ({ ...backend, failures: maxFailures, open: new Set() }));
   const server = createServer({ allowHalfOpen: true, noDelay: true, keepAlive: true }, (client) => {
     void serveClient(client, backends);
   });
-  server.maxConnections = MAX_CONNECTIONS;
+  server.maxConnections = maxConnections;
   // All backends are checked first, so that the first connections are distributed evenly.
   await Promise.all(backends.map((backend) => checkBackend(backend, pool.path)));
   await listenOn(server, pool);
@@ -81,9 +81,9 @@ export async function serveLoadBalancerPool(
 async function watchBackend(backend: Backend, path: string | undefined, signal: AbortSignal): Promise<void> {
   while (!signal.aborted) {
     // The sleep rejects when the signal aborts, which ends the loop.
-    await sleep(CHECK_EVERY_MS, undefined, { signal }).catch(() => undefined);
+    await sleep(checkEveryMs, undefined, { signal }).catch(() => undefined);
     await checkBackend(backend, path);
-    if (backend.failures >= MAX_FAILURES) for (const socket of backend.open) socket.destroy();
+    if (backend.failures >= maxFailures) for (const socket of backend.open) socket.destroy();
   }
 }
 
@@ -94,7 +94,7 @@ async function checkBackend(backend: Backend, path: string | undefined): Promise
 function recordCheck(backend: Backend, well: boolean): void {
   const before = backend.failures;
   backend.failures = well ? 0 : before + 1;
-  if (well ? before < MAX_FAILURES : backend.failures !== MAX_FAILURES) return;
+  if (well ? before < maxFailures : backend.failures !== maxFailures) return;
   process.stdout.write(`${backend.host}:${backend.port} is ${well ? 'healthy' : 'not healthy'}\n`);
 }
 
@@ -130,7 +130,7 @@ function connectTo({ host, port }: Backend): Promise<Socket | undefined> {
       socket.destroy();
       resolve(undefined);
     };
-    socket.setTimeout(CONNECT_TIMEOUT_MS, finish);
+    socket.setTimeout(connectTimeoutMs, finish);
     socket.once('error', finish);
     socket.once('connect', () => {
       socket.setTimeout(0);
@@ -152,7 +152,7 @@ async function canConnect(backend: Backend): Promise<boolean> {
 export function passesHealthCheck({ host, port }: Pick<Backend, 'host' | 'port'>, path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { host, port, path, lookup, rejectUnauthorized: false, agent: false as const };
-    const request = https.get({ ...options, timeout: CHECK_TIMEOUT_MS }, (response) => {
+    const request = https.get({ ...options, timeout: checkTimeoutMs }, (response) => {
       response.resume();
       resolve(response.statusCode === 200);
     });

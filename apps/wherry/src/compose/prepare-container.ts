@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 
-const CGROUPS = '/sys/fs/cgroup';
+const cgroups = '/sys/fs/cgroup';
 
 /**
  * Prepares this container for a Docker engine. It makes the kernel settings and cgroups writable, which are read-only
@@ -16,7 +16,7 @@ export function prepareNodeContainer(): void {
     // `bind` changes only this mount. Without it, the cgroups of the host would be remounted.
     else if (/^cgroup2?$/.test(type)) mount('-o', 'remount,bind,rw', path);
   }
-  if (existsSync(`${CGROUPS}/cgroup.controllers`)) delegateControllers();
+  if (existsSync(`${cgroups}/cgroup.controllers`)) delegateControllers();
 }
 
 /**
@@ -24,13 +24,13 @@ export function prepareNodeContainer(): void {
  * must not contain processes, so the processes of this container move to a child group.
  */
 function delegateControllers(): void {
-  const own = `${CGROUPS}/node`;
+  const own = `${cgroups}/node`;
   mkdirSync(own, { recursive: true });
-  for (const pid of readFileSync(`${CGROUPS}/cgroup.procs`, 'utf8').split('\n').filter(Boolean)) {
+  for (const pid of readFileSync(`${cgroups}/cgroup.procs`, 'utf8').split('\n').filter(Boolean)) {
     writeFileSync(`${own}/cgroup.procs`, pid);
   }
-  for (const controller of readFileSync(`${CGROUPS}/cgroup.controllers`, 'utf8').trim().split(' ').filter(Boolean)) {
-    writeFileSync(`${CGROUPS}/cgroup.subtree_control`, `+${controller}`);
+  for (const controller of readFileSync(`${cgroups}/cgroup.controllers`, 'utf8').trim().split(' ').filter(Boolean)) {
+    writeFileSync(`${cgroups}/cgroup.subtree_control`, `+${controller}`);
   }
 }
 

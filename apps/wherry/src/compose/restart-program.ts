@@ -7,10 +7,10 @@ export interface RestartableProgram {
   environment?: NodeJS.ProcessEnv;
 }
 
-const FIRST_PAUSE_MS = 1_000;
-const MAX_PAUSE_MS = 60_000;
+const firstPauseMs = 1_000;
+const maxPauseMs = 60_000;
 /** Run time after which the restart delay is reset. */
-const STABLE_AFTER_MS = 120_000;
+const stableAfterMs = 120_000;
 
 /**
  * Runs a program until `signal` is aborted, and restarts it when it exits. The delay is one second at first, and
@@ -21,16 +21,16 @@ export async function runWithRestarts(
   signal: AbortSignal,
   graceMs: number,
 ): Promise<void> {
-  let pauseMs = FIRST_PAUSE_MS;
+  let pauseMs = firstPauseMs;
   while (!signal.aborted) {
     const startedAt = performance.now();
     const exitText = await runOnce(program, signal, graceMs);
     if (signal.aborted) return;
-    if (performance.now() - startedAt > STABLE_AFTER_MS) pauseMs = FIRST_PAUSE_MS;
+    if (performance.now() - startedAt > stableAfterMs) pauseMs = firstPauseMs;
     process.stderr.write(`${program.name} exited (${exitText}); restarting in ${pauseMs / 1000} s\n`);
     // The sleep rejects when the signal aborts, which ends the loop.
     await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
-    pauseMs = Math.min(pauseMs * 2, MAX_PAUSE_MS);
+    pauseMs = Math.min(pauseMs * 2, maxPauseMs);
   }
 }
 

@@ -12,31 +12,31 @@ import { prepareNodeContainer } from './prepare-container.ts';
 import { runWithRestarts, type RestartableProgram } from './restart-program.ts';
 import { relayDns } from './dns-relay.ts';
 
-const STATE = '/var/lib/wherry';
-const SOCKET = '/run/docker.sock';
+const state = '/var/lib/wherry';
+const socket = '/run/docker.sock';
 /** Address of Docker's DNS resolver in containers on user-defined networks. */
-const DOCKER_RESOLVER = '127.0.0.11';
-const RESOLV_CONF = '/run/wherry/resolv.conf';
-const POLL_MS = 100;
-const READY_TIMEOUT_MS = 300_000;
+const dockerResolver = '127.0.0.11';
+const resolvConf = '/run/wherry/resolv.conf';
+const pollMs = 100;
+const readyTimeoutMs = 300_000;
 /** Time for the Docker engine to stop its containers. */
-const GRACE_MS = 8_000;
+const graceMs = 8_000;
 
 /** Runs Docker engine, kubelet and kube-proxy in this container. `flags` are passed to the kubelet. */
 export async function runNode(flags: readonly string[], signal: AbortSignal): Promise<void> {
   prepareNodeContainer();
   const address = ownAddress();
   mkdirSync('/run/wherry', { recursive: true });
-  writeFileSync(RESOLV_CONF, `nameserver ${address}\n`);
-  const running = [relayDns(address, 53, DOCKER_RESOLVER, signal), runWithRestarts(engineProgram(), signal, GRACE_MS)];
-  const docker = new Docker({ socketPath: SOCKET });
+  writeFileSync(resolvConf, `nameserver ${address}\n`);
+  const running = [relayDns(address, 53, dockerResolver, signal), runWithRestarts(engineProgram(), signal, graceMs)];
+  const docker = new Docker({ socketPath: socket });
   await waitForEngine(docker, signal);
   // Each node builds the images itself, because no registry is available, and before the kubelet starts pods.
   const images = buildAppImages(docker, clusterPaths(), 'shared');
   await buildDemoImage(docker, await images.base());
   for (const problem of await images.all()) process.stderr.write(`${problem}\n`);
   const daemons = [kubeletProgram(address, flags), kubeProxyProgram()].map((daemon) =>
-    runWithRestarts(daemon, signal, GRACE_MS),
+    runWithRestarts(daemon, signal, graceMs),
   );
   await Promise.all([...running, ...daemons]);
 }
@@ -44,7 +44,7 @@ export async function runNode(flags: readonly string[], signal: AbortSignal): Pr
 /** Returns the command of the Docker engine. The kubelet provides the network, so the engine has no bridge. */
 function engineProgram(): RestartableProgram {
   const flags = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--ip-forward=false', '--log-level=error'];
-  return { name: 'dockerd', command: ['dockerd', `--host=unix://${SOCKET}`, `--data-root=${STATE}/docker`, ...flags] };
+  return { name: 'dockerd', command: ['dockerd', `--host=unix://${socket}`, `--data-root=${state}/docker`, ...flags] };
 }
 
 function kubeletProgram(address: string, flags: readonly string[]): RestartableProgram {
@@ -70,7 +70,7 @@ function ownAddress(): string {
 }
 
 async function waitForEngine(docker: Docker, signal: AbortSignal): Promise<void> {
-  const deadline = performance.now() + READY_TIMEOUT_MS;
+  const deadline = performance.now() + readyTimeoutMs;
   for (;;) {
     try {
       await docker.ping();
@@ -78,7 +78,7 @@ async function waitForEngine(docker: Docker, signal: AbortSignal): Promise<void>
     } catch (error) {
       signal.throwIfAborted();
       if (performance.now() > deadline) throw new Error('the Docker engine does not answer', { cause: error });
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
   }
 }

@@ -1,11 +1,11 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { DAEMON_NAMES, type ExtraArgs, filesInFlags } from '../settings/extra-args.ts';
+import { daemonNames, type ExtraArgs, filesInFlags } from '../settings/extra-args.ts';
 import type { Component } from './components.ts';
 import { childEnvironment, daemonCommandLine } from './processes.ts';
 
 /** Time limit for a daemon to check its flags, which takes much less time even on a busy host. */
-const TIMEOUT_MS = 180_000;
+const timeoutMs = 180_000;
 
 /**
  * Checks the additional flags of daemons. Returns a message for each daemon that rejects its flags, and for each file
@@ -13,7 +13,7 @@ const TIMEOUT_MS = 180_000;
  */
 export async function findFlagProblems(components: readonly Component[], extraArgs: ExtraArgs = {}): Promise<string[]> {
   const problems = await Promise.all(
-    DAEMON_NAMES.map(async (daemon) => {
+    daemonNames.map(async (daemon) => {
       const extra = extraArgs[daemon] ?? [];
       const component = components.find(({ app, name }) => (app ?? name) === daemon);
       if (component === undefined || extra.length === 0) return [];
@@ -31,12 +31,12 @@ export async function findFlagProblems(components: readonly Component[], extraAr
 function checkFlags(component: Component): Promise<string | undefined> {
   const command = daemonCommandLine(component);
   const [program, ...args] = command as [string, ...string[]];
-  const options = { timeout: TIMEOUT_MS, env: childEnvironment(command) };
+  const options = { timeout: timeoutMs, env: childEnvironment(command) };
   return new Promise((resolve, reject) => {
     execFile(program, [...args, '--check-flags'], options, (error, _, stderr) => {
       if (error === null) resolve(undefined);
       else if (error.killed === true)
-        reject(new Error(`${component.name} did not check its flags within ${TIMEOUT_MS / 1000} s`));
+        reject(new Error(`${component.name} did not check its flags within ${timeoutMs / 1000} s`));
       else if (typeof error.code !== 'number') reject(error);
       else resolve(describeError(component, stderr));
     });

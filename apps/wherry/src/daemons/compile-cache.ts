@@ -6,8 +6,8 @@ import { childEnvironment, daemonCommandLine } from './processes.ts';
 
 const run = promisify(execFile);
 /** Time limit for compiling the code of one daemon, which takes much less time even on a busy host. */
-const TIMEOUT_MS = 180_000;
-const IMPORT_REACHABLE = fileURLToPath(new URL('./import-reachable.ts', import.meta.url));
+const timeoutMs = 180_000;
+const importReachable = fileURLToPath(new URL('./import-reachable.ts', import.meta.url));
 
 /**
  * Fills the compile cache of Node.js with the code of all daemons, by running each one with --version after it has
@@ -23,7 +23,7 @@ export async function warmCompileCache(components: Component[]): Promise<string 
     // The environment must be the daemon's own, because Node ignores cache entries of processes with other options.
     const env = childEnvironment(command);
     const [program, main] = command as [string, string];
-    await run(program, [`--import=${IMPORT_REACHABLE}`, main, '--version'], { timeout: TIMEOUT_MS, env });
+    await run(program, [`--import=${importReachable}`, main, '--version'], { timeout: timeoutMs, env });
   };
   // Most code is shared, so the first daemon compiles it for all others.
   const [first, ...others] = components;

@@ -21,12 +21,12 @@ export interface ClusterSettings {
   extraArgs?: ExtraArgs | undefined;
 }
 
-export const DEFAULT_POD_CIDR = '10.244.0.0/16';
-export const DEFAULT_SERVICE_CIDR = '10.96.0.0/16';
+export const defaultPodCidr = '10.244.0.0/16';
+export const defaultServiceCidr = '10.96.0.0/16';
 /** Address of the Service default/kubernetes, the first one of the service range. */
-export const API_SERVICE_IP = '10.96.0.1';
+export const apiServiceIp = '10.96.0.1';
 /** Address of the Service kube-system/kube-dns, which must match deploy/addons/dns.yaml. */
-export const DNS_SERVICE_IP = '10.96.0.10';
+export const dnsServiceIp = '10.96.0.10';
 
 /** Daemon of a cluster on this host, with its command line and its health endpoint. */
 export interface Component {
@@ -39,22 +39,22 @@ export interface Component {
 }
 
 /** Maximum number of instances of the controller-manager and of the scheduler. Only the leader among them is active. */
-const MAX_REPLICAS = 2;
+const maxReplicas = 2;
 /** Maximum number of threads in a container, so that one container cannot reach the limit of the node. */
-const MAX_CONTAINER_PIDS = 16_384;
+const maxContainerPids = 16_384;
 /** Difference between the health ports of two instances of a daemon on the same host. */
-const REPLICA_PORT_OFFSET = 100;
+const replicaPortOffset = 100;
 
 /** Returns the daemons of `wherry up` in start order. They are stopped in reverse order. */
 export function singleHostComponents(paths: ClusterPaths, settings: ClusterSettings): Component[] {
   const planes = listControlPlanes(settings.controlPlanes, settings.nodeName);
-  const copies = Array.from({ length: Math.min(MAX_REPLICAS, planes.length) }, (_, index) => index);
+  const copies = Array.from({ length: Math.min(maxReplicas, planes.length) }, (_, index) => index);
   const components = [
     ...planes.map((_, index) => apiserverComponent(paths, settings, storeMemberOf(planes, index))),
     ...copies.map((index) => controllerManagerComponent(paths, settings, index)),
     ...copies.map((index) => schedulerComponent(paths, index)),
     // The host is usually a developer's machine with a nearly full disk, so pods are evicted only for lack of memory.
-    kubeletComponent(paths, { ...settings, clusterDns: DNS_SERVICE_IP }, [
+    kubeletComponent(paths, { ...settings, clusterDns: dnsServiceIp }, [
       ...servingFlags(paths, 'kubelet'),
       '--rotate-certificates=true',
       '--rotate-server-certificates=true',
@@ -175,7 +175,7 @@ export function schedulerComponent(paths: ClusterPaths, index = 0): Component {
 }
 
 function replica(app: string, index: number, firstPort: number, args: string[]): Component {
-  const port = firstPort + REPLICA_PORT_OFFSET * index;
+  const port = firstPort + replicaPortOffset * index;
   return {
     name: index === 0 ? app : `${app}-${index + 1}`,
     app,
@@ -199,7 +199,7 @@ export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings,
       `--node-ip=${settings.nodeIp}`,
       `--root-dir=${join(paths.state, 'kubelet')}`,
       ...(paths.podLogs === clusterPaths().podLogs ? [] : [`--pod-logs-dir=${paths.podLogs}`]),
-      `--pod-max-pids=${MAX_CONTAINER_PIDS}`,
+      `--pod-max-pids=${maxContainerPids}`,
       ...more,
       `--cluster-cidr=${settings.podCidr}`,
       `--cluster-dns=${settings.clusterDns}`,

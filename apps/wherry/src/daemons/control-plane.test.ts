@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { clusterPaths } from '../host/paths.ts';
 import { singleHostComponents } from './components.ts';
 import { controlPlaneAt, apiserverDataFolder, countControlPlanes, desiredControlPlanes } from './control-plane.ts';
@@ -18,7 +18,7 @@ const paths = clusterPaths('/nowhere');
 const of = (count: number) => singleHostComponents(paths, { ...settings, controlPlanes: count });
 const flagsOf = (args: readonly string[]) => new Map(args.map((arg) => arg.split(/=(.*)/s) as [string, string]));
 
-it('runs one of each daemon by default', () => {
+test('runs one of each daemon by default', () => {
   expect(of(1).map(({ name }) => name)).toEqual([
     'apiserver',
     'controller-manager',
@@ -28,7 +28,7 @@ it('runs one of each daemon by default', () => {
   ]);
 });
 
-it('runs several apiservers, two of each daemon with leader election, and one of each node daemon', () => {
+test('runs several apiservers, two of each daemon with leader election, and one of each node daemon', () => {
   expect(of(3).map(({ name }) => name)).toEqual([
     'apiserver',
     'apiserver-2',
@@ -47,7 +47,7 @@ it('runs several apiservers, two of each daemon with leader election, and one of
   ]);
 });
 
-it('gives each apiserver its own ports and folder', () => {
+test('gives each apiserver its own ports and folder', () => {
   const seen = of(3).flatMap(({ args, health }) => {
     const flags = flagsOf(args);
     return [health.url, flags.get('--data-dir'), flags.get('--etcd-listen-client-urls')].filter(Boolean);
@@ -56,7 +56,7 @@ it('gives each apiserver its own ports and folder', () => {
   expect(controlPlaneAt(2, 'host')).toMatchObject({ url: 'https://127.0.0.1:6445', peerUrl: 'https://127.0.0.1:2400' });
 });
 
-it('does not change the flags of existing apiservers when another one is added', () => {
+test('does not change the flags of existing apiservers when another one is added', () => {
   for (const index of [0, 1, 2]) expect(of(7)[index]).toEqual(of(index + 1)[index]);
   const flags = flagsOf(of(3)[2]!.args);
   expect(flags.get('--etcd-initial-cluster')).toBe(
@@ -65,7 +65,7 @@ it('does not change the flags of existing apiservers when another one is added',
   expect(flags.get('--etcd-initial-cluster-state')).toBe('existing');
 });
 
-it('keeps the number of control planes by default, and refuses to remove any', () => {
+test('keeps the number of control planes by default, and refuses to remove any', () => {
   expect([desiredControlPlanes(undefined, 0), desiredControlPlanes(undefined, 3), desiredControlPlanes(3, 1)]).toEqual([
     1, 3, 3,
   ]);
@@ -75,7 +75,7 @@ it('keeps the number of control planes by default, and refuses to remove any', (
   for (const count of [0, -1, 8, 1.5]) expect(() => desiredControlPlanes(count, 0)).toThrow('from 1 to 7');
 });
 
-it('counts the control planes by their folders', () => {
+test('counts the control planes by their folders', () => {
   const home = mkdtempSync(join(tmpdir(), 'wherry-places-'));
   const paths = clusterPaths(home);
   expect(countControlPlanes(paths)).toBe(0);
@@ -84,7 +84,7 @@ it('counts the control planes by their folders', () => {
   rmSync(home, { recursive: true });
 });
 
-it('evicts no pods because of a full disk, because the host is a machine that people work on', () => {
+test('evicts no pods because of a full disk, because the host is a machine that people work on', () => {
   const kubelet = of(1).find(({ name }) => name === 'kubelet');
   expect(flagsOf(kubelet?.args ?? []).get('--eviction-hard')).toBe('memory.available<100Mi');
 });

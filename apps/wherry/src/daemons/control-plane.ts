@@ -14,9 +14,9 @@ export interface ControlPlane {
   peerUrl: string;
 }
 
-export const MAX_CONTROL_PLANES = 7;
+export const maxControlPlanes = 7;
 /** Difference between the ports of two apiservers on the same host. */
-const MEMBER_PORT_OFFSET = 10;
+const memberPortOffset = 10;
 
 export function controlPlaneAt(index: number, nodeName: string): ControlPlane {
   const suffix = index === 0 ? '' : `-${index + 1}`;
@@ -26,8 +26,8 @@ export function controlPlaneAt(index: number, nodeName: string): ControlPlane {
     member: `${nodeName}${suffix}`,
     url: `https://127.0.0.1:${securePort}`,
     securePort,
-    clientUrl: `https://127.0.0.1:${2379 + MEMBER_PORT_OFFSET * index}`,
-    peerUrl: `https://127.0.0.1:${2380 + MEMBER_PORT_OFFSET * index}`,
+    clientUrl: `https://127.0.0.1:${2379 + memberPortOffset * index}`,
+    peerUrl: `https://127.0.0.1:${2380 + memberPortOffset * index}`,
   };
 }
 
@@ -36,7 +36,7 @@ export function listControlPlanes(count: number, nodeName: string): ControlPlane
 }
 
 /** Default URLs of the etcd v3 API, in the order in which they are tried. */
-export const ETCD_CLIENT_URLS: readonly string[] = listControlPlanes(3, '').map(({ clientUrl }) => clientUrl);
+export const etcdClientUrls: readonly string[] = listControlPlanes(3, '').map(({ clientUrl }) => clientUrl);
 
 export function apiserverDataFolder(paths: ClusterPaths, { name }: Pick<ControlPlane, 'name'>): string {
   return join(paths.state, name);
@@ -45,15 +45,15 @@ export function apiserverDataFolder(paths: ClusterPaths, { name }: Pick<ControlP
 /** Returns the number of control planes that have data on this host. */
 export function countControlPlanes(paths: ClusterPaths): number {
   let count = 0;
-  while (count < MAX_CONTROL_PLANES && existsSync(apiserverDataFolder(paths, controlPlaneAt(count, '')))) count++;
+  while (count < maxControlPlanes && existsSync(apiserverDataFolder(paths, controlPlaneAt(count, '')))) count++;
   return count;
 }
 
 /** Returns the requested or current number of control planes. Throws an error if any would have to be removed. */
 export function desiredControlPlanes(requested: number | undefined, existing: number): number {
   if (requested === undefined) return Math.max(1, existing);
-  if (!Number.isInteger(requested) || requested < 1 || requested > MAX_CONTROL_PLANES) {
-    throw new Error(`--control-planes must be from 1 to ${MAX_CONTROL_PLANES}`);
+  if (!Number.isInteger(requested) || requested < 1 || requested > maxControlPlanes) {
+    throw new Error(`--control-planes must be from 1 to ${maxControlPlanes}`);
   }
   if (requested < existing) {
     throw new Error(

@@ -6,11 +6,11 @@ import type { Component } from './components.ts';
 import { logFilePath, readLogTail, findRunningDaemon } from './processes.ts';
 
 /** Time limit for a start on a slow host. If the daemon exits, the wait ends immediately. */
-const READY_TIMEOUT_MS = 180_000;
-const REQUEST_TIMEOUT_MS = 2_000;
-const POLL_MS = 25;
+const readyTimeoutMs = 180_000;
+const requestTimeoutMs = 2_000;
+const pollMs = 25;
 /** Number of restarts by the service manager after which the wait ends with an error. */
-const MAX_RESTARTS = 3;
+const defaultMaxRestarts = 3;
 
 /** Waits until a daemon is healthy. Throws an error with the end of its log, as soon as the daemon has exited. */
 export async function waitUntilHealthy(paths: ClusterPaths, component: Component): Promise<void> {
@@ -25,7 +25,7 @@ export async function waitUntilHealthy(paths: ClusterPaths, component: Component
 export async function waitUntilServiceHealthy(
   services: ServiceManager,
   component: Component,
-  maxRestarts = MAX_RESTARTS,
+  maxRestarts = defaultMaxRestarts,
 ): Promise<void> {
   const { name } = component;
   let restartsBefore: number | undefined;
@@ -46,13 +46,13 @@ interface DaemonObserver {
 }
 
 async function waitForHealthEndpoint({ name, health }: Component, observer: DaemonObserver): Promise<void> {
-  const deadline = Date.now() + READY_TIMEOUT_MS;
-  while ((await requestEndpoint(`${health.url}${health.path}`, REQUEST_TIMEOUT_MS)) !== 200) {
+  const deadline = Date.now() + readyTimeoutMs;
+  while ((await requestEndpoint(`${health.url}${health.path}`, requestTimeoutMs)) !== 200) {
     const late = Date.now() > deadline;
     if (late || (await observer.died())) {
-      const failure = late ? `is not healthy after ${READY_TIMEOUT_MS / 1000} s` : 'stopped';
+      const failure = late ? `is not healthy after ${readyTimeoutMs / 1000} s` : 'stopped';
       throw new Error(`${name} ${failure}; ${await observer.logTail()}`);
     }
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 }

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { apiserverNames } from '../host/certificates.ts';
 import { type Host, requiredPorts, readHost, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
@@ -26,7 +26,7 @@ const plane: Host = { ...worker, role: 'control-plane', store: { initialCluster,
 const flagsOf = (host: Host, name: string) =>
   hostDaemons(paths, host).find((daemon) => daemon.name === name)?.args ?? [];
 
-it('runs a kubelet and a kube-proxy on every host, and the other daemons only on control planes', () => {
+test('runs a kubelet and a kube-proxy on every host, and the other daemons only on control planes', () => {
   expect(hostDaemons(paths, worker).map(({ name }) => name)).toEqual(['kubelet', 'kube-proxy']);
   expect(hostDaemons(paths, plane).map(({ name }) => name)).toEqual([
     'apiserver',
@@ -37,7 +37,7 @@ it('runs a kubelet and a kube-proxy on every host, and the other daemons only on
   ]);
 });
 
-it('connects the members of the store through the addresses of the hosts', () => {
+test('connects the members of the store through the addresses of the hosts', () => {
   const flags = flagsOf(plane, 'apiserver');
   expect(flags).toContain('--advertise-address=192.0.2.2');
   expect(flags).toContain('--etcd-name=b');
@@ -47,7 +47,7 @@ it('connects the members of the store through the addresses of the hosts', () =>
   expect(flags.join()).not.toContain('127.0.0.1');
 });
 
-it('gives the apiserver an audit policy, and a small log below the log folder', async () => {
+test('gives the apiserver an audit policy, and a small log below the log folder', async () => {
   const flags = flagsOf(plane, 'apiserver');
   expect(flags).toEqual(
     expect.arrayContaining(['--audit-log-path=/nowhere/log/audit/apiserver.log', '--audit-log-maxsize=10']),
@@ -62,7 +62,7 @@ it('gives the apiserver an audit policy, and a small log below the log folder', 
   expect(new Set(logs).size).toBe(2);
 });
 
-it('lets kubelets request certificates, and taints control planes from the start', () => {
+test('lets kubelets request certificates, and taints control planes from the start', () => {
   for (const host of [worker, plane]) {
     const flags = flagsOf(host, 'kubelet');
     expect(flags).toEqual(
@@ -81,17 +81,17 @@ it('lets kubelets request certificates, and taints control planes from the start
   expect(flagsOf(worker, 'kubelet')).not.toContain(taint);
 });
 
-it('needs more ports on a control plane', () => {
+test('needs more ports on a control plane', () => {
   expect(requiredPorts('worker')).toContain(10_250);
   expect(requiredPorts('worker')).not.toContain(6443);
   expect(requiredPorts('control-plane')).toEqual(expect.arrayContaining([6443, 2379, 2380, 10_250, 10_257, 10_259]));
 });
 
-it('lists its own store member first, then the initial ones', () => {
+test('lists its own store member first, then the initial ones', () => {
   expect(knownStoreEndpoints(plane)).toEqual(['https://192.0.2.2:2379', 'https://192.0.2.1:2379']);
 });
 
-it('stores the record of a host', () => {
+test('stores the record of a host', () => {
   const home = mkdtempSync(join(tmpdir(), 'wherry-host-'));
   const paths = clusterPaths(home);
   expect(readHost(paths)).toBeUndefined();
@@ -100,7 +100,7 @@ it('stores the record of a host', () => {
   rmSync(home, { recursive: true });
 });
 
-it('includes all names and addresses of the apiserver in its certificate', () => {
+test('includes all names and addresses of the apiserver in its certificate', () => {
   const endpoint = {
     ...cluster,
     controlPlaneEndpoint: 'lb.example.com:8443',
@@ -113,7 +113,7 @@ it('includes all names and addresses of the apiserver in its certificate', () =>
   expect(ipAddresses).toEqual(['127.0.0.1', '10.96.0.1', '192.0.2.2', '192.0.2.9']);
 });
 
-it('connects local daemons to the local apiserver, and new hosts to the control plane endpoint', () => {
+test('connects local daemons to the local apiserver, and new hosts to the control plane endpoint', () => {
   expect(apiserverUrlsForHost(plane, ['192.0.2.1:6443', '192.0.2.2:6443'])).toEqual([
     'https://192.0.2.2:6443',
     'https://192.0.2.1:6443',
@@ -126,7 +126,7 @@ it('connects local daemons to the local apiserver, and new hosts to the control 
   ]);
 });
 
-it('prints the join commands, with the certificate key only if certificates were uploaded', () => {
+test('prints the join commands, with the certificate key only if certificates were uploaded', () => {
   const facts = { endpoint: 'a:6443', token: 't', hash: 'sha256:h', adminKubeconfig: '/x/admin.kubeconfig' };
   const text = initInstructions({ ...facts, certificateKey: 'k' });
   expect(text).toContain(
@@ -138,7 +138,7 @@ it('prints the join commands, with the certificate key only if certificates were
   expect(without.match(/wherry join/g)).toHaveLength(1);
 });
 
-it('adds flags of the configuration, which replace those with the same name', () => {
+test('adds flags of the configuration, which replace those with the same name', () => {
   const extra = (name: string, ...values: string[]) => values.map((value) => ({ name, value }));
   const host: Host = {
     ...plane,

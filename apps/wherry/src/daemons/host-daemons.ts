@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { CONTROL_PLANE_LABEL, hostControlPlane, type Host } from '../host/host.ts';
+import { controlPlaneLabel, hostControlPlane, type Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { dnsServiceIp } from '../init/cluster-configuration.ts';
 import { extraArgsOf } from '../settings/settings.ts';
@@ -56,6 +56,6 @@ function hostKubelet(paths: ClusterPaths, host: Host): Component {
     `--pod-network-backend=${host.cluster.podNetwork.backend}`,
     // The kubelet registers with the taint, so that no pod is scheduled here before the label is set. Kubelets may not
     // set this label themselves.
-    ...(host.role === 'control-plane' ? [`--register-with-taints=${CONTROL_PLANE_LABEL}=:NoSchedule`] : []),
+    ...(host.role === 'control-plane' ? [`--register-with-taints=${controlPlaneLabel}=:NoSchedule`] : []),
   ]);
 }

@@ -1,9 +1,9 @@
-const LEVELS: Readonly<Record<number, string>> = { 40: 'warning', 50: 'error', 60: 'fatal' };
+const levels: Readonly<Record<number, string>> = { 40: 'warning', 50: 'error', 60: 'fatal' };
 /**
  * Fields that are not printed as `name=value`, because they are the same in all lines or have a fixed place in the
  * line.
  */
-const HIDDEN = ['level', 'time', 'name', 'pid', 'hostname', 'msg', 'err'];
+const hidden = ['level', 'time', 'name', 'pid', 'hostname', 'msg', 'err'];
 
 interface LogLine {
   level?: number;
@@ -22,9 +22,9 @@ export function formatLogLine(line: string): string {
   if (fields?.msg === undefined) return line;
   const { level = 0, time = '', msg, err } = fields;
   const others = Object.entries(fields)
-    .filter(([name]) => !HIDDEN.includes(name))
+    .filter(([name]) => !hidden.includes(name))
     .map(([name, value]) => `${name}=${typeof value === 'string' ? value : JSON.stringify(value)}`);
-  const kind = LEVELS[level] === undefined ? '' : `${LEVELS[level]}: `;
+  const kind = levels[level] === undefined ? '' : `${levels[level]}: `;
   const details = others.length === 0 ? '' : ` (${others.join(', ')})`;
   return `  ${time} ${kind}${msg}${err?.message === undefined ? '' : `: ${err.message}`}${details}`;
 }

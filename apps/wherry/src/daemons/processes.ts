@@ -9,11 +9,11 @@ import type { Component } from './components.ts';
 import { formatLogLine } from './log-line.ts';
 import { programPath } from './program-path.ts';
 
-const STOP_TIMEOUT_MS = 15_000;
-const POLL_MS = 50;
+const stopTimeoutMs = 15_000;
+const pollMs = 50;
 
 /** The process that restarts hanging daemons of `wherry up`: the name of its files, and its flag of `wherry supervise`. */
-export const WATCHDOG = { name: 'watchdog', flag: '--only-hanging' } as const;
+export const watchdogProcess = { name: 'watchdog', flag: '--only-hanging' } as const;
 
 /** Environment variables of a daemon. */
 export interface DaemonEnvironment extends Readonly<Record<string, string>> {
@@ -34,7 +34,7 @@ const youngSpace = { apiserver: 8, kubelet: 1, other: 2 };
  * 8 MB. It can be switched off only by code, because NODE_OPTIONS may not contain that option. A single thread needs less
  * time than several ones, because each collection of young objects would wake all of them.
  */
-const KUBELET_OPTIONS =
+const kubeletOptions =
   "--v8-pool-size=1 --import=data:text/javascript,process.getBuiltinModule('v8').setFlagsFromString('--no-turbofan')";
 
 /**
@@ -44,7 +44,7 @@ const KUBELET_OPTIONS =
  */
 export function daemonEnvironment([, main = '', ...args]: readonly string[]): DaemonEnvironment {
   const name = (['apiserver', 'kubelet'] as const).find((daemon) => main === programPath(daemon)) ?? 'other';
-  const own = { apiserver: heapOptions(args), kubelet: [KUBELET_OPTIONS], other: [] }[name];
+  const own = { apiserver: heapOptions(args), kubelet: [kubeletOptions], other: [] }[name];
   return {
     NODE_OPTIONS: [`--max-semi-space-size=${youngSpace[name]}`, '--expose-gc', ...own].join(' '),
     MALLOC_ARENA_MAX: '1',
@@ -134,8 +134,8 @@ export async function stopProcess(
 ): Promise<void> {
   for (const signal of signals) {
     signalProcess(found.pid, signal);
-    const deadline = Date.now() + STOP_TIMEOUT_MS;
-    while (isAlive(found) && Date.now() < deadline) await sleep(POLL_MS);
+    const deadline = Date.now() + stopTimeoutMs;
+    while (isAlive(found) && Date.now() < deadline) await sleep(pollMs);
     if (!isAlive(found)) return;
   }
   throw new Error(`process ${found.pid} did not stop: ${found.command.slice(0, 2).join(' ')}`);
@@ -147,7 +147,7 @@ export function removePidFile(paths: ClusterPaths, name: string): void {
 
 /** Stops all daemons of this cluster, in reverse start order. Returns the names of their programs. */
 export async function stopRunningDaemons(paths: ClusterPaths): Promise<string[]> {
-  const watchdog = findRunningProcess(paths, WATCHDOG.name, WATCHDOG.flag);
+  const watchdog = findRunningProcess(paths, watchdogProcess.name, watchdogProcess.flag);
   if (watchdog !== undefined) await stopProcess(watchdog, ['SIGKILL']);
   const running = findRunningDaemons(paths).toReversed();
   for (const daemon of running) await stopProcess(daemon);

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 
-const STATIC_IMPORT = /^(?:import|export)\s(?!type\b)[\w\s{},*$]*?['"]((?:\.|@wherry\/)[^'"]+)['"]/gm;
-const DYNAMIC_IMPORT = /\bimport\(['"]((?:\.|@wherry\/)[^'"]+)['"]\)/g;
-const BUNDLE_FILE = /^\.\/[\w-]+\.mjs$/;
+const staticImport = /^(?:import|export)\s(?!type\b)[\w\s{},*$]*?['"]((?:\.|@wherry\/)[^'"]+)['"]/gm;
+const dynamicImport = /\bimport\(['"]((?:\.|@wherry\/)[^'"]+)['"]\)/g;
+const bundleFile = /^\.\/[\w-]+\.mjs$/;
 
 /** Returns the paths of all files that `main` imports, directly or indirectly, statically or dynamically. */
 export function findReachableSources(main: string): Set<string> {
@@ -12,7 +12,7 @@ export function findReachableSources(main: string): Set<string> {
     const { resolve } = createRequire(path);
     const imported = importsOf(readFileSync(path, 'utf8'));
     // Strings and comments of bundled packages can look like imports. Only files of the bundle itself count.
-    const ownImports = path.endsWith('.mjs') ? imported.filter((specifier) => BUNDLE_FILE.test(specifier)) : imported;
+    const ownImports = path.endsWith('.mjs') ? imported.filter((specifier) => bundleFile.test(specifier)) : imported;
     for (const specifier of ownImports) found.add(resolve(specifier));
   }
   found.delete(main);
@@ -21,5 +21,5 @@ export function findReachableSources(main: string): Set<string> {
 
 /** Returns the relative paths and workspace packages that a source imports. Type imports are ignored. */
 export function importsOf(source: string): string[] {
-  return [STATIC_IMPORT, DYNAMIC_IMPORT].flatMap((pattern) => [...source.matchAll(pattern)].map((match) => match[1]!));
+  return [staticImport, dynamicImport].flatMap((pattern) => [...source.matchAll(pattern)].map((match) => match[1]!));
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
-import { CONTROL_PLANE_LABEL, hostControlPlane, type Host } from '../host/host.ts';
+import { controlPlaneLabel, hostControlPlane, type Host } from '../host/host.ts';
 import { writeKubeconfigs } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../init/cluster-configuration.ts';
@@ -51,10 +51,10 @@ export function hostAdminClient(paths: ClusterPaths): RestClient {
 /** Adds the label and the taint of control planes to a Node. The taint keeps pods away that do not tolerate it. */
 export async function labelControlPlane(client: RestClient, nodeName: string): Promise<void> {
   const resource = client.resource(nodes);
-  const taint = { key: CONTROL_PLANE_LABEL, effect: 'NoSchedule' };
+  const taint = { key: controlPlaneLabel, effect: 'NoSchedule' };
   const { spec } = await resource.get(nodeName);
-  const others = (spec.taints ?? []).filter(({ key }) => key !== CONTROL_PLANE_LABEL);
-  const patch = { metadata: { labels: { [CONTROL_PLANE_LABEL]: '' } }, spec: { taints: [...others, taint] } };
+  const others = (spec.taints ?? []).filter(({ key }) => key !== controlPlaneLabel);
+  const patch = { metadata: { labels: { [controlPlaneLabel]: '' } }, spec: { taints: [...others, taint] } };
   await resource.patch(nodeName, patch, { type: 'strategic' });
 }
 
@@ -62,7 +62,7 @@ export function readCaCertificate(paths: ClusterPaths): string {
   return readFileSync(join(paths.pki, 'ca.crt'), 'utf8');
 }
 
-export const LEFTOVER_STORE_MESSAGE =
+export const leftoverStoreMessage =
   'this host still has the store data of another cluster; if you no longer need it, delete it with "wherry down" or "wherry reset"';
 
 export function hasStoreData(paths: ClusterPaths): boolean {

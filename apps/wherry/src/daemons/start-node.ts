@@ -9,8 +9,8 @@ import { kubeconfigPath } from './components.ts';
 import { bootstrapKubeconfigPath } from './host-daemons.ts';
 import { startDaemon, type SetupContext } from './start-daemons.ts';
 
-const READY_TIMEOUT_MS = 120_000;
-const POLL_MS = 250;
+const readyTimeoutMs = 120_000;
+const pollMs = 250;
 
 export interface NodeCredentials {
   /** CA certificate of the cluster (PEM). */
@@ -69,7 +69,7 @@ export function isNodeReadySince(node: Node, sinceMs: number): boolean {
 }
 
 async function waitUntilNodeReady(client: RestClient, name: string, sinceMs: number): Promise<void> {
-  const deadline = performance.now() + READY_TIMEOUT_MS;
+  const deadline = performance.now() + readyTimeoutMs;
   for (;;) {
     const node = await findNode(client, name);
     if (node !== undefined && isNodeReadySince(node, sinceMs)) return;
@@ -77,8 +77,8 @@ async function waitUntilNodeReady(client: RestClient, name: string, sinceMs: num
       const reason =
         node?.status?.conditions?.find(({ type }) => type === 'Ready')?.message ??
         'the kubelet has not registered the node';
-      throw new Error(`node ${name} is not Ready after ${READY_TIMEOUT_MS / 1000} s: ${reason}`);
+      throw new Error(`node ${name} is not Ready after ${readyTimeoutMs / 1000} s: ${reason}`);
     }
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 }

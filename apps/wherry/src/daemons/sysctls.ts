@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import type { ClusterPaths } from '../host/paths.ts';
 
 /** Kernel settings that the kubelet and kube-proxy change. */
-const SETTINGS = [
+const settings = [
   'net/ipv4/ip_forward',
   'net/ipv4/conf/all/route_localnet',
   'net/bridge/bridge-nf-call-iptables',
@@ -14,7 +14,7 @@ const SETTINGS = [
 export function saveSysctls(paths: ClusterPaths): void {
   const file = recordFile(paths);
   if (existsSync(file)) return;
-  const found = SETTINGS.filter((name) => existsSync(`/proc/sys/${name}`));
+  const found = settings.filter((name) => existsSync(`/proc/sys/${name}`));
   const values = Object.fromEntries(found.map((name) => [name, readFileSync(`/proc/sys/${name}`, 'utf8').trim()]));
   mkdirSync(dirname(file), { recursive: true });
   writeFileSync(file, JSON.stringify(values));
@@ -27,7 +27,7 @@ export function restoreSysctls(paths: ClusterPaths): void {
   const values = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
   for (const [name, value] of Object.entries(values)) {
     const path = `/proc/sys/${name}`;
-    if (SETTINGS.includes(name) && existsSync(path) && readFileSync(path, 'utf8').trim() !== value)
+    if (settings.includes(name) && existsSync(path) && readFileSync(path, 'utf8').trim() !== value)
       writeFileSync(path, value);
   }
 }

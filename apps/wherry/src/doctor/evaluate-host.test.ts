@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
 import type { Finding, HostFacts } from './host-facts.ts';
 
-const GIB = 1 << 30;
+const gib = 1 << 30;
 
-const HEALTHY_HOST: HostFacts = {
+const healthyHost: HostFacts = {
   root: true,
   capabilities: (1n << 41n) - 1n,
   kernel: '6.1.0-40-amd64',
@@ -25,9 +25,9 @@ const HEALTHY_HOST: HostFacts = {
   programs: { 'iptables-restore': true, ip: true, nsenter: true, mount: true, conntrack: true },
   iptables: { version: '1.8.9', backend: 'nf_tables', rules: { nf_tables: 12, legacy: 0 } },
   portsTaken: [],
-  memory: { totalBytes: 4 * GIB, swapBytes: 0 },
+  memory: { totalBytes: 4 * gib, swapBytes: 0 },
   cpus: 2,
-  disks: [{ path: '/var/lib/wherry', freeBytes: 20 * GIB, totalBytes: 40 * GIB, hasImages: true }],
+  disks: [{ path: '/var/lib/wherry', freeBytes: 20 * gib, totalBytes: 40 * gib, hasImages: true }],
   evictsForDisk: true,
   node: { name: 'node1', ip: '192.0.2.1' },
   hostname: { name: 'node1', addresses: ['127.0.1.1'] },
@@ -38,12 +38,12 @@ const HEALTHY_HOST: HostFacts = {
 };
 
 const problems = (facts: Partial<HostFacts>, role: 'control-plane' | 'worker' = 'control-plane'): Finding[] =>
-  evaluateHost({ ...HEALTHY_HOST, ...facts }, role).filter(({ ok }) => !ok);
+  evaluateHost({ ...healthyHost, ...facts }, role).filter(({ ok }) => !ok);
 
 describe('evaluating the facts of a host', () => {
-  it('reports no problems for a healthy host', () => {
+  test('reports no problems for a healthy host', () => {
     expect(problems({})).toEqual([]);
-    expect(evaluateHost(HEALTHY_HOST, 'control-plane').every(({ found }) => found !== undefined)).toBe(true);
+    expect(evaluateHost(healthyHost, 'control-plane').every(({ found }) => found !== undefined)).toBe(true);
   });
 
   const cases: [what: string, facts: Partial<HostFacts>, check: string, fatal: boolean, message: RegExp][] = [
@@ -57,14 +57,14 @@ describe('evaluating the facts of a host', () => {
     ],
     [
       'no CAP_SYS_RESOURCE',
-      { capabilities: HEALTHY_HOST.capabilities & ~(1n << 24n) },
+      { capabilities: healthyHost.capabilities & ~(1n << 24n) },
       'capabilities',
       false,
       /privileged pods/,
     ],
     [
       'no CAP_NET_ADMIN',
-      { capabilities: HEALTHY_HOST.capabilities & ~(1n << 12n) },
+      { capabilities: healthyHost.capabilities & ~(1n << 12n) },
       'capabilities',
       true,
       /missing CAP_NET_ADMIN:/,
@@ -85,26 +85,26 @@ describe('evaluating the facts of a host', () => {
     ],
     [
       'an old Docker',
-      { engine: { ...HEALTHY_HOST.engine, apiVersion: '1.40' } as HostFacts['engine'] },
+      { engine: { ...healthyHost.engine, apiVersion: '1.40' } as HostFacts['engine'] },
       'Docker',
       true,
       /1\.41 or newer is required/,
     ],
     [
       'Docker on vfs',
-      { engine: { ...HEALTHY_HOST.engine, storageDriver: 'vfs' } as HostFacts['engine'] },
+      { engine: { ...healthyHost.engine, storageDriver: 'vfs' } as HostFacts['engine'] },
       'Docker',
       false,
       /vfs/,
     ],
     [
       'no iptables',
-      { programs: { ...HEALTHY_HOST.programs, 'iptables-restore': false } },
+      { programs: { ...healthyHost.programs, 'iptables-restore': false } },
       'iptables-restore',
       true,
       /Services and network policies do not work/,
     ],
-    ['no conntrack', { programs: { ...HEALTHY_HOST.programs, conntrack: false } }, 'conntrack', false, /UDP clients/],
+    ['no conntrack', { programs: { ...healthyHost.programs, conntrack: false } }, 'conntrack', false, /UDP clients/],
     [
       'rules by both backends',
       { iptables: { version: '1.8.9', backend: 'nf_tables', rules: { nf_tables: 3, legacy: 7 } } },
@@ -135,12 +135,12 @@ describe('evaluating the facts of a host', () => {
     ],
     [
       'no br_netfilter',
-      { modules: { ...HEALTHY_HOST.modules, br_netfilter: false } },
+      { modules: { ...healthyHost.modules, br_netfilter: false } },
       'br_netfilter',
       false,
       /br_netfilter is not available/,
     ],
-    ['no vxlan', { modules: { ...HEALTHY_HOST.modules, vxlan: false } }, 'vxlan', false, /not for host-gw/],
+    ['no vxlan', { modules: { ...healthyHost.modules, vxlan: false } }, 'vxlan', false, /not for host-gw/],
     [
       'a port taken',
       { portsTaken: [{ port: 6443, holder: { pid: 9, name: 'nginx', ours: false } }] },
@@ -149,32 +149,32 @@ describe('evaluating the facts of a host', () => {
       /port 6443 is in use by nginx \(process 9\)/,
     ],
     ['a port taken by nobody knows whom', { portsTaken: [{ port: 6443 }] }, 'port 6443', true, /by another process/],
-    ['little memory', { memory: { totalBytes: 0.5 * GIB, swapBytes: 0 } }, 'memory', false, /only 0\.5 GiB/],
-    ['swap', { memory: { ...HEALTHY_HOST.memory, swapBytes: GIB } }, 'swap', false, /1\.0 GiB of swap/],
+    ['little memory', { memory: { totalBytes: 0.5 * gib, swapBytes: 0 } }, 'memory', false, /only 0\.5 GiB/],
+    ['swap', { memory: { ...healthyHost.memory, swapBytes: gib } }, 'swap', false, /1\.0 GiB of swap/],
     [
       'a full disk',
-      { disks: [{ path: '/d', freeBytes: 0.1 * GIB, totalBytes: GIB, hasImages: false }] },
+      { disks: [{ path: '/d', freeBytes: 0.1 * gib, totalBytes: gib, hasImages: false }] },
       'disk /d',
       true,
       /0\.1 GiB of 1\.0 GiB/,
     ],
     [
       'a disk that will be full',
-      { disks: [{ path: '/d', freeBytes: 2 * GIB, totalBytes: 40 * GIB, hasImages: false }] },
+      { disks: [{ path: '/d', freeBytes: 2 * gib, totalBytes: 40 * gib, hasImages: false }] },
       'disk /d',
       false,
       /below 10%, the kubelet evicts pods/,
     ],
     [
       'a disk with images that will be full',
-      { disks: [{ path: '/d', freeBytes: 5 * GIB, totalBytes: 40 * GIB, hasImages: true }] },
+      { disks: [{ path: '/d', freeBytes: 5 * gib, totalBytes: 40 * gib, hasImages: true }] },
       'disk /d',
       false,
       /below 15%, the kubelet evicts pods/,
     ],
     [
       'a nearly full disk of a cluster that evicts no pods for it',
-      { disks: [{ path: '/d', freeBytes: 2 * GIB, totalBytes: 40 * GIB, hasImages: true }], evictsForDisk: false },
+      { disks: [{ path: '/d', freeBytes: 2 * gib, totalBytes: 40 * gib, hasImages: true }], evictsForDisk: false },
       'disk /d',
       false,
       /only 2\.0 GiB of 40\.0 GiB free on \/d: if it is full, pods and the store stop working/,
@@ -230,7 +230,7 @@ describe('evaluating the facts of a host', () => {
       /kubelet\.crt expires on 2026-12-01/,
     ],
   ];
-  it.each(cases)('reports %s', (_, facts, check, fatal, message) => {
+  test.each(cases)('reports %s', (_, facts, check, fatal, message) => {
     const found = problems(facts);
     expect(found).toHaveLength(1);
     expect(found[0]).toMatchObject({ check, fatal, ok: false });
@@ -238,25 +238,25 @@ describe('evaluating the facts of a host', () => {
     expect(found[0]!.remedy).toMatch(/\w{3}/);
   });
 
-  it("accepts ports of Wherry's own daemons, and sysctls that Wherry will set", () => {
+  test("accepts ports of Wherry's own daemons, and sysctls that Wherry will set", () => {
     expect(problems({ portsTaken: [{ port: 6443, holder: { pid: 9, name: 'apiserver', ours: true } }] })).toEqual([]);
     expect(problems({ sysctls: { 'net/ipv4/ip_forward': { value: '0', writable: true } } })).toEqual([]);
   });
 
-  it('reports missing root permissions once, without problems that follow from them', () => {
+  test('reports missing root permissions once, without problems that follow from them', () => {
     const found = problems({
       root: false,
       capabilities: 0n,
-      iptables: { ...HEALTHY_HOST.iptables!, problem: 'Permission denied' },
+      iptables: { ...healthyHost.iptables!, problem: 'Permission denied' },
     });
     expect(found.map(({ check }) => check)).toEqual(['root']);
   });
 
-  it('requires less memory on a worker', () => {
-    expect(problems({ memory: { totalBytes: 0.5 * GIB, swapBytes: 0 } }, 'worker')).toEqual([]);
+  test('requires less memory on a worker', () => {
+    expect(problems({ memory: { totalBytes: 0.5 * gib, swapBytes: 0 } }, 'worker')).toEqual([]);
   });
 
-  it('accepts a kernel whose modules cannot be listed', () => {
+  test('accepts a kernel whose modules cannot be listed', () => {
     expect(problems({ modules: { br_netfilter: undefined, vxlan: undefined, overlay: undefined } })).toEqual([]);
   });
 });
@@ -265,12 +265,12 @@ describe('evaluating clocks', () => {
   const at = (aheadMs: number): Finding | undefined =>
     evaluateClocks([{ source: 'x', aheadMs, uncertaintyMs: 1_000 }])[0];
 
-  it('accepts differences within the measurement error', () => {
+  test('accepts differences within the measurement error', () => {
     expect(at(3_000)?.ok).toBe(true);
     expect(at(-3_000)?.ok).toBe(true);
   });
 
-  it('warns about seconds, and fails for minutes', () => {
+  test('warns about seconds, and fails for minutes', () => {
     expect(at(6_000)).toMatchObject({
       ok: false,
       fatal: false,

@@ -1,23 +1,23 @@
 import type { ClockDifference, Finding, HostFacts, UnknownClock } from './host-facts.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
-const CAPABILITY = { NET_ADMIN: 12n, SYS_ADMIN: 21n, SYS_RESOURCE: 24n } as const;
-const GIB = 1 << 30;
+const capability = { NET_ADMIN: 12n, SYS_ADMIN: 21n, SYS_RESOURCE: 24n } as const;
+const gib = 1 << 30;
 /** Minimum version of the Docker API. Docker 20.10 introduced it. */
-const MIN_ENGINE_API = [1, 41];
-const MIN_KERNEL = [4, 19];
+const minEngineApi = [1, 41];
+const minKernel = [4, 19];
 /** Shares of free disk space below which the kubelet evicts pods: nodefs.available and imagefs.available. */
-const MIN_FREE_SHARE = { data: 0.1, images: 0.15 } as const;
-const MIN_MEMORY_BYTES = { 'control-plane': 0.9 * GIB, worker: 0.45 * GIB };
+const minFreeShare = { data: 0.1, images: 0.15 } as const;
+const minMemoryBytes = { 'control-plane': 0.9 * gib, worker: 0.45 * gib };
 /** Minimum MTU of IPv6. Packets of this size must fit into a VXLAN packet, which has 50 bytes of headers. */
-const MIN_MTU = 1280;
-const VXLAN_BYTES = 50;
-const MAX_CLOCK_DIFFERENCE_MS = 2_000;
+const minMtu = 1280;
+const vxlanBytes = 50;
+const maxClockDifferenceMs = 2_000;
 /** Clock difference above which certificates and leases are unreliable. */
-const FATAL_CLOCK_DIFFERENCE_MS = 60_000;
-const EARLIEST_VALID_TIME = Date.UTC(2026, 0, 1);
-const ONLY_ROOT_MESSAGE = 'not checked: only root can see this';
-const EXPIRES_SOON_MS = 30 * 24 * 3_600_000;
+const fatalClockDifferenceMs = 60_000;
+const earliestValidTime = Date.UTC(2026, 0, 1);
+const onlyRootMessage = 'not checked: only root can see this';
+const expiresSoonMs = 30 * 24 * 3_600_000;
 
 /** Checks the facts about a host. The findings have the order in which they are shown. */
 export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker'): Finding[] {
@@ -34,7 +34,7 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     checkModule(facts, 'br_netfilter', 'Services whose client and endpoint are on the same node', false),
     checkModule(facts, 'vxlan', 'the pod network backend vxlan (not for host-gw)', false),
     ...checkPorts(facts),
-    checkMemory(facts, MIN_MEMORY_BYTES[role]),
+    checkMemory(facts, minMemoryBytes[role]),
     checkSwap(facts),
     ...checkDisks(facts),
     checkNodeName(facts),
@@ -55,17 +55,17 @@ function checkRoot(facts: HostFacts): Finding {
 }
 
 function checkKernel({ kernel: release }: HostFacts): Finding {
-  return finding('kernel', !isOlder(versionNumbers(release), MIN_KERNEL), {
+  return finding('kernel', !isOlder(versionNumbers(release), minKernel), {
     found: release,
-    problem: `kernel ${release} is too old: ${MIN_KERNEL.join('.')} or newer is required`,
+    problem: `kernel ${release} is too old: ${minKernel.join('.')} or newer is required`,
     remedy: 'install a newer kernel',
   });
 }
 
 function checkCapabilities({ capabilities, root: isRoot }: HostFacts): Finding {
-  if (!isRoot) return finding('capabilities', true, { found: ONLY_ROOT_MESSAGE });
+  if (!isRoot) return finding('capabilities', true, { found: onlyRootMessage });
   const isMissing = (number: bigint): boolean => ((capabilities >> number) & 1n) === 0n;
-  const needed = (['NET_ADMIN', 'SYS_ADMIN'] as const).filter((name) => isMissing(CAPABILITY[name]));
+  const needed = (['NET_ADMIN', 'SYS_ADMIN'] as const).filter((name) => isMissing(capability[name]));
   if (needed.length > 0) {
     return finding('capabilities', false, {
       fatal: true,
@@ -73,7 +73,7 @@ function checkCapabilities({ capabilities, root: isRoot }: HostFacts): Finding {
       remedy: 'run Wherry directly on a host, or in a privileged container',
     });
   }
-  return finding('capabilities', !isMissing(CAPABILITY.SYS_RESOURCE), {
+  return finding('capabilities', !isMissing(capability.SYS_RESOURCE), {
     found: 'all required capabilities',
     problem: 'missing CAP_SYS_RESOURCE: privileged pods do not start, and OOM scores cannot be lowered',
     remedy: 'if you need privileged pods, grant CAP_SYS_RESOURCE to this host or container',
@@ -100,10 +100,10 @@ function checkEngine({ engine: found, root: isRoot }: HostFacts): Finding {
         : 'run it as root',
     });
   }
-  if (isOlder(versionNumbers(found.apiVersion), MIN_ENGINE_API)) {
+  if (isOlder(versionNumbers(found.apiVersion), minEngineApi)) {
     return finding('Docker', false, {
       fatal: true,
-      problem: `Docker ${found.version} is too old: it has API version ${found.apiVersion}, and ${MIN_ENGINE_API.join('.')} or newer is required`,
+      problem: `Docker ${found.version} is too old: it has API version ${found.apiVersion}, and ${minEngineApi.join('.')} or newer is required`,
       remedy: 'install Docker 20.10 or newer',
     });
   }
@@ -116,7 +116,7 @@ function checkEngine({ engine: found, root: isRoot }: HostFacts): Finding {
   });
 }
 
-const PACKAGES: Readonly<Record<string, { debian: string; fatal: boolean; without: string }>> = {
+const packages: Readonly<Record<string, { debian: string; fatal: boolean; without: string }>> = {
   'iptables-restore': { debian: 'iptables', fatal: true, without: 'Services and network policies do not work' },
   ip: { debian: 'iproute2', fatal: true, without: 'the pod network cannot be set up' },
   nsenter: { debian: 'util-linux', fatal: true, without: 'the pod network cannot be set up' },
@@ -128,10 +128,10 @@ const PACKAGES: Readonly<Record<string, { debian: string; fatal: boolean; withou
   },
 };
 
-export const REQUIRED_PROGRAMS: readonly string[] = Object.keys(PACKAGES);
+export const requiredPrograms: readonly string[] = Object.keys(packages);
 
 function checkPrograms({ programs: present }: HostFacts): Finding[] {
-  return Object.entries(PACKAGES).map(([name, { debian, fatal, without }]) =>
+  return Object.entries(packages).map(([name, { debian, fatal, without }]) =>
     finding(name, present[name] === true, {
       found: 'installed',
       fatal,
@@ -142,7 +142,7 @@ function checkPrograms({ programs: present }: HostFacts): Finding[] {
 }
 
 function checkIptables({ iptables: found, root: isRoot }: HostFacts): Finding {
-  if (!isRoot) return finding('iptables backend', true, { found: ONLY_ROOT_MESSAGE });
+  if (!isRoot) return finding('iptables backend', true, { found: onlyRootMessage });
   // A missing iptables program is reported by `checkPrograms`.
   if (found === undefined) return finding('iptables backend', true, { found: '-' });
   const { version, backend, problem, rules } = found;
@@ -209,7 +209,7 @@ function checkMemory({ memory: { totalBytes }, cpus }: HostFacts, wantedBytes: n
   return finding('memory', totalBytes >= wantedBytes, {
     found: `${formatGib(totalBytes)}, ${cpus} CPUs`,
     problem: `only ${formatGib(totalBytes)} of memory, which leaves little for pods`,
-    remedy: `increase the memory of this host to ${Math.ceil((wantedBytes / GIB) * 2) / 2} GiB or more`,
+    remedy: `increase the memory of this host to ${Math.ceil((wantedBytes / gib) * 2) / 2} GiB or more`,
   });
 }
 
@@ -223,13 +223,13 @@ function checkSwap({ memory: { swapBytes } }: HostFacts): Finding {
 
 function checkDisks({ disks: all, evictsForDisk }: HostFacts): Finding[] {
   return all.map(({ path, freeBytes, totalBytes, hasImages }) => {
-    const minShare = hasImages && evictsForDisk ? MIN_FREE_SHARE.images : MIN_FREE_SHARE.data;
+    const minShare = hasImages && evictsForDisk ? minFreeShare.images : minFreeShare.data;
     const effect = evictsForDisk
       ? `below ${minShare * 100}%, the kubelet evicts pods`
       : 'if it is full, pods and the store stop working';
-    return finding(`disk ${path}`, freeBytes >= totalBytes * minShare && freeBytes >= GIB, {
+    return finding(`disk ${path}`, freeBytes >= totalBytes * minShare && freeBytes >= gib, {
       found: `${formatGib(freeBytes)} of ${formatGib(totalBytes)} free`,
-      fatal: freeBytes < GIB / 4,
+      fatal: freeBytes < gib / 4,
       problem: `only ${formatGib(freeBytes)} of ${formatGib(totalBytes)} free on ${path}: ${effect}`,
       remedy: 'free disk space, for example with "docker system prune", or use a larger disk',
     });
@@ -265,15 +265,15 @@ function checkAddress({ node: { ip }, links }: HostFacts): Finding {
     });
   }
   const { name, mtu = Number.NaN } = link;
-  return finding('address', !(mtu < MIN_MTU + VXLAN_BYTES), {
+  return finding('address', !(mtu < minMtu + vxlanBytes), {
     found: `${ip} on ${name}, MTU ${Number.isNaN(mtu) ? 'unknown' : mtu}`,
-    problem: `the MTU of ${name} is ${mtu}: with vxlan, pods have an MTU of ${mtu - VXLAN_BYTES}, and ${MIN_MTU} is the minimum`,
+    problem: `the MTU of ${name} is ${mtu}: with vxlan, pods have an MTU of ${mtu - vxlanBytes}, and ${minMtu} is the minimum`,
     remedy: `increase the MTU (ip link set ${name} mtu 1500), or use the pod network backend host-gw`,
   });
 }
 
 function checkClock(now: Date): Finding {
-  return finding('clock', now.getTime() >= EARLIEST_VALID_TIME, {
+  return finding('clock', now.getTime() >= earliestValidTime, {
     found: now.toISOString(),
     fatal: true,
     problem: `the clock of this host is wrong (${now.toISOString()}): certificates created now would not be valid`,
@@ -288,7 +288,7 @@ function checkCertificates({ certificates: all, now }: HostFacts): Finding[] {
   const { file, notAfter } = first;
   const leftMs = notAfter.getTime() - now.getTime();
   return [
-    finding('certificates', leftMs > EXPIRES_SOON_MS, {
+    finding('certificates', leftMs > expiresSoonMs, {
       found: `${all.length} certificates; the next to expire is ${file}, on ${notAfter.toISOString().slice(0, 10)}`,
       fatal: leftMs <= 0,
       problem: `${file} ${leftMs <= 0 ? 'expired' : 'expires'} on ${notAfter.toISOString()}`,
@@ -307,9 +307,9 @@ export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)
     const { aheadMs, uncertaintyMs } = clock;
     const differenceMs = Math.max(0, Math.abs(aheadMs) - uncertaintyMs);
     const seconds = (differenceMs / 1000).toFixed(1);
-    return finding(`clock of ${source}`, differenceMs <= MAX_CLOCK_DIFFERENCE_MS, {
+    return finding(`clock of ${source}`, differenceMs <= maxClockDifferenceMs, {
       found: 'in sync with this host',
-      fatal: differenceMs > FATAL_CLOCK_DIFFERENCE_MS,
+      fatal: differenceMs > fatalClockDifferenceMs,
       problem: `the clock of ${source} is ${seconds} s ${aheadMs > 0 ? 'ahead of' : 'behind'} the clock of this host`,
       remedy: 'run "timedatectl set-ntp true" on both hosts',
     });
@@ -340,5 +340,5 @@ function isOlder(version: readonly number[], than: readonly number[]): boolean {
 }
 
 function formatGib(bytes: number): string {
-  return `${(bytes / GIB).toFixed(1)} GiB`;
+  return `${(bytes / gib).toFixed(1)} GiB`;
 }

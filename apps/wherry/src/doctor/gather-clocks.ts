@@ -3,7 +3,7 @@ import { type ClientConfig, RestClient } from '@wherry/client';
 import { checkApiservers } from '../status/check-apiservers.ts';
 import type { ClockDifference, UnknownClock } from './host-facts.ts';
 
-const TIMEOUT_MS = 4_000;
+const timeoutMs = 4_000;
 
 /**
  * Returns the clocks of all apiservers, and of nodes whose lease was renewed in the future. A node with a slow clock
@@ -25,7 +25,7 @@ async function nodeLeases(config: ClientConfig): Promise<{ node: string; aheadMs
   await using client = new RestClient(config);
   try {
     const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases';
-    const { items } = await client.request<{ items: Lease[] }>({ method: 'GET', path, timeoutMs: TIMEOUT_MS });
+    const { items } = await client.request<{ items: Lease[] }>({ method: 'GET', path, timeoutMs: timeoutMs });
     const now = Date.now();
     return items.flatMap(({ metadata, spec }) =>
       spec?.renewTime === undefined ? [] : [{ node: metadata.name ?? '', aheadMs: Date.parse(spec.renewTime) - now }],

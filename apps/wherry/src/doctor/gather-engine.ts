@@ -2,10 +2,10 @@ import Docker from 'dockerode';
 import type { DockerEngineFacts } from './host-facts.ts';
 
 /** Time limit for the Docker engine, which can be slow on a busy host. */
-const TIMEOUT_MS = 10_000;
+const timeoutMs = 10_000;
 
 export async function gatherDockerEngine(endpoint: string): Promise<DockerEngineFacts> {
-  const engine = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: TIMEOUT_MS });
+  const engine = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs });
   try {
     const [version, info] = (await Promise.all([engine.version(), engine.info()])) as [Version, Info];
     return {

@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { clusterPaths } from '../host/paths.ts';
 import { gatherDockerEngine } from './gather-engine.ts';
 import { gatherHost } from './gather-host.ts';
 import { findPortsInUse, parseListeningSockets } from './gather-ports.ts';
 
-it("finds listening ports in the kernel's table, and ignores connections", () => {
+test("finds listening ports in the kernel's table, and ignores connections", () => {
   const table = `  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode
    0: 0100007F:192B 00000000:0000 0A 00000000:00000000 00:00000000 00000000     0        0 4711 1 0000000000000000 100
    1: 0100007F:192B 0100007F:C350 01 00000000:00000000 00:00000000 00000000     0        0 4712 1 0000000000000000 20
@@ -20,7 +20,7 @@ it("finds listening ports in the kernel's table, and ignores connections", () =>
   ]);
 });
 
-it('finds the process that uses a port', async () => {
+test('finds the process that uses a port', async () => {
   const server = createServer();
   await new Promise<void>((resolve) => {
     server.listen(0, '127.0.0.1', resolve);
@@ -35,12 +35,12 @@ it('finds the process that uses a port', async () => {
   }
 });
 
-it('reports why no Docker engine responds', async () => {
+test('reports why no Docker engine responds', async () => {
   const facts = await gatherDockerEngine('unix:///nonexistent/docker.sock');
   expect(facts).toMatchObject({ answers: false, problem: expect.stringContaining('ENOENT') });
 });
 
-it('gathers the facts of this host without leaving any files on it', async () => {
+test('gathers the facts of this host without leaving any files on it', async () => {
   const home = mkdtempSync(join(tmpdir(), 'wherry-gather-'));
   rmSync(home, { recursive: true });
   const dockerEndpoint = 'unix:///nonexistent/docker.sock';

@@ -8,15 +8,15 @@ import { promisify } from 'node:util';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
 import { isOnPath } from '../up/docker-engine.ts';
-import { REQUIRED_PROGRAMS } from './evaluate-host.ts';
+import { requiredPrograms } from './evaluate-host.ts';
 import { gatherDockerEngine } from './gather-engine.ts';
 import { gatherIptables, gatherKernelModules } from './gather-kernel.ts';
 import { findPortsInUse } from './gather-ports.ts';
 import type { DiskFacts, DockerEngineFacts, HostFacts } from './host-facts.ts';
 
-const SYSCTLS = ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables'];
-const LOOKUP_TIMEOUT_MS = 3_000;
-const LINKS_TIMEOUT_MS = 5_000;
+const sysctls = ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables'];
+const lookupTimeoutMs = 3_000;
+const linksTimeoutMs = 5_000;
 const execFileAsync = promisify(execFile);
 
 export interface HostQuery {
@@ -42,10 +42,10 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     root: process.getuid?.() === 0,
     capabilities: BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'}`),
     kernel: release(),
-    sysctls: Object.fromEntries(SYSCTLS.flatMap(sysctl)),
+    sysctls: Object.fromEntries(sysctls.flatMap(sysctl)),
     modules,
     engine,
-    programs: Object.fromEntries(REQUIRED_PROGRAMS.map((name) => [name, isOnPath(name)])),
+    programs: Object.fromEntries(requiredPrograms.map((name) => [name, isOnPath(name)])),
     iptables,
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },
@@ -85,7 +85,7 @@ async function addressesOf(name: string): Promise<string[]> {
     () => [],
   );
   const late = new Promise<string[]>((resolve) => {
-    setTimeout(() => resolve([]), LOOKUP_TIMEOUT_MS).unref();
+    setTimeout(() => resolve([]), lookupTimeoutMs).unref();
   });
   return await Promise.race([found, late]);
 }
@@ -119,7 +119,7 @@ async function links(): Promise<HostFacts['links']> {
   const mtus = new Map<string, number>();
   if (isOnPath('ip')) {
     const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-    const { stdout } = await execFileAsync('ip', ['-json', 'link', 'show'], { timeout: LINKS_TIMEOUT_MS, env });
+    const { stdout } = await execFileAsync('ip', ['-json', 'link', 'show'], { timeout: linksTimeoutMs, env });
     for (const { ifname, mtu } of JSON.parse(stdout) as { ifname: string; mtu: number }[]) mtus.set(ifname, mtu);
   }
   return Object.entries(networkInterfaces()).map(([name, addresses]) => ({

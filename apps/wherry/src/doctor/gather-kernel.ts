@@ -7,8 +7,8 @@ import { isOnPath } from '../up/docker-engine.ts';
 import type { HostFacts, IptablesFacts } from './host-facts.ts';
 
 const execFileAsync = promisify(execFile);
-const TIMEOUT_MS = 10_000;
-const PATH = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
+const timeoutMs = 10_000;
+const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
 
 export async function gatherKernelModules(): Promise<HostFacts['modules']> {
   const overlay = /\soverlay$/m.test(readFileSync('/proc/filesystems', 'utf8')) || isModuleAvailable('overlay');
@@ -30,7 +30,7 @@ async function canCreateVxlan(): Promise<boolean | undefined> {
   if (process.getuid?.() !== 0 || !isOnPath('unshare') || !isOnPath('ip')) return undefined;
   const link = ['ip', 'link', 'add', 'wherry-probe', 'type', 'vxlan', 'id', '1', 'dstport', '8472'];
   try {
-    await execFileAsync('unshare', ['--net', ...link], { timeout: TIMEOUT_MS, env: { ...process.env, PATH } });
+    await execFileAsync('unshare', ['--net', ...link], { timeout: timeoutMs, env: { ...process.env, PATH: path } });
     return true;
   } catch (error) {
     // Other errors do not mean that VXLAN is missing: a container may not be allowed to create network namespaces.
@@ -58,9 +58,9 @@ async function countRules(program: string): Promise<number | undefined> {
 }
 
 async function runProgram(program: string, args: string[]): Promise<{ out: string; problem?: string }> {
-  const env = { ...process.env, PATH };
+  const env = { ...process.env, PATH: path };
   try {
-    return { out: (await execFileAsync(program, args, { timeout: TIMEOUT_MS, maxBuffer: 1 << 28, env })).stdout };
+    return { out: (await execFileAsync(program, args, { timeout: timeoutMs, maxBuffer: 1 << 28, env })).stdout };
   } catch (error) {
     const { stderr = '', message } = error as Error & { stderr?: string };
     return { out: '', problem: stderr.trim().split('\n')[0] || message };

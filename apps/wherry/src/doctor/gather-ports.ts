@@ -4,7 +4,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { commandLineOf, stdoutPathOf, readFileIfExists } from '../host/proc.ts';
 import type { PortInUse } from './host-facts.ts';
 
-const LISTEN_STATE = '0A';
+const listenState = '0A';
 
 /** Returns the processes that listen on these TCP ports, in the network namespace of this process. */
 export function findPortsInUse(ports: readonly number[], paths: ClusterPaths): PortInUse[] {
@@ -30,9 +30,7 @@ export function parseListeningSockets(text: string): { port: number; inode: stri
     .slice(1)
     .flatMap((line) => {
       const [, local = '', , state, , , , , , inode = ''] = line.trim().split(/\s+/);
-      return state === LISTEN_STATE
-        ? { port: Number.parseInt(local.slice(local.lastIndexOf(':') + 1), 16), inode }
-        : [];
+      return state === listenState ? { port: Number.parseInt(local.slice(local.lastIndexOf(':') + 1), 16), inode } : [];
     });
 }
 

@@ -91,7 +91,7 @@ export interface Finding {
   fatal: boolean;
 }
 
-const SECOND_MS = 1_000;
+const secondMs = 1_000;
 
 /**
  * Compares a server's clock with the clock of this host, by the Date header of a response. The header has a resolution
@@ -104,6 +104,6 @@ export function compareClock(
 ): Omit<ClockDifference, 'source'> | undefined {
   const at = typeof date === 'string' ? Date.parse(date) : Number.NaN;
   if (Number.isNaN(at)) return undefined;
-  const aheadMs = at + SECOND_MS / 2 - (requestedAt + respondedAt) / 2;
-  return { aheadMs, uncertaintyMs: (SECOND_MS + respondedAt - requestedAt) / 2 };
+  const aheadMs = at + secondMs / 2 - (requestedAt + respondedAt) / 2;
+  return { aheadMs, uncertaintyMs: (secondMs + respondedAt - requestedAt) / 2 };
 }

@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { CliError } from '@wherry/command-line';
 
 /** Length of the SHA-256 checksum at the end of a snapshot file. */
-const HASH_BYTES = 32;
+const hashBytes = 32;
 
 /**
  * Writes a snapshot to a file. The file has a temporary name until its checksum is verified.
@@ -22,7 +22,7 @@ export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): Asyn
   for await (const chunk of chunks) {
     yield chunk;
     const joined = Buffer.concat([tail, chunk]);
-    const hashed = Math.max(0, joined.length - HASH_BYTES);
+    const hashed = Math.max(0, joined.length - hashBytes);
     hash.update(joined.subarray(0, hashed));
     tail = joined.subarray(hashed);
   }

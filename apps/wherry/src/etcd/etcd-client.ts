@@ -6,11 +6,11 @@ import { Client, connectivityState, credentials, type ServiceError, status } fro
 import { trustAnchors } from '@wherry/basics';
 import type { GrpcMethod } from '@wherry/store/etcd-proto';
 import { CliError, duration, list, string } from '@wherry/command-line';
-import { ETCD_CLIENT_URLS } from '../daemons/control-plane.ts';
+import { etcdClientUrls } from '../daemons/control-plane.ts';
 import { readHost, knownStoreEndpoints } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 
-const COMMAND_TIMEOUT_MS = 10_000;
+const commandTimeoutMs = 10_000;
 
 /** Connection flags with etcdctl's names. By default, the certificates of this host's cluster are used. */
 export const etcdConnectionFlags = {
@@ -19,7 +19,7 @@ export const etcdConnectionFlags = {
   cert: string('Client certificate for the etcd v3 API (PEM)'),
   key: string('Private key of --cert (PEM)'),
   home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
-  'command-timeout': duration('Timeout of each request', COMMAND_TIMEOUT_MS),
+  'command-timeout': duration('Timeout of each request', commandTimeoutMs),
 };
 
 export interface EtcdConnectionFlagValues {
@@ -37,14 +37,14 @@ export type EtcdClientOptions = Partial<EtcdConnectionFlagValues> & {
   readonly keepaliveMs?: number;
 };
 
-const CONNECT_TIMEOUT_MS = 3_000;
+const connectTimeoutMs = 3_000;
 /** Time without a response after which a member is pinged, and time limit for the reply. */
-const KEEPALIVE_MS = 10_000;
-const TIMEOUT_MESSAGE = 'no answer in time';
+const keepaliveMs = 10_000;
+const timeoutMessage = 'no answer in time';
 /**
  * Maximum size of one response message. It is large because the server chooses the size of the chunks of a snapshot.
  */
-const MAX_MESSAGE_BYTES = 64 << 20;
+const maxMessageBytes = 64 << 20;
 
 export class EtcdClient implements Disposable {
   readonly endpoints: readonly string[];
@@ -60,8 +60,8 @@ export class EtcdClient implements Disposable {
     const paths = clusterPaths(options.home || undefined);
     const pki = join(options.pki ?? paths.pki, 'etcd');
     this.endpoints = options.endpoints?.length ? options.endpoints.map(parseEndpointUrl) : defaultEndpoints(paths);
-    this.#timeoutMs = options['command-timeout'] ?? COMMAND_TIMEOUT_MS;
-    this.#keepaliveMs = options.keepaliveMs ?? KEEPALIVE_MS;
+    this.#timeoutMs = options['command-timeout'] ?? commandTimeoutMs;
+    this.#keepaliveMs = options.keepaliveMs ?? keepaliveMs;
     this.#tls = {
       ca: readFileOrFail(options.cacert || join(pki, 'ca.crt')),
       cert: readFileOrFail(options.cert || join(pki, 'healthcheck-client.crt')),
@@ -129,7 +129,7 @@ export class EtcdClient implements Disposable {
       if (state !== connectivityState.IDLE && state !== connectivityState.CONNECTING) return;
       await new Promise<void>((resolve, reject) => {
         channel.watchConnectivityState(state, deadline, (late) => {
-          if (late) reject(new CliError(`${endpoint}: ${TIMEOUT_MESSAGE}`));
+          if (late) reject(new CliError(`${endpoint}: ${timeoutMessage}`));
           else resolve();
         });
       });
@@ -137,7 +137,7 @@ export class EtcdClient implements Disposable {
   }
 
   get #connectTimeoutMs(): number {
-    return Math.min(CONNECT_TIMEOUT_MS, this.#timeoutMs);
+    return Math.min(connectTimeoutMs, this.#timeoutMs);
   }
 
   #client(endpoint: string): Client {
@@ -152,7 +152,7 @@ export class EtcdClient implements Disposable {
       // IP addresses are not allowed as TLS server names, so a placeholder is sent. `checkServerIdentity` verifies the
       // real address.
       ...(isIP(name) === 0 ? {} : { 'grpc.ssl_target_name_override': 'localhost' }),
-      'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
+      'grpc.max_receive_message_length': maxMessageBytes,
       'grpc.enable_http_proxy': 0,
       'grpc.keepalive_time_ms': this.#keepaliveMs,
       'grpc.keepalive_timeout_ms': this.#keepaliveMs,
@@ -169,7 +169,7 @@ export class EtcdClient implements Disposable {
 /** Returns the endpoints of the cluster that `init` or `join` set up on this host, or else those of `up`. */
 function defaultEndpoints(paths: ClusterPaths): readonly string[] {
   const host = readHost(paths);
-  return host?.store === undefined ? ETCD_CLIENT_URLS : knownStoreEndpoints(host);
+  return host?.store === undefined ? etcdClientUrls : knownStoreEndpoints(host);
 }
 
 function waitUntilReady(client: Client, timeoutMs: number): Promise<void> {
@@ -180,7 +180,7 @@ function waitUntilReady(client: Client, timeoutMs: number): Promise<void> {
 
 /** Converts a gRPC error to a CLI error. It names the endpoint if the user chose it or the connection failed. */
 function toCliError(error: ServiceError, endpoint: string, isNamed: boolean): CliError {
-  if (error.code === status.DEADLINE_EXCEEDED) return new CliError(`${endpoint}: ${TIMEOUT_MESSAGE}`);
+  if (error.code === status.DEADLINE_EXCEEDED) return new CliError(`${endpoint}: ${timeoutMessage}`);
   const details = error.details || error.message;
   return new CliError(isNamed || error.code === status.UNAVAILABLE ? `${endpoint}: ${details}` : details);
 }

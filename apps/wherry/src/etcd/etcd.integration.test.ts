@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { writeBackup } from './backup-file.ts';
@@ -36,7 +36,7 @@ async function wherry(line: string, endpoints: string = etcd.endpoint): Promise<
   return runCommand(['etcd', ...line.split(' '), ...flags], { folder });
 }
 
-it('lists the members as a table and as JSON', async () => {
+test('lists the members as a table and as JSON', async () => {
   const [member] = etcd.store.members();
   const table = await wherry('member list');
   expect(table.out.split('\n')[0]).toMatch(/^ID +STATUS +NAME +PEER ADDRS +CLIENT ADDRS +IS LEARNER$/);
@@ -46,7 +46,7 @@ it('lists the members as a table and as JSON', async () => {
   expect((await wherry('member list -o yaml')).err).toContain('unable to match a printer');
 });
 
-it('trusts a certificate that is given instead of its issuer', async () => {
+test('trusts a certificate that is given instead of its issuer', async () => {
   using connection = new EtcdClient({
     pki: etcd.pki,
     endpoints: [etcd.endpoint],
@@ -55,14 +55,14 @@ it('trusts a certificate that is given instead of its issuer', async () => {
   expect(await connection.call(maintenanceService.status, {})).toHaveProperty('leader');
 });
 
-it('uses the next endpoint if one is unreachable, and fails if all are', async () => {
+test('uses the next endpoint if one is unreachable, and fails if all are', async () => {
   expect((await wherry('member list', `127.0.0.1:1,${etcd.endpoint}`)).code).toBe(0);
   const none = await wherry('member list --command-timeout=300ms', '127.0.0.1:1');
   expect(none).toMatchObject({ code: 1, out: '' });
   expect(none.err).toContain('no member answers on https://127.0.0.1:1');
 });
 
-it('skips a member that accepts connections but never responds, and reports it', async () => {
+test('skips a member that accepts connections but never responds, and reports it', async () => {
   const silent = createServer();
   await once(silent.listen(0, '127.0.0.1'), 'listening');
   const url = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
@@ -72,7 +72,7 @@ it('skips a member that accepts connections but never responds, and reports it',
   silent.close();
 });
 
-it('cancels a backup if the member stops responding', async () => {
+test('cancels a backup if the member stops responding', async () => {
   let cut = false;
   const wire = createServer((inner) => {
     const outer = connect(Number(new URL(etcd.endpoint).port), '127.0.0.1');
@@ -88,14 +88,14 @@ it('cancels a backup if the member stops responding', async () => {
   wire.close();
 });
 
-it('prints the errors of the store', async () => {
+test('prints the errors of the store', async () => {
   expect((await wherry('member remove 12345')).err).toBe('error: etcdserver: member not found\n');
   expect((await wherry('member remove zz')).err).toContain('expecting ID in Hex');
   expect((await wherry('member add x')).err).toContain('member peer urls not provided');
   expect((await wherry('member remove')).err).toContain('member ID is not provided');
 });
 
-it('a backup gets its final name only when it is complete', async () => {
+test('a backup gets its final name only when it is complete', async () => {
   await etcd.store.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.alloc(300_000, 'x') }] });
   const saved = await wherry('snapshot save backup.db');
   expect(saved).toMatchObject({ code: 0, err: '' });
@@ -110,7 +110,7 @@ it('a backup gets its final name only when it is complete', async () => {
   expect([existsSync(path), existsSync(`${path}.part`)]).toEqual([false, false]);
 });
 
-it('shows the status of a backup, and creates the data of a new cluster from it', async () => {
+test('shows the status of a backup, and creates the data of a new cluster from it', async () => {
   await wherry('snapshot save whole.db');
   const { revision } = etcd.store.status();
   const json = await wherry('snapshot status whole.db -o json', '');
@@ -126,7 +126,7 @@ it('shows the status of a backup, and creates the data of a new cluster from it'
   expect(again.err).toContain('is not empty');
 });
 
-it('rejects a damaged backup', async () => {
+test('rejects a damaged backup', async () => {
   await wherry('snapshot save good.db');
   const bytes = readFileSync(join(folder, 'good.db'));
   const bad = Buffer.from(bytes);
@@ -145,7 +145,7 @@ it('rejects a damaged backup', async () => {
   expect((await wherry('snapshot restore good.db', '')).err).toContain('--data-dir is required');
 });
 
-it('lists and disarms alarms', async () => {
+test('lists and disarms alarms', async () => {
   const [member] = etcd.store.members();
   // The store clears the other alarm (NOSPACE) itself when there is enough space.
   await etcd.store.raiseAlarm({ member: member!.id, type: 'corrupt' });
@@ -155,7 +155,7 @@ it('lists and disarms alarms', async () => {
   expect((await wherry('alarm list')).out).toBe('');
 });
 
-it('formats IDs and sizes like etcdctl', () => {
+test('formats IDs and sizes like etcdctl', () => {
   expect([formatMemberId(255), formatMemberId(0xc863_fdcb_dde7_4a22n)]).toEqual(['ff', 'c863fdcbdde74a22']);
   expect([parseMemberId('ff'), parseMemberId('c863fdcbdde74a22')]).toEqual([255, 0xc863_fdcb_dde7_4a22n]);
   expect([0, 999, 1_000, 20_480, 2_500_000].map(formatBytes)).toEqual(['0 B', '999 B', '1.0 kB', '20 kB', '2.5 MB']);

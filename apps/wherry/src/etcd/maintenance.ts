@@ -14,7 +14,7 @@ import { outputFlags, formatBytes, formatMemberId, parseMemberId, printTable } f
 import { requireArguments, listEtcdMembers, isMemberStarted, type EtcdMember } from './members.ts';
 
 /** Compaction and defragmentation may rewrite all data, which takes longer than the default time limit. */
-const REWRITE_TIMEOUT_MS = 60_000;
+const rewriteTimeoutMs = 60_000;
 
 type Status = DecodedMessage<typeof statusResponse>;
 
@@ -127,7 +127,7 @@ export const compactCommand: CommandSpec = defineCommand({
   flags: etcdConnectionFlags,
   run: async (invocation) => {
     requireArguments(invocation, []);
-    const timeout = Math.max(invocation.flags['command-timeout'], REWRITE_TIMEOUT_MS);
+    const timeout = Math.max(invocation.flags['command-timeout'], rewriteTimeoutMs);
     using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
     const { header } = await etcd.call(kvService.range, { key: '/', countOnly: true });
     const revision = header?.revision ?? 0;
@@ -147,7 +147,7 @@ export const defragCommand: CommandSpec = defineCommand({
   usage: '[flags]',
   flags: etcdConnectionFlags,
   run: async (invocation) => {
-    const timeout = Math.max(invocation.flags['command-timeout'], REWRITE_TIMEOUT_MS);
+    const timeout = Math.max(invocation.flags['command-timeout'], rewriteTimeoutMs);
     using etcd = new EtcdClient({ ...invocation.flags, 'command-timeout': timeout });
     const errors: unknown[] = [];
     for (const member of (await listEtcdMembers(etcd)).members.filter(isMemberStarted)) {

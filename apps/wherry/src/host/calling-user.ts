@@ -7,7 +7,7 @@ export interface CallingUser {
   home: string;
 }
 
-const LOOKUP_TIMEOUT_MS = 5_000;
+const lookupTimeoutMs = 5_000;
 
 /** Returns the user who has called this command with sudo; undefined for root itself, and without sudo. */
 export function callingUser(env: NodeJS.ProcessEnv = process.env, lookUp = passwdEntry): CallingUser | undefined {
@@ -21,7 +21,7 @@ export function callingUser(env: NodeJS.ProcessEnv = process.env, lookUp = passw
 /** Returns the entry of a user in /etc/passwd or a directory service. */
 function passwdEntry(uid: string): string | undefined {
   try {
-    return execFileSync('getent', ['passwd', uid], { encoding: 'utf8', timeout: LOOKUP_TIMEOUT_MS }).trim();
+    return execFileSync('getent', ['passwd', uid], { encoding: 'utf8', timeout: lookupTimeoutMs }).trim();
   } catch {
     // The user was deleted, or exists only on another host.
     return undefined;

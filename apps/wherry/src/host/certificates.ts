@@ -4,7 +4,7 @@ import type { Host } from './host.ts';
 import { parseIpv4Address } from './ipv4.ts';
 import type { ClusterPaths } from './paths.ts';
 
-const SERVICE_NAMES = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
+const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
 
 /** Creates missing, expired and incomplete certificates of a control plane. Existing CAs are kept. */
 export async function ensureControlPlaneCertificates(
@@ -39,7 +39,7 @@ export function apiserverNames({ nodeName, nodeIp, cluster }: Pick<Host, 'nodeNa
     dnsNames: unique([
       'localhost',
       nodeName,
-      ...SERVICE_NAMES,
+      ...serviceNames,
       `kubernetes.default.svc.${dnsDomain}`,
       ...others.filter((name) => !isAddress(name)),
     ]),

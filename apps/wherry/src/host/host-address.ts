@@ -2,12 +2,12 @@ import { networkInterfaces } from 'node:os';
 import type { HostNetwork } from '../init/cluster-configuration.ts';
 
 /** Network interfaces of containers and clusters, which do not identify the host. */
-const VIRTUAL_INTERFACES = /^(lo|docker|br-|veth|wherry|wh|flannel|cni|kube-)/;
+const virtualInterfaces = /^(lo|docker|br-|veth|wherry|wh|flannel|cni|kube-)/;
 
 /** Returns the IP address at which other hosts reach this one: that of the first physical network interface. */
 export function hostAddress(): string {
   for (const [name, addresses] of Object.entries(networkInterfaces())) {
-    if (VIRTUAL_INTERFACES.test(name)) continue;
+    if (virtualInterfaces.test(name)) continue;
     const found = addresses?.find((address) => address.family === 'IPv4' && !address.address.startsWith('169.254.'));
     if (found) return found.address;
   }

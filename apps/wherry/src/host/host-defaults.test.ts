@@ -1,10 +1,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { readConfigurationFile } from './host-defaults.ts';
 
-it('rejects a configuration file that is unreadable or has no section for the command', () => {
+test('rejects a configuration file that is unreadable or has no section for the command', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-config-'));
   const file = join(folder, 'config.yaml');
   expect(readConfigurationFile('', 'init')).toEqual({});

@@ -3,12 +3,12 @@ import { readTextFileSync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { type ConfigurationFile, parseConfiguration } from '../init/configuration-file.ts';
 import type { HostDefaults } from '../init/init-options.ts';
-import { DOCKER_ENDPOINT } from '../up/docker-engine.ts';
+import { defaultDockerEndpoint } from '../up/docker-engine.ts';
 import { hostAddress } from './host-address.ts';
 
 /** Returns the default name, address and Docker socket of a node. */
 export function hostDefaults(nodeIp: string | undefined): HostDefaults {
-  return { nodeName: hostname(), nodeIp: nodeIp ?? hostAddress(), dockerEndpoint: DOCKER_ENDPOINT };
+  return { nodeName: hostname(), nodeIp: nodeIp ?? hostAddress(), dockerEndpoint: defaultDockerEndpoint };
 }
 
 /**

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ControlPlane } from '../daemons/control-plane.ts';
-import { API_PORT, type ClusterConfiguration } from '../init/cluster-configuration.ts';
+import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import type { ClusterPaths } from './paths.ts';
 
@@ -23,26 +23,26 @@ export interface Host {
 }
 
 /** Port of the store's etcd v3 API. */
-export const STORE_CLIENT_PORT = 2379;
-const STORE_PEER_PORT = 2380;
+export const storeClientPort = 2379;
+const storePeerPort = 2380;
 /** Ports of the kubelet and kube-proxy, which must be free on every host. */
-const NODE_PORTS = [10_250, 10_248, 10_256, 10_249];
-const CONTROL_PLANE_PORTS = [API_PORT, STORE_CLIENT_PORT, STORE_PEER_PORT, 10_257, 10_259];
+const nodePorts = [10_250, 10_248, 10_256, 10_249];
+const controlPlanePorts = [apiPort, storeClientPort, storePeerPort, 10_257, 10_259];
 
-export const CONTROL_PLANE_LABEL = 'node-role.kubernetes.io/control-plane';
+export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
 export function requiredPorts(role: Host['role']): number[] {
-  return role === 'worker' ? NODE_PORTS : [...CONTROL_PLANE_PORTS, ...NODE_PORTS];
+  return role === 'worker' ? nodePorts : [...controlPlanePorts, ...nodePorts];
 }
 
 export function hostControlPlane({ nodeName, nodeIp }: Pick<Host, 'nodeName' | 'nodeIp'>): ControlPlane {
   return {
     name: 'apiserver',
     member: nodeName,
-    url: `https://${nodeIp}:${API_PORT}`,
-    securePort: API_PORT,
-    clientUrl: `https://${nodeIp}:${STORE_CLIENT_PORT}`,
-    peerUrl: `https://${nodeIp}:${STORE_PEER_PORT}`,
+    url: `https://${nodeIp}:${apiPort}`,
+    securePort: apiPort,
+    clientUrl: `https://${nodeIp}:${storeClientPort}`,
+    peerUrl: `https://${nodeIp}:${storePeerPort}`,
   };
 }
 
@@ -51,7 +51,7 @@ export function knownStoreEndpoints(host: Pick<Host, 'nodeIp' | 'store'>): strin
   const peers = (host.store?.initialCluster ?? []).map(
     (member) => new URL(member.slice(member.indexOf('=') + 1)).hostname,
   );
-  return [...new Set([host.nodeIp, ...peers])].map((address) => `https://${address}:${STORE_CLIENT_PORT}`);
+  return [...new Set([host.nodeIp, ...peers])].map((address) => `https://${address}:${storeClientPort}`);
 }
 
 export function readHost(paths: ClusterPaths): Host | undefined {

@@ -6,7 +6,7 @@ import { stringify } from 'yaml';
 import type { ClusterPaths } from './paths.ts';
 
 /** Name of the cluster, user and context in kubeconfigs. */
-export const WHERRY_CONTEXT = 'wherry';
+export const wherryContext = 'wherry';
 
 export interface NamedEntry {
   name: string;
@@ -93,11 +93,11 @@ function buildKubeconfig(caCert: string, user: KubeconfigUser, servers: readonly
     apiVersion: 'v1',
     kind: 'Config',
     clusters: [
-      { name: WHERRY_CONTEXT, cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': base64(caCert) } },
+      { name: wherryContext, cluster: { ...clusterEntryOf(servers), 'certificate-authority-data': base64(caCert) } },
     ],
-    users: [{ name: WHERRY_CONTEXT, user }],
-    contexts: [{ name: WHERRY_CONTEXT, context: { cluster: WHERRY_CONTEXT, user: WHERRY_CONTEXT } }],
-    'current-context': WHERRY_CONTEXT,
+    users: [{ name: wherryContext, user }],
+    contexts: [{ name: wherryContext, context: { cluster: wherryContext, user: wherryContext } }],
+    'current-context': wherryContext,
   };
 }
 
@@ -106,13 +106,13 @@ function base64(text: string): string {
 }
 
 /** Kubeconfigs with which this host can query the cluster, in order of preference. */
-const KUBECONFIGS = ['admin', 'kubelet'];
+const kubeconfigs = ['admin', 'kubelet'];
 
 /**
  * Returns the client configuration for the cluster of this host; undefined if the host does not belong to a cluster.
  * @throws {Error} if the kubeconfig is not valid
  */
 export function clusterClientConfig(paths: ClusterPaths): ClientConfig | undefined {
-  const path = KUBECONFIGS.map((name) => join(paths.config, `${name}.kubeconfig`)).find((file) => existsSync(file));
+  const path = kubeconfigs.map((name) => join(paths.config, `${name}.kubeconfig`)).find((file) => existsSync(file));
   return path === undefined ? undefined : loadKubeconfig({ path }).config;
 }

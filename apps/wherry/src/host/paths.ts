@@ -14,14 +14,14 @@ export interface ClusterPaths {
   adminKubeconfig: string;
 }
 
-const DEFAULT_HOME = '/var/lib/wherry';
+const defaultHome = '/var/lib/wherry';
 
 /** Returns the paths of the default cluster, or those below `folder`. */
 export function clusterPaths(folder?: string): ClusterPaths {
   // The path must be absolute, because daemons run in another working directory.
   const home = folder === undefined ? undefined : resolve(folder);
   const of = (state: string, config: string, run: string, log: string): ClusterPaths => ({
-    home: home ?? DEFAULT_HOME,
+    home: home ?? defaultHome,
     state,
     config,
     pki: join(config, 'pki'),
@@ -31,6 +31,6 @@ export function clusterPaths(folder?: string): ClusterPaths {
     adminKubeconfig: join(config, 'admin.kubeconfig'),
   });
   return home === undefined
-    ? of(DEFAULT_HOME, '/etc/wherry', '/run/wherry', '/var/log/wherry')
+    ? of(defaultHome, '/etc/wherry', '/run/wherry', '/var/log/wherry')
     : of(join(home, 'state'), home, join(home, 'run'), join(home, 'log'));
 }

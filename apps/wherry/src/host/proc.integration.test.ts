@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { commandLineOf, hasEnded, waitUntilLoaded } from './proc.ts';
 
-it('a new process has its command line after the wait, and an ended one is not waited for', async () => {
+test('a new process has its command line after the wait, and an ended one is not waited for', async () => {
   for (let round = 0; round < 20; round++) {
     const child = spawn('sleep', ['60'], { stdio: 'ignore' });
     const pid = child.pid as number;
@@ -17,7 +17,7 @@ it('a new process has its command line after the wait, and an ended one is not w
   }
 });
 
-it('a zombie process has ended', async () => {
+test('a zombie process has ended', async () => {
   // The program that replaces the shell never reads the exit code of the shell's child.
   const parent = spawn('sh', ['-c', 'true & echo $!; exec sleep 60'], { stdio: ['ignore', 'pipe', 'ignore'] });
   const [line] = (await once(parent.stdout, 'data')) as [Buffer];

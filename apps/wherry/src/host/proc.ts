@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** Number of clock ticks per second on all supported platforms. The times in /proc/PID/stat are in clock ticks. */
-const TICKS_PER_SECOND = 100;
+const ticksPerSecond = 100;
 
 /** Returns the command line of a process; undefined if it has ended. */
 export function commandLineOf(pid: number): string[] | undefined {
@@ -9,18 +9,18 @@ export function commandLineOf(pid: number): string[] | undefined {
   return words === undefined || words.length === 0 ? undefined : words;
 }
 
-const LOAD_TIMEOUT_MS = 5_000;
-const LOAD_POLL_MS = 1;
+const loadTimeoutMs = 5_000;
+const loadPollMs = 1;
 
 /**
  * Waits until the kernel has loaded the program of a process that was just started. Until then the process has no
  * command line, just like one that has ended.
  */
 export function waitUntilLoaded(pid: number): void {
-  const deadline = Date.now() + LOAD_TIMEOUT_MS;
+  const deadline = Date.now() + loadTimeoutMs;
   const never = new Int32Array(new SharedArrayBuffer(4));
   while (commandLineOf(pid) === undefined && !hasEnded(pid) && Date.now() < deadline)
-    Atomics.wait(never, 0, 0, LOAD_POLL_MS);
+    Atomics.wait(never, 0, 0, loadPollMs);
 }
 
 /**
@@ -48,7 +48,7 @@ export function startTimeOf(pid: number): number | undefined {
   if (stat === undefined || boot === undefined) return undefined;
   // The second field is the program's name in brackets, which can contain spaces. The start time is field 22.
   const ticks = Number(stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19]);
-  return Math.round(Number(boot) * 1000 + (ticks / TICKS_PER_SECOND) * 1000);
+  return Math.round(Number(boot) * 1000 + (ticks / ticksPerSecond) * 1000);
 }
 
 /**

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stopRunningDaemons } from '../daemons/processes.ts';
 import { removeFiles } from '../reset/remove-files.ts';
 import { daemonList } from '../services/up-daemons.ts';
@@ -48,7 +48,7 @@ async function runningServices(of = paths): Promise<Record<string, number | unde
   return Object.fromEntries(running.map(({ name, pid }) => [name, pid]));
 }
 
-it('a running daemon is found from every checkout and version', async () => {
+test('a running daemon is found from every checkout and version', async () => {
   const apiserver = await startElsewhere('clone/apps/apiserver/src/main.ts', paths, 'apiserver');
   const scheduler = await startElsewhere('lib/scheduler.mjs', paths, 'scheduler');
   writePidFile('apiserver', apiserver);
@@ -56,14 +56,14 @@ it('a running daemon is found from every checkout and version', async () => {
   expect(await runningServices()).toEqual({ apiserver, scheduler });
 });
 
-it('a daemon is found without its PID file, and through a symbolic link to its home folder', async () => {
+test('a daemon is found without its PID file, and through a symbolic link to its home folder', async () => {
   const scheduler = await startElsewhere('clone/apps/scheduler/src/main.ts', paths, 'scheduler');
   expect(await runningServices()).toEqual({ scheduler });
   symlinkSync(paths.home, join(folder, 'link'));
   expect(await runningServices(clusterPaths(join(folder, 'link')))).toEqual({ scheduler });
 });
 
-it('processes that reuse the PID of a daemon, and daemons of other home folders, are ignored', async () => {
+test('processes that reuse the PID of a daemon, and daemons of other home folders, are ignored', async () => {
   const other = clusterPaths(join(folder, 'other'));
   const scheduler = await startElsewhere('clone/apps/scheduler/src/main.ts', other, 'scheduler');
   writePidFile('scheduler', scheduler);
@@ -73,7 +73,7 @@ it('processes that reuse the PID of a daemon, and daemons of other home folders,
   expect(children[0]!.exitCode ?? children[0]!.signalCode).toBeNull();
 });
 
-it('no files are deleted while a daemon runs, even without its PID file', async () => {
+test('no files are deleted while a daemon runs, even without its PID file', async () => {
   const pid = await startElsewhere('clone/apps/apiserver/src/main.ts', paths, 'apiserver');
   const remove = () => removeFiles({ paths, customHome: true, deleteVolumes: true });
   expect(remove).toThrow(`files cannot be deleted while daemons are running: apiserver (process ${pid})`);

@@ -5,8 +5,8 @@ import type { ClusterPaths } from './paths.ts';
 import { commandLineOf, startTimeOf } from './proc.ts';
 
 /** Programs that use the files of a cluster, in start order. */
-const PROGRAMS = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
-const MAIN_FILE = new RegExp(`(?:^|/)(${PROGRAMS.join('|')})(?:/src/main\\.ts|\\.mjs)$`);
+const programs = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
+const mainFile = new RegExp(`(?:^|/)(${programs.join('|')})(?:/src/main\\.ts|\\.mjs)$`);
 
 export interface RunningDaemon {
   /** Name of the program's folder in apps/. */
@@ -23,12 +23,12 @@ export interface RunningDaemon {
 export function findRunningDaemons(paths: ClusterPaths): RunningDaemon[] {
   const pids = readdirSync('/proc').filter((entry) => /^\d+$/.test(entry));
   const found = pids.flatMap((pid) => identifyDaemon(paths, Number(pid)) ?? []);
-  return found.sort((a, b) => PROGRAMS.indexOf(a.app) - PROGRAMS.indexOf(b.app) || a.startedAt - b.startedAt);
+  return found.sort((a, b) => programs.indexOf(a.app) - programs.indexOf(b.app) || a.startedAt - b.startedAt);
 }
 
 export function identifyDaemon(paths: ClusterPaths, pid: number): RunningDaemon | undefined {
   const command = commandLineIfVisible(pid) ?? [];
-  const app = command.map((arg) => MAIN_FILE.exec(arg)?.[1]).find((name) => name !== undefined);
+  const app = command.map((arg) => mainFile.exec(arg)?.[1]).find((name) => name !== undefined);
   if (app === undefined) return undefined;
   const folders: [flag: string, folder: string][] = [
     ['data-dir', paths.state],

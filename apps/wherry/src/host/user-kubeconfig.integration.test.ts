@@ -13,12 +13,12 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { type CallingUser, callingUser } from './calling-user.ts';
 import { type ClusterPaths, clusterPaths } from './paths.ts';
 import { mergeIntoUserKubeconfig, removeFromUserKubeconfig } from './user-kubeconfig.ts';
 
-const ADMIN = 'contexts: [{ name: wherry, context: { cluster: wherry, user: wherry } }]\n';
+const admin = 'contexts: [{ name: wherry, context: { cluster: wherry, user: wherry } }]\n';
 let folder: string;
 let paths: ClusterPaths;
 let caller: CallingUser;
@@ -30,7 +30,7 @@ beforeEach(() => {
   paths = clusterPaths(join(folder, 'cluster'));
   caller = { uid: 65_534, gid: 65_534, home: join(folder, 'nobody') };
   for (const path of [paths.config, caller.home, join(folder, 'root')]) mkdirSync(path, { recursive: true });
-  writeFileSync(paths.adminKubeconfig, ADMIN);
+  writeFileSync(paths.adminKubeconfig, admin);
   homeBefore = process.env['HOME'];
   process.env['HOME'] = join(folder, 'root');
 });
@@ -44,7 +44,7 @@ const config = (home: string): string => join(folder, home, '.kube/config');
 describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls sudo', () => {
   beforeEach(() => chownSync(caller.home, caller.uid, caller.gid));
 
-  it('is written to the home directory of this user and belongs to the user, until the cluster is removed', () => {
+  test('is written to the home directory of this user and belongs to the user, until the cluster is removed', () => {
     expect(mergeIntoUserKubeconfig(paths, caller)).toBe(config('nobody'));
     const { uid, gid, mode } = statSync(config('nobody'));
     expect([uid, gid, mode & 0o777]).toEqual([caller.uid, caller.gid, 0o600]);
@@ -53,7 +53,7 @@ describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls su
     expect([existsSync(config('nobody')), existsSync(config('root'))]).toEqual([false, false]);
   });
 
-  it('is removed from a folder that is a mount point, which stays', () => {
+  test('is removed from a folder that is a mount point, which stays', () => {
     const mounted = join(folder, 'root/.kube');
     mkdirSync(mounted);
     execFileSync('mount', ['-t', 'tmpfs', 'tmpfs', mounted]);
@@ -66,7 +66,7 @@ describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls su
     }
   });
 
-  it('does not redirect root to files that the user may not write', () => {
+  test('does not redirect root to files that the user may not write', () => {
     const secret = join(folder, 'secret');
     writeFileSync(secret, 'a: b\n', { mode: 0o600 });
     mkdirSync(join(caller.home, '.kube'));
@@ -77,7 +77,7 @@ describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls su
     expect(process.geteuid?.()).toBe(0);
   });
 
-  it('is restored if it existed before', () => {
+  test('is restored if it existed before', () => {
     process.env['HOME'] = caller.home;
     mkdirSync(join(caller.home, '.kube'));
     writeFileSync(config('nobody'), 'current-context: mine\n');
@@ -89,7 +89,7 @@ describe.skipIf(process.getuid?.() !== 0)('the kubeconfig of a user who calls su
     expect(existsSync(config('root'))).toBe(false);
   });
 
-  it('is found through the user database', () => {
+  test('is found through the user database', () => {
     const env = { SUDO_UID: '65534', SUDO_GID: '7', HOME: '/elsewhere' };
     expect(callingUser(env, () => 'nobody:x:65534:65534:nobody:/home/nobody:/bin/sh')).toEqual({
       uid: 65_534,
@@ -109,7 +109,7 @@ describe('a kubeconfig that was saved on Windows', () => {
     writeFileSync(config('root'), bytes);
   }
 
-  it.each(['utf8', 'utf16le'] as const)('keeps its contexts (%s)', (encoding) => {
+  test.each(['utf8', 'utf16le'] as const)('keeps its contexts (%s)', (encoding) => {
     save(Buffer.from(text, encoding));
     mergeIntoUserKubeconfig(paths);
     expect(readFileSync(config('root'), 'utf8')).toMatch(/name: café\n.*name: wherry\n/);
@@ -117,7 +117,7 @@ describe('a kubeconfig that was saved on Windows', () => {
     expect(readFileSync(config('root'), 'utf8')).toBe(encoding === 'utf8' ? text : 'contexts:\n- name: café\n');
   });
 
-  it('is not changed if it has another encoding', () => {
+  test('is not changed if it has another encoding', () => {
     const bytes = Buffer.from(text.slice(1), 'latin1');
     save(bytes);
     expect(() => mergeIntoUserKubeconfig(paths)).toThrow(/\.kube\/config": line 2 contains invalid UTF-8/);

@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { decodeText } from '@wherry/basics';
 import { parse, stringify } from 'yaml';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
-import { WHERRY_CONTEXT, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
+import { wherryContext, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
 import type { ClusterPaths } from './paths.ts';
 
 /** Record of a user's kubeconfig before the first change. */
@@ -73,7 +73,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
   const { path, recordPath, caller } = target;
   const original = readOriginal(target);
   const file = parseKubeconfig(original, path);
-  if (!existsSync(recordPath) && !(file.contexts ?? []).some((context) => context.name === WHERRY_CONTEXT)) {
+  if (!existsSync(recordPath) && !(file.contexts ?? []).some((context) => context.name === wherryContext)) {
     writeFileSync(recordPath, JSON.stringify({ original, caller } satisfies KubeconfigRecord), { mode: 0o600 });
   }
   const merged: KubeconfigFile = {
@@ -83,7 +83,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
     clusters: [...withoutOwnEntry(file.clusters), ...(adminConfig.clusters ?? [])],
     users: [...withoutOwnEntry(file.users), ...(adminConfig.users ?? [])],
     contexts: [...withoutOwnEntry(file.contexts), ...(adminConfig.contexts ?? [])],
-    'current-context': WHERRY_CONTEXT,
+    'current-context': wherryContext,
   };
   withPermissionsOf(target, () => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o750 });
@@ -97,7 +97,7 @@ function restore(target: Target): void {
   const { path, recordPath } = target;
   const text = readOriginal(target);
   const file = parseKubeconfig(text, path);
-  if (!(file.contexts ?? []).some((context) => context.name === WHERRY_CONTEXT)) return;
+  if (!(file.contexts ?? []).some((context) => context.name === wherryContext)) return;
   const { original } = readRecord(recordPath);
   const before = parseKubeconfig(original, path);
   const rest: KubeconfigFile = {
@@ -106,7 +106,7 @@ function restore(target: Target): void {
     users: withoutOwnEntry(file.users),
     contexts: withoutOwnEntry(file.contexts),
     'current-context':
-      file['current-context'] === WHERRY_CONTEXT ? (before['current-context'] ?? '') : (file['current-context'] ?? ''),
+      file['current-context'] === wherryContext ? (before['current-context'] ?? '') : (file['current-context'] ?? ''),
   };
   withPermissionsOf(target, () => {
     if (normalizedContent(rest) !== normalizedContent(before))
@@ -143,7 +143,7 @@ function parseKubeconfig(text: string | undefined, path: string): KubeconfigFile
 }
 
 function withoutOwnEntry(entries: NamedEntry[] | null | undefined): NamedEntry[] {
-  return (entries ?? []).filter((entry) => entry.name !== WHERRY_CONTEXT);
+  return (entries ?? []).filter((entry) => entry.name !== wherryContext);
 }
 
 /** Returns the content of a kubeconfig in a comparable form, in which missing and empty lists are equal. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { ImageArchive } from './image-archive.ts';
 
 let dir: string;
@@ -47,7 +47,7 @@ function unpack(data: Buffer): Map<string, string> {
   return new Map(names.map((name) => [name, execFileSync('tar', ['xOf', '-', name], options)]));
 }
 
-it('an archive contains images with their ids, names and layers', async () => {
+test('an archive contains images with their ids, names and layers', async () => {
   const saved = await savedImage();
   for (const data of [saved, gzipSync(saved), zstdCompressSync(saved)]) {
     await using archive = await read(data);
@@ -58,7 +58,7 @@ it('an archive contains images with their ids, names and layers', async () => {
   }
 });
 
-it('an archive for a node has the chosen layers once, and the manifest last', async () => {
+test('an archive for a node has the chosen layers once, and the manifest last', async () => {
   await using archive = await read(await savedImage());
   const files = async (chosen: readonly string[]): Promise<[string[], number]> => {
     const { data, sizeBytes } = archive.pack(new Set(chosen));
@@ -75,7 +75,7 @@ it('an archive for a node has the chosen layers once, and the manifest last', as
   expect(await files([])).toEqual([[], 0]);
 });
 
-it('a file that is not an image archive is rejected, and leaves nothing behind', async () => {
+test('a file that is not an image archive is rejected, and leaves nothing behind', async () => {
   const saved = await savedImage();
   const cases: [Buffer, string][] = [
     [Buffer.alloc(0), 'unexpected EOF'],

@@ -7,7 +7,7 @@ import { notFound } from '@wherry/apimachinery';
 import type { Io, Session } from '@wherry/command-line';
 import { readTar } from '@wherry/kubectl/tar';
 import { pack } from 'tar-stream';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { NodeImages } from './image.ts';
 import { ImageArchive } from './image-archive.ts';
 import type { ImageSource } from './image-source.ts';
@@ -85,7 +85,7 @@ const readyNode: Node = {
 const load = (node: FakeNode, object = readyNode) =>
   loadImagesOnNode(node.session, io, object, source, () => undefined);
 
-it('a node receives the layers that it lacks, and nothing the next time', async () => {
+test('a node receives the layers that it lacks, and nothing the next time', async () => {
   const node = new FakeNode();
   const [image] = archive.images;
   const base = { id: 'sha256:base', names: [], sizeBytes: 1, layers: image?.layers.slice(0, 1) ?? [] };
@@ -95,7 +95,7 @@ it('a node receives the layers that it lacks, and nothing the next time', async 
   expect(node.received).toEqual([['web']]);
 });
 
-it('a node whose engine misses a layer after all receives the whole image', async () => {
+test('a node whose engine misses a layer after all receives the whole image', async () => {
   const node = new FakeNode();
   const accept = node.load;
   node.images = {
@@ -107,7 +107,7 @@ it('a node whose engine misses a layer after all receives the whole image', asyn
   expect(node.received).toEqual([[], ['base', 'web']]);
 });
 
-it('the error of the engine is reported, also if it accepted the images and does not have them', async () => {
+test('the error of the engine is reported, also if it accepted the images and does not have them', async () => {
   const node = new FakeNode();
   node.load = () => 'no space left on device';
   await expect(load(node)).rejects.toThrow('no space left on device');
@@ -116,7 +116,7 @@ it('the error of the engine is reported, also if it accepted the images and does
   await expect(load(node)).rejects.toThrow('accepted the images, but does not have them');
 });
 
-it('a node that does not respond, or whose kubelet is older, is named as the reason', async () => {
+test('a node that does not respond, or whose kubelet is older, is named as the reason', async () => {
   const node = new FakeNode();
   const conditions = [{ type: 'Ready', status: 'Unknown', message: 'Kubelet stopped posting node status.' }];
   const lost = { ...readyNode, status: { conditions } } as Node;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import {
   apiServiceIp,
   rangeConflicts,
@@ -16,17 +16,17 @@ const ranges = (podSubnet: string, serviceSubnet = '10.96.0.0/16') => ({
   networking: { ...defaults.networking, podSubnet, serviceSubnet },
 });
 
-it('accepts the default configuration', () => {
+test('accepts the default configuration', () => {
   expect(configurationProblems(defaults)).toEqual([]);
   expect([apiServiceIp(defaults), dnsServiceIp(defaults)]).toEqual(['10.96.0.1', '10.96.0.10']);
 });
 
-it('derives the Service addresses from the configured range', () => {
+test('derives the Service addresses from the configured range', () => {
   const other = ranges('10.1.0.0/16', '172.20.4.0/22');
   expect([apiServiceIp(other), dnsServiceIp(other)]).toEqual(['172.20.4.1', '172.20.4.10']);
 });
 
-it('rejects overlapping ranges for pods and Services', () => {
+test('rejects overlapping ranges for pods and Services', () => {
   const message = 'overlap; choose ranges that do not overlap';
   for (const [pods, services] of [
     ['10.96.0.0/16', '10.96.0.0/16'],
@@ -37,13 +37,13 @@ it('rejects overlapping ranges for pods and Services', () => {
   expect(configurationProblems(ranges('10.97.0.0/16'))).toEqual([]);
 });
 
-it('rejects invalid ranges and ranges that are too small', () => {
+test('rejects invalid ranges and ranges that are too small', () => {
   for (const text of ['', '10.244.0.0', '10.244.0.0/33', '256.0.0.0/8', '10.244.0.0/24', 'fd00::/48', '10.1.2/16'])
     expect(configurationProblems(ranges(text))).toHaveLength(1);
   expect(configurationProblems(ranges('10.244.0.0/16', '10.96.0.0/30'))).toHaveLength(1);
 });
 
-it('rejects ranges that contain a network of the host, and names both', () => {
+test('rejects ranges that contain a network of the host, and names both', () => {
   const networks = [
     { name: 'eth0', cidr: '192.0.2.7/24' },
     { name: 'eth1', cidr: '10.244.7.1/24' },
@@ -55,7 +55,7 @@ it('rejects ranges that contain a network of the host, and names both', () => {
   expect(rangeConflicts(ranges('10.245.0.0/16', '192.0.0.0/16'), networks)).toHaveLength(1);
 });
 
-it('detects hosts whose address is in the range of pods or Services', () => {
+test('detects hosts whose address is in the range of pods or Services', () => {
   expect(['10.244.3.4', '10.96.0.10', '192.0.2.1'].map((ip) => isClusterAddress(defaults, ip))).toEqual([
     true,
     true,
@@ -63,14 +63,14 @@ it('detects hosts whose address is in the range of pods or Services', () => {
   ]);
 });
 
-it('parses an endpoint with or without a port, and rejects others', () => {
+test('parses an endpoint with or without a port, and rejects others', () => {
   expect(parseEndpoint('k8s.example.com')).toEqual({ host: 'k8s.example.com', port: 6443 });
   expect(parseEndpoint('192.0.2.1:8443')).toEqual({ host: '192.0.2.1', port: 8443 });
   for (const text of ['', ':6443', 'https://a:1', 'a:0', 'a:65536', 'a b', '192.0.2', '1.2.3.256', 'a:1/x', '-a'])
     expect(parseEndpoint(text)).toBeUndefined();
 });
 
-it('lists all apiservers, or only the control plane endpoint if there is one', () => {
+test('lists all apiservers, or only the control plane endpoint if there is one', () => {
   expect(apiserverUrls(defaults, ['192.0.2.1:6443', '192.0.2.2:6443', '192.0.2.1:6443'])).toEqual([
     'https://192.0.2.1:6443',
     'https://192.0.2.2:6443',

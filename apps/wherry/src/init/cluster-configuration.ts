@@ -11,7 +11,7 @@ import { type ExtraArg, type ExtraArgs, extraArgsProblems } from '../settings/ex
 
 /** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
 export interface ClusterConfiguration {
-  apiVersion: typeof CONFIGURATION_VERSION;
+  apiVersion: typeof configurationVersion;
   kind: 'ClusterConfiguration';
   /** Address of the load balancer in front of the apiservers, as `host:port`, if there is one. */
   controlPlaneEndpoint?: string | undefined;
@@ -34,13 +34,13 @@ interface DaemonConfiguration {
 
 export type PodNetworkBackend = 'vxlan' | 'host-gw';
 
-export const CONFIGURATION_VERSION = 'wherry.io/v1';
-export const POD_NETWORK_BACKENDS: readonly PodNetworkBackend[] = ['vxlan', 'host-gw'];
-export const API_PORT = 6443;
+export const configurationVersion = 'wherry.io/v1';
+export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw'];
+export const apiPort = 6443;
 
 export function defaultClusterConfiguration(): ClusterConfiguration {
   return {
-    apiVersion: CONFIGURATION_VERSION,
+    apiVersion: configurationVersion,
     kind: 'ClusterConfiguration',
     networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'cluster.local' },
     podNetwork: { backend: 'vxlan' },
@@ -84,9 +84,9 @@ function networkProblems({ networking, podNetwork, controlPlaneEndpoint }: Clust
     );
   // The domain is a configuration field, but certificates and tokens still contain the default one.
   if (dnsDomain !== 'cluster.local') problems.push(`networking.dnsDomain: only "cluster.local" is supported`);
-  if (!POD_NETWORK_BACKENDS.includes(podNetwork.backend))
+  if (!podNetworkBackends.includes(podNetwork.backend))
     problems.push(
-      `--pod-network-backend: ${JSON.stringify(podNetwork.backend)} is not one of ${POD_NETWORK_BACKENDS.join(', ')}`,
+      `--pod-network-backend: ${JSON.stringify(podNetwork.backend)} is not one of ${podNetworkBackends.join(', ')}`,
     );
   if (controlPlaneEndpoint !== undefined && parseEndpoint(controlPlaneEndpoint) === undefined)
     problems.push(`--control-plane-endpoint: ${JSON.stringify(controlPlaneEndpoint)} is not HOST or HOST:PORT`);
@@ -127,7 +127,7 @@ export function parseEndpoint(text: string): { host: string; port: number } | un
   const match = /^([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?)(?::(\d{1,5}))?$/.exec(text);
   if (match === null) return undefined;
   const [, host = '', , digits] = match;
-  const port = digits === undefined ? API_PORT : Number(digits);
+  const port = digits === undefined ? apiPort : Number(digits);
   if (port < 1 || port > 65_535) return undefined;
   // A host that consists of digits and dots must be a valid IP address.
   if (/^[\d.]+$/.test(host) && parseIpv4Address(host) === undefined) return undefined;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { defaultClusterConfiguration } from './cluster-configuration.ts';
 import { parseClusterConfiguration, parseConfiguration } from './configuration-file.ts';
@@ -6,7 +6,7 @@ import { parseClusterConfiguration, parseConfiguration } from './configuration-f
 const parse = (text: string) => parseConfiguration(text, 'x.yaml');
 const head = (kind: string): string => `apiVersion: wherry.io/v1\nkind: ${kind}\n`;
 
-it('reads the documents of a file and adds default values', () => {
+test('reads the documents of a file and adds default values', () => {
   const { cluster, init, join } = parse(
     `${head('ClusterConfiguration')}networking: { podSubnet: 10.1.0.0/16 }\n---\n${head('InitConfiguration')}nodeRegistration: { name: a }\n---\n`,
   );
@@ -18,7 +18,7 @@ it('reads the documents of a file and adds default values', () => {
   expect(join).toBeUndefined();
 });
 
-it.each([
+test.each([
   ['', 'x.yaml: the file contains no configuration'],
   ['a: [', 'x.yaml: '],
   ['- a', 'x.yaml: a configuration must be a mapping'],
@@ -41,7 +41,7 @@ it.each([
   expect(() => parse(text)).toThrow(message);
 });
 
-it('reads the configuration that it has stored in the cluster', () => {
+test('reads the configuration that it has stored in the cluster', () => {
   const written = { ...defaultClusterConfiguration(), controlPlaneEndpoint: 'lb:6443' };
   expect(parseClusterConfiguration(stringify(written))).toEqual(written);
   expect(() => parseClusterConfiguration(undefined)).toThrow('ConfigMap kube-system/wherry-config');
@@ -49,7 +49,7 @@ it('reads the configuration that it has stored in the cluster', () => {
   expect(() => parseClusterConfiguration(stringify(overlapping))).toThrow('overlap');
 });
 
-it('reads flags of daemons in both forms of kubeadm', () => {
+test('reads flags of daemons in both forms of kubeadm', () => {
   const { cluster, init, join } = parse(
     [
       `${head('ClusterConfiguration')}apiServer: { extraArgs: { v: "2", oidc-client-id: a } }`,
@@ -78,7 +78,7 @@ it('reads flags of daemons in both forms of kubeadm', () => {
   expect(join?.nodeRegistration?.kubeletExtraArgs).toEqual([{ name: 'v', value: '1' }]);
 });
 
-it.each([
+test.each([
   ['apiServer: { extraArgs: { v: 2 } }', 'apiServer.extraArgs.v must be a string, not 2; put it in quotes'],
   ['apiServer: { extraArgs: [{ name: v }] }', 'apiServer.extraArgs[0].value is missing'],
   ['apiServer: { extraArgs: [{ name: v, value: 2 }] }', 'apiServer.extraArgs[0].value must be a string, not 2'],

@@ -2,7 +2,7 @@ import { parseAllDocuments } from 'yaml';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import {
   type ClusterConfiguration,
-  CONFIGURATION_VERSION,
+  configurationVersion,
   defaultClusterConfiguration,
   configurationProblems,
 } from './cluster-configuration.ts';
@@ -46,29 +46,29 @@ export interface ConfigurationFile {
 
 type Shape = 'string' | 'boolean' | 'number' | 'flags' | readonly [Shape] | { readonly [field: string]: Shape };
 
-const NODE_REGISTRATION = { name: 'string', criSocket: 'string', kubeletExtraArgs: 'flags' } as const;
-const DAEMON = { extraArgs: 'flags' } as const;
+const nodeRegistration = { name: 'string', criSocket: 'string', kubeletExtraArgs: 'flags' } as const;
+const daemon = { extraArgs: 'flags' } as const;
 /** Supported fields of kubeadm's configuration with their types, by kind. All other fields are rejected. */
-const SHAPES: Readonly<Record<string, Record<string, Shape>>> = {
+const shapes: Readonly<Record<string, Record<string, Shape>>> = {
   ClusterConfiguration: {
     controlPlaneEndpoint: 'string',
     networking: { podSubnet: 'string', serviceSubnet: 'string', dnsDomain: 'string' },
     podNetwork: { backend: 'string' },
     apiServer: { certSANs: ['string'], extraArgs: 'flags' },
-    controllerManager: DAEMON,
-    scheduler: DAEMON,
-    proxy: DAEMON,
-    etcd: { local: DAEMON },
+    controllerManager: daemon,
+    scheduler: daemon,
+    proxy: daemon,
+    etcd: { local: daemon },
     backup: { interval: 'string', retention: 'number', directory: 'string' },
   },
   InitConfiguration: {
-    nodeRegistration: NODE_REGISTRATION,
+    nodeRegistration: nodeRegistration,
     localAPIEndpoint: { advertiseAddress: 'string' },
     bootstrapTokens: [{ token: 'string', ttl: 'string' }],
     certificateKey: 'string',
   },
   JoinConfiguration: {
-    nodeRegistration: NODE_REGISTRATION,
+    nodeRegistration: nodeRegistration,
     discovery: {
       bootstrapToken: {
         apiServerEndpoint: 'string',
@@ -82,7 +82,7 @@ const SHAPES: Readonly<Record<string, Record<string, Shape>>> = {
 };
 
 /** Unsupported fields of kubeadm's configuration, each with a reason for the error message. */
-const EXPLANATIONS: Readonly<Record<string, string>> = {
+const explanations: Readonly<Record<string, string>> = {
   extraVolumes: 'the daemons do not run in containers and can read all files of the host, so remove this field',
 };
 
@@ -133,10 +133,10 @@ function parseDocument(value: unknown, path: string): { kind: string; fields: Re
   if (typeof value !== 'object' || value === null || Array.isArray(value))
     throw new Error(`${path}: a configuration must be a mapping`);
   const { apiVersion, kind, ...fields } = value as Record<string, unknown>;
-  const known = Object.keys(SHAPES).join(', ');
-  if (apiVersion !== CONFIGURATION_VERSION)
-    throw new Error(`${path}: apiVersion must be ${CONFIGURATION_VERSION}, not ${JSON.stringify(apiVersion ?? '')}`);
-  const shape = typeof kind === 'string' && Object.hasOwn(SHAPES, kind) ? SHAPES[kind] : undefined;
+  const known = Object.keys(shapes).join(', ');
+  if (apiVersion !== configurationVersion)
+    throw new Error(`${path}: apiVersion must be ${configurationVersion}, not ${JSON.stringify(apiVersion ?? '')}`);
+  const shape = typeof kind === 'string' && Object.hasOwn(shapes, kind) ? shapes[kind] : undefined;
   if (shape === undefined) throw new Error(`${path}: kind ${JSON.stringify(kind ?? '')} is not one of ${known}`);
   checkShape(fields, shape, '', (problem) => {
     throw new Error(`${path}: ${kind as string}: ${problem}`);
@@ -168,7 +168,7 @@ function checkShape(value: unknown, shape: Shape, at: string, refuse: (problem: 
     for (const [name, item] of Object.entries(value as Record<string, unknown>)) {
       const path = at === '' ? name : `${at}.${name}`;
       const known = Object.hasOwn(shape, name) ? shape[name] : undefined;
-      if (known === undefined && Object.hasOwn(EXPLANATIONS, name)) refuse(`${path}: ${EXPLANATIONS[name]}`);
+      if (known === undefined && Object.hasOwn(explanations, name)) refuse(`${path}: ${explanations[name]}`);
       if (known === undefined) refuse(`unknown field ${JSON.stringify(path)}`);
       checkShape(item, known as Shape, path, refuse);
     }

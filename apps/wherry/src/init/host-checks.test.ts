@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Host } from '../host/host.ts';
 import { defaultClusterConfiguration } from './cluster-configuration.ts';
 import { blockingProblems, failOnProblems, warningTexts, multiHostConflict, hostConflict } from './host-checks.ts';
@@ -14,7 +14,7 @@ const host: Host = {
 const begun: Host = { ...host, complete: false };
 const founded: Host = { ...begun, role: 'control-plane', store: { initialCluster: [], state: 'new' } };
 
-it('rejects a second init or join of the same host', () => {
+test('rejects a second init or join of the same host', () => {
   expect(hostConflict(undefined, { verb: 'init', role: 'control-plane', nodeName: 'a' })).toBeUndefined();
   expect(hostConflict(host, { verb: 'join', role: 'worker', nodeName: 'a' })).toBe(
     'this host already belongs to a cluster, as worker a; run "wherry reset" first',
@@ -24,7 +24,7 @@ it('rejects a second init or join of the same host', () => {
   );
 });
 
-it('allows repeating an interrupted command, but no other', () => {
+test('allows repeating an interrupted command, but no other', () => {
   expect(hostConflict(begun, { verb: 'join', role: 'worker', nodeName: 'a' })).toBeUndefined();
   expect(hostConflict(begun, { verb: 'join', role: 'control-plane', nodeName: 'a' })).toContain(
     'as worker was interrupted',
@@ -38,7 +38,7 @@ it('allows repeating an interrupted command, but no other', () => {
   );
 });
 
-it('separates errors from warnings, and omits ignored checks', () => {
+test('separates errors from warnings, and omits ignored checks', () => {
   const findings = [
     { check: 'root', ok: true, fatal: true },
     { check: 'port 6443', ok: false, fatal: true, problem: 'port 6443 is in use', remedy: 'stop it' },
@@ -50,13 +50,13 @@ it('separates errors from warnings, and omits ignored checks', () => {
   expect(blockingProblems(findings, ['all'])).toEqual([]);
 });
 
-it('prints one problem on the same line, and several as a list', () => {
+test('prints one problem on the same line, and several as a list', () => {
   expect(() => failOnProblems([])).not.toThrow();
   expect(() => failOnProblems(['a'])).toThrow(/^a$/);
   expect(() => failOnProblems(['a', 'b'])).toThrow('\n  - a\n  - b');
 });
 
-it('refers to "reset" on hosts of a cluster with several hosts', () => {
+test('refers to "reset" on hosts of a cluster with several hosts', () => {
   expect(multiHostConflict(undefined)).toBeUndefined();
   expect(multiHostConflict(begun)).toContain('run "wherry reset" to remove it');
 });

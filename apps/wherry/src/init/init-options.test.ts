@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { type JoinFlags, joinOptions, joinProblems } from '../join/join-options.ts';
 import { defaultClusterConfiguration } from './cluster-configuration.ts';
 import { type InitFlags, initOptions, initProblems } from './init-options.ts';
@@ -7,7 +7,7 @@ const defaults = { nodeName: 'Host', nodeIp: '192.0.2.1', dockerEndpoint: 'unix:
 const init = (flags: InitFlags = {}, file = {}) => initOptions(flags, file, defaults);
 const cluster = defaultClusterConfiguration();
 
-it('works without any flags', () => {
+test('works without any flags', () => {
   const options = init();
   expect(options).toEqual({
     nodeName: 'host',
@@ -21,7 +21,7 @@ it('works without any flags', () => {
   expect(initProblems(options)).toEqual([]);
 });
 
-it('prefers flags to the file, and the file to the default values', () => {
+test('prefers flags to the file, and the file to the default values', () => {
   const file = {
     cluster: { ...cluster, podNetwork: { backend: 'host-gw' as const } },
     init: { nodeRegistration: { name: 'a', criSocket: '/run/x.sock' }, bootstrapTokens: [{ ttl: '1h' }] },
@@ -40,14 +40,14 @@ it('prefers flags to the file, and the file to the default values', () => {
   });
 });
 
-it('recognizes an endpoint that is the apiserver itself', () => {
+test('recognizes an endpoint that is the apiserver itself', () => {
   for (const own of ['192.0.2.1', '192.0.2.1:6443'])
     expect(init({ controlPlaneEndpoint: own }).cluster.controlPlaneEndpoint).toBeUndefined();
   for (const other of ['192.0.2.1:8443', 'lb.example.com'])
     expect(init({ controlPlaneEndpoint: other }).cluster.controlPlaneEndpoint).toBe(other);
 });
 
-it.each([
+test.each([
   [{ nodeName: 'a_b' }, '--node-name: "a_b"'],
   [{ nodeName: '' }, '--node-name: ""'],
   [{ nodeIp: '192.0.2.256' }, '--node-ip: "192.0.2.256" is not an IPv4 address'],
@@ -67,14 +67,14 @@ const hash = `sha256:${'a'.repeat(64)}`;
 const good: JoinFlags = { endpoint: '192.0.2.9', token: 'abcdef.0123456789abcdef', caCertHashes: [hash] };
 const join = (flags: JoinFlags, file = {}) => joinOptions({ ...good, ...flags }, file, defaults);
 
-it('join accepts the arguments that kubeadm prints', () => {
+test('join accepts the arguments that kubeadm prints', () => {
   const options = join({});
   expect(options).toMatchObject({ role: 'worker', endpoint: '192.0.2.9:6443', nodeName: 'host' });
   expect(joinProblems(options)).toEqual([]);
   expect(joinProblems(join({ caCertHashes: [], unsafeSkipCaVerification: true }))).toEqual([]);
 });
 
-it('join accepts the same options from a file', () => {
+test('join accepts the same options from a file', () => {
   const bootstrapToken = { apiServerEndpoint: 'a:1', token: 'abcdef.0123456789abcdef', caCertHashes: [hash] };
   const file = { discovery: { bootstrapToken }, controlPlane: { localAPIEndpoint: { advertiseAddress: '192.0.2.5' } } };
   expect(joinOptions({}, file, defaults)).toMatchObject({
@@ -86,7 +86,7 @@ it('join accepts the same options from a file', () => {
   });
 });
 
-it.each([
+test.each([
   [{ endpoint: '' }, 'the address of an apiserver is missing'],
   [{ endpoint: 'a b' }, '"a b" is not HOST or HOST:PORT'],
   [{ token: '' }, '--token is missing'],

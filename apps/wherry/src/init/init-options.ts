@@ -53,7 +53,7 @@ export interface HostDefaults {
   dockerEndpoint: string;
 }
 
-const DEFAULT_TTL_MS = 24 * 3_600_000;
+const defaultTtlMs = 24 * 3_600_000;
 
 /** Combines the options. Flags take precedence over the configuration file, and the file over the defaults. */
 export function initOptions(
@@ -72,7 +72,7 @@ export function initOptions(
     kubeletExtraArgs: init.nodeRegistration?.kubeletExtraArgs,
     certificateKey: flags.certificateKey ?? init.certificateKey,
     token: flags.token ?? givenToken?.token,
-    tokenTtlMs: flags.tokenTtlMs ?? parseTtl(givenToken?.ttl) ?? DEFAULT_TTL_MS,
+    tokenTtlMs: flags.tokenTtlMs ?? parseTtl(givenToken?.ttl) ?? defaultTtlMs,
   };
 }
 

@@ -21,7 +21,7 @@ import {
   prepareControlPlane,
   joinEndpoint,
   startControllers,
-  LEFTOVER_STORE_MESSAGE,
+  leftoverStoreMessage,
 } from '../daemons/start-control-plane.ts';
 import { prepareHostFolders, startDaemon, type SetupContext } from '../daemons/start-daemons.ts';
 import { startNode } from '../daemons/start-node.ts';
@@ -103,7 +103,7 @@ async function checkInit(options: InitOptions, existing: Host | undefined): Prom
   const { paths, cluster, nodeName, nodeIp, dockerEndpoint } = options;
   const taken = hostConflict(existing, { verb: 'init', role: 'control-plane', nodeName });
   failOnProblems(taken === undefined ? [] : [taken]);
-  if (existing === undefined && hasStoreData(paths)) failOnProblems([LEFTOVER_STORE_MESSAGE]);
+  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
   failOnProblems(hasAddress(nodeIp) ? [] : [`--apiserver-advertise-address ${nodeIp} is not an address of this host`]);
   failOnProblems(rangeConflicts(cluster, hostNetworks()));
   // An interrupted run may have started daemons that use their ports.

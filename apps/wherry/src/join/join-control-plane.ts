@@ -13,14 +13,14 @@ import {
 } from '../daemons/start-control-plane.ts';
 import { hostDaemon, type SetupContext } from '../daemons/start-daemons.ts';
 import { formatMemberId } from '../etcd/output.ts';
-import { hostControlPlane, type Host, STORE_CLIENT_PORT, writeHost } from '../host/host.ts';
-import { API_PORT } from '../init/cluster-configuration.ts';
+import { hostControlPlane, type Host, storeClientPort, writeHost } from '../host/host.ts';
+import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo, apiserverAddresses } from './update-cluster-info.ts';
 import { joinStore, promoteStoreMember } from './join-store.ts';
 
 /** Certificates and keys that all control-plane hosts of a cluster share. */
-const SHARED_AUTHORITIES = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap((name) => [`${name}.crt`, `${name}.key`]);
-const SHARED_FILES = [...SHARED_AUTHORITIES, 'sa.key', 'sa.pub'];
+const sharedAuthorities = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap((name) => [`${name}.crt`, `${name}.key`]);
+const sharedFiles = [...sharedAuthorities, 'sa.key', 'sa.pub'];
 
 /**
  * Creates the certificates of an additional control plane, adds its member to the store, and starts its daemons.
@@ -29,7 +29,7 @@ const SHARED_FILES = [...SHARED_AUTHORITIES, 'sa.key', 'sa.pub'];
  */
 export async function joinControlPlane(context: SetupContext, servers: readonly string[]): Promise<SetupContext> {
   const { paths, host, progress, services } = context;
-  const apiservers = [...servers.map((url) => new URL(url).host), `${host.nodeIp}:${API_PORT}`];
+  const apiservers = [...servers.map((url) => new URL(url).host), `${host.nodeIp}:${apiPort}`];
   await prepareControlPlane(context, apiservers);
   await using admin = hostAdminClient(paths);
   let joined: Host = host;
@@ -76,7 +76,7 @@ export async function fetchSharedFiles(
 /** @throws {CliError} if there is no certificate key, and the shared files are not on this host either */
 export async function checkSharedFiles(pki: string, certificateKey: string | undefined): Promise<void> {
   if (certificateKey !== undefined) return;
-  for (const name of SHARED_FILES)
+  for (const name of sharedFiles)
     if ((await readFileIfPresent(join(pki, name))) === undefined)
       throw new CliError(
         `--control-plane needs the cluster's certificates: use --certificate-key with the key that "wherry certs upload" prints on a control plane, or copy the certificates to ${pki} (${name} is missing)`,
@@ -85,5 +85,5 @@ export async function checkSharedFiles(pki: string, certificateKey: string | und
 
 async function otherStoreEndpoints(client: RestClient, nodeIp: string): Promise<string[]> {
   const addresses = (await apiserverAddresses(client)).filter((address) => address !== nodeIp);
-  return addresses.map((address) => `https://${address}:${STORE_CLIENT_PORT}`);
+  return addresses.map((address) => `https://${address}:${storeClientPort}`);
 }

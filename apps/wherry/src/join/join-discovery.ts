@@ -10,7 +10,7 @@ import { parseClusterConfiguration } from '../init/configuration-file.ts';
 import { blockingProblems, failOnProblems, warningTexts } from '../init/host-checks.ts';
 import type { JoinOptions } from './join-options.ts';
 
-const REACH_TIMEOUT_MS = 30_000;
+const reachTimeoutMs = 30_000;
 
 export interface DiscoveredCluster {
   caPem: string;
@@ -39,7 +39,7 @@ export async function discoverCluster(options: DiscoveryOptions): Promise<Discov
     failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
     warnings = warningTexts(findings);
   };
-  const { caPem, servers } = await discoverClusterInfo({ server, ...trust, timeoutMs: REACH_TIMEOUT_MS, checkClock });
+  const { caPem, servers } = await discoverClusterInfo({ server, ...trust, timeoutMs: reachTimeoutMs, checkClock });
   const bootstrap = new RestClient({ servers, ca: caPem, token });
   try {
     const { data } = await bootstrap

@@ -5,8 +5,8 @@ import { EtcdClient } from '../etcd/etcd-client.ts';
 import { formatMemberId } from '../etcd/output.ts';
 import { listEtcdMembers, type EtcdMember, isMemberStarted } from '../etcd/members.ts';
 
-const TIMEOUT_MS = 60_000;
-const RETRY_MS = 200;
+const timeoutMs = 60_000;
+const retryMs = 200;
 
 /** Client certificates and endpoints of the store. By default, the endpoints are on this host. */
 export interface StoreAccess {
@@ -95,13 +95,13 @@ export function describeStoreStatus(access: StoreAccess): Promise<string> {
 /** Repeats a request while the store has no leader or is overloaded. */
 async function retryUntilAnswered<T>(access: StoreAccess, request: (etcd: EtcdClient) => Promise<T>): Promise<T> {
   using etcd = new EtcdClient(access);
-  const deadline = performance.now() + TIMEOUT_MS;
+  const deadline = performance.now() + timeoutMs;
   for (;;) {
     try {
       return await request(etcd);
     } catch (error) {
       if (performance.now() > deadline) throw error;
-      await sleep(RETRY_MS);
+      await sleep(retryMs);
     }
   }
 }

@@ -3,7 +3,7 @@ import type { RestClient } from '@wherry/client';
 import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { findFlagProblems } from '../daemons/check-flags.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { hasStoreData, LEFTOVER_STORE_MESSAGE } from '../daemons/start-control-plane.ts';
+import { hasStoreData, leftoverStoreMessage } from '../daemons/start-control-plane.ts';
 import { prepareHostFolders, type SetupContext } from '../daemons/start-daemons.ts';
 import { findNode, isNodeReady, startNode } from '../daemons/start-node.ts';
 import { evaluateHost } from '../doctor/evaluate-host.ts';
@@ -21,7 +21,7 @@ import { registerControlPlane, checkSharedFiles, joinControlPlane, fetchSharedFi
 import { discoverCluster, type DiscoveredCluster } from './join-discovery.ts';
 import type { JoinOptions } from './join-options.ts';
 
-const RANGE_CONFLICT_FIX = 'use another network on this host, or create the cluster again with other ranges';
+const rangeConflictFix = 'use another network on this host, or create the cluster again with other ranges';
 
 /** Joins this host to a cluster. It is safe to run it again if it was interrupted. */
 export async function join(options: JoinOptions): Promise<string> {
@@ -39,12 +39,12 @@ export async function join(options: JoinOptions): Promise<string> {
   printWarnings(warnings);
   failOnProblems(await clusterMismatch(paths.pki, caPem));
   failOnProblems([
-    ...rangeConflicts(cluster, hostNetworks(), RANGE_CONFLICT_FIX),
+    ...rangeConflicts(cluster, hostNetworks(), rangeConflictFix),
     ...(await nodeNameConflict(bootstrap, options)),
   ]);
   if (isClusterAddress(cluster, nodeIp))
     failOnProblems([
-      `the address ${nodeIp} of this host is in the CIDR range of the cluster's pods or Services; ${RANGE_CONFLICT_FIX}`,
+      `the address ${nodeIp} of this host is in the CIDR range of the cluster's pods or Services; ${rangeConflictFix}`,
     ]);
 
   const node = { role, nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs };
@@ -79,7 +79,7 @@ async function checkHost(options: JoinOptions, existing: Host | undefined): Prom
   const { paths, role, nodeName, nodeIp, dockerEndpoint } = options;
   const taken = hostConflict(existing, { verb: 'join', role, nodeName });
   failOnProblems(taken === undefined ? [] : [taken]);
-  if (existing === undefined && hasStoreData(paths)) failOnProblems([LEFTOVER_STORE_MESSAGE]);
+  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
   failOnProblems(hasAddress(nodeIp) ? [] : [`--node-ip ${nodeIp} is not an address of this host`]);
   // An interrupted run may have started daemons that use their ports.
   const ports = existing === undefined ? requiredPorts(role) : [];

@@ -4,7 +4,7 @@ import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
 import { readCaCertificate } from '../daemons/start-control-plane.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { API_PORT, apiserverUrls } from '../init/cluster-configuration.ts';
+import { apiPort, apiserverUrls } from '../init/cluster-configuration.ts';
 
 /** Writes the running apiservers to the ConfigMap cluster-info, which new hosts read. Returns their URLs. */
 export async function updateClusterInfo(
@@ -16,7 +16,7 @@ export async function updateClusterInfo(
   const addresses = (await apiserverAddresses(client)).filter((address) => address !== without);
   const clusterInfoServers = apiserverUrls(
     host.cluster,
-    addresses.map((address) => `${address}:${API_PORT}`),
+    addresses.map((address) => `${address}:${apiPort}`),
   );
   const caPem = readCaCertificate(paths);
   await ensureBootstrapObjects(client, { clusterInfoServers, caPem });

@@ -8,23 +8,23 @@ import { diff, Iptables } from '@wherry/node-iptables';
 import { programPath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { isOnPath } from '../up/docker-engine.ts';
-import { BUILD_CONTAINER, buildContainerPrefix } from '../up/node-image.ts';
+import { buildContainer, buildContainerPrefix } from '../up/node-image.ts';
 import { mountPoints } from './mounts.ts';
 import { removeIfEmpty } from './remove-folder.ts';
 
 const execFileAsync = promisify(execFile);
-const WHERRY_LABEL = 'io.wherry=true';
-const BRIDGE = 'wherry0';
+const wherryLabel = 'io.wherry=true';
+const bridge = 'wherry0';
 /** Name of the VXLAN interface to the pods of other nodes. */
-const TUNNEL = 'wherry.1';
+const tunnel = 'wherry.1';
 /** Routing protocol number that marks the routes to the pods of other nodes. */
-const ROUTE_PROTOCOL = '201';
-const REMOVAL_TIMEOUT_MS = 30_000;
-const POLL_MS = 50;
+const routeProtocol = '201';
+const removalTimeoutMs = 30_000;
+const pollMs = 50;
 
 /** Removes the containers of this cluster's kubelet. Containers of other clusters on the same host are kept. */
 export async function removeContainers(engine: Docker, paths: ClusterPaths): Promise<string> {
-  const label = [WHERRY_LABEL, `io.wherry.home=${join(paths.state, 'kubelet')}`];
+  const label = [wherryLabel, `io.wherry.home=${join(paths.state, 'kubelet')}`];
   const containers = await engine.listContainers({ all: true, filters: { label } });
   for (const { Id, Labels } of containers) {
     await removeContainer(engine.getContainer(Id));
@@ -39,10 +39,10 @@ export async function removeContainers(engine: Docker, paths: ClusterPaths): Pro
 
 /** Removes the containers in which a process was building an image when it was killed. */
 async function removeAbandonedBuilds(engine: Docker): Promise<void> {
-  const containers = await engine.listContainers({ all: true, filters: { name: [BUILD_CONTAINER] } });
+  const containers = await engine.listContainers({ all: true, filters: { name: [buildContainer] } });
   for (const { Id, Names = [] } of containers) {
-    const name = Names.map((each) => each.replace(/^\//, '')).find((each) => each.startsWith(BUILD_CONTAINER));
-    const pid = Number.parseInt(name?.slice(BUILD_CONTAINER.length) ?? '', 10);
+    const name = Names.map((each) => each.replace(/^\//, '')).find((each) => each.startsWith(buildContainer));
+    const pid = Number.parseInt(name?.slice(buildContainer.length) ?? '', 10);
     if (name !== undefined && !name.startsWith(buildContainerPrefix(pid)))
       await removeContainer(engine.getContainer(Id));
   }
@@ -50,7 +50,7 @@ async function removeAbandonedBuilds(engine: Docker): Promise<void> {
 
 /** Removes a container, or waits until it is gone if a kubelet that was stopped has already begun to remove it. */
 async function removeContainer(container: Docker.Container): Promise<void> {
-  const deadline = Date.now() + REMOVAL_TIMEOUT_MS;
+  const deadline = Date.now() + removalTimeoutMs;
   for (;;) {
     try {
       await container.remove({ force: true, v: true });
@@ -60,7 +60,7 @@ async function removeContainer(container: Docker.Container): Promise<void> {
       if (statusCode === 404) return;
       const isBeingRemoved = statusCode === 409 && message.includes('already in progress');
       if (!isBeingRemoved || Date.now() > deadline) throw error;
-      await sleep(POLL_MS);
+      await sleep(pollMs);
     }
   }
 }
@@ -80,10 +80,10 @@ function logFolders(podLogs: string): [byPod: string, byContainer: string] {
 
 /** Removes the images that Wherry built, unless another cluster on this host has containers. */
 export async function removeImages(engine: Docker): Promise<string> {
-  const others = await engine.listContainers({ all: true, filters: { label: [WHERRY_LABEL] } });
+  const others = await engine.listContainers({ all: true, filters: { label: [wherryLabel] } });
   if (others.length > 0)
     return `kept, because ${others.length} containers of another Wherry cluster on this host may use them`;
-  const images = await engine.listImages({ all: true, filters: { label: [WHERRY_LABEL] } });
+  const images = await engine.listImages({ all: true, filters: { label: [wherryLabel] } });
   for (const { Id } of childrenFirst(images)) {
     await engine
       .getImage(Id)
@@ -115,10 +115,10 @@ export async function removeIptablesRules(): Promise<string | void> {
 export async function removePodNetworkInterfaces(): Promise<string> {
   // /sys/class/net is not used, because it may show another network namespace.
   const links = JSON.parse((await execFileAsync('ip', ['-json', 'link', 'show'])).stdout || '[]') as Link[];
-  const ownLinks = links.filter(({ ifname, master }) => master === BRIDGE || ifname === BRIDGE || ifname === TUNNEL);
-  await execFileAsync('ip', ['route', 'flush', 'proto', ROUTE_PROTOCOL]);
+  const ownLinks = links.filter(({ ifname, master }) => master === bridge || ifname === bridge || ifname === tunnel);
+  await execFileAsync('ip', ['route', 'flush', 'proto', routeProtocol]);
   // Interfaces that are attached to the bridge are deleted before the bridge.
-  ownLinks.sort((a, b) => Number(a.ifname === BRIDGE) - Number(b.ifname === BRIDGE));
+  ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
   for (const { ifname } of ownLinks) await execFileAsync('ip', ['link', 'delete', ifname]);
   return `${ownLinks.length} links removed`;
 }

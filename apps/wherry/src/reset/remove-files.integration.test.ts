@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hasStoreData } from '../daemons/start-control-plane.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { removeContainers } from './clean-host.ts';
@@ -21,8 +21,8 @@ import { formatLeftovers } from './volume-data.ts';
 import { mountPoints, unmountPods } from './mounts.ts';
 import { removeFiles } from './remove-files.ts';
 
-const VOLUME = 'pvc-01234567-89ab-cdef-0123-456789abcdef';
-const OLD_VOLUME = 'pvc-76543210-89ab-cdef-0123-456789abcdef';
+const volumeName = 'pvc-01234567-89ab-cdef-0123-456789abcdef';
+const oldVolume = 'pvc-76543210-89ab-cdef-0123-456789abcdef';
 let home: string;
 let paths: ClusterPaths;
 
@@ -58,17 +58,17 @@ function writeRecord(volume: string, path: string, claim: string): void {
 const remove = (deleteVolumes = false) => removeFiles({ paths, customHome: true, deleteVolumes });
 const stateFile = (name: string): string => join(paths.state, name);
 
-it('removes all files of a cluster without volumes, but no other files', () => {
+test('removes all files of a cluster without volumes, but no other files', () => {
   writeCluster();
   write('notes.txt');
   expect(remove()).toEqual({ volumes: [], others: [] });
   expect(readdirSync(home)).toEqual(['notes.txt']);
 });
 
-it('keeps the data of volumes and lists their claims if they are known', () => {
+test('keeps the data of volumes and lists their claims if they are known', () => {
   writeCluster();
-  write(`state/local-path/${VOLUME}/data`, `state/local-path/${OLD_VOLUME}/data`, 'state/disks/a/data');
-  writeRecord(VOLUME, stateFile(`local-path/${VOLUME}`), 'default/db');
+  write(`state/local-path/${volumeName}/data`, `state/local-path/${oldVolume}/data`, 'state/disks/a/data');
+  writeRecord(volumeName, stateFile(`local-path/${volumeName}`), 'default/db');
   writeRecord('files', stateFile('disks/a'), 'shop/files');
   writeRecord('gone', stateFile('disks/gone'), 'shop/gone');
   write('state/kubelet/persistent-volumes/damaged');
@@ -76,16 +76,16 @@ it('keeps the data of volumes and lists their claims if they are known', () => {
   const kept = {
     volumes: [
       { path: stateFile('disks/a'), claim: 'shop/files', isMounted },
-      { path: stateFile(`local-path/${VOLUME}`), claim: 'default/db', isMounted },
-      { path: stateFile(`local-path/${OLD_VOLUME}`), claim: undefined, isMounted },
+      { path: stateFile(`local-path/${volumeName}`), claim: 'default/db', isMounted },
+      { path: stateFile(`local-path/${oldVolume}`), claim: undefined, isMounted },
     ],
     others: [],
   };
   expect(remove()).toEqual(kept);
   expect(readdirSync(home)).toEqual(['state']);
   expect(readdirSync(paths.state)).toEqual(['disks', 'kubelet', 'local-path']);
-  expect(readdirSync(stateFile('kubelet/persistent-volumes'))).toEqual(['files', VOLUME]);
-  expect(readFileSync(stateFile(`local-path/${VOLUME}/data`), 'utf8')).toBe('content');
+  expect(readdirSync(stateFile('kubelet/persistent-volumes'))).toEqual(['files', volumeName]);
+  expect(readFileSync(stateFile(`local-path/${volumeName}/data`), 'utf8')).toBe('content');
   // Only store data makes `init` and `join` ask for a reset.
   expect(hasStoreData(paths)).toBe(false);
 
@@ -95,17 +95,17 @@ it('keeps the data of volumes and lists their claims if they are known', () => {
   expect(existsSync(paths.state)).toBe(false);
 });
 
-it('finds volumes of a StorageClass with another directory', () => {
-  write(`fast/${VOLUME}/data`);
-  writeRecord(VOLUME, join(home, 'fast', VOLUME), 'default/db');
-  expect(remove().volumes).toEqual([{ path: join(home, 'fast', VOLUME), claim: 'default/db', isMounted: false }]);
+test('finds volumes of a StorageClass with another directory', () => {
+  write(`fast/${volumeName}/data`);
+  writeRecord(volumeName, join(home, 'fast', volumeName), 'default/db');
+  expect(remove().volumes).toEqual([{ path: join(home, 'fast', volumeName), claim: 'default/db', isMounted: false }]);
   remove(true);
   expect([readdirSync(join(home, 'fast')), readdirSync(home)]).toEqual([[], ['fast']]);
 });
 
-it('lists the claim that used the data last', () => {
-  const path = stateFile(`local-path/${VOLUME}`);
-  write(`state/local-path/${VOLUME}/data`);
+test('lists the claim that used the data last', () => {
+  const path = stateFile(`local-path/${volumeName}`);
+  write(`state/local-path/${volumeName}/data`);
   for (const [volume, claim, second] of [
     ['a', 'default/last', 2],
     ['b', 'default/first', 1],
@@ -118,26 +118,31 @@ it('lists the claim that used the data last', () => {
   expect(existsSync(paths.state)).toBe(false);
 });
 
-it('never deletes unknown files, even with --delete-volumes', () => {
+test('never deletes unknown files, even with --delete-volumes', () => {
   writeCluster();
-  write('state/apiserver.bak/log/1', `state/copy/${VOLUME}/data`, 'state/notes.txt', `state/local-path/${VOLUME}/data`);
+  write(
+    'state/apiserver.bak/log/1',
+    `state/copy/${volumeName}/data`,
+    'state/notes.txt',
+    `state/local-path/${volumeName}/data`,
+  );
   expect(remove(true)).toEqual({ volumes: [], others: ['apiserver.bak', 'copy', 'notes.txt'].map(stateFile) });
   expect(readdirSync(paths.state)).toEqual(['apiserver.bak', 'copy', 'notes.txt']);
 });
 
-it('empties the target folder of a symbolic link, and keeps the link', () => {
+test('empties the target folder of a symbolic link, and keeps the link', () => {
   const disk = mkdtempSync(join(tmpdir(), 'wherry-disk-'));
   symlinkSync(disk, paths.state);
   writeCluster();
-  write(`state/local-path/${VOLUME}/data`);
-  expect(remove().volumes).toMatchObject([{ path: join(disk, 'local-path', VOLUME) }]);
+  write(`state/local-path/${volumeName}/data`);
+  expect(remove().volumes).toMatchObject([{ path: join(disk, 'local-path', volumeName) }]);
   expect(readdirSync(disk)).toEqual(['local-path']);
   remove(true);
   expect([readdirSync(disk), readdirSync(home)]).toEqual([[], ['state']]);
   rmSync(disk, { recursive: true });
 });
 
-it('reports the location and the claim of kept data, and how to delete it', () => {
+test('reports the location and the claim of kept data, and how to delete it', () => {
   const volumes = [
     { path: '/v/a', claim: 'default/db', isMounted: false },
     { path: '/v/b', claim: undefined, isMounted: false },
@@ -165,10 +170,10 @@ describe.runIf(process.getuid?.() === 0)('with mounted file systems', () => {
     return path;
   };
 
-  it('empties its own folders that are mount points, without unmounting them', () => {
+  test('empties its own folders that are mount points, without unmounting them', () => {
     const disks = ['state', 'log', 'pki', 'state/apiserver', 'state/local-path'].map(mount);
     writeCluster();
-    write('state/lost+found/found', `state/local-path/${VOLUME}/data`);
+    write('state/lost+found/found', `state/local-path/${volumeName}/data`);
     expect(remove().volumes).toHaveLength(1);
     expect(readdirSync(paths.state)).toEqual(['apiserver', 'local-path', 'lost+found']);
     expect(remove(true)).toEqual({ volumes: [], others: [] });
@@ -177,21 +182,21 @@ describe.runIf(process.getuid?.() === 0)('with mounted file systems', () => {
     expect(mountPoints()).toEqual(expect.arrayContaining(disks));
   });
 
-  it('keeps folders for the logs of pods that are mount points', async () => {
+  test('keeps folders for the logs of pods that are mount points', async () => {
     const disks = ['log/pods', 'log/containers'].map(mount);
     const engine = { listContainers: async () => [] } as unknown as Docker;
     expect(await removeContainers(engine, paths)).toBe('0 removed');
     expect(mountPoints()).toEqual(expect.arrayContaining(disks));
   });
 
-  it('never empties or unmounts a file system that is mounted below a volume or another folder', async () => {
-    const mounts = [`state/local-path/${VOLUME}/share`, 'state/disk', 'log/archive'].map(mount);
+  test('never empties or unmounts a file system that is mounted below a volume or another folder', async () => {
+    const mounts = [`state/local-path/${volumeName}/share`, 'state/disk', 'log/archive'].map(mount);
     const memory = mount('state/kubelet/pods/uid/volumes/secret');
     writeCluster();
-    write(`state/local-path/${VOLUME}/share/data`, 'state/disk/data', 'log/archive/data');
+    write(`state/local-path/${volumeName}/share/data`, 'state/disk/data', 'log/archive/data');
     expect(await unmountPods(paths)).toBe('1 unmounted');
     expect(remove(true)).toEqual({
-      volumes: [{ path: stateFile(`local-path/${VOLUME}`), claim: undefined, isMounted: true }],
+      volumes: [{ path: stateFile(`local-path/${volumeName}`), claim: undefined, isMounted: true }],
       others: [stateFile('disk')],
     });
     expect(mountPoints()).toEqual(expect.arrayContaining(mounts));

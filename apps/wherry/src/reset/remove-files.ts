@@ -5,7 +5,7 @@ import { hostRecordPath } from '../host/host.ts';
 import { kubeconfigFiles } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { isKubeconfigRecord } from '../host/user-kubeconfig.ts';
-import { UP_SETTINGS_FILE } from '../up/cluster-settings.ts';
+import { upSettingsFile } from '../up/cluster-settings.ts';
 import { realPathOf } from './mounts.ts';
 import { removeFolder } from './remove-folder.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
@@ -32,7 +32,7 @@ export function removeFiles({ paths, customHome, deleteVolumes }: RemovalOptions
   if (!customHome) removeFolder(paths.config);
   else if (existsSync(paths.config)) {
     const records = readdirSync(paths.config).filter((name) => isKubeconfigRecord(name));
-    for (const name of [...records, UP_SETTINGS_FILE, ...kubeconfigFiles()]) removeFolder(join(paths.config, name));
+    for (const name of [...records, upSettingsFile, ...kubeconfigFiles()]) removeFolder(join(paths.config, name));
   }
   // The host's record is removed late, because an interrupted command needs it when it is run again.
   removeFolder(hostRecordPath(paths));

@@ -4,7 +4,7 @@ import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { toSocketUrl } from '../init/init-options.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { DOCKER_ENDPOINT } from '../up/docker-engine.ts';
+import { defaultDockerEndpoint } from '../up/docker-engine.ts';
 import { reset } from './reset.ts';
 
 export const resetCommand: CommandSpec = defineCommand({
@@ -24,7 +24,7 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
     'container-runtime-endpoint': string(
       'Socket of the Docker engine; only used if the record of this host is missing or damaged',
-      DOCKER_ENDPOINT,
+      defaultDockerEndpoint,
     ),
     'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),

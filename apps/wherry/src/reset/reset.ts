@@ -5,7 +5,7 @@ import { restoreSysctls } from '../daemons/sysctls.ts';
 import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
-import { API_PORT } from '../init/cluster-configuration.ts';
+import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { chooseServiceManager } from '../services/choose-service-manager.ts';
 import { isEngineRunning, dockerClient } from '../up/docker-engine.ts';
@@ -15,7 +15,7 @@ import { type Leftovers, formatLeftovers } from './volume-data.ts';
 import { unmountPods } from './mounts.ts';
 import { removeFiles } from './remove-files.ts';
 
-const STORE_TIMEOUT_MS = 10_000;
+const storeTimeoutMs = 10_000;
 
 export interface ResetOptions {
   paths: ClusterPaths;
@@ -47,7 +47,7 @@ export async function reset(options: ResetOptions): Promise<void> {
   let others: string[] = [];
   if (host?.role === 'control-plane' && host.store !== undefined) {
     const leaving = async (): Promise<string> => {
-      const access = { pki: paths.pki, endpoints: knownStoreEndpoints(host), 'command-timeout': STORE_TIMEOUT_MS };
+      const access = { pki: paths.pki, endpoints: knownStoreEndpoints(host), 'command-timeout': storeTimeoutMs };
       const left = await leaveStore(access, leavingMember(host));
       others = left.others;
       return left.done;
@@ -112,7 +112,7 @@ function readHostRecord(paths: ClusterPaths): Host | undefined {
 /** Removes this host's apiserver from cluster-info, through the remaining control planes. */
 async function removeFromClusterInfo(paths: ClusterPaths, host: Host, clientUrls: readonly string[]): Promise<string> {
   await removeApiserverRecord({ pki: paths.pki, endpoints: clientUrls }, leavingMember(host));
-  const servers = clientUrls.map((url) => `https://${new URL(url).hostname}:${API_PORT}`);
+  const servers = clientUrls.map((url) => `https://${new URL(url).hostname}:${apiPort}`);
   const { config } = loadKubeconfig({ path: paths.adminKubeconfig });
   await using admin = new RestClient({ ...config, servers });
   return (await updateClusterInfo(admin, paths, host, { without: host.nodeIp })).join(', ');

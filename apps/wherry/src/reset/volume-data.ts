@@ -5,9 +5,9 @@ import { mountPoints, realPathOf } from './mounts.ts';
 import { listEntries, removeIfEmpty } from './remove-folder.ts';
 
 /** Name of a directory that the kubelet creates for a claim of the StorageClass local-path. */
-const CLAIM_DIRECTORY = /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
+const claimDirectory = /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /** Number of folder levels that are searched for volumes. Deeper volumes are reported by a parent folder. */
-const MAX_DEPTH = 4;
+const maxDepth = 4;
 
 /** Data of a PersistentVolume on this host. */
 export interface VolumeData {
@@ -50,10 +50,10 @@ export function cleanUpVolumes(state: string, deleteVolumes: boolean): Leftovers
   const recorded = readRecords(recordsFolder);
   const localPath = realPathOf(join(folder, 'local-path'));
   const options = { deleteVolumes, mounts: mountPoints(), recorded, recordsFolder, localPath };
-  const left = cleanUpFolder(folder, options, MAX_DEPTH);
+  const left = cleanUpFolder(folder, options, maxDepth);
   const found = new Set(left.volumes.map(({ path }) => path));
   for (const { path } of recorded) {
-    if (found.has(path) || !CLAIM_DIRECTORY.test(basename(path)) || !existsSync(path)) continue;
+    if (found.has(path) || !claimDirectory.test(basename(path)) || !existsSync(path)) continue;
     left.volumes.push(...keepOrDelete(path, options));
   }
   const kept = new Set(left.volumes.map(({ path }) => path));
@@ -90,7 +90,7 @@ function cleanUpFolder(folder: string, options: CleanupOptions, depth: number): 
     const path = join(folder, name);
     if (path === options.recordsFolder) continue;
     // Volumes of older versions of the kubelet have no record.
-    const isUnrecorded = folder === options.localPath && CLAIM_DIRECTORY.test(name);
+    const isUnrecorded = folder === options.localPath && claimDirectory.test(name);
     if (isUnrecorded || claimOf(path, options) !== undefined) {
       left.volumes.push(...keepOrDelete(path, options));
       continue;

@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises';
-import { expect, it } from 'vitest';
-import { HANGS, startHangingDaemon } from '../../../../test/fixture/hanging-daemon.ts';
+import { expect, test } from 'vitest';
+import { hangs, startHangingDaemon } from '../../../../test/fixture/hanging-daemon.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 
 /** Checks a daemon with a simulated clock. Returns the seconds until it counts as hanging, if it does within an hour. */
@@ -13,19 +13,19 @@ async function hangsAfter(daemon: { pid: number; url: string }, stepSeconds = 1)
   return undefined;
 }
 
-it.each(HANGS)('finds a daemon within 140 s that never answers because of %s', async (hang) => {
+test.each(hangs)('finds a daemon within 140 s that never answers because of %s', async (hang) => {
   await using daemon = await startHangingDaemon(hang);
   const seconds = await hangsAfter(daemon);
   expect(seconds).toBeGreaterThanOrEqual(120);
   expect(seconds).toBeLessThan(140);
 });
 
-it.each(['a long start', 'a breakpoint'] as const)('does not count %s as a hang', async (hang) => {
+test.each(['a long start', 'a breakpoint'] as const)('does not count %s as a hang', async (hang) => {
   await using daemon = await startHangingDaemon(hang);
   expect(await hangsAfter(daemon)).toBeUndefined();
 });
 
-it('does not count the time in which the host was suspended', async () => {
+test('does not count the time in which the host was suspended', async () => {
   await using daemon = await startHangingDaemon('SIGSTOP');
   expect(await hangsAfter(daemon, 600)).toBeUndefined();
 });

@@ -2,10 +2,10 @@ import { isStoppedInDebugger } from '../host/proc.ts';
 import { requestEndpoint } from './endpoint.ts';
 
 /** Time without an answer after which a daemon counts as hanging. With the restart, this stays below three minutes. */
-export const LIVENESS_TIMEOUT_MS = 120_000;
-const INTERVAL_MS = 15_000;
+export const livenessTimeoutMs = 120_000;
+const intervalMs = 15_000;
 /** Maximum time that one call adds to a daemon's silence, because this process or the whole host may have been paused. */
-const MAX_STEP_MS = 5_000;
+const maxStepMs = 5_000;
 
 interface MonitoredDaemon {
   readonly name: string;
@@ -33,7 +33,7 @@ export class LivenessMonitor {
   readonly #timeoutMs: number;
   readonly #known = new Map<string, Liveness>();
 
-  constructor(timeoutMs: number = LIVENESS_TIMEOUT_MS) {
+  constructor(timeoutMs: number = livenessTimeoutMs) {
     this.#timeoutMs = timeoutMs;
   }
 
@@ -50,7 +50,7 @@ export class LivenessMonitor {
       liveness = { pid, hasListened: false, silentMs: 0, checkedAtMs: nowMs, askAtMs: nowMs };
       this.#known.set(name, liveness);
     }
-    if (liveness.hasListened) liveness.silentMs += Math.min(nowMs - liveness.checkedAtMs, MAX_STEP_MS);
+    if (liveness.hasListened) liveness.silentMs += Math.min(nowMs - liveness.checkedAtMs, maxStepMs);
     liveness.checkedAtMs = nowMs;
     if (nowMs >= liveness.askAtMs) void this.#ask(url, liveness);
     if (liveness.silentMs < this.#timeoutMs) return false;
@@ -62,6 +62,6 @@ export class LivenessMonitor {
     liveness.askAtMs = Infinity;
     const result = await requestEndpoint(`${url}/livez`, this.#timeoutMs, () => (liveness.hasListened = true));
     if (typeof result === 'number') liveness.silentMs = 0;
-    liveness.askAtMs = liveness.checkedAtMs + Math.min(INTERVAL_MS, this.#timeoutMs / 4);
+    liveness.askAtMs = liveness.checkedAtMs + Math.min(intervalMs, this.#timeoutMs / 4);
   }
 }

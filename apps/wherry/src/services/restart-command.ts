@@ -6,7 +6,7 @@ import { checkDaemons } from '../status/check-daemons.ts';
 import { selectServices, chooseServiceManager } from './choose-service-manager.ts';
 import type { ServiceManager } from './service-manager.ts';
 
-const POLL_MS = 100;
+const pollMs = 100;
 
 export const restartCommand: CommandSpec = defineCommand({
   name: 'restart',
@@ -44,6 +44,6 @@ async function waitUntilHealthy(services: ServiceManager, name: string, timeoutM
       const message = `${name} is not healthy after ${timeoutMs / 1000} s: ${found?.problem ?? 'it is no longer installed'}`;
       throw new CliError(`${message}; last lines of its log:\n${await services.logTail(name)}`);
     }
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 }

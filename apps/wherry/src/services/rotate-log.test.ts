@@ -1,7 +1,7 @@
 import { appendFileSync, closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { rotateLog } from './rotate-log.ts';
 
 let folder: string;
@@ -11,7 +11,7 @@ beforeAll(() => {
 afterAll(() => rmSync(folder, { recursive: true }));
 
 describe('rotating a log', () => {
-  it('renames a log that is too long, and the daemon continues in an empty one', () => {
+  test('renames a log that is too long, and the daemon continues in an empty one', () => {
     const path = join(folder, 'a.log');
     const writer = openSync(path, 'a');
     writeSync(writer, 'one\n');
@@ -24,7 +24,7 @@ describe('rotating a log', () => {
     expect(readFileSync(path, 'utf8')).toBe('three\n');
   });
 
-  it('keeps the three latest logs', () => {
+  test('keeps the three latest logs', () => {
     const path = join(folder, 'b.log');
     for (const text of ['1', '2', '3', '4', '5']) {
       appendFileSync(path, text);
@@ -34,7 +34,7 @@ describe('rotating a log', () => {
     expect(existsSync(`${path}.4`)).toBe(false);
   });
 
-  it('ignores a missing log', () => {
+  test('ignores a missing log', () => {
     expect(rotateLog(join(folder, 'none.log'), 0)).toBe(false);
   });
 });

@@ -11,19 +11,19 @@ import {
 } from 'node:fs';
 
 /** Size at which a log is rotated. The newest old log has the extension `.1`. */
-export const MAX_LOG_BYTES = 32 << 20;
-const MAX_OLD_LOGS = 3;
+export const maxLogBytes = 32 << 20;
+const maxOldLogs = 3;
 
 /**
  * Rotates a log by copying and truncating it, because the daemon keeps the file open. Lines that are written between
  * the last read and the truncation, a few microseconds, are lost.
  * @returns whether the log was rotated
  */
-export function rotateLog(path: string, maxBytes: number = MAX_LOG_BYTES): boolean {
+export function rotateLog(path: string, maxBytes: number = maxLogBytes): boolean {
   const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
   if (size <= maxBytes) return false;
-  rmSync(`${path}.${MAX_OLD_LOGS}`, { force: true });
-  for (let age = MAX_OLD_LOGS - 1; age >= 1; age--) moveIfExists(`${path}.${age}`, `${path}.${age + 1}`);
+  rmSync(`${path}.${maxOldLogs}`, { force: true });
+  for (let age = maxOldLogs - 1; age >= 1; age--) moveIfExists(`${path}.${age}`, `${path}.${age + 1}`);
   copyFileSync(path, `${path}.1`);
   const [log, copy] = [openSync(path, 'r+'), openSync(`${path}.1`, 'a')];
   try {

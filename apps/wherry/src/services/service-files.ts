@@ -17,7 +17,7 @@ export interface ServiceFile {
 }
 
 /** Start order of the daemons. They are stopped in reverse order. */
-const ORDER = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
+const order = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
 
 export function readServiceFiles(paths: ClusterPaths): ServiceFile[] {
   return namesIn(serviceFolder(paths))
@@ -46,8 +46,8 @@ export function removeServiceFile(paths: ClusterPaths, name: string): void {
 }
 
 function startRank(name: string): number {
-  const index = ORDER.findIndex((app) => name === app || name.startsWith(`${app}-`));
-  return index === -1 ? ORDER.length : index;
+  const index = order.findIndex((app) => name === app || name.startsWith(`${app}-`));
+  return index === -1 ? order.length : index;
 }
 
 function namesIn(path: string): string[] {

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { runWatchdog } from './watchdog.ts';
-import { LIVENESS_TIMEOUT_MS } from './liveness-monitor.ts';
+import { livenessTimeoutMs } from './liveness-monitor.ts';
 import { Supervisor } from './supervisor.ts';
 
 export const superviseCommand: CommandSpec = defineCommand({
@@ -25,7 +25,7 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
     'liveness-timeout': duration(
       'Time without an answer on /livez after which a daemon is killed and restarted; the time starts when the daemon has opened its port',
-      LIVENESS_TIMEOUT_MS,
+      livenessTimeoutMs,
     ),
     'only-hanging': bool('Restart only the hanging daemons of "wherry up"', false, { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),

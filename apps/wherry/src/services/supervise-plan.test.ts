@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   type SupervisorAction,
   type ServiceHistories,
@@ -59,7 +59,7 @@ class World {
 }
 
 describe('the plan of the supervisor', () => {
-  it('starts daemons in their order, and does nothing while they run', () => {
+  test('starts daemons in their order, and does nothing while they run', () => {
     const world = new World();
     world.want('apiserver');
     world.want('kubelet');
@@ -68,7 +68,7 @@ describe('the plan of the supervisor', () => {
     expect(world.wakeAt).toBeUndefined();
   });
 
-  it('waits 1 s after the first failure, and twice as long after each further one, up to 60 s', () => {
+  test('waits 1 s after the first failure, and twice as long after each further one, up to 60 s', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -77,7 +77,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history['kubelet']).toMatchObject({ restarts: 9, failures: 9 });
   });
 
-  it('resets the failure count of a daemon that ran for two minutes', () => {
+  test('resets the failure count of a daemon that ran for two minutes', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -94,7 +94,7 @@ describe('the plan of the supervisor', () => {
     expect(world.delayAfterEnd('kubelet')).toBe(1_000);
   });
 
-  it('restarts immediately and without counting a failure when the generation increases', () => {
+  test('restarts immediately and without counting a failure when the generation increases', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -107,7 +107,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history['kubelet']).toMatchObject({ restarts: 0, failures: 0 });
   });
 
-  it('ignores the back-off time for a requested restart', () => {
+  test('ignores the back-off time for a requested restart', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -117,7 +117,7 @@ describe('the plan of the supervisor', () => {
     expect(world.turn()).toEqual([{ do: 'start', name: 'kubelet', command: ['node', 'kubelet'] }]);
   });
 
-  it('kills a daemon that has not stopped after 15 s', () => {
+  test('kills a daemon that has not stopped after 15 s', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -133,7 +133,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history).toEqual({});
   });
 
-  it('kills a daemon that hangs, and restarts it like one that has failed', () => {
+  test('kills a daemon that hangs, and restarts it like one that has failed', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -145,7 +145,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history['kubelet']).toMatchObject({ restarts: 1 });
   });
 
-  it('stops daemons one after the other in reverse order', () => {
+  test('stops daemons one after the other in reverse order', () => {
     const world = new World();
     for (const name of ['apiserver', 'scheduler', 'kubelet']) world.want(name);
     world.turn();
@@ -159,7 +159,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history).toEqual({});
   });
 
-  it('stops a daemon that is no longer wanted', () => {
+  test('stops a daemon that is no longer wanted', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();
@@ -170,7 +170,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history).toEqual({});
   });
 
-  it('adopts a process with the expected command line, and replaces any other', () => {
+  test('adopts a process with the expected command line, and replaces any other', () => {
     const world = new World();
     world.want('apiserver', 7);
     world.want('kubelet', 7);
@@ -182,7 +182,7 @@ describe('the plan of the supervisor', () => {
     expect(world.history['apiserver']).toMatchObject({ pid: 1, startedAt: 5_000, generation: 7, restarts: 0 });
   });
 
-  it('keeps the restart count when the supervisor itself restarts', () => {
+  test('keeps the restart count when the supervisor itself restarts', () => {
     const world = new World();
     world.want('kubelet');
     world.turn();

@@ -54,15 +54,15 @@ export interface SupervisorPlan {
   readonly wakeAt?: number | undefined;
 }
 
-const FIRST_DELAY_MS = 1_000;
-const MAX_DELAY_MS = 60_000;
+const firstDelayMs = 1_000;
+const maxDelayMs = 60_000;
 /** Run time after which the failures of a daemon are reset. */
-const STABLE_AFTER_MS = 120_000;
-const KILL_AFTER_MS = 15_000;
+const stableAfterMs = 120_000;
+const killAfterMs = 15_000;
 
 /** Returns the delay before the next start, which grows with the number of consecutive failures. */
 export function restartDelayMs(failures: number): number {
-  return Math.min(MAX_DELAY_MS, FIRST_DELAY_MS * 2 ** Math.min(failures, 10));
+  return Math.min(maxDelayMs, firstDelayMs * 2 ** Math.min(failures, 10));
 }
 
 /** Plans the next actions for all daemons. The history of a removed daemon is dropped when its process has ended. */
@@ -124,7 +124,7 @@ function planRunning(
   // The process cannot react to SIGTERM. Its end counts as a failure, like that of any other process.
   if (isUpToDate && isHanging) return { history, action: { do: 'signal', name, pid, signal: 'SIGKILL' } };
   if (isUpToDate) {
-    const stableAt = (history.startedAt ?? now) + STABLE_AFTER_MS;
+    const stableAt = (history.startedAt ?? now) + stableAfterMs;
     if (history.failures === 0) return { history };
     return now >= stableAt ? { history: { ...history, failures: 0 } } : { history, wakeAt: stableAt };
   }
@@ -132,16 +132,16 @@ function planRunning(
     return {
       history: { ...history, stoppingSince: now },
       action: { do: 'signal', name, pid, signal: 'SIGTERM' },
-      wakeAt: now + KILL_AFTER_MS,
+      wakeAt: now + killAfterMs,
     };
   }
-  const killAt = history.stoppingSince + KILL_AFTER_MS;
+  const killAt = history.stoppingSince + killAfterMs;
   if (now < killAt) return { history, wakeAt: killAt };
   // SIGKILL is repeated if the process is still there after a while.
   return {
     history: { ...history, stoppingSince: now },
     action: { do: 'signal', name, pid, signal: 'SIGKILL' },
-    wakeAt: now + KILL_AFTER_MS,
+    wakeAt: now + killAfterMs,
   };
 }
 
@@ -166,7 +166,7 @@ function planStopped({ name, wanted, previous, now }: ServiceInput): ServicePlan
     if (now < previous.retryAt) return { history: previous, wakeAt: previous.retryAt };
     return start({ restarts: previous.restarts + 1, failures: previous.failures });
   }
-  const failures = now - (previous.startedAt ?? now) >= STABLE_AFTER_MS ? 0 : previous.failures;
+  const failures = now - (previous.startedAt ?? now) >= stableAfterMs ? 0 : previous.failures;
   const retryAt = now + restartDelayMs(failures);
   return { history: { ...previous, pid: undefined, failures: failures + 1, retryAt }, wakeAt: retryAt };
 }

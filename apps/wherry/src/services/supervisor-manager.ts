@@ -17,11 +17,11 @@ import type { ServiceHistory, ServiceProcess } from './supervise-plan.ts';
 import { runningSupervisor } from './supervisor-state.ts';
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
-const TIMEOUT_MS = 45_000;
-const POLL_MS = 25;
+const timeoutMs = 45_000;
+const pollMs = 25;
 /** Delay between two attempts to start a supervisor. */
-const SUPERVISOR_PAUSE_MS = 500;
-const MAX_SUPERVISOR_EXITS = 5;
+const supervisorPauseMs = 500;
+const maxSupervisorExits = 5;
 
 /** Manages daemons with Wherry's own supervisor. It reads the desired state from files, and SIGHUP wakes it up. */
 export function supervisorManager(
@@ -120,7 +120,7 @@ async function waitForSupervisor(paths: ClusterPaths, command: string[], service
     if (memory?.generation === service.generation && memory.stoppingSince === undefined) {
       if (memory.pid !== undefined || memory.retryAt !== undefined) return true;
     }
-    if (ends.length >= MAX_SUPERVISOR_EXITS) {
+    if (ends.length >= maxSupervisorExits) {
       const details = `${ends.join(', ')}; last lines of its log:\n${readLogTail(paths, 'supervisor')}`;
       throw new Error(`the supervisor keeps exiting: ${details}`);
     }
@@ -129,7 +129,7 @@ async function waitForSupervisor(paths: ClusterPaths, command: string[], service
       // A supervisor exits if another one holds the lock, or if it finds no daemons. Another attempt follows.
       startDetached(paths, 'supervisor', command, (reason) => {
         ends.push(reason);
-        nextStartAt = Date.now() + SUPERVISOR_PAUSE_MS;
+        nextStartAt = Date.now() + supervisorPauseMs;
       });
     }
     return false;
@@ -144,10 +144,10 @@ function wakeSupervisor(paths: ClusterPaths): boolean {
 }
 
 async function waitUntil(description: string, condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + TIMEOUT_MS;
+  const deadline = Date.now() + timeoutMs;
   while (!condition()) {
-    if (Date.now() > deadline) throw new Error(`timed out after ${TIMEOUT_MS / 1000} s, waiting until ${description}`);
-    await sleep(POLL_MS);
+    if (Date.now() > deadline) throw new Error(`timed out after ${timeoutMs / 1000} s, waiting until ${description}`);
+    await sleep(pollMs);
   }
 }
 

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { programPath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf } from '../host/proc.ts';
@@ -18,7 +18,7 @@ import { runningSupervisor } from './supervisor-state.ts';
  * Script of a test daemon. It logs its start and its signals, and fails while the file `<name>.fail` exists. With
  * --port, it answers on /livez.
  */
-const DAEMON = `
+const daemon = `
 import { appendFileSync, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 const [, , home, name, port] = process.argv;
@@ -39,7 +39,7 @@ let services: ServiceManager;
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'wherry-supervisor-'));
   paths = clusterPaths(home);
-  writeFileSync(join(home, 'daemon.mjs'), DAEMON);
+  writeFileSync(join(home, 'daemon.mjs'), daemon);
   services = servicesWith();
 });
 
@@ -104,7 +104,7 @@ const startedAnew = (name: string, beforePid: number): Promise<ServiceState> =>
   );
 
 describe('the supervisor', { timeout: 60_000 }, () => {
-  it('starts, changes, restarts, stops and removes a daemon, and exits when none is left', async () => {
+  test('starts, changes, restarts, stops and removes a daemon, and exits when none is left', async () => {
     expect(await services.ensure(component('kubelet'))).toBe('started');
     const first = await running('kubelet');
     expect(await services.ensure(component('kubelet'))).toBe('already running');
@@ -137,7 +137,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(existsSync(join(paths.run, 'kubelet.pid'))).toBe(false);
   });
 
-  it('restarts a killed daemon and counts the restart', async () => {
+  test('restarts a killed daemon and counts the restart', async () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
     process.kill(pid, 'SIGKILL');
@@ -145,7 +145,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(runningSupervisor(paths)?.lastEnds['kubelet']).toBe('signal SIGKILL');
   });
 
-  it('restarts a daemon that hangs, and no other', async () => {
+  test('restarts a daemon that hangs, and no other', async () => {
     services = servicesWith('--liveness-timeout=4s');
     const ports = [await freePort(), await freePort()];
     for (const [index, name] of ['scheduler', 'kubelet'].entries()) {
@@ -160,7 +160,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect((await running('scheduler')).pid).toBe(scheduler.pid);
   });
 
-  it('waits for daemons if it was started manually, and exits when the last one is removed', async () => {
+  test('waits for daemons if it was started manually, and exits when the last one is removed', async () => {
     const args = [programPath('wherry'), 'supervise', `--home=${home}`];
     const byHand = spawn(process.execPath, args, { stdio: 'ignore' });
     await eventually(
@@ -177,7 +177,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     );
   });
 
-  it('increases the delay for a daemon that exits at once, and reacts to changes immediately', async () => {
+  test('increases the delay for a daemon that exits at once, and reacts to changes immediately', async () => {
     writeFileSync(join(home, 'kubelet.fail'), '');
     await services.ensure(component('kubelet'));
     await eventually(
@@ -192,7 +192,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(runningSupervisor(paths)?.services['kubelet']?.failures).toBe(0);
   });
 
-  it('leaves the daemons running if it is killed, and the next supervisor adopts them', async () => {
+  test('leaves the daemons running if it is killed, and the next supervisor adopts them', async () => {
     await services.ensure(component('apiserver'));
     await services.ensure(component('kubelet'));
     const [apiserver, kubelet] = [await running('apiserver'), await running('kubelet')];
@@ -215,7 +215,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await startedAnew('kubelet', kubelet.pid);
   });
 
-  it('stops all daemons on SIGTERM in reverse order, and starts them again the next time', async () => {
+  test('stops all daemons on SIGTERM in reverse order, and starts them again the next time', async () => {
     for (const name of ['kube-proxy', 'apiserver', 'kubelet']) await services.ensure(component(name));
     await eventually(events, (seen) => seen.length === 3);
     process.kill(runningSupervisor(paths)!.pid, 'SIGTERM');
@@ -229,7 +229,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     for (const name of ['apiserver', 'kubelet', 'kube-proxy']) await running(name);
   });
 
-  it('runs only once per home folder, even if it is started several times at once', async () => {
+  test('runs only once per home folder, even if it is started several times at once', async () => {
     const names = ['apiserver', 'scheduler', 'kubelet', 'kube-proxy'];
     await Promise.all(names.map((name) => services.ensure(component(name))));
     for (const name of names) await running(name);
@@ -237,7 +237,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(events().toSorted()).toEqual(names.map((name) => `start ${name}`).toSorted());
   });
 
-  it('is replaced with another version while the daemons continue to run', async () => {
+  test('is replaced with another version while the daemons continue to run', async () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
     const before = runningSupervisor(paths)!.pid;
@@ -254,7 +254,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(commandLineOf(runningSupervisor(paths)!.pid)).toContain('--request-timeout=1s');
   });
 
-  it('limits the size of the logs', async () => {
+  test('limits the size of the logs', async () => {
     await services.ensure(component('kubelet'));
     const log = join(paths.log, 'kubelet.log');
     await eventually(
@@ -269,7 +269,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     );
   });
 
-  it('stops a daemon without a supervisor too', async () => {
+  test('stops a daemon without a supervisor too', async () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
     process.kill(runningSupervisor(paths)!.pid, 'SIGKILL');

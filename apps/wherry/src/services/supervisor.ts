@@ -20,8 +20,8 @@ import {
 } from './supervisor-state.ts';
 
 /** Interval at which processes are checked, because daemons of an earlier supervisor send no exit event. */
-const POLL_MS = 1_000;
-const LOG_CHECK_MS = 2_000;
+const pollMs = 1_000;
+const logCheckMs = 2_000;
 
 export interface SuperviseOptions {
   exitWhenEmpty: boolean;
@@ -80,7 +80,7 @@ export class Supervisor {
           const isDone = (exitWhenEmpty || this.#hadServices) && readServiceFiles(this.#paths).length === 0;
           if (signal.aborted || isDone) return;
         }
-        await this.#sleep(Math.max(0, Math.min(POLL_MS, (wakeAt ?? Number.POSITIVE_INFINITY) - Date.now())));
+        await this.#sleep(Math.max(0, Math.min(pollMs, (wakeAt ?? Number.POSITIVE_INFINITY) - Date.now())));
       }
     } finally {
       signal.removeEventListener('abort', wakeUp);
@@ -171,7 +171,7 @@ export class Supervisor {
   }
 
   #rotateLogs(names: readonly string[], now: number): void {
-    if (now - this.#logsCheckedAt < LOG_CHECK_MS) return;
+    if (now - this.#logsCheckedAt < logCheckMs) return;
     this.#logsCheckedAt = now;
     for (const name of [...names, 'supervisor']) rotateLog(logFilePath(this.#paths, name));
   }

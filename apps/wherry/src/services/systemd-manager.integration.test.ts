@@ -2,7 +2,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Component } from '../daemons/components.ts';
 import { daemonCommandLine } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
@@ -11,7 +11,7 @@ import type { ServiceManager } from './service-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
-const APPS = ['apiserver', 'controller-manager', 'kube-proxy', 'kubelet', 'scheduler'];
+const apps = ['apiserver', 'controller-manager', 'kube-proxy', 'kubelet', 'scheduler'];
 const hasAnalyze = spawnSync('systemd-analyze', ['--version']).status === 0;
 
 let home: string;
@@ -51,11 +51,11 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
 }
 
 describe('the systemd units', () => {
-  it('exist for every daemon of a host', () => {
-    expect(readdirSync(deployFilePath('systemd')).toSorted()).toEqual(APPS.map((app) => `${app}.service`));
+  test('exist for every daemon of a host', () => {
+    expect(readdirSync(deployFilePath('systemd')).toSorted()).toEqual(apps.map((app) => `${app}.service`));
   });
 
-  it.each(APPS)('of the %s always restarts, has restricted permissions, and explains the exceptions', (app) => {
+  test.each(apps)('of the %s always restarts, has restricted permissions, and explains the exceptions', (app) => {
     const text = textOf(app);
     const service = parseUnit(text).get('Service') ?? expect.fail('no [Service]');
     expect(text).not.toMatch(/@[A-Z_]+@/);
@@ -76,7 +76,7 @@ describe('the systemd units', () => {
     for (const [key, values] of service) if (key !== 'Environment') expect(values, key).toHaveLength(1);
   });
 
-  it.each(['apiserver', 'controller-manager', 'scheduler'])('of the %s has no root capabilities', (app) => {
+  test.each(['apiserver', 'controller-manager', 'scheduler'])('of the %s has no root capabilities', (app) => {
     const service = parseUnit(textOf(app)).get('Service');
     expect(service?.get('CapabilityBoundingSet')).toEqual(['']);
     expect(service?.get('ProtectSystem')).toEqual(['strict']);
@@ -84,14 +84,14 @@ describe('the systemd units', () => {
     expect(service?.get('ReadWritePaths')).toEqual(app === 'apiserver' ? ['/var/lib/wherry'] : undefined);
   });
 
-  it("of the kubelet uses the host's mount namespace, because Docker must see its volumes", () => {
+  test("of the kubelet uses the host's mount namespace, because Docker must see its volumes", () => {
     const keys = [...(parseUnit(textOf('kubelet')).get('Service')?.keys() ?? [])];
     const hiding =
       /^(Protect(System|Home|Kernel|ControlGroups|Proc|Clock|Hostname)|Private|ReadWrite|ReadOnly|Inaccessible|Temporary|Bind|Root|MountFlags|State|Cache|Logs|Runtime)/;
     expect(keys.filter((key) => hiding.test(key))).toEqual([]);
   });
 
-  it("hide home directories unless the cluster's files are in one", () => {
+  test("hide home directories unless the cluster's files are in one", () => {
     expect(parseUnit(textOf('apiserver')).get('Service')?.get('ProtectHome')).toEqual(['yes']);
     const own = clusterPaths('/root/my cluster');
     const service = parseUnit(textOf('apiserver', own)).get('Service');
@@ -99,7 +99,7 @@ describe('the systemd units', () => {
     expect(service?.get('ReadWritePaths')).toEqual(['"/root/my cluster/state"']);
   });
 
-  it('allow the apiserver to write its audit log, and backups to another disk', () => {
+  test('allow the apiserver to write its audit log, and backups to another disk', () => {
     const paths = clusterPaths();
     const flags = ['--audit-log-path=/var/log/wherry/audit/apiserver.log', '--backup-dir=/mnt/a b'];
     const { health, args } = component('apiserver', ...flags);
@@ -112,13 +112,13 @@ describe('the systemd units', () => {
     ).toEqual(['/var/lib/wherry "/mnt/a b" /var/log/wherry/audit']);
   });
 
-  it('wait five seconds on systemd versions without back-off', () => {
+  test('wait five seconds on systemd versions without back-off', () => {
     const service = parseUnit(textOf('kubelet', clusterPaths(), 252)).get('Service');
     expect(service?.get('RestartSec')).toEqual(['5s']);
     expect(service?.has('RestartSteps')).toBe(false);
   });
 
-  it('quote characters with a special meaning for systemd', () => {
+  test('quote characters with a special meaning for systemd', () => {
     const facts = {
       home: '/h%',
       writable: ['/s'],
@@ -137,11 +137,11 @@ describe('the systemd units', () => {
     );
   });
 
-  it.skipIf(!hasAnalyze)('pass systemd-analyze verify without warnings', () => {
+  test.skipIf(!hasAnalyze)('pass systemd-analyze verify without warnings', () => {
     const version = Number(/\d+/.exec(execFileSync('systemd-analyze', ['--version'], { encoding: 'utf8' }))?.[0]);
     const paths = clusterPaths('/srv/a b');
     // Units of other packages are not installed on the test machine.
-    const texts = APPS.map((app) => [app, textOf(app, paths, version).replaceAll(/^(Wants|After)=.*$/gm, '')] as const);
+    const texts = apps.map((app) => [app, textOf(app, paths, version).replaceAll(/^(Wants|After)=.*$/gm, '')] as const);
     expect(verify(texts.map(([app, text]) => [unitName(paths, app), text]))).toBe('');
     const wrong = texts[0]![1].replace('ProtectSystem=strict', 'ProtectSystem=strictly\nNonsense=1');
     expect(verify([['wrong.service', wrong]])).toMatch(/strictly[^]*Nonsense/);
@@ -195,7 +195,7 @@ describe('daemons as systemd units', () => {
     return '';
   }
 
-  it('are enabled, started, and restarted only if a flag changes', async () => {
+  test('are enabled, started, and restarted only if a flag changes', async () => {
     const unit = unitName(paths, 'kubelet');
     expect(await services.ensure(component('kubelet'))).toBe('started');
     expect(calls).toEqual(['daemon-reload', `enable ${unit}`, `restart ${unit}`]);
@@ -208,7 +208,7 @@ describe('daemons as systemd units', () => {
     expect(await services.logTail('kubelet')).toBe('one\ntwo');
   });
 
-  it('remain stopped until they are started again, and leave no files when they are removed', async () => {
+  test('remain stopped until they are started again, and leave no files when they are removed', async () => {
     await services.ensure(component('kubelet'));
     expect(await services.stop('kubelet')).toBe(true);
     expect(await services.stop('kubelet')).toBe(false);
@@ -222,7 +222,7 @@ describe('daemons as systemd units', () => {
     expect(calls.slice(-2)).toEqual([`disable --now ${unitName(paths, 'kubelet')}`, 'daemon-reload']);
   });
 
-  it('have a short name for the default home folder, and a unique one for others', () => {
+  test('have a short name for the default home folder, and a unique one for others', () => {
     expect(unitName(clusterPaths(), 'kubelet')).toBe('wherry-kubelet.service');
     expect(unitName(clusterPaths('/a'), 'kubelet')).toMatch(/^wherry-[0-9a-f]{8}-kubelet\.service$/);
     expect(unitName(clusterPaths('/a'), 'kubelet')).not.toBe(unitName(clusterPaths('/b'), 'kubelet'));

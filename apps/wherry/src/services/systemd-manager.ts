@@ -21,7 +21,7 @@ import { renderUnit } from './systemd-unit.ts';
 
 const execFileAsync = promisify(execFile);
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
-const TIMEOUT_MS = 60_000;
+const timeoutMs = 60_000;
 
 /** Access to systemd, which tests replace. */
 export interface SystemdHost {
@@ -31,14 +31,14 @@ export interface SystemdHost {
   run(program: 'systemctl' | 'journalctl', args: readonly string[]): Promise<string>;
 }
 
-const HOST_SYSTEMD: SystemdHost = {
+const hostSystemd: SystemdHost = {
   unitFolder: '/etc/systemd/system',
   run: async (program, args) =>
-    (await execFileAsync(program, [...args], { timeout: TIMEOUT_MS, maxBuffer: 1 << 26 })).stdout,
+    (await execFileAsync(program, [...args], { timeout: timeoutMs, maxBuffer: 1 << 26 })).stdout,
 };
 
 /** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */
-export function systemdManager(paths: ClusterPaths, host: SystemdHost = HOST_SYSTEMD): ServiceManager {
+export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSystemd): ServiceManager {
   const systemctl = (...args: string[]): Promise<string> => host.run('systemctl', args);
   const unitFile = (name: string): string => join(host.unitFolder, unitName(paths, name));
   const properties = async (name: string): Promise<Record<string, string>> => {

@@ -10,7 +10,7 @@ export interface UnitFacts {
 }
 
 /** First version of systemd that can increase the delay with each restart of a service. */
-const RESTART_STEPS_VERSION = 254;
+const restartStepsVersion = 254;
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
@@ -22,7 +22,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
       .map(([name, value]) => `Environment=${quote(`${name}=${value}`)}`)
       .join('\n'),
     RESTART:
-      facts.systemdVersion >= RESTART_STEPS_VERSION
+      facts.systemdVersion >= restartStepsVersion
         ? 'RestartSec=1s\nRestartSteps=6\nRestartMaxDelaySec=60s'
         : '# systemd 254 and newer support a delay that increases after each failure.\nRestartSec=5s',
     PROTECT_HOME: facts.isInHomeDirectory ? 'no' : 'yes',

@@ -1,5 +1,5 @@
 import { hostname } from 'node:os';
-import { singleHostComponents, DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from '../daemons/components.ts';
+import { singleHostComponents, defaultPodCidr, defaultServiceCidr } from '../daemons/components.ts';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { daemonCommandLine, findRunningDaemon } from '../daemons/processes.ts';
 import { readHost } from '../host/host.ts';
@@ -18,7 +18,7 @@ function upDaemons(paths: ClusterPaths): Pick<ServiceManager, 'list'> {
     list: async () => {
       const controlPlanes = countControlPlanes(paths);
       if (controlPlanes === 0) return [];
-      const ranges = { podCidr: DEFAULT_POD_CIDR, serviceCidr: DEFAULT_SERVICE_CIDR };
+      const ranges = { podCidr: defaultPodCidr, serviceCidr: defaultServiceCidr };
       // Only the names, programs and health endpoints are used here.
       const settings = { ...ranges, controlPlanes, nodeName: hostname().toLowerCase(), nodeIp: '', dockerEndpoint: '' };
       return singleHostComponents(paths, settings).map((component): ServiceState => {

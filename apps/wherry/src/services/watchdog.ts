@@ -1,19 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findRunningProcess, startProcess, stopProcess, WATCHDOG } from '../daemons/processes.ts';
+import { findRunningProcess, startProcess, stopProcess, watchdogProcess } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 import { daemonList } from './up-daemons.ts';
 
-const INTERVAL_MS = 4_000;
+const intervalMs = 4_000;
 
 /** Starts the watchdog of a cluster of `wherry up`. It replaces a running one, which may be of another version. */
 export async function startWatchdog(home: string | undefined): Promise<void> {
   const paths = clusterPaths(home);
-  const running = findRunningProcess(paths, WATCHDOG.name, WATCHDOG.flag);
+  const running = findRunningProcess(paths, watchdogProcess.name, watchdogProcess.flag);
   if (running !== undefined) await stopProcess(running, ['SIGKILL']);
-  const flags = [WATCHDOG.flag, ...(home === undefined ? [] : [`--home=${paths.home}`])];
-  startProcess(paths, WATCHDOG.name, [process.execPath, programPath('wherry'), 'supervise', ...flags]);
+  const flags = [watchdogProcess.flag, ...(home === undefined ? [] : [`--home=${paths.home}`])];
+  startProcess(paths, watchdogProcess.name, [process.execPath, programPath('wherry'), 'supervise', ...flags]);
 }
 
 /**
@@ -23,7 +23,7 @@ export async function startWatchdog(home: string | undefined): Promise<void> {
 export async function runWatchdog(paths: ClusterPaths, timeoutMs: number, log: (line: string) => void): Promise<void> {
   const monitor = new LivenessMonitor(timeoutMs);
   for (;;) {
-    await sleep(Math.min(INTERVAL_MS, timeoutMs / 4));
+    await sleep(Math.min(intervalMs, timeoutMs / 4));
     const daemons = await daemonList(paths).list();
     if (daemons.length === 0) return;
     const running = daemons.flatMap(({ name, pid, command, health, startedAt }) =>

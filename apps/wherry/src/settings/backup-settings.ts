@@ -10,17 +10,17 @@ export interface BackupConfiguration {
   directory?: string | undefined;
 }
 
-const MIN_INTERVAL_MS = 60_000;
-const MAX_RETENTION = 1000;
+const minIntervalMs = 60_000;
+const maxRetention = 1000;
 
 export function backupProblems({ interval, retention, directory }: BackupConfiguration): string[] {
   const problems: string[] = [];
   if (interval === undefined && (retention !== undefined || directory !== undefined))
     problems.push('backup.interval is missing; set it to a duration, such as 12h');
-  if (interval !== undefined && !((parseDuration(interval) ?? 0) >= MIN_INTERVAL_MS))
+  if (interval !== undefined && !((parseDuration(interval) ?? 0) >= minIntervalMs))
     problems.push(`backup.interval: ${JSON.stringify(interval)} is not a duration of at least 1m, such as 12h`);
-  if (retention !== undefined && !(Number.isInteger(retention) && retention >= 1 && retention <= MAX_RETENTION))
-    problems.push(`backup.retention: ${retention} is not a number from 1 to ${MAX_RETENTION}`);
+  if (retention !== undefined && !(Number.isInteger(retention) && retention >= 1 && retention <= maxRetention))
+    problems.push(`backup.retention: ${retention} is not a number from 1 to ${maxRetention}`);
   if (directory !== undefined && !/^\/[^\0\r\n]+$/.test(directory))
     problems.push(`backup.directory: ${JSON.stringify(directory)} is not an absolute path`);
   return problems;

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { configurationProblems, defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { changedFixedFields, setSettings, unsetSettings } from './change-settings.ts';
 import type { Settings } from './settings.ts';
@@ -7,7 +7,7 @@ import { parseSettings, formatSettings } from './settings-text.ts';
 const cluster = defaultClusterConfiguration();
 const settings: Settings = { cluster };
 
-it('sets flags of all daemons in the fields of kubeadm', () => {
+test('sets flags of all daemons in the fields of kubeadm', () => {
   const changed = setSettings(settings, [
     'apiserver.oidc-issuer-url=https://a/?b=c',
     'controller-manager.v=2',
@@ -32,7 +32,7 @@ it('sets flags of all daemons in the fields of kubeadm', () => {
   });
 });
 
-it('replaces the earlier values of a flag, which can be given several times', () => {
+test('replaces the earlier values of a flag, which can be given several times', () => {
   const before = setSettings(settings, ['apiserver.v=1', 'apiserver.api-audiences=x']);
   const after = setSettings(before, ['apiserver.api-audiences=a', 'apiserver.api-audiences=b']);
   expect(after.cluster.apiServer?.extraArgs).toEqual([
@@ -42,13 +42,13 @@ it('replaces the earlier values of a flag, which can be given several times', ()
   ]);
 });
 
-it('removes settings without a trace', () => {
+test('removes settings without a trace', () => {
   const names = ['apiserver.v', 'kubelet.v', 'etcd.x', 'backup.retention'];
   const changed = setSettings(settings, [...names.map((name) => `${name}=1`), 'backup.interval=1h']);
   expect(unsetSettings(changed, [...names, 'backup'])).toEqual(settings);
 });
 
-it.each([
+test.each([
   [() => setSettings(settings, ['apiserver.v']), '"apiserver.v" is not NAME=VALUE'],
   [() => setSettings(settings, ['v=1']), 'unknown setting "v"; use DAEMON.FLAG with one of apiserver, '],
   [() => setSettings(settings, ['backup.x=1']), 'unknown setting "backup.x"'],
@@ -58,7 +58,7 @@ it.each([
   expect(change).toThrow(message);
 });
 
-it('writes settings that it can read again', () => {
+test('writes settings that it can read again', () => {
   const changed = setSettings(settings, ['apiserver.v=1', 'kubelet.max-pods=5', 'backup.interval=1h']);
   expect(parseSettings(formatSettings(changed), 'x', settings)).toEqual(changed);
   expect(parseSettings(formatSettings(settings), 'x', changed)).toEqual({
@@ -67,7 +67,7 @@ it('writes settings that it can read again', () => {
   });
 });
 
-it('finds changes of fields that are fixed when the cluster is created', () => {
+test('finds changes of fields that are fixed when the cluster is created', () => {
   const changed = {
     ...cluster,
     networking: { ...cluster.networking, podSubnet: '10.1.0.0/16' },
@@ -77,7 +77,7 @@ it('finds changes of fields that are fixed when the cluster is created', () => {
   expect(changedFixedFields(cluster, setSettings(settings, ['apiserver.v=1']).cluster)).toEqual([]);
 });
 
-it.each([
+test.each([
   ['apiserver.data-dir=/x', 'apiserver: --data-dir cannot be set here: it identifies the data of this cluster'],
   ['kube-proxy.help=true', 'kube-proxy: --help cannot be set here: it ends the daemon'],
   ['scheduler.a b=1', 'scheduler: "a b" is not the name of a flag'],

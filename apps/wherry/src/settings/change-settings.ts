@@ -53,11 +53,11 @@ export function unsetSettings(settings: Settings, names: readonly string[]): Set
   return result;
 }
 
-const FIXED_FIELDS = ['networking', 'podNetwork', 'controlPlaneEndpoint'] as const;
+const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint'] as const;
 
 /** Returns the fields that differ and cannot be changed after the creation of a cluster. */
 export function changedFixedFields(before: ClusterConfiguration, after: ClusterConfiguration): string[] {
-  const changed: string[] = FIXED_FIELDS.filter((field) => !isSameSettings(before[field], after[field]));
+  const changed: string[] = fixedFields.filter((field) => !isSameSettings(before[field], after[field]));
   const isSameNames = isSameSettings(before.apiServer?.certSANs ?? [], after.apiServer?.certSANs ?? []);
   return isSameNames ? changed : [...changed, 'apiServer.certSANs'];
 }
@@ -67,18 +67,18 @@ export function isSameSettings(a: unknown, b: unknown): boolean {
 }
 
 /** Daemons whose flags can be set, with their names in `wherry settings set DAEMON.FLAG=VALUE`. `etcd` is the store. */
-const FLAG_SECTIONS = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'etcd'] as const;
-type FlagSection = (typeof FLAG_SECTIONS)[number];
-const BACKUP_FIELDS = ['interval', 'retention', 'directory'];
+const flagSections = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'etcd'] as const;
+type FlagSection = (typeof flagSections)[number];
+const backupFields = ['interval', 'retention', 'directory'];
 
 function parseName(text: string): { section: FlagSection | 'backup'; name: string } {
   const [, section = '', name = ''] = /^([^.]+)\.(?:--)?(.+)$/.exec(text) ?? [];
-  if (section === 'backup' && BACKUP_FIELDS.includes(name)) return { section, name };
-  const known = FLAG_SECTIONS.find((one) => one === section);
+  if (section === 'backup' && backupFields.includes(name)) return { section, name };
+  const known = flagSections.find((one) => one === section);
   if (known !== undefined) return { section: known, name };
-  const settings = BACKUP_FIELDS.map((field) => `backup.${field}`).join(', ');
+  const settings = backupFields.map((field) => `backup.${field}`).join(', ');
   throw new UsageError(
-    `unknown setting ${JSON.stringify(text)}; use DAEMON.FLAG with one of ${FLAG_SECTIONS.join(', ')}, or one of ${settings}`,
+    `unknown setting ${JSON.stringify(text)}; use DAEMON.FLAG with one of ${flagSections.join(', ')}, or one of ${settings}`,
   );
 }
 

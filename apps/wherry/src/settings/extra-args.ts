@@ -5,65 +5,65 @@ export interface ExtraArg {
 }
 
 /** Programs of a host whose flags can be set. The names are those of their folders in apps/. */
-export const DAEMON_NAMES = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
-export type DaemonName = (typeof DAEMON_NAMES)[number];
+export const daemonNames = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
+export type DaemonName = (typeof daemonNames)[number];
 export type ExtraArgs = Partial<Record<DaemonName, readonly ExtraArg[]>>;
 
-const FIXED = 'it identifies the data of this cluster and cannot be changed';
-const PORT = 'Wherry checks the health of the daemon there';
-const NODE = 'use the flags of "wherry init" and "wherry join"';
+const fixed = 'it identifies the data of this cluster and cannot be changed';
+const port = 'Wherry checks the health of the daemon there';
+const node = 'use the flags of "wherry init" and "wherry join"';
 
 /** Flags that Wherry sets itself, with the reason or the setting to use instead. */
-const MANAGED: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = {
+const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = {
   apiserver: {
-    'data-dir': FIXED,
-    'etcd-name': FIXED,
-    'etcd-initial-cluster': FIXED,
-    'etcd-initial-cluster-state': FIXED,
-    'etcd-initial-cluster-token': FIXED,
+    'data-dir': fixed,
+    'etcd-name': fixed,
+    'etcd-initial-cluster': fixed,
+    'etcd-initial-cluster-state': fixed,
+    'etcd-initial-cluster-token': fixed,
     'etcd-servers': 'the cluster uses its own store',
-    'etcd-listen-client-urls': PORT,
-    'secure-port': PORT,
-    'advertise-address': NODE,
+    'etcd-listen-client-urls': port,
+    'secure-port': port,
+    'advertise-address': node,
     'service-cluster-ip-range': 'use networking.serviceSubnet',
     'backup-interval': 'use the setting backup.interval',
     'backup-retention': 'use the setting backup.retention',
     'backup-dir': 'use the setting backup.directory',
   },
-  'controller-manager': { kubeconfig: FIXED, 'secure-port': PORT, 'cluster-cidr': 'use networking.podSubnet' },
-  scheduler: { kubeconfig: FIXED, 'secure-port': PORT },
+  'controller-manager': { kubeconfig: fixed, 'secure-port': port, 'cluster-cidr': 'use networking.podSubnet' },
+  scheduler: { kubeconfig: fixed, 'secure-port': port },
   kubelet: {
-    kubeconfig: FIXED,
-    'bootstrap-kubeconfig': FIXED,
-    'root-dir': FIXED,
-    home: FIXED,
-    'cert-dir': FIXED,
-    'healthz-port': PORT,
-    'healthz-bind-address': PORT,
-    'hostname-override': NODE,
-    'node-ip': NODE,
-    'container-runtime-endpoint': NODE,
+    kubeconfig: fixed,
+    'bootstrap-kubeconfig': fixed,
+    'root-dir': fixed,
+    home: fixed,
+    'cert-dir': fixed,
+    'healthz-port': port,
+    'healthz-bind-address': port,
+    'hostname-override': node,
+    'node-ip': node,
+    'container-runtime-endpoint': node,
     'cluster-cidr': 'use networking.podSubnet',
     'pod-network-backend': 'use podNetwork.backend',
   },
   'kube-proxy': {
-    kubeconfig: FIXED,
-    'healthz-bind-address': PORT,
-    'hostname-override': NODE,
+    kubeconfig: fixed,
+    'healthz-bind-address': port,
+    'hostname-override': node,
     'cluster-cidr': 'use networking.podSubnet',
     cleanup: 'it ends the daemon',
   },
 };
-const ENDING = ['help', 'version', 'check-flags'];
+const ending = ['help', 'version', 'check-flags'];
 
 /** Returns one message for each invalid flag that can be detected without running the daemons. */
 export function extraArgsProblems(extraArgs: ExtraArgs): string[] {
-  return DAEMON_NAMES.flatMap((daemon) =>
+  return daemonNames.flatMap((daemon) =>
     (extraArgs[daemon] ?? []).flatMap(({ name, value }) => {
       if (!/^[A-Za-z0-9][A-Za-z0-9-]*$/.test(name))
         return [`${daemon}: ${JSON.stringify(name)} is not the name of a flag; write it without dashes in front`];
       if (/[\0\n\r]/.test(value)) return [`${daemon}: the value of --${name} must be a single line`];
-      const reason = ENDING.includes(name) ? 'it ends the daemon' : ownEntry(MANAGED[daemon], name);
+      const reason = ending.includes(name) ? 'it ends the daemon' : ownEntry(managed[daemon], name);
       return reason === undefined ? [] : [`${daemon}: --${name} cannot be set here: ${reason}`];
     }),
   );

@@ -4,7 +4,7 @@ import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../bootstrap/bootstrap-objects.ts';
 import { waitUntilServiceHealthy } from '../daemons/health.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { CONTROL_PLANE_LABEL, type Host, writeHost } from '../host/host.ts';
+import { controlPlaneLabel, type Host, writeHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
@@ -13,9 +13,9 @@ import { chooseServiceManager } from '../services/choose-service-manager.ts';
 import { isSameSettings } from './change-settings.ts';
 import type { SettingsTarget } from './target.ts';
 
-const NAMESPACE = 'kube-system';
+const namespace = 'kube-system';
 /** Number of restarts after which new settings count as failed. A daemon with invalid flags exits immediately. */
-const MAX_RESTARTS = 2;
+const maxRestarts = 2;
 
 /**
  * Returns access to the settings of a host that `init` or `join` has set up. The settings of its cluster are in the
@@ -32,7 +32,7 @@ export function hostSettingsTarget(paths: ClusterPaths, host: Host): SettingsTar
     daemons: (settings) => hostDaemons(paths, { ...current, ...settings }),
     run: async (component) => {
       await services.ensure(component);
-      await waitUntilServiceHealthy(services, component, MAX_RESTARTS);
+      await waitUntilServiceHealthy(services, component, maxRestarts);
     },
     save: async ({ cluster, kubeletExtraArgs }) => {
       current = { ...current, cluster, kubeletExtraArgs };
@@ -44,7 +44,7 @@ export function hostSettingsTarget(paths: ClusterPaths, host: Host): SettingsTar
       const { items } = await client.resource(nodes).list();
       const isEverywhere = daemons.includes('kube-proxy');
       return items
-        .filter(({ metadata }) => isEverywhere || metadata.labels?.[CONTROL_PLANE_LABEL] !== undefined)
+        .filter(({ metadata }) => isEverywhere || metadata.labels?.[controlPlaneLabel] !== undefined)
         .flatMap(({ metadata: { name } }) => (name === undefined || name === host.nodeName ? [] : [name]));
     },
   };
@@ -53,19 +53,19 @@ export function hostSettingsTarget(paths: ClusterPaths, host: Host): SettingsTar
 /** Reads the configuration that applies to all hosts. */
 export async function readClusterConfiguration(paths: ClusterPaths): Promise<ClusterConfiguration> {
   await using client = openHostClient(paths);
-  const { data } = await client.resource(configMaps).get(clusterConfigurationMapName, { namespace: NAMESPACE });
+  const { data } = await client.resource(configMaps).get(clusterConfigurationMapName, { namespace: namespace });
   return parseClusterConfiguration(data?.[clusterConfigurationKey]);
 }
 
 async function saveClusterConfiguration(paths: ClusterPaths, cluster: ClusterConfiguration): Promise<void> {
   await using client = openHostClient(paths);
   const resource = client.resource(configMaps);
-  const { data } = await resource.get(clusterConfigurationMapName, { namespace: NAMESPACE });
+  const { data } = await resource.get(clusterConfigurationMapName, { namespace: namespace });
   if (isSameSettings(parseClusterConfiguration(data?.[clusterConfigurationKey]), cluster)) return;
   const patch = { data: { [clusterConfigurationKey]: stringify(cluster, { lineWidth: 0 }) } };
   await resource.patch(clusterConfigurationMapName, patch, {
     type: 'merge',
-    namespace: NAMESPACE,
+    namespace: namespace,
     fieldManager: 'wherry',
   });
 }

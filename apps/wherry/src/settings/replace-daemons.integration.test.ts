@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { findFlagProblems } from '../daemons/check-flags.ts';
 import type { Component } from '../daemons/components.ts';
@@ -59,7 +59,7 @@ const run = async (component: Component): Promise<void> => {
 };
 const commandOf = async (): Promise<string[] | undefined> => (await services.list())[0]?.command;
 
-it('a supervised daemon gets new flags, and the old ones again if it does not work with them', async () => {
+test('a supervised daemon gets new flags, and the old ones again if it does not work with them', async () => {
   await run(scheduler());
   expect(await replaceDaemons([scheduler()], [scheduler('--v=2')], run)).toEqual(['scheduler']);
   expect(await commandOf()).toContain('--v=2');
@@ -72,7 +72,7 @@ it('a supervised daemon gets new flags, and the old ones again if it does not wo
   expect(await commandOf()).not.toContain(`--kubeconfig=${empty}`);
 }, 120_000);
 
-it('a daemon itself finds unknown flags and wrong values, without being started', async () => {
+test('a daemon itself finds unknown flags and wrong values, without being started', async () => {
   const problemsOf = (name: string, value: string): Promise<string[]> =>
     findFlagProblems([scheduler(`--${name}=${value}`)], { scheduler: [{ name, value }] });
   expect(await problemsOf('v', '3')).toEqual([]);

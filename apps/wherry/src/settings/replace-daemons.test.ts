@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Component } from '../daemons/components.ts';
 import { replaceDaemons } from './replace-daemons.ts';
 
@@ -16,13 +16,13 @@ function recorder(broken?: string): { started: string[]; run: (component: Compon
   return { started, run };
 }
 
-it('restarts only the daemons whose flags have changed, in their order', async () => {
+test('restarts only the daemons whose flags have changed, in their order', async () => {
   const { started, run } = recorder();
   expect(await replaceDaemons(before, after, run)).toEqual(['apiserver', 'scheduler']);
   expect(started).toEqual(['apiserver --a=2', 'scheduler --b=2']);
 });
 
-it('restores the old flags of all daemons if one of them does not work with the new ones', async () => {
+test('restores the old flags of all daemons if one of them does not work with the new ones', async () => {
   const { started, run } = recorder('--b=2');
   await expect(replaceDaemons(before, after, run)).rejects.toThrow(
     'scheduler does not work with these settings, so nothing was changed: it ended',
@@ -30,7 +30,7 @@ it('restores the old flags of all daemons if one of them does not work with the 
   expect(started).toEqual(['apiserver --a=2', 'scheduler --b=2', 'scheduler --b=1', 'apiserver --a=1']);
 });
 
-it('reports both errors if the old flags do not work either', async () => {
+test('reports both errors if the old flags do not work either', async () => {
   const run = async ({ args }: Component): Promise<void> => {
     throw new Error(`bad ${args.join()}`);
   };

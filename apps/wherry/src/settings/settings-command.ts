@@ -17,7 +17,7 @@ import { clusterPaths } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
 import { applySettings, hasOutdatedDaemons, openSettingsTarget } from './apply-settings.ts';
 import { isSameSettings, setSettings, unsetSettings } from './change-settings.ts';
-import { DAEMON_NAMES } from './extra-args.ts';
+import { daemonNames } from './extra-args.ts';
 import type { Settings } from './settings.ts';
 import { parseSettings, formatSettings } from './settings-text.ts';
 
@@ -112,11 +112,11 @@ With -f, the settings in the file replace those of the cluster first.`,
 const flagsCommand = defineCommand({
   name: 'flags',
   summary: 'List the flags of a daemon',
-  usage: `(${DAEMON_NAMES.join(' | ')})`,
+  usage: `(${daemonNames.join(' | ')})`,
   flags: {},
   run: async ({ args }) => {
-    const daemon = DAEMON_NAMES.find((name) => name === args[0]);
-    if (daemon === undefined || args.length > 1) throw new UsageError(`expected one of ${DAEMON_NAMES.join(', ')}`);
+    const daemon = daemonNames.find((name) => name === args[0]);
+    if (daemon === undefined || args.length > 1) throw new UsageError(`expected one of ${daemonNames.join(', ')}`);
     const child = spawn(process.execPath, [programPath(daemon), '--help'], { stdio: 'inherit' });
     const code = await new Promise<number | null>((done, fail) => {
       child.once('error', fail);
@@ -133,7 +133,7 @@ export const settingsCommand: CommandSpec = defineCommand({
   description: `Show the settings of the cluster and of this host, or change them.
 
 The names of settings are DAEMON.FLAG, such as apiserver.oidc-issuer-url, and backup.interval, backup.retention and
-backup.directory. DAEMON is one of ${DAEMON_NAMES.join(', ')}, or etcd for the store.
+backup.directory. DAEMON is one of ${daemonNames.join(', ')}, or etcd for the store.
 
 Settings of the kubelet apply to this host, and all others to the whole cluster. A change restarts only the daemons of
 this host that it concerns, one at a time. If a daemon does not become healthy, the old settings are restored. Then run

@@ -1,5 +1,5 @@
 import { stringify } from 'yaml';
-import { CONFIGURATION_VERSION } from '../init/cluster-configuration.ts';
+import { configurationVersion } from '../init/cluster-configuration.ts';
 import { parseConfiguration } from '../init/configuration-file.ts';
 import type { Settings } from './settings.ts';
 
@@ -8,7 +8,7 @@ export function formatSettings({ cluster, kubeletExtraArgs = [] }: Settings): st
   const documents: object[] = [cluster];
   if (kubeletExtraArgs.length > 0)
     documents.push({
-      apiVersion: CONFIGURATION_VERSION,
+      apiVersion: configurationVersion,
       kind: 'InitConfiguration',
       nodeRegistration: { kubeletExtraArgs },
     });

@@ -2,7 +2,7 @@ import type { Endpoints } from '@wherry/api';
 import { type ClientConfig, RestClient } from '@wherry/client';
 import { type ClockDifference, compareClock } from '../doctor/host-facts.ts';
 
-const TIMEOUT_MS = 4_000;
+const timeoutMs = 4_000;
 
 export interface ApiserverHealth {
   server: string;
@@ -28,7 +28,7 @@ async function registeredApiservers(config: ClientConfig): Promise<string[]> {
   await using client = new RestClient(config);
   try {
     const path = '/api/v1/namespaces/default/endpoints/kubernetes';
-    const { subsets } = await client.request<Endpoints>({ method: 'GET', path, timeoutMs: TIMEOUT_MS });
+    const { subsets } = await client.request<Endpoints>({ method: 'GET', path, timeoutMs: timeoutMs });
     return (subsets ?? []).flatMap(({ addresses, ports }) =>
       (addresses ?? []).flatMap(({ ip }) => (ports ?? []).map(({ port }) => `https://${ip}:${port}`)),
     );
@@ -45,7 +45,7 @@ async function checkApiserver(config: ClientConfig, server: string): Promise<Api
   await using client = new RestClient(config);
   try {
     const [version, readyz] = await Promise.all([
-      client.request<{ gitVersion: string }>({ method: 'GET', path: '/version', timeoutMs: TIMEOUT_MS }),
+      client.request<{ gitVersion: string }>({ method: 'GET', path: '/version', timeoutMs: timeoutMs }),
       checkReadiness(client),
     ]);
     return { server, version: version.gitVersion, ...readyz, tookMs: elapsedMs() };
@@ -56,7 +56,7 @@ async function checkApiserver(config: ClientConfig, server: string): Promise<Api
 
 /** Checks /readyz. The response of an apiserver that is not ready lists the failed checks. */
 async function checkReadiness(client: RestClient): Promise<Pick<ApiserverHealth, 'ready' | 'clock' | 'problem'>> {
-  const request = { method: 'GET', path: '/readyz', query: { verbose: '' }, timeoutMs: TIMEOUT_MS } as const;
+  const request = { method: 'GET', path: '/readyz', query: { verbose: '' }, timeoutMs: timeoutMs } as const;
   try {
     const requestedAt = Date.now();
     const { headers } = await client.raw(request);

@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { ServiceState } from '../services/service-manager.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
-const HOUR = 3_600_000;
+const hour = 3_600_000;
 const now = new Date('2026-03-04T12:00:00Z');
 let home: string;
 beforeEach(() => {
@@ -21,27 +21,27 @@ function check(...flags: string[]): ReturnType<typeof checkBackups> {
   return checkBackups({ list: () => Promise.resolve([service]) }, now);
 }
 
-it('reports the latest backup and its error', async () => {
+test('reports the latest backup and its error', async () => {
   const directory = join(home, 'backups');
   const schedule = [`--backup-dir=${directory}`, '--backup-interval=12h'];
   expect(await check()).toEqual([]);
   expect(await check(...schedule)).toEqual([{ member: 'a', directory, count: 0, problem: undefined }]);
   mkdirSync(directory);
-  const latest = new Date(now.getTime() - HOUR);
+  const latest = new Date(now.getTime() - hour);
   for (const at of [latest.getTime(), 0]) writeFileSync(join(directory, backupFileName('a', at)), 'abc');
   expect(await check(...schedule)).toMatchObject([{ count: 2, latest, sizeBytes: 3, problem: undefined }]);
   writeFileSync(join(directory, backupErrorFileName('a')), 'disk full\n');
   expect(await check(...schedule)).toMatchObject([{ latest, problem: 'the last backup failed: disk full' }]);
 });
 
-it('reports a backup that is overdue, but not while the apiserver was stopped', () => {
+test('reports a backup that is overdue, but not while the apiserver was stopped', () => {
   const nowMs = now.getTime();
   const late = (latestMs: number | undefined, startedMs: number): string | undefined =>
-    lateBackupProblem({ latestMs, startedMs, intervalMs: HOUR, nowMs });
-  expect(late(nowMs - HOUR, nowMs - 9 * HOUR)).toBeUndefined();
-  expect(late(nowMs - 2 * HOUR, nowMs - 9 * HOUR)).toBe(
+    lateBackupProblem({ latestMs, startedMs, intervalMs: hour, nowMs });
+  expect(late(nowMs - hour, nowMs - 9 * hour)).toBeUndefined();
+  expect(late(nowMs - 2 * hour, nowMs - 9 * hour)).toBe(
     'no backup since 2026-03-04T10:00:00.000Z, but one is due every 60 minutes',
   );
-  expect(late(undefined, nowMs - 2 * HOUR)).toContain('no backup since');
-  expect(late(nowMs - 9 * HOUR, nowMs - 1_000)).toBeUndefined();
+  expect(late(undefined, nowMs - 2 * hour)).toContain('no backup since');
+  expect(late(nowMs - 9 * hour, nowMs - 1_000)).toBeUndefined();
 });

@@ -6,7 +6,7 @@ import { readFileIfExists } from '../host/proc.ts';
 import type { ServiceManager, ServiceState } from '../services/service-manager.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
-const GRACE_MS = 600_000;
+const graceMs = 600_000;
 
 export interface BackupHealth {
   member: string;
@@ -53,7 +53,7 @@ export function lateBackupProblem(times: {
 }): string | undefined {
   const { latestMs, startedMs, intervalMs, nowMs } = times;
   const sinceMs = Math.max(latestMs ?? 0, startedMs ?? nowMs);
-  if (nowMs - sinceMs <= intervalMs + GRACE_MS) return undefined;
+  if (nowMs - sinceMs <= intervalMs + graceMs) return undefined;
   return `no backup since ${new Date(sinceMs).toISOString()}, but one is due every ${Math.round(intervalMs / 60_000)} minutes`;
 }
 

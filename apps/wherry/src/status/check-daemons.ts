@@ -4,8 +4,8 @@ import { requestEndpoint } from '../services/endpoint.ts';
 import type { ServiceManager, ServiceState } from '../services/service-manager.ts';
 
 const run = promisify(execFile);
-const TIMEOUT_MS = 4_000;
-const VERSION_TIMEOUT_MS = 10_000;
+const timeoutMs = 4_000;
+const versionTimeoutMs = 10_000;
 
 export interface DaemonHealth extends ServiceState {
   healthy: boolean;
@@ -52,7 +52,7 @@ async function daemonProblem({ state, health }: ServiceState): Promise<string | 
 
 async function readVersion(program: string, main: string): Promise<string | undefined> {
   try {
-    const { stdout } = await run(program, [main, '--version'], { timeout: VERSION_TIMEOUT_MS });
+    const { stdout } = await run(program, [main, '--version'], { timeout: versionTimeoutMs });
     return /v\d+\.\d+\.\d+\S*/.exec(stdout)?.[0];
   } catch {
     // An upgrade may have deleted the installation while the daemon keeps running.
@@ -62,7 +62,7 @@ async function readVersion(program: string, main: string): Promise<string | unde
 
 /** Returns the problem of a health endpoint, if it has one. */
 async function checkHealthEndpoint(url: string): Promise<string | undefined> {
-  const result = await requestEndpoint(url, TIMEOUT_MS);
+  const result = await requestEndpoint(url, timeoutMs);
   if (result === 200) return undefined;
   return typeof result === 'number' ? `${new URL(url).pathname} returned status ${result}` : result.message;
 }

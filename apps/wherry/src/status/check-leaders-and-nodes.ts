@@ -1,9 +1,9 @@
 import type { Lease, Node } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
-import { VERSION_ANNOTATION } from '../upgrade/versions.ts';
+import { versionAnnotation } from '../upgrade/versions.ts';
 
-const TIMEOUT_MS = 6_000;
+const timeoutMs = 6_000;
 
 /** Leader among the instances of a component, from its Lease. */
 export interface LeaderHealth {
@@ -29,7 +29,7 @@ export interface NodeHealth {
   problem?: string | undefined;
 }
 
-const LEADERS: readonly [name: string, lease: string][] = [
+const leaders: readonly [name: string, lease: string][] = [
   ['controller-manager', 'kube-controller-manager'],
   ['scheduler', 'kube-scheduler'],
 ];
@@ -41,7 +41,7 @@ export async function checkLeaders(client: RestClient, now: Date): Promise<Leade
   );
   if (leases === undefined)
     throw new Error('only an administrator can see the leaders; run "wherry status" on a control plane');
-  return LEADERS.map(([name, leaseName]) => {
+  return leaders.map(([name, leaseName]) => {
     const spec = leases.find(({ metadata }) => metadata.name === leaseName)?.spec;
     const renewedAt = spec?.renewTime;
     const durationMs = (spec?.leaseDurationSeconds ?? 0) * 1000;
@@ -61,7 +61,7 @@ export async function checkNodes(client: RestClient, now: Date): Promise<NodeHea
   return nodes.map((node) => nodeHealth(node, renewals.get(node.metadata.name), now));
 }
 
-const ROLE_LABEL_PREFIX = 'node-role.kubernetes.io/';
+const roleLabelPrefix = 'node-role.kubernetes.io/';
 
 export function nodeHealth({ metadata, spec, status }: Node, renewedAt: string | undefined, now: Date): NodeHealth {
   const condition = status?.conditions?.find(({ type }) => type === 'Ready');
@@ -70,10 +70,10 @@ export function nodeHealth({ metadata, spec, status }: Node, renewedAt: string |
     name: metadata.name ?? '',
     ready,
     roles: Object.keys(metadata.labels ?? {}).flatMap((key) =>
-      key.startsWith(ROLE_LABEL_PREFIX) ? [key.slice(ROLE_LABEL_PREFIX.length)] : [],
+      key.startsWith(roleLabelPrefix) ? [key.slice(roleLabelPrefix.length)] : [],
     ),
     version: status?.nodeInfo?.kubeletVersion ?? '',
-    wherryVersion: metadata.annotations?.[VERSION_ANNOTATION] ?? '',
+    wherryVersion: metadata.annotations?.[versionAnnotation] ?? '',
     address: status?.addresses?.find(({ type }) => type === 'InternalIP')?.address ?? '',
     schedulable: spec.unschedulable !== true,
     leaseAgeMs: renewedAt === undefined ? undefined : Math.max(0, now.getTime() - Date.parse(renewedAt)),
@@ -82,7 +82,7 @@ export function nodeHealth({ metadata, spec, status }: Node, renewedAt: string |
 }
 
 async function list<T>(client: RestClient, path: string): Promise<T[]> {
-  return (await client.request<{ items: T[] }>({ method: 'GET', path, timeoutMs: TIMEOUT_MS })).items;
+  return (await client.request<{ items: T[] }>({ method: 'GET', path, timeoutMs: timeoutMs })).items;
 }
 
 async function undefinedIfForbidden<T>(request: Promise<T>): Promise<T | undefined> {

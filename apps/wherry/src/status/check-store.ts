@@ -2,7 +2,7 @@ import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { formatMemberId } from '../etcd/output.ts';
 
-const TIMEOUT_MS = 4_000;
+const timeoutMs = 4_000;
 
 export interface MemberHealth {
   id: string;
@@ -19,7 +19,7 @@ export interface MemberHealth {
 
 /** Checks all members of the store. Throws an error if no member responds. */
 export async function checkStore(pki: string, endpoints: readonly string[]): Promise<MemberHealth[]> {
-  using etcd = new EtcdClient({ pki, endpoints, 'command-timeout': TIMEOUT_MS });
+  using etcd = new EtcdClient({ pki, endpoints, 'command-timeout': timeoutMs });
   const { members } = await etcd.call(clusterService.memberList, { linearizable: false });
   const answers = await Promise.all(
     members.map(async ({ id, name, clientUrls, isLearner }) => {

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { gatherClocks } from '../doctor/gather-clocks.ts';
@@ -17,7 +17,7 @@ import { formatClusterStatus } from './status-text.ts';
 
 const now = new Date('2026-11-21T12:00:00Z');
 
-const GOOD: ClusterStatus = {
+const good: ClusterStatus = {
   at: now,
   services: {
     items: [
@@ -68,8 +68,8 @@ const GOOD: ClusterStatus = {
 };
 
 describe('the status of a cluster', () => {
-  it('is printed as tables with a line for each daemon', () => {
-    expect(formatClusterStatus(GOOD)).toBe(`DAEMONS OF THIS HOST
+  test('is printed as tables with a line for each daemon', () => {
+    expect(formatClusterStatus(good)).toBe(`DAEMONS OF THIS HOST
   NAME      STATE     PID   UP     RESTARTS   VERSION   HEALTH
   kubelet   running   7     120m   1          v1.36.0   ok
 
@@ -96,22 +96,22 @@ NODES
       latest: new Date('2026-11-21T10:00:00Z'),
       sizeBytes: 1_000,
     };
-    expect(formatClusterStatus({ ...GOOD, backups: { items: [backup] } })).toContain(`
+    expect(formatClusterStatus({ ...good, backups: { items: [backup] } })).toContain(`
 BACKUPS ON THIS HOST
   DIRECTORY   COUNT   LATEST   SIZE     PROBLEM
   /b          2       120m     1.0 kB
 `);
   });
 
-  it('reports the problems of every component', () => {
-    expect(statusProblems(GOOD)).toEqual([]);
+  test('reports the problems of every component', () => {
+    expect(statusProblems(good)).toEqual([]);
     const bad: ClusterStatus = {
       at: now,
-      services: { items: [{ ...GOOD.services.items![0]!, healthy: false, problem: 'stopped' }] },
+      services: { items: [{ ...good.services.items![0]!, healthy: false, problem: 'stopped' }] },
       apiservers: { items: [{ server: 'https://a', ready: false, tookMs: 1, problem: 'refused' }] },
-      store: { items: [{ ...GOOD.store.items![0]!, leader: undefined, problem: 'no answer in time' }] },
+      store: { items: [{ ...good.store.items![0]!, leader: undefined, problem: 'no answer in time' }] },
       leaders: { items: [{ name: 'scheduler', holder: '', expired: true }] },
-      nodes: { items: [{ ...GOOD.nodes.items![0]!, ready: false, problem: 'Kubelet stopped posting node status.' }] },
+      nodes: { items: [{ ...good.nodes.items![0]!, ready: false, problem: 'Kubelet stopped posting node status.' }] },
       backups: { items: [{ member: 'a', directory: '/b', count: 0, problem: 'the last backup failed: disk full' }] },
     };
     expect(statusProblems(bad)).toEqual([
@@ -129,7 +129,7 @@ BACKUPS ON THIS HOST
     );
   });
 
-  it('treats a node that has never reported as not ready', () => {
+  test('treats a node that has never reported as not ready', () => {
     const answer = nodeHealth({ metadata: { name: 'n' }, spec: {} }, undefined, now);
     expect(answer).toMatchObject({
       ready: false,
@@ -201,7 +201,7 @@ describe('the status of a partially unavailable cluster', () => {
     health: at,
   });
 
-  it('contains the available components and the errors of the others', async () => {
+  test('contains the available components and the errors of the others', async () => {
     await apiserver.client.request({
       method: 'POST',
       path: '/api/v1/nodes',
@@ -228,7 +228,7 @@ describe('the status of a partially unavailable cluster', () => {
     expect(status.nodes.items).toMatchObject([{ name: 'n1', ready: false }]);
   });
 
-  it('detects different clocks even if another apiserver does not respond', async () => {
+  test('detects different clocks even if another apiserver does not respond', async () => {
     const soon = new Date(Date.now() + 3_600_000).toISOString();
     const lease = {
       apiVersion: 'coordination.k8s.io/v1',
@@ -247,7 +247,7 @@ describe('the status of a partially unavailable cluster', () => {
     );
   });
 
-  it('shows this host without any apiserver', async () => {
+  test('shows this host without any apiserver', async () => {
     const elsewhere = clusterPaths(join(home, 'other'));
     mkdirSync(elsewhere.config, { recursive: true });
     const port = await freePort();

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
-import { ETCD_CLIENT_URLS } from '../daemons/control-plane.ts';
+import { etcdClientUrls } from '../daemons/control-plane.ts';
 import { readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { ServiceManager } from '../services/service-manager.ts';
@@ -61,7 +61,7 @@ async function checkHostStore(paths: ClusterPaths): Promise<MemberHealth[]> {
   if (!existsSync(join(paths.pki, 'etcd/healthcheck-client.key')))
     throw new Error('the store can only be queried on a control plane, which has the certificates for it');
   const host = readHost(paths);
-  return await checkStore(paths.pki, host === undefined ? ETCD_CLIENT_URLS : knownStoreEndpoints(host));
+  return await checkStore(paths.pki, host === undefined ? etcdClientUrls : knownStoreEndpoints(host));
 }
 
 async function toSection<T>(items: Promise<T[]>): Promise<StatusSection<T>> {

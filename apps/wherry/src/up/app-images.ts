@@ -4,21 +4,21 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { BundledProgram } from '../bundle/bundle.ts';
-import { LICENSE_NOTICES_FILE } from '../bundle/license-notices.ts';
-import { POD_PROGRAMS } from '../daemons/pod-programs.ts';
+import { licenseNoticesFile } from '../bundle/license-notices.ts';
+import { podPrograms } from '../daemons/pod-programs.ts';
 import { daemonEnvironment } from '../daemons/processes.ts';
 import { isBundle, programPath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { runInBackground } from '../host/progress.ts';
-import { ensureBaseImage, ensureNodeImage, LICENSE_FOLDER } from './node-image.ts';
+import { ensureBaseImage, ensureNodeImage, licenseFolder } from './node-image.ts';
 
 /** Tag of images in the manifests of deploy/addons. */
-const SHARED_TAG = '1';
+const sharedTag = '1';
 /**
  * Text that is hashed together with an app to identify its image. Change it when other files of the images change, such
  * as the licenses, so that existing images are rebuilt.
  */
-const IMAGE_LAYOUT = 'with licenses';
+const imageLayout = 'with licenses';
 
 export interface AppImages {
   /** Waits for the base image, which contains only Node.js. */
@@ -38,7 +38,7 @@ export function buildAppImages(docker: Docker, paths: ClusterPaths, tag: 'conten
   const base = runInBackground(ensureBaseImage(docker));
   const programs = runInBackground(loadPrograms());
   const images = new Map(
-    POD_PROGRAMS.map((app) => [app, runInBackground(buildAppImage(docker, { app, paths, tag, base, programs }))]),
+    podPrograms.map((app) => [app, runInBackground(buildAppImage(docker, { app, paths, tag, base, programs }))]),
   );
   return {
     base,
@@ -50,7 +50,7 @@ export function buildAppImages(docker: Docker, paths: ClusterPaths, tag: 'conten
     all: async () => {
       const results = await Promise.allSettled([...images.values()].map((image) => image()));
       return results.flatMap((result, index) =>
-        result.status === 'rejected' ? [`image of ${POD_PROGRAMS[index]}: ${(result.reason as Error).message}`] : [],
+        result.status === 'rejected' ? [`image of ${podPrograms[index]}: ${(result.reason as Error).message}`] : [],
       );
     },
   };
@@ -68,7 +68,7 @@ interface AppImage {
 async function buildAppImage(docker: Docker, { app, paths, tag, base, programs }: AppImage): Promise<string> {
   const { program, notices } = (await programs()).get(app)!;
   // The notices of a bundle are those of all programs. A change of another program must not replace this app's pods.
-  const hash = createHash('sha256').update(IMAGE_LAYOUT).update(program).update(process.version);
+  const hash = createHash('sha256').update(imageLayout).update(program).update(process.version);
   const content = hash.digest('hex').slice(0, 16);
   const source = join(paths.run, `${app}.mjs`);
   const noticesSource = join(paths.run, `${app}.notices`);
@@ -82,16 +82,16 @@ async function buildAppImage(docker: Docker, { app, paths, tag, base, programs }
     content,
     script: { source, target: `/srv/${app}.mjs` },
     files: [
-      { source: noticesSource, target: `${LICENSE_FOLDER}/${LICENSE_NOTICES_FILE}` },
-      ...(license === undefined ? [] : [{ source: license, target: `${LICENSE_FOLDER}/LICENSE` }]),
+      { source: noticesSource, target: `${licenseFolder}/${licenseNoticesFile}` },
+      ...(license === undefined ? [] : [{ source: license, target: `${licenseFolder}/LICENSE` }]),
     ],
     programs: [],
     changes: Object.entries(daemonEnvironment([])).map(([name, value]) => `ENV ${name}="${value}"`),
     baseImage: await base(),
   });
   // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
-  await docker.getImage(built).tag({ repo, tag: SHARED_TAG });
-  return tag === 'content' ? built : `${repo}:${SHARED_TAG}`;
+  await docker.getImage(built).tag({ repo, tag: sharedTag });
+  return tag === 'content' ? built : `${repo}:${sharedTag}`;
 }
 
 async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
@@ -100,8 +100,8 @@ async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
     const { bundlePodPrograms } = await import('../bundle/bundle.ts');
     return bundlePodPrograms();
   }
-  const notices = readFileSync(join(dirname(programPath('wherry')), LICENSE_NOTICES_FILE), 'utf8');
-  return new Map(POD_PROGRAMS.map((app) => [app, { program: readFileSync(programPath(app)), notices }]));
+  const notices = readFileSync(join(dirname(programPath('wherry')), licenseNoticesFile), 'utf8');
+  return new Map(podPrograms.map((app) => [app, { program: readFileSync(programPath(app)), notices }]));
 }
 
 /** Returns Wherry's license file: in the repository, beside the folders of a bundle, or in the npm package. */

@@ -1,12 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { DNS_SERVICE_IP } from '../daemons/components.ts';
+import { dnsServiceIp } from '../daemons/components.ts';
 import { resolvConfForPods } from './cluster-dns.ts';
 
-it('uses the upstream servers of systemd-resolved, or else /etc/resolv.conf', () => {
+test('uses the upstream servers of systemd-resolved, or else /etc/resolv.conf', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-resolv-'));
   const [etc, resolved] = [join(folder, 'etc'), join(folder, 'resolved')];
   expect(resolvConfForPods(etc, resolved)).toBeUndefined();
@@ -19,10 +19,10 @@ it('uses the upstream servers of systemd-resolved, or else /etc/resolv.conf', ()
   rmSync(folder, { recursive: true });
 });
 
-it('gives pods the address that the manifest requests', () => {
+test('gives pods the address that the manifest requests', () => {
   const manifest = readFileSync(new URL('../../../../deploy/addons/dns.yaml', import.meta.url), 'utf8');
   const objects = parseAllDocuments(manifest).map(
     (document) => document.toJS() as { kind: string; spec?: { clusterIP?: string } },
   );
-  expect(objects.find(({ kind }) => kind === 'Service')?.spec?.clusterIP).toBe(DNS_SERVICE_IP);
+  expect(objects.find(({ kind }) => kind === 'Service')?.spec?.clusterIP).toBe(dnsServiceIp);
 });

@@ -1,22 +1,22 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { type ClusterSettings, DEFAULT_POD_CIDR, DEFAULT_SERVICE_CIDR } from '../daemons/components.ts';
+import { type ClusterSettings, defaultPodCidr, defaultServiceCidr } from '../daemons/components.ts';
 import { hostAddress } from '../host/host-address.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { extraArgsOf, type Settings } from '../settings/settings.ts';
 import { resolvConfForPods } from './cluster-dns.ts';
-import { DOCKER_ENDPOINT } from './docker-engine.ts';
+import { defaultDockerEndpoint } from './docker-engine.ts';
 
 export function singleHostSettings(paths: ClusterPaths, controlPlanes: number, settings: Settings): ClusterSettings {
   return {
     controlPlanes,
     nodeName: hostname().toLowerCase(),
     nodeIp: hostAddress(),
-    podCidr: DEFAULT_POD_CIDR,
-    serviceCidr: DEFAULT_SERVICE_CIDR,
-    dockerEndpoint: DOCKER_ENDPOINT,
+    podCidr: defaultPodCidr,
+    serviceCidr: defaultServiceCidr,
+    dockerEndpoint: defaultDockerEndpoint,
     resolvConf: resolvConfForPods(),
     extraArgs: extraArgsOf(settings, paths),
   };
@@ -43,8 +43,8 @@ export function writeUpSettings(paths: ClusterPaths, settings: Settings): void {
   }
 }
 
-export const UP_SETTINGS_FILE = 'settings.json';
+export const upSettingsFile = 'settings.json';
 
 export function upSettingsPath(paths: ClusterPaths): string {
-  return join(paths.config, UP_SETTINGS_FILE);
+  return join(paths.config, upSettingsFile);
 }

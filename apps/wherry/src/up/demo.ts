@@ -7,20 +7,20 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { ensureNodeImage } from './node-image.ts';
 import { runWherry } from './run-wherry.ts';
 
-export const DEMO_IMAGE = 'wherry/demo:1';
-const SERVER = deployFilePath('demo/server.mjs');
+export const demoImage = 'wherry/demo:1';
+const server = deployFilePath('demo/server.mjs');
 /** Programs in the demo image for users who open a shell in a container. */
-const PROGRAMS = ['sh', 'cat', 'echo', 'env', 'hostname', 'id', 'ls', 'ps', 'sleep'];
-const CURL_TIMEOUT_MS = 30_000;
+const programs = ['sh', 'cat', 'echo', 'env', 'hostname', 'id', 'ls', 'ps', 'sleep'];
+const curlTimeoutMs = 30_000;
 
 /** Builds the demo image from programs of this host. It shares the Node.js binary of `baseImage`, if given. */
 export async function buildDemoImage(docker: Docker, baseImage?: string): Promise<string> {
-  const content = createHash('sha256').update(readFileSync(SERVER)).update(process.version).digest('hex').slice(0, 16);
+  const content = createHash('sha256').update(readFileSync(server)).update(process.version).digest('hex').slice(0, 16);
   return ensureNodeImage(docker, {
-    name: DEMO_IMAGE,
+    name: demoImage,
     content,
-    script: { source: SERVER, target: '/srv/server.mjs' },
-    programs: PROGRAMS,
+    script: { source: server, target: '/srv/server.mjs' },
+    programs: programs,
     changes: ['WORKDIR /srv'],
     baseImage,
   });
@@ -50,7 +50,7 @@ export async function curlDemo(
 
 /** Requests a URL until it responds. kube-proxy updates its rules shortly after the pods are ready. */
 async function curl(url: string): Promise<string> {
-  const deadline = Date.now() + CURL_TIMEOUT_MS;
+  const deadline = Date.now() + curlTimeoutMs;
   for (;;) {
     try {
       const response = await fetch(url, { signal: AbortSignal.timeout(2_000) });

@@ -8,25 +8,19 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { installError } from './requirements.ts';
 
 const execFileAsync = promisify(execFile);
-const SOCKET = '/var/run/docker.sock';
-export const DOCKER_ENDPOINT = `unix://${SOCKET}`;
-const READY_TIMEOUT_MS = 60_000;
-const APT_TIMEOUT_MS = 600_000;
-const POLL_MS = 100;
+const socket = '/var/run/docker.sock';
+export const defaultDockerEndpoint = `unix://${socket}`;
+const readyTimeoutMs = 60_000;
+const aptTimeoutMs = 600_000;
+const pollMs = 100;
 
 /**
  * Flags of the Docker engine that Wherry starts. It has no bridge and no iptables rules, because the kubelet provides
  * the pod network. So nothing remains on the host after `down`.
  */
-const DOCKERD_FLAGS = [
-  '--bridge=none',
-  '--iptables=false',
-  '--ip6tables=false',
-  '--ip-forward=false',
-  '--live-restore',
-];
+const dockerdFlags = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--ip-forward=false', '--live-restore'];
 
-export function dockerClient(endpoint = DOCKER_ENDPOINT): Docker {
+export function dockerClient(endpoint = defaultDockerEndpoint): Docker {
   return new Docker({ socketPath: endpoint.replace(/^unix:\/\//, '') });
 }
 
@@ -49,7 +43,7 @@ export async function ensurePrograms(): Promise<string> {
       `missing packages: ${needed.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has no apt-get)`,
     );
   const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const options = { env, timeout: APT_TIMEOUT_MS, maxBuffer: 1 << 26 };
+  const options = { env, timeout: aptTimeoutMs, maxBuffer: 1 << 26 };
   try {
     await execFileAsync('apt-get', ['-qq', 'update'], options);
     await execFileAsync('apt-get', ['-qq', 'install', '-y', '--no-install-recommends', ...needed], options);
@@ -64,10 +58,10 @@ export async function ensureEngine(paths: ClusterPaths): Promise<string> {
   let state = 'already running';
   if (!(await isEngineRunning())) {
     if (existsSync('/run/systemd/system')) {
-      await execFileAsync('systemctl', ['start', 'docker'], { timeout: READY_TIMEOUT_MS });
+      await execFileAsync('systemctl', ['start', 'docker'], { timeout: readyTimeoutMs });
       state = 'started by systemd';
     } else {
-      startProcess(paths, 'dockerd', ['dockerd', ...DOCKERD_FLAGS]);
+      startProcess(paths, 'dockerd', ['dockerd', ...dockerdFlags]);
       state = 'started';
     }
     await waitForEngine(paths);
@@ -78,7 +72,7 @@ export async function ensureEngine(paths: ClusterPaths): Promise<string> {
 
 /** Stops the Docker engine if Wherry started it and no other containers use it. */
 export async function stopEngine(paths: ClusterPaths): Promise<string> {
-  const engine = findRunningProcess(paths, 'dockerd', DOCKERD_FLAGS[0]!);
+  const engine = findRunningProcess(paths, 'dockerd', dockerdFlags[0]!);
   if (engine === undefined) {
     return (await isEngineRunning()) ? 'left running, because Wherry did not start it' : 'not running';
   }
@@ -89,7 +83,7 @@ export async function stopEngine(paths: ClusterPaths): Promise<string> {
   return 'stopped';
 }
 
-export async function isEngineRunning(endpoint = DOCKER_ENDPOINT): Promise<boolean> {
+export async function isEngineRunning(endpoint = defaultDockerEndpoint): Promise<boolean> {
   try {
     await dockerClient(endpoint).ping();
     return true;
@@ -100,11 +94,11 @@ export async function isEngineRunning(endpoint = DOCKER_ENDPOINT): Promise<boole
 }
 
 async function waitForEngine(paths: ClusterPaths): Promise<void> {
-  const deadline = Date.now() + READY_TIMEOUT_MS;
+  const deadline = Date.now() + readyTimeoutMs;
   while (!(await isEngineRunning())) {
     if (Date.now() > deadline)
-      throw new Error(`no Docker engine answers on ${SOCKET}\n${readLogTail(paths, 'dockerd')}`);
-    await sleep(POLL_MS);
+      throw new Error(`no Docker engine answers on ${socket}\n${readLogTail(paths, 'dockerd')}`);
+    await sleep(pollMs);
   }
 }
 

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { contentHashOfImage } from './node-image.ts';
 
 /** Docker engine with one image. */
@@ -11,7 +11,7 @@ function engineWith(name: string, labels: Record<string, string> | null): Docker
   return { getImage: (found: string) => ({ inspect: inspect(found) }) } as unknown as Docker;
 }
 
-it('reads the content of an image from its label, if it was built here and exists', async () => {
+test('reads the content of an image from its label, if it was built here and exists', async () => {
   expect(await contentHashOfImage(engineWith('a:1', { 'io.wherry.content': 'abc' }), 'a:1')).toBe('abc');
   expect(await contentHashOfImage(engineWith('a:1', null), 'a:1')).toBeUndefined();
   expect(await contentHashOfImage(engineWith('a:1', null), 'a:2')).toBeUndefined();

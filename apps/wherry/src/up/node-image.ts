@@ -9,10 +9,10 @@ import { startTimeOf } from '../host/proc.ts';
 
 const execFileAsync = promisify(execFile);
 /** Path of the Node.js binary in all images. */
-const NODE = '/usr/local/bin/node';
+const nodeInImage = '/usr/local/bin/node';
 /** Folder for licenses and notices in all images. */
-export const LICENSE_FOLDER = '/licenses';
-const CONTENT_LABEL = 'io.wherry.content';
+export const licenseFolder = '/licenses';
+const contentLabel = 'io.wherry.content';
 
 interface ImageFile {
   /** Path on this host. */
@@ -42,7 +42,7 @@ export interface NodeImage {
 export async function contentHashOfImage(docker: Docker, image: string): Promise<string | undefined> {
   try {
     const { Config } = await docker.getImage(image).inspect();
-    return Config.Labels?.[CONTENT_LABEL];
+    return Config.Labels?.[contentLabel];
   } catch (error) {
     if ((error as { statusCode?: number }).statusCode === 404) return undefined;
     throw error;
@@ -59,7 +59,7 @@ export async function ensureBaseImage(docker: Docker): Promise<string> {
   return ensureNodeImage(docker, {
     name: `wherry/node:${content}`,
     content,
-    files: license === undefined ? [] : [{ source: license, target: `${LICENSE_FOLDER}/LICENSE.node` }],
+    files: license === undefined ? [] : [{ source: license, target: `${licenseFolder}/LICENSE.node` }],
     programs: [],
     changes: [],
   });
@@ -76,7 +76,7 @@ function nodeLicense(): string | undefined {
 export async function ensureNodeImage(docker: Docker, image: NodeImage): Promise<string> {
   const { name, content, script } = image;
   const ownFiles = [...(script === undefined ? [] : [script]), ...(image.files ?? [])];
-  const existing = await docker.listImages({ filters: { label: [`${CONTENT_LABEL}=${content}`] } });
+  const existing = await docker.listImages({ filters: { label: [`${contentLabel}=${content}`] } });
   if (existing.some(({ RepoTags }) => RepoTags?.includes(name))) return name;
 
   const programs = await Promise.all(
@@ -87,7 +87,7 @@ export async function ensureNodeImage(docker: Docker, image: NodeImage): Promise
   const node = image.baseImage === undefined ? [process.execPath] : [];
   const files = [...node, ...programs.filter((path) => path.startsWith('/'))];
   const libraries = new Set((await Promise.all(files.map(librariesOf))).flat());
-  const renames = [{ source: process.execPath, target: NODE }, ...ownFiles];
+  const renames = [{ source: process.execPath, target: nodeInImage }, ...ownFiles];
   const transforms = [...renames.map(({ source, target }) => `s,^${source}$,${target},`), 's,^/,,'];
   const flags = ['--create', '--dereference', '--absolute-names', '--owner=0', '--group=0'];
   const contents = [...ownFiles.map(({ source }) => source), ...files, ...libraries];
@@ -98,7 +98,7 @@ export async function ensureNodeImage(docker: Docker, image: NodeImage): Promise
     'ENV PATH=/usr/local/bin:/usr/bin:/bin',
     ...image.changes,
     `ENTRYPOINT ${JSON.stringify(['node', ...(script === undefined ? [] : [script.target])])}`,
-    `LABEL io.wherry=true ${CONTENT_LABEL}=${content}`,
+    `LABEL io.wherry=true ${contentLabel}=${content}`,
   ];
   const [repo, tag] = name.split(':') as [string, string];
   if (image.baseImage === undefined) await importImage(docker, tar.stdout, { repo, tag, changes });
@@ -120,14 +120,14 @@ async function importImage(docker: Docker, tar: Readable, made: ImageConfig): Pr
 }
 
 /** The beginning of the names of all containers that only build an image. */
-export const BUILD_CONTAINER = 'wherry-build-';
+export const buildContainer = 'wherry-build-';
 
 /**
  * Returns the beginning of the names of the containers in which a process builds images. It contains the start time of
  * the process, because a later process can have the same ID.
  */
 export function buildContainerPrefix(pid: number): string {
-  return `${BUILD_CONTAINER}${pid}-${startTimeOf(pid) ?? 'ended'}-`;
+  return `${buildContainer}${pid}-${startTimeOf(pid) ?? 'ended'}-`;
 }
 
 /** Adds the files of a tar archive to an image as a new layer. This needs a container, which never runs. */

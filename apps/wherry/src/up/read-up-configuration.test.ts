@@ -1,18 +1,18 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { parseConfiguration } from '../init/configuration-file.ts';
 import { upConfigurationProblems } from './read-up-configuration.ts';
 
 const problems = (kind: string, fields: string): string[] =>
   upConfigurationProblems(parseConfiguration(`apiVersion: wherry.io/v1\nkind: ${kind}\n${fields}`, 'x'));
 
-it('accepts flags of daemons and backups for "wherry up"', () => {
+test('accepts flags of daemons and backups for "wherry up"', () => {
   expect(problems('ClusterConfiguration', 'apiServer: { extraArgs: { v: "1" } }\nbackup: { interval: 1h }')).toEqual(
     [],
   );
   expect(problems('InitConfiguration', 'nodeRegistration: { kubeletExtraArgs: { v: "1" } }')).toEqual([]);
 });
 
-it('refers to "wherry init" for everything else', () => {
+test('refers to "wherry init" for everything else', () => {
   const hint = '; use "wherry init"';
   expect(problems('ClusterConfiguration', 'controlPlaneEndpoint: a')).toEqual([
     `--config: "wherry up" does not support controlPlaneEndpoint${hint}`,

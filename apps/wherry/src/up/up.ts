@@ -6,7 +6,7 @@ import { keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
 import { waitForAddOn } from '../addons/wait-for-add-on.ts';
 import { allowCertificateRotation } from '../bootstrap/bootstrap-objects.ts';
 import { findFlagProblems } from '../daemons/check-flags.ts';
-import { API_SERVICE_IP, type ClusterSettings, type Component, singleHostComponents } from '../daemons/components.ts';
+import { apiServiceIp, type ClusterSettings, type Component, singleHostComponents } from '../daemons/components.ts';
 import { listControlPlanes, countControlPlanes, desiredControlPlanes } from '../daemons/control-plane.ts';
 import { waitUntilHealthy } from '../daemons/health.ts';
 import { daemonCommandLine, findRunningDaemon } from '../daemons/processes.ts';
@@ -35,8 +35,8 @@ import { runWherry } from './run-wherry.ts';
 /**
  * Add-ons that the demo and other pods need. They are applied before the other add-ons, so that they are ready sooner.
  */
-const FIRST_ADD_ONS = ['dns', 'storage'];
-const DNS_TIMEOUT_MS = 120_000;
+const firstAddOns = ['dns', 'storage'];
+const dnsTimeoutMs = 120_000;
 
 export interface UpOptions {
   home: string | undefined;
@@ -102,14 +102,14 @@ export async function up(options: UpOptions): Promise<void> {
   });
   await using admin = hostAdminClient(paths);
   const addOnOptions = { imageOf: images.of, volumeFolder: join(paths.state, 'local-path'), progress };
-  const [dns] = await keepAddOnsCurrent(admin, { ...addOnOptions, names: FIRST_ADD_ONS });
+  const [dns] = await keepAddOnsCurrent(admin, { ...addOnOptions, names: firstAddOns });
   const kubeconfig = mergeIntoUserKubeconfig(paths);
   if (options.demo) await runDemo(progress, paths, { settings, baseImage: await images.base() });
   await allowCertificateRotation(admin);
-  const others = addOns.map(({ name }) => name).filter((name) => !FIRST_ADD_ONS.includes(name));
+  const others = addOns.map(({ name }) => name).filter((name) => !firstAddOns.includes(name));
   await keepAddOnsCurrent(admin, { ...addOnOptions, names: others });
   if (dns?.state === 'updated')
-    await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: DNS_TIMEOUT_MS }));
+    await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
   process.stdout.write(nextSteps(kubeconfig, options.demo));
 }
 
@@ -121,7 +121,7 @@ async function prepareHost(paths: ClusterPaths, settings: ClusterSettings): Prom
   const { ca } = await ensureClusterPki({
     dir: paths.pki,
     dnsNames: ['localhost', settings.nodeName, ...[1, 2, 3, 5].map((labels) => service.slice(0, labels).join('.'))],
-    ipAddresses: ['127.0.0.1', API_SERVICE_IP, settings.nodeIp],
+    ipAddresses: ['127.0.0.1', apiServiceIp, settings.nodeIp],
     now,
   });
   await ensureEtcdPki({

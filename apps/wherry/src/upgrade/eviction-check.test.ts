@@ -1,13 +1,13 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { forecastEvictions } from './eviction-check.ts';
 
-const GIB = 2 ** 30;
+const gib = 2 ** 30;
 const disk = (freeGib: number, hasImages = true) => [
-  { path: '/d', freeBytes: freeGib * GIB, totalBytes: 100 * GIB, hasImages },
+  { path: '/d', freeBytes: freeGib * gib, totalBytes: 100 * gib, hasImages },
 ];
 const kubelet = (...args: string[]) => ({ args });
 
-it('announces below which free space the new kubelet evicts pods', () => {
+test('announces below which free space the new kubelet evicts pods', () => {
   expect(forecastEvictions(kubelet(), disk(40))).toEqual({
     announcement: '/d has 40.0 GiB free, and below 15.0 GiB the kubelet evicts pods',
     problems: [],
@@ -15,7 +15,7 @@ it('announces below which free space the new kubelet evicts pods', () => {
   expect(forecastEvictions(kubelet(), disk(40, false)).announcement).toContain('below 10.0 GiB');
 });
 
-it('reports a disk on which the new kubelet would evict pods at once', () => {
+test('reports a disk on which the new kubelet would evict pods at once', () => {
   const [problem] = forecastEvictions(kubelet(), disk(12)).problems;
   expect(problem).toMatch(
     /^\/d has 12\.0 GiB free, and below 15\.0 GiB the kubelet evicts pods: free disk space first/,
@@ -23,7 +23,7 @@ it('reports a disk on which the new kubelet would evict pods at once', () => {
   expect(forecastEvictions(kubelet(), disk(12, false)).problems).toEqual([]);
 });
 
-it("uses the user's thresholds", () => {
+test("uses the user's thresholds", () => {
   const flag = '--eviction-hard=memory.available<100Mi,nodefs.available<5Gi';
   expect(forecastEvictions(kubelet(flag), disk(12)).problems).toEqual([]);
   expect(forecastEvictions(kubelet(flag), disk(4)).problems).toHaveLength(1);

@@ -3,9 +3,9 @@ import type { Component } from '../daemons/components.ts';
 import type { DiskFacts } from '../doctor/host-facts.ts';
 
 /** Free disk space below which the kubelet evicts pods, by eviction signal. The values are upstream's defaults. */
-const DEFAULT_THRESHOLDS: Readonly<Record<string, string>> = { 'nodefs.available': '10%', 'imagefs.available': '15%' };
-const FLAG = '--eviction-hard=';
-const GIB = 2 ** 30;
+const defaultThresholds: Readonly<Record<string, string>> = { 'nodefs.available': '10%', 'imagefs.available': '15%' };
+const flag = '--eviction-hard=';
+const gibibyte = 2 ** 30;
 
 /** Forecast of whether the kubelet will evict pods after an upgrade, because a disk has too little free space. */
 export interface EvictionForecast {
@@ -38,8 +38,8 @@ export function forecastEvictions(kubelet: Pick<Component, 'args'>, disks: reado
 }
 
 function thresholdsOf({ args }: Pick<Component, 'args'>): Readonly<Record<string, string>> {
-  const given = args.filter((arg) => arg.startsWith(FLAG)).map((arg) => arg.slice(FLAG.length));
-  if (given.length === 0) return DEFAULT_THRESHOLDS;
+  const given = args.filter((arg) => arg.startsWith(flag)).map((arg) => arg.slice(flag.length));
+  if (given.length === 0) return defaultThresholds;
   return Object.fromEntries(
     given
       .join()
@@ -57,5 +57,5 @@ function bytesOf(threshold: string | undefined, totalBytes: number): number {
 }
 
 function gib(bytes: number): string {
-  return `${(bytes / GIB).toFixed(1)} GiB`;
+  return `${(bytes / gibibyte).toFixed(1)} GiB`;
 }

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import type { MemberHealth } from '../status/check-store.ts';
 import { quorumProblem } from './quorum.ts';
 
@@ -11,7 +11,7 @@ const member = (name: string, problem?: string, learner = false): MemberHealth =
 });
 const problemOf = (...members: MemberHealth[]): string | undefined => quorumProblem(members, 'https://a');
 
-it('allows the restart of a member while the others have a quorum', () => {
+test('allows the restart of a member while the others have a quorum', () => {
   expect(problemOf(member('a'))).toBeUndefined();
   expect(problemOf(member('a'), member('b'), member('c'))).toBeUndefined();
   expect(problemOf(member('a', 'stopped'), member('b'), member('c'))).toBeUndefined();
@@ -22,7 +22,7 @@ it('allows the restart of a member while the others have a quorum', () => {
   expect(problemOf(member('a'), member('b', 'slow', true))).toBeUndefined();
 });
 
-it('refuses it while another member does not work', () => {
+test('refuses it while another member does not work', () => {
   expect(problemOf(member('a'), member('b', 'stopped'), member('c'))).toBe(
     'the store would lose its quorum while this host restarts, because other members do not work (b: stopped)',
   );

@@ -1,6 +1,6 @@
 import { pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
@@ -25,7 +25,7 @@ async function createPod(name: string, nodeName: string, image: string, imageID:
   await resource.patch(name, { status }, { type: 'merge', subresource: 'status', namespace });
 }
 
-it('replaces only pods on this host whose image has changed, with the permissions of a worker', async () => {
+test('replaces only pods on this host whose image has changed, with the permissions of a worker', async () => {
   await using kubelet = new RestClient(await cluster.configFor('system:node:n1', ['system:nodes']));
   await createPod('outdated', 'n1', current, 'sha256:1');
   await createPod('current', 'n1', current, 'sha256:2');

@@ -3,10 +3,10 @@ import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 
 /** Namespace of the add-ons. */
-const NAMESPACE = 'kube-system';
-const APP_IMAGE = /^wherry\/[\w-]+:1$/;
+const systemNamespace = 'kube-system';
+const appImage = /^wherry\/[\w-]+:1$/;
 /** Prefix of the image IDs that kubelets report. */
-const RUNTIME = /^docker:\/\//;
+const runtime = /^docker:\/\//;
 
 /** Function that returns the hash of an image's content. `image` is a name or an ID. */
 export type ImageContentHash = (image: string) => Promise<string | undefined>;
@@ -22,7 +22,7 @@ export async function replaceOutdatedPods(
   contentOf: ImageContentHash,
 ): Promise<{ replaced: string[]; problems: string[] }> {
   const resource = client.resource(pods);
-  const { items } = await resource.list({ namespace: NAMESPACE, fieldSelector: `spec.nodeName=${nodeName}` });
+  const { items } = await resource.list({ namespace: systemNamespace, fieldSelector: `spec.nodeName=${nodeName}` });
   const replaced: string[] = [];
   const problems: string[] = [];
   for (const pod of items) {
@@ -48,8 +48,8 @@ async function isOutdated({ metadata, spec, status }: Pod, contentOf: ImageConte
   for (const { name, image = '' } of spec.containers) {
     const running = status?.containerStatuses?.find((one) => one.name === name)?.imageID;
     // A container that has not started yet will use the new image.
-    if (!APP_IMAGE.test(image) || !running) continue;
-    if ((await contentOf(running.replace(RUNTIME, ''))) !== (await contentOf(image))) return true;
+    if (!appImage.test(image) || !running) continue;
+    if ((await contentOf(running.replace(runtime, ''))) !== (await contentOf(image))) return true;
   }
   return false;
 }

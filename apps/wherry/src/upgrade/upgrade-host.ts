@@ -11,7 +11,7 @@ import { hostDaemon } from '../daemons/start-daemons.ts';
 import { gatherDockerEngine } from '../doctor/gather-engine.ts';
 import { gatherDisks } from '../doctor/gather-host.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
-import { CONTROL_PLANE_LABEL, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
+import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { failOnProblems } from '../init/host-checks.ts';
@@ -25,8 +25,8 @@ import { quorumProblem } from './quorum.ts';
 import { buildAddOnImages, renewAddOns, replaceOutdatedAddOnPods } from './renew-add-ons.ts';
 import { type HostVersions, hostVersions, installedVersion, formatUpgradeResult } from './versions.ts';
 
-const VERSION_TIMEOUT_MS = 60_000;
-const POLL_MS = 250;
+const versionTimeoutMs = 60_000;
+const pollMs = 250;
 
 export interface UpgradeOptions {
   paths: ClusterPaths;
@@ -106,15 +106,15 @@ async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]
 /** Waits until the new kubelet has reported its version. */
 async function waitForVersion(client: RestClient, nodeName: string): Promise<HostVersions> {
   const current = describeBuild(await buildInfo());
-  const deadline = performance.now() + VERSION_TIMEOUT_MS;
+  const deadline = performance.now() + versionTimeoutMs;
   for (;;) {
     const versions = await hostVersions(client);
     if (versions.get(nodeName) === current || performance.now() > deadline) return versions;
-    await sleep(POLL_MS);
+    await sleep(pollMs);
   }
 }
 
 async function controlPlaneNames(client: RestClient): Promise<string[]> {
-  const { items } = await client.resource(nodes).list({ labelSelector: CONTROL_PLANE_LABEL });
+  const { items } = await client.resource(nodes).list({ labelSelector: controlPlaneLabel });
   return items.flatMap(({ metadata: { name } }) => name ?? []);
 }

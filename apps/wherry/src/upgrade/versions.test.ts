@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { installedVersion, formatUpgradeResult } from './versions.ts';
 
-it('shows the versions before and after, and the hosts to upgrade next, control planes first', () => {
+test('shows the versions before and after, and the hosts to upgrade next, control planes first', () => {
   const after = new Map([
     ['a', '0.2.0'],
     ['b', undefined],
@@ -16,7 +16,7 @@ it('shows the versions before and after, and the hosts to upgrade next, control 
   );
 });
 
-it('finds the version of daemons that an installer has installed', () => {
+test('finds the version of daemons that an installer has installed', () => {
   const version = (main: string): string | undefined => installedVersion([{ command: ['node', main] }]);
   expect(version('/usr/local/lib/wherry/0.1.0-4d70304/lib/kubelet.mjs')).toBe('0.1.0-4d70304');
   expect(version('/root/wherry/apps/kubelet/src/main.ts')).toBeUndefined();

@@ -3,7 +3,7 @@ import type { RestClient } from '@wherry/client';
 import type { ServiceState } from '../services/service-manager.ts';
 
 /** Annotation of a Node with the version of Wherry that its kubelet runs. */
-export const VERSION_ANNOTATION = 'wherry.io/version';
+export const versionAnnotation = 'wherry.io/version';
 
 export type HostVersions = ReadonlyMap<string, string | undefined>;
 
@@ -15,7 +15,7 @@ export async function hostVersions(client: RestClient): Promise<HostVersions> {
   const { items } = await client.resource(nodes).list();
   return new Map(
     items.flatMap(({ metadata: { name, annotations } }) =>
-      name === undefined ? [] : [[name, annotations?.[VERSION_ANNOTATION]] as const],
+      name === undefined ? [] : [[name, annotations?.[versionAnnotation]] as const],
     ),
   );
 }

@@ -186,7 +186,7 @@ interface PlacedPort {
 }
 
 /** Each definition of a port is compared with earlier ones, but only with this many of them. */
-const MAX_COMPARED_PORTS = 16;
+const maxComparedPorts = 16;
 
 /**
  * Warns of container ports that are defined twice or have the same name.
@@ -203,7 +203,7 @@ function* portWarnings(
     const at = `${path}.ports[${i}]`;
     const key = `${port.containerPort}/${port.protocol ?? 'TCP'}`;
     const others = ports.get(key) ?? [];
-    if (others.length < MAX_COMPARED_PORTS) ports.set(key, [...others, { port, path: at }]);
+    if (others.length < maxComparedPorts) ports.set(key, [...others, { port, path: at }]);
     for (const other of others) {
       const overlap = overlapOf(port, other.port);
       if (overlap !== undefined) yield `${at}: ${overlap} port definition with ${other.path}`;

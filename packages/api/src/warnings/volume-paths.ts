@@ -7,7 +7,7 @@ interface VolumeFile {
 }
 
 /** Each file is compared with all earlier ones, so only this many files of a volume are checked. */
-const MAX_FILES = 100;
+const maxFiles = 100;
 
 /** Warns of files in a volume that have the same path, or of which one would have to be the directory of the other. */
 export function* volumePathWarnings({ name, configMap, secret, downwardAPI, projected }: Volume): Iterable<string> {
@@ -35,7 +35,7 @@ function named(kind: string, name = ''): string {
 
 function* overlaps(volume: string, files: readonly VolumeFile[] = []): Iterable<string> {
   const earlier: { readonly directory: string; readonly shown: string }[] = [];
-  for (const { path, source } of files.slice(0, MAX_FILES)) {
+  for (const { path, source } of files.slice(0, maxFiles)) {
     const directory = path.endsWith('/') ? path : `${path}/`;
     const shown = source === undefined ? JSON.stringify(path) : `${JSON.stringify(path)} (${source})`;
     for (const other of earlier) {

@@ -26,8 +26,8 @@ import {
 import { unsupportedWarnings } from './unsupported.ts';
 
 /** A response has room for fewer warnings. The search ends here, because an object can have very many. */
-const MAX_WARNINGS = 100;
-const MAX_LENGTH = 1_024;
+const maxWarnings = 100;
+const maxLength = 1_024;
 
 /**
  * Returns the warnings about a valid object: first about fields that Wherry does not implement, then upstream's, about
@@ -44,7 +44,7 @@ export function warningsAbout(
       ? builtInWarnings(`${group}/${kind}`, object, old)
       : (rules.warningsAbout?.(object, old) ?? finalizerWarnings(object, old));
   const warnings: string[] = [];
-  for (const text of found) if (warnings.push(text.slice(0, MAX_LENGTH)) === MAX_WARNINGS) break;
+  for (const text of found) if (warnings.push(text.slice(0, maxLength)) === maxWarnings) break;
   return warnings;
 }
 

@@ -1,8 +1,8 @@
 import { ClientCaBundle, lastAttributeValue, type ClientCertificate, type Connection } from './peer-certificate.ts';
-import { CREDENTIAL_ID, type User } from './user.ts';
+import { credentialIdKey, type User } from './user.ts';
 
 /** Object identifier (OID) of the attribute in a certificate's subject that contains the user's UID, as in upstream. */
-const UID_ATTRIBUTE = '1.3.6.1.4.1.57683.2';
+const uidAttribute = '1.3.6.1.4.1.57683.2';
 
 /** Authenticates users by client certificate: the common name is the user name, and each organization a group. */
 export class CertificateAuthenticator {
@@ -29,11 +29,11 @@ function userOf({ subject, fingerprint }: ClientCertificate): User | undefined {
   const name = lastAttributeValue(subject['CN']);
   if (name === '') return undefined;
   const organizations = subject['O'] ?? [];
-  const uid = lastAttributeValue(subject[UID_ATTRIBUTE]);
+  const uid = lastAttributeValue(subject[uidAttribute]);
   return {
     name,
     ...(uid === '' ? {} : { uid }),
     groups: [...(typeof organizations === 'string' ? [organizations] : organizations), 'system:authenticated'],
-    extra: { [CREDENTIAL_ID]: [`X509SHA256=${fingerprint}`] },
+    extra: { [credentialIdKey]: [`X509SHA256=${fingerprint}`] },
   };
 }

@@ -1,4 +1,4 @@
 export { CertificateAuthenticator } from './authenticate-certificate.ts';
 export { FrontProxyAuthenticator, type RequestHeaderOptions } from './authenticate-front-proxy.ts';
 export { connectionOf, type ClientCertificate, type Connection } from './peer-certificate.ts';
-export { CREDENTIAL_ID, type User } from './user.ts';
+export { credentialIdKey, type User } from './user.ts';

@@ -41,9 +41,9 @@ const subjectAccessReviews = customResource<SubjectAccessReview>({
   namespaced: false,
 });
 
-const CACHE_TTL_MS = 10_000;
-const MAX_CACHED = 1_000;
-const TIMEOUT_MS = 10_000;
+const defaultCacheTtlMs = 10_000;
+const maxCached = 1_000;
+const timeoutMs = 10_000;
 
 /**
  * Delegated authentication and authorization for a daemon's own HTTPS server: client certificates are verified by TLS,
@@ -56,11 +56,11 @@ export class DelegatedAuth {
   readonly #decisions: ExpiringCache<AccessDecision>;
 
   constructor(client: Pick<RestClient, 'resource'>, options: DelegatedAuthOptions) {
-    const { acceptCertificates, cacheTtlMs = CACHE_TTL_MS } = options;
+    const { acceptCertificates, cacheTtlMs = defaultCacheTtlMs } = options;
     this.#client = client;
     this.#acceptCertificates = acceptCertificates;
-    this.#users = new ExpiringCache(cacheTtlMs, MAX_CACHED);
-    this.#decisions = new ExpiringCache(cacheTtlMs, MAX_CACHED);
+    this.#users = new ExpiringCache(cacheTtlMs, maxCached);
+    this.#decisions = new ExpiringCache(cacheTtlMs, maxCached);
   }
 
   /**
@@ -84,14 +84,14 @@ export class DelegatedAuth {
 
   async #reviewToken(token: string): Promise<UserInfo | undefined> {
     const review = { metadata: { name: '' }, spec: { token } };
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.timeout(timeoutMs);
     const { status } = await this.#client.resource(tokenReviews).create(review, { signal });
     return status?.authenticated === true ? status.user : undefined;
   }
 
   async #reviewAccess({ username, ...rest }: UserInfo, attributes: AccessAttributes): Promise<AccessDecision> {
     const review = { metadata: { name: '' }, spec: { user: username, ...rest, ...attributes } };
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.timeout(timeoutMs);
     const { status } = await this.#client.resource(subjectAccessReviews).create(review, { signal });
     return { allowed: status?.allowed === true, reason: status?.reason ?? '' };
   }

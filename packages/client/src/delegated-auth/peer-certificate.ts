@@ -20,7 +20,7 @@ export interface ClientCertificate {
 }
 
 /** Maximum number of certificates that are read from a client's certificate chain. Further ones are ignored. */
-const MAX_CHAIN = 8;
+const maxChain = 8;
 const connections = new WeakMap<object, Connection>();
 
 export function connectionOf(socket: TLSSocket): Connection {
@@ -38,7 +38,7 @@ function read(socket: TLSSocket): ClientCertificate | undefined {
   const chain: X509Certificate[] = [];
   let link: PeerCertificate | undefined = peer;
   const seen = new Set<string>();
-  while (link?.raw !== undefined && chain.length < MAX_CHAIN && !seen.has(link.fingerprint256)) {
+  while (link?.raw !== undefined && chain.length < maxChain && !seen.has(link.fingerprint256)) {
     seen.add(link.fingerprint256);
     chain.push(new X509Certificate(link.raw));
     link = (link as { issuerCertificate?: PeerCertificate }).issuerCertificate;

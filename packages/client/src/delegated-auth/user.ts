@@ -7,4 +7,4 @@ export interface User {
 }
 
 /** The key in the user's `extra` whose value identifies the credential of a request, as in upstream. */
-export const CREDENTIAL_ID = 'authentication.kubernetes.io/credential-id';
+export const credentialIdKey = 'authentication.kubernetes.io/credential-id';

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { EventCorrelator, type ReportedEvent } from './event-correlator.ts';
 
 const start = Date.parse('2026-01-02T03:04:05Z');
@@ -10,7 +10,7 @@ const reported = (message: string, name = 'p'): ReportedEvent => ({
   source: { component: 'kubelet', host: 'h' },
 });
 
-it('creates an event for a new message', () => {
+test('creates an event for a new message', () => {
   const result = new EventCorrelator().correlate(reported('m'), start);
   expect(result).toMatchObject({
     action: 'create',
@@ -25,7 +25,7 @@ it('creates an event for a new message', () => {
   });
 });
 
-it('patches the count of a repeated event', () => {
+test('patches the count of a repeated event', () => {
   const correlator = new EventCorrelator();
   correlator.correlate(reported('m'), start);
   correlator.correlate(reported('m'), start + 1_000);
@@ -36,7 +36,7 @@ it('patches the count of a repeated event', () => {
   });
 });
 
-it('combines more than ten different messages with the same reason', () => {
+test('combines more than ten different messages with the same reason', () => {
   const correlator = new EventCorrelator();
   for (let i = 0; i < 10; i++)
     expect(correlator.correlate(reported(`m${i}`), start)).toMatchObject({ action: 'create' });
@@ -50,13 +50,13 @@ it('combines more than ten different messages with the same reason', () => {
   });
 });
 
-it('stops combining after ten minutes without a similar event', () => {
+test('stops combining after ten minutes without a similar event', () => {
   const correlator = new EventCorrelator();
   for (let i = 0; i < 11; i++) correlator.correlate(reported(`m${i}`), start);
   expect(correlator.correlate(reported('later'), start + 600_001)).toMatchObject({ event: { message: 'later' } });
 });
 
-it('limits the events of one object to 25 at once and then one in five minutes', () => {
+test('limits the events of one object to 25 at once and then one in five minutes', () => {
   const correlator = new EventCorrelator();
   const actions = Array.from({ length: 27 }, () => correlator.correlate(reported('m'), start).action);
   expect(actions.filter((action) => action === 'drop')).toHaveLength(2);

@@ -1,5 +1,5 @@
 import type { Event } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { EventRecorder } from './event-recorder.ts';
 import { readBody, sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
 import { RestClient } from '../rest/rest-client.ts';
@@ -7,7 +7,7 @@ import { RestClient } from '../rest/rest-client.ts';
 const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p', namespace: 'n', uid: 'u' } };
 const failure = (code: number, reason: string) => ({ kind: 'Status', status: 'Failure', reason, code });
 
-it('creates an event, updates its count, and creates it again after it has expired', async () => {
+test('creates an event, updates its count, and creates it again after it has expired', async () => {
   const written: [string, Partial<Event>][] = [];
   await using server = await startFakeServer(async (request, response) => {
     const body = JSON.parse(await readBody(request)) as Partial<Event>;
@@ -33,7 +33,7 @@ it('creates an event, updates its count, and creates it again after it has expir
   });
 });
 
-it('retries after server errors but not after a rejection, and never throws', async () => {
+test('retries after server errors but not after a rejection, and never throws', async () => {
   let failures = 2;
   const errors: unknown[] = [];
   await using server = await startFakeServer((_request, response) => {
@@ -48,7 +48,7 @@ it('retries after server errors but not after a rejection, and never throws', as
   expect(errors[0]).toMatchObject({ code: 403 });
 });
 
-it('reports once that new events are dropped while too many wait', async () => {
+test('reports once that new events are dropped while too many wait', async () => {
   const errors: unknown[] = [];
   await using server = await startFakeServer(() => undefined);
   await using client = new RestClient(server.config);
@@ -58,7 +58,7 @@ it('reports once that new events are dropped while too many wait', async () => {
   expect(errors.map(String)).toEqual(['Error: 2000 Events are waiting, so new ones are dropped']);
 });
 
-it('limits the wait for an unreachable server', async () => {
+test('limits the wait for an unreachable server', async () => {
   await using server = await startFakeServer(() => undefined);
   await using client = new RestClient(server.config);
   const recorder = new EventRecorder(client, 'test');

@@ -1,5 +1,5 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { waitUntil } from '../testing/fake-server.ts';
 import { Informer } from './informer.ts';
@@ -11,7 +11,7 @@ const configMap = (name: string, value: string): ConfigMap => ({
   data: { value },
 });
 
-it('receives each change once and in order across apiserver restarts, without a new list', async () => {
+test('receives each change once and in order across apiserver restarts, without a new list', async () => {
   let cluster = await startTestApiserver();
   const { storage } = cluster;
   const port = cluster.server.port;
@@ -62,7 +62,7 @@ it('receives each change once and in order across apiserver restarts, without a 
   await storage[Symbol.asyncDispose]();
 });
 
-it('elects one of two candidates', async () => {
+test('elects one of two candidates', async () => {
   const cluster = await startTestApiserver();
   const log: string[] = [];
   const stops = [new AbortController(), new AbortController()];

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { initialInformerState, stepInformer, type InformerInput, type InformerState } from './informer-state.ts';
 
 /** Applies inputs at the given times and returns the states as text. */
@@ -17,7 +17,7 @@ function describeState(state: InformerState): string {
   return `waiting ${state.delayMs} to ${state.next} ${version}`;
 }
 
-it('lists from the cache of the apiserver, watches from there, and resumes a lost watch', () => {
+test('lists from the cache of the apiserver, watches from there, and resumes a lost watch', () => {
   expect(
     runInputs([
       [0, { type: 'listed', resourceVersion: '5' }],
@@ -38,7 +38,7 @@ it('lists from the cache of the apiserver, watches from there, and resumes a los
   ]);
 });
 
-it('lists the newest objects when its resourceVersion has expired', () => {
+test('lists the newest objects when its resourceVersion has expired', () => {
   expect(
     runInputs([
       [0, { type: 'listed', resourceVersion: '5' }],
@@ -48,7 +48,7 @@ it('lists the newest objects when its resourceVersion has expired', () => {
   ).toEqual(['listing 0', 'watching 5', 'listing newest', 'watching 90']);
 });
 
-it('retries an expired list immediately once, and then with back-off', () => {
+test('retries an expired list immediately once, and then with back-off', () => {
   expect(
     runInputs([
       [0, { type: 'listFailed', failure: 'expired' }],
@@ -57,7 +57,7 @@ it('retries an expired list immediately once, and then with back-off', () => {
   ).toEqual(['listing 0', 'listing newest', 'waiting 100 to list newest']);
 });
 
-it('doubles the back-off up to 30 s and resets it after a working watch', () => {
+test('doubles the back-off up to 30 s and resets it after a working watch', () => {
   let state = stepInformer(initialInformerState, { type: 'listed', resourceVersion: '5' }, 0, 0);
   const delays: number[] = [];
   for (let i = 0; i < 12; i++) {
@@ -72,7 +72,7 @@ it('doubles the back-off up to 30 s and resets it after a working watch', () => 
   expect(describeState(state)).toBe('waiting 150 to watch 6');
 });
 
-it('backs off if the server ends each watch immediately', () => {
+test('backs off if the server ends each watch immediately', () => {
   expect(
     runInputs([
       [0, { type: 'listed', resourceVersion: '5' }],
@@ -81,7 +81,7 @@ it('backs off if the server ends each watch immediately', () => {
   ).toBe('waiting 100 to watch 5');
 });
 
-it.each(['expired', 'rejected'] as const)('backs off if each list works and each watch is %s', (failure) => {
+test.each(['expired', 'rejected'] as const)('backs off if each list works and each watch is %s', (failure) => {
   let state = initialInformerState;
   for (let atMs = 0; atMs < 20; atMs++) {
     state = stepInformer(state, { type: 'waited' }, atMs, 0);
@@ -91,7 +91,7 @@ it.each(['expired', 'rejected'] as const)('backs off if each list works and each
   expect(state).toMatchObject({ name: 'waiting', delayMs: 30_000 });
 });
 
-it('backs off if each watch ends after a bookmark without progress', () => {
+test('backs off if each watch ends after a bookmark without progress', () => {
   expect(
     runInputs([
       [0, { type: 'listed', resourceVersion: '5' }],
@@ -102,7 +102,7 @@ it('backs off if each watch ends after a bookmark without progress', () => {
 });
 
 describe('a permanent error', () => {
-  it('causes a new list after the back-off', () => {
+  test('causes a new list after the back-off', () => {
     expect(
       runInputs([
         [0, { type: 'listed', resourceVersion: '5' }],

@@ -1,5 +1,5 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { sendJson, startFakeServer, waitUntil, type Response } from '../testing/fake-server.ts';
 import { Informer } from './informer.ts';
 import { RestClient } from '../rest/rest-client.ts';
@@ -44,7 +44,7 @@ function record(informer: Informer<ConfigMap>): string[] {
   return log;
 }
 
-it('updates its store by list and watch, and resumes from the last bookmark without a second list', async () => {
+test('updates its store by list and watch, and resumes from the last bookmark without a second list', async () => {
   await using server = await startFakeServer(
     scripted(
       [list(5, [configMap('a', 1), configMap('b', 2)])],
@@ -81,7 +81,7 @@ it('updates its store by list and watch, and resumes from the last bookmark with
   await running;
 });
 
-it('lists again after 410 and reports only the differences', async () => {
+test('lists again after 410 and reports only the differences', async () => {
   await using server = await startFakeServer(
     scripted(
       [
@@ -103,7 +103,7 @@ it('lists again after 410 and reports only the differences', async () => {
   await running;
 });
 
-it('reports an unreachable server and keeps retrying', async () => {
+test('reports an unreachable server and keeps retrying', async () => {
   const expiredStatus = await startFakeServer(() => undefined);
   await expiredStatus.close();
   const errors: unknown[] = [];
@@ -119,7 +119,7 @@ it('reports an unreachable server and keeps retrying', async () => {
   await running;
 });
 
-it('does not hide an exception in a handler', async () => {
+test('does not hide an exception in a handler', async () => {
   await using server = await startFakeServer(
     scripted([list(5, [])], [(r) => void r.write(frame('ADDED', configMap('a', 6)))]),
   );

@@ -1,17 +1,17 @@
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { runWorkers, WorkQueue } from './work-queue.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.restoreAllMocks().useRealTimers());
 
-it('returns a key once, even if it was added several times', async () => {
+test('returns a key once, even if it was added several times', async () => {
   const queue = new WorkQueue();
   for (const key of ['a', 'b', 'a', 'a']) queue.add(key);
   expect(queue.length).toBe(2);
   expect([await queue.get(), await queue.get()]).toEqual(['a', 'b']);
 });
 
-it('returns a key that was added during its processing only after done', async () => {
+test('returns a key that was added during its processing only after done', async () => {
   const queue = new WorkQueue();
   queue.add('a');
   expect(await queue.get()).toBe('a');
@@ -24,7 +24,7 @@ it('returns a key that was added during its processing only after done', async (
   expect(queue.length).toBe(0);
 });
 
-it('serves waiting workers in order', async () => {
+test('serves waiting workers in order', async () => {
   const queue = new WorkQueue();
   const waiting = [queue.get(), queue.get()];
   queue.add('a');
@@ -32,7 +32,7 @@ it('serves waiting workers in order', async () => {
   expect(await Promise.all(waiting)).toEqual(['a', 'b']);
 });
 
-it('uses the earliest of several delays', async () => {
+test('uses the earliest of several delays', async () => {
   const queue = new WorkQueue();
   queue.addAfter('a', 1_000);
   queue.addAfter('a', 100);
@@ -46,7 +46,7 @@ it('uses the earliest of several delays', async () => {
   expect(queue.length).toBe(0);
 });
 
-it('doubles the delay with each failure up to 1000 s, until it is reset', async () => {
+test('doubles the delay with each failure up to 1000 s, until it is reset', async () => {
   const queue = new WorkQueue();
   const delays: number[] = [];
   for (let i = 0; i < 20; i++) {
@@ -62,7 +62,7 @@ it('doubles the delay with each failure up to 1000 s, until it is reset', async 
   expect(queue.failures('a')).toBe(0);
 });
 
-it('releases waiting workers at shutdown and at abort', async () => {
+test('releases waiting workers at shutdown and at abort', async () => {
   const queue = new WorkQueue();
   const controller = new AbortController();
   const aborted = queue.get(controller.signal);
@@ -75,7 +75,7 @@ it('releases waiting workers at shutdown and at abort', async () => {
   expect(await queue.get()).toBeUndefined();
 });
 
-it('retries failed keys, requeues on request, and never processes a key twice at the same time', async () => {
+test('retries failed keys, requeues on request, and never processes a key twice at the same time', async () => {
   const queue = new WorkQueue();
   const controller = new AbortController();
   const log: string[] = [];
@@ -103,7 +103,7 @@ it('retries failed keys, requeues on request, and never processes a key twice at
   expect(controller.signal.aborted).toBe(true);
 });
 
-it('reports its events like client-go', async () => {
+test('reports its events like client-go', async () => {
   const seen: string[] = [];
   const note = (what: string) => (key: string) => void seen.push(`${what} ${key}`);
   const observer = {
@@ -123,7 +123,7 @@ it('reports its events like client-go', async () => {
   queue.shutDown();
 });
 
-it.each([0, -1, Number.NaN])('backs off from a key that is always requeued after %d ms', async (requeueAfterMs) => {
+test.each([0, -1, Number.NaN])('backs off from a key that is always requeued after %d ms', async (requeueAfterMs) => {
   const queue = new WorkQueue();
   const stop = new AbortController();
   const delays: number[] = [];
@@ -142,7 +142,7 @@ it.each([0, -1, Number.NaN])('backs off from a key that is always requeued after
   expect(delays).toEqual([5, 10, 20, 40, 80, 160, 320, 640, 1_000, 1_000]);
 });
 
-it('yields to the event loop while a reconcile keeps adding its own key', async () => {
+test('yields to the event loop while a reconcile keeps adding its own key', async () => {
   vi.useRealTimers();
   const queue = new WorkQueue();
   const stop = new AbortController();
@@ -157,7 +157,7 @@ it('yields to the event loop while a reconcile keeps adding its own key', async 
   expect(calls).toBe(1);
 });
 
-it('discards the delay of a key', () => {
+test('discards the delay of a key', () => {
   const queue = new WorkQueue();
   queue.addAfter('a', 1e15);
   queue.cancelDelay('a');

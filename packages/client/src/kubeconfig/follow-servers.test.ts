@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
 import { followServers, nextServers } from './follow-servers.ts';
 import { clusterEntryOf } from './kubeconfig-file.ts';
@@ -9,7 +9,7 @@ import { RestClient } from '../rest/rest-client.ts';
 
 const silent = { info: () => undefined, debug: () => undefined };
 
-it('keeps the first server of a client before the announced ones', () => {
+test('keeps the first server of a client before the announced ones', () => {
   expect(nextServers(['b'], ['a', 'b', 'c'])).toEqual(['b', 'a', 'c']);
   expect(nextServers(['b', 'a'], ['a', 'b'])).toBeUndefined();
   expect(nextServers(['local'], ['balancer'])).toEqual(['local', 'balancer']);
@@ -17,7 +17,7 @@ it('keeps the first server of a client before the announced ones', () => {
   expect(nextServers(['a'], [])).toBeUndefined();
 });
 
-it('adds a new server to client and kubeconfig, and fails over to it', async () => {
+test('adds a new server to client and kubeconfig, and fails over to it', async () => {
   let announced: readonly string[] = [];
   const first = await startFakeServer((request, response) => {
     const kubeconfig = JSON.stringify({ clusters: [{ name: '', cluster: clusterEntryOf(announced) }] });
@@ -61,7 +61,7 @@ it('adds a new server to client and kubeconfig, and fails over to it', async () 
   rmSync(folder, { recursive: true });
 });
 
-it('changes nothing without cluster-info or without a CA', async () => {
+test('changes nothing without cluster-info or without a CA', async () => {
   let requestCount = 0;
   await using server = await startFakeServer((_request, response) => {
     requestCount++;
@@ -78,7 +78,7 @@ it('changes nothing without cluster-info or without a CA', async () => {
   await followServers(trusting, { signal: new AbortController().signal, log: silent, periodMs: 5 });
 });
 
-it('stays on a working server that is no longer announced, and later fails over to an announced one', async () => {
+test('stays on a working server that is no longer announced, and later fails over to an announced one', async () => {
   const first = await startFakeServer((_request, response) => sendJson(response, 200, { from: 'a' }));
   await using second = await startFakeServer((_request, response) => sendJson(response, 200, { from: 'b' }));
   await using client = new RestClient(first.config);

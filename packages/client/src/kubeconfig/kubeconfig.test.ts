@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { loadKubeconfig, resolveKubeconfig } from './kubeconfig.ts';
 import { clusterEntryOf } from './kubeconfig-file.ts';
 
@@ -34,7 +34,7 @@ contexts: [{name: two, context: {cluster: d, user: v, namespace: ns}}, {name: ba
 );
 write('ca.crt', pem);
 
-it('resolves the current context, with paths relative to the file', () => {
+test('resolves the current context, with paths relative to the file', () => {
   const { config, namespace, context } = loadKubeconfig({ path: first });
   expect({ config, namespace, context }).toMatchObject({
     config: { servers: ['https://a:6443'], ca: pem, token: 't' },
@@ -43,7 +43,7 @@ it('resolves the current context, with paths relative to the file', () => {
   });
 });
 
-it('merges the files in $KUBECONFIG: the first entry wins, and missing files are skipped', () => {
+test('merges the files in $KUBECONFIG: the first entry wins, and missing files are skipped', () => {
   const env = { KUBECONFIG: [first, join(directory, 'none'), second].join(':') };
   expect(loadKubeconfig({ env }).config.servers).toEqual(['https://a:6443']);
   expect(loadKubeconfig({ env, context: 'two' })).toMatchObject({
@@ -62,7 +62,7 @@ it('merges the files in $KUBECONFIG: the first entry wins, and missing files are
   });
 });
 
-it('adds the servers of the extension wherry.io/servers after the regular one', () => {
+test('adds the servers of the extension wherry.io/servers after the regular one', () => {
   const entry = (extension: unknown) =>
     JSON.stringify({
       'current-context': 'one',
@@ -77,7 +77,7 @@ it('adds the servers of the extension wherry.io/servers after the regular one', 
   expect(() => loadKubeconfig({ path: invalidFile })).toThrow('the extension wherry.io/servers has no list of servers');
 });
 
-it('writes several servers to the extension, and a single one without it', () => {
+test('writes several servers to the extension, and a single one without it', () => {
   expect(clusterEntryOf(['https://a'])).toEqual({ server: 'https://a' });
   const cluster = clusterEntryOf(['https://a', 'https://b']);
   expect(cluster.server).toBe('https://a');
@@ -85,7 +85,7 @@ it('writes several servers to the extension, and a single one without it', () =>
   expect(resolveKubeconfig(file, { context: 'x' }).config.servers).toEqual(['https://a', 'https://b']);
 });
 
-it('reports missing entries', () => {
+test('reports missing entries', () => {
   expect(() => loadKubeconfig({ path: join(directory, 'none') })).toThrow(/none: no such file or directory/);
   expect(() => loadKubeconfig({ path: first, context: 'x' })).toThrow('context "x" does not exist');
   expect(() => loadKubeconfig({ path: second, context: 'bad' })).toThrow('cluster "nope" does not exist');
@@ -95,7 +95,7 @@ it('reports missing entries', () => {
   );
 });
 
-it('reports invalid files', () => {
+test('reports invalid files', () => {
   expect(() => loadKubeconfig({ path: write('list', '- a') })).toThrow(/list": a kubeconfig must be a YAML mapping/);
   expect(() => loadKubeconfig({ path: write('yaml', 'a: [') })).toThrow(/error loading config file ".*yaml"/);
   expect(() => loadKubeconfig({ path: write('kind', 'kind: Pod') })).toThrow('no kind "Pod" is registered');

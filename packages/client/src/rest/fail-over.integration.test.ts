@@ -1,6 +1,6 @@
 import { createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { configMaps, type ConfigMap } from '@wherry/api';
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
 import { Informer } from '../informer/informer.ts';
@@ -9,7 +9,7 @@ import { ConnectionError } from '../transport/transport.ts';
 
 const answering = (from: string) => startFakeServer((_request, response) => sendJson(response, 200, { from }));
 
-it('stays with a working server when the previous one returns', async () => {
+test('stays with a working server when the previous one returns', async () => {
   const first = await answering('a');
   await using second = await answering('b');
   const servers = [...first.config.servers, ...second.config.servers];
@@ -25,7 +25,7 @@ it('stays with a working server when the previous one returns', async () => {
   expect(back.requests).toEqual([]);
 });
 
-it('tries another server after a 503 response before it waits', async () => {
+test('tries another server after a 503 response before it waits', async () => {
   await using first = await startFakeServer((_request, response) =>
     sendJson(response, 503, {}, { 'retry-after': '30' }),
   );
@@ -38,7 +38,7 @@ it('tries another server after a 503 response before it waits', async () => {
   expect(first.requests).toHaveLength(1);
 });
 
-it('tries each server once before it waits for Retry-After', async () => {
+test('tries each server once before it waits for Retry-After', async () => {
   const busy = () => startFakeServer((_request, response) => sendJson(response, 503, {}, { 'retry-after': '30' }));
   await using first = await busy();
   await using second = await busy();
@@ -52,7 +52,7 @@ it('tries each server once before it waits for Retry-After', async () => {
   expect([first.requests.length, second.requests.length]).toEqual([1, 1]);
 });
 
-it('repeats a lost read on another server, but never a write with an unknown outcome', async () => {
+test('repeats a lost read on another server, but never a write with an unknown outcome', async () => {
   await using first = await startFakeServer(() => first.dropConnections());
   await using second = await answering('b');
   const servers = [...first.config.servers, ...second.config.servers];
@@ -67,7 +67,7 @@ it('repeats a lost read on another server, but never a write with an unknown out
   expect(await writer.request({ method: 'POST', path: '/w', body: {} })).toEqual({ from: 'b' });
 });
 
-it('keeps a watch open on the previous server until it ends', async () => {
+test('keeps a watch open on the previous server until it ends', async () => {
   let serving = true;
   await using first = await startFakeServer((request, response) => {
     if (request.url === '/watch') response.write('one\n');
@@ -93,7 +93,7 @@ it('keeps a watch open on the previous server until it ends', async () => {
   await waitUntil(() => ended);
 });
 
-it('fails over from a server that accepts connections but does not respond', async () => {
+test('fails over from a server that accepts connections but does not respond', async () => {
   const sockets: Socket[] = [];
   const silent = createTcpServer((socket) => void sockets.push(socket.on('error', () => undefined)));
   await new Promise<void>((resolve) => silent.listen(0, '127.0.0.1', () => resolve()));
@@ -105,7 +105,7 @@ it('fails over from a server that accepts connections but does not respond', asy
   silent.close();
 });
 
-it('opens separate connections to the next server if the current one is unreachable', async () => {
+test('opens separate connections to the next server if the current one is unreachable', async () => {
   const first = await startFakeServer((_request, response) => sendJson(response, 200, { from: 'a' }), {
     protocol: 'http1',
   });
@@ -119,14 +119,14 @@ it('opens separate connections to the next server if the current one is unreacha
   await expect(client.webSocket('/exec', {}, [])).rejects.toMatchObject({ code: 403 });
 });
 
-it('reports an error if all servers are unreachable', async () => {
+test('reports an error if all servers are unreachable', async () => {
   const all = await Promise.all([answering('a'), answering('b')]);
   for (const server of all) await server.close();
   await using client = new RestClient({ ...all[0]!.config, servers: all.flatMap(({ config }) => config.servers) });
   await expect(client.request({ method: 'GET', path: '/r' })).rejects.toBeInstanceOf(ConnectionError);
 });
 
-it('continues an informer across servers, with each change once and a single list', async () => {
+test('continues an informer across servers, with each change once and a single list', async () => {
   const first = await startTestApiserver();
   const { storage } = first;
   const second = await startTestApiserver({ storage });

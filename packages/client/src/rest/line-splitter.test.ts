@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { LineSplitter } from './line-splitter.ts';
 
-it('returns the same lines for any chunk boundaries', () => {
+test('returns the same lines for any chunk boundaries', () => {
   fc.assert(
     fc.property(
       fc.array(fc.string({ unit: 'grapheme', minLength: 1 }).filter((s) => !s.includes('\n'))),
@@ -22,7 +22,7 @@ it('returns the same lines for any chunk boundaries', () => {
   );
 });
 
-it('rejects a line that is too long', () => {
+test('rejects a line that is too long', () => {
   const splitter = new LineSplitter(10);
   splitter.push(Buffer.alloc(10, 'x'));
   expect(() => splitter.push(Buffer.from('x'))).toThrow('longer than 10 bytes');

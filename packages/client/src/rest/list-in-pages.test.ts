@@ -1,5 +1,5 @@
 import { expired, type KubeList, type KubeObject } from '@wherry/apimachinery';
-import { expect, it, vi } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { listInPages } from './list-in-pages.ts';
 import type { ListOptions } from './resource-client.ts';
 
@@ -10,7 +10,7 @@ const page = (names: string[], token?: string) =>
   }) as KubeList<KubeObject>;
 const listing = () => vi.fn<(options?: ListOptions) => Promise<KubeList<KubeObject>>>();
 
-it('joins the pages, and sends the resourceVersion only for the first one', async () => {
+test('joins the pages, and sends the resourceVersion only for the first one', async () => {
   const list = listing()
     .mockResolvedValueOnce(page(['a'], 'next'))
     .mockResolvedValueOnce(page(['b']));
@@ -22,7 +22,7 @@ it('joins the pages, and sends the resourceVersion only for the first one', asyn
   ]);
 });
 
-it('reads everything in one response if a later page has expired', async () => {
+test('reads everything in one response if a later page has expired', async () => {
   const list = listing()
     .mockResolvedValueOnce(page(['a'], 'next'))
     .mockRejectedValueOnce(expired('too old'))

@@ -1,13 +1,13 @@
 import { isNotFound, StatusError } from '@wherry/apimachinery';
 import { configMaps, pods } from '@wherry/api';
 import { WebSocketServer } from 'ws';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { readBody, sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';
 
 describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
-  it('sends verb, path, query and body, and parses the response', async () => {
+  test('sends verb, path, query and body, and parses the response', async () => {
     await using server = await startFakeServer(
       async (request, response) =>
         sendJson(response, 201, { body: JSON.parse(await readBody(request)), type: request.headers['content-type'] }),
@@ -24,7 +24,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     expect(server.requests).toEqual(['POST /api/v1/namespaces/x%20y/configmaps']);
   });
 
-  it('throws the StatusError in an error response', async () => {
+  test('throws the StatusError in an error response', async () => {
     const status = {
       kind: 'Status',
       apiVersion: 'v1',
@@ -44,7 +44,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     expect((error as StatusError).message).toBe('gone');
   });
 
-  it('parses watch events line by line and stops when the signal aborts', async () => {
+  test('parses watch events line by line and stops when the signal aborts', async () => {
     await using server = await startFakeServer(
       (_request, response) => {
         response.write('{"type":"ADDED","object":{"metadata":{"name":"a"}}}\n{"type":"MODI');
@@ -62,7 +62,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     expect(receivedEvents).toEqual(['ADDED a', 'MODIFIED b']);
   });
 
-  it('reports a watch whose connection is lost', async () => {
+  test('reports a watch whose connection is lost', async () => {
     await using server = await startFakeServer(
       (_request, response) => void response.write('{"type":"ADDED","object":{"metadata":{"name":"a"}}}\n'),
       { protocol },
@@ -74,7 +74,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     await expect(watching).rejects.toBeInstanceOf(ConnectionError);
   });
 
-  it('ends a request at its timeout and at the abort of its signal', async () => {
+  test('ends a request at its timeout and at the abort of its signal', async () => {
     await using server = await startFakeServer(() => undefined, { protocol });
     await using client = new RestClient(server.config);
     const request = { method: 'POST', path: '/x', body: {} } as const;
@@ -89,7 +89,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
   });
 });
 
-it('shares one HTTP/2 session between requests and watches', async () => {
+test('shares one HTTP/2 session between requests and watches', async () => {
   await using server = await startFakeServer((request, response) => {
     if (request.url?.includes('watch') === true) response.write('\n');
     else sendJson(response, 200, {});
@@ -106,7 +106,7 @@ it('shares one HTTP/2 session between requests and watches', async () => {
   await Promise.all(watches);
 });
 
-it('throws the StatusError in an ERROR event of a watch', async () => {
+test('throws the StatusError in an ERROR event of a watch', async () => {
   const status = { kind: 'Status', status: 'Failure', reason: 'Expired', code: 410, message: 'too old' };
   await using server = await startFakeServer((_request, response) => {
     response.end(
@@ -119,7 +119,7 @@ it('throws the StatusError in an ERROR event of a watch', async () => {
   await expect(events.next()).rejects.toMatchObject({ message: 'too old', code: 410 });
 });
 
-it('retries only responses with Retry-After', async () => {
+test('retries only responses with Retry-After', async () => {
   let busy = 2;
   await using server = await startFakeServer((request, response) => {
     if (request.url === '/full') sendJson(response, 503, {});
@@ -133,7 +133,7 @@ it('retries only responses with Retry-After', async () => {
   expect(server.requests).toHaveLength(4);
 });
 
-it('repeats a read after a lost connection, but never a write', async () => {
+test('repeats a read after a lost connection, but never a write', async () => {
   let mustDropConnection = true;
   await using server = await startFakeServer((_request, response) => {
     if (mustDropConnection) server.sessions.at(-1)?.destroy();
@@ -147,7 +147,7 @@ it('repeats a read after a lost connection, but never a write', async () => {
   expect(server.requests).toEqual(['GET /r', 'GET /r', 'POST /w']);
 });
 
-it('uses the next server if one is unreachable, and reports an error if all are', async () => {
+test('uses the next server if one is unreachable, and reports an error if all are', async () => {
   const stoppedServer = await startFakeServer(() => undefined);
   await stoppedServer.close();
   await using server = await startFakeServer((_request, response) => sendJson(response, 200, { ok: true }));
@@ -163,7 +163,7 @@ it('uses the next server if one is unreachable, and reports an error if all are'
   });
 });
 
-it('reconnects after a server restart', async () => {
+test('reconnects after a server restart', async () => {
   const first = await startFakeServer((_request, response) => sendJson(response, 200, { from: 1 }));
   await using client = new RestClient(first.config);
   expect(await client.request({ method: 'GET', path: '/r' })).toEqual({ from: 1 });
@@ -175,7 +175,7 @@ it('reconnects after a server restart', async () => {
   expect(await client.request({ method: 'GET', path: '/r' })).toEqual({ from: 2 });
 });
 
-it('rejects a server with an unknown certificate', async () => {
+test('rejects a server with an unknown certificate', async () => {
   await using server = await startFakeServer((_request, response) => sendJson(response, 200, {}));
   await using client = new RestClient({ servers: server.config.servers });
   await expect(client.request({ method: 'GET', path: '/' })).rejects.toMatchObject({
@@ -185,7 +185,7 @@ it('rejects a server with an unknown certificate', async () => {
   expect(await insecure.request({ method: 'GET', path: '/' })).toEqual({});
 });
 
-it('sends credentials and impersonation headers', async () => {
+test('sends credentials and impersonation headers', async () => {
   await using server = await startFakeServer((request, response) => sendJson(response, 200, request.headers));
   await using client = new RestClient({
     ...server.config,
@@ -202,7 +202,7 @@ it('sends credentials and impersonation headers', async () => {
   });
 });
 
-it('opens a WebSocket, or throws the StatusError in the response', async () => {
+test('opens a WebSocket, or throws the StatusError in the response', async () => {
   await using server = await startFakeServer((_request, response) => sendJson(response, 200, {}), {
     protocol: 'http1',
   });
@@ -227,12 +227,12 @@ it('opens a WebSocket, or throws the StatusError in the response', async () => {
   http.close();
 });
 
-it('rejects an invalid server URL', () => {
+test('rejects an invalid server URL', () => {
   expect(() => new RestClient({ servers: ['ftp://x'] })).toThrow('not an http or https URL');
   expect(() => new RestClient({ servers: [] })).toThrow('no server is configured');
 });
 
-it('rejects a name or namespace that would change the path', async () => {
+test('rejects a name or namespace that would change the path', async () => {
   await using client = new RestClient({ servers: ['http://localhost'] });
   await expect(client.resource(pods).get('a')).rejects.toThrow('an empty namespace may not be set');
   await expect(client.resource(pods).delete('', { namespace: 'n' })).rejects.toThrow('resource name may not be empty');

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { configMaps, selfSubjectReviews } from '@wherry/api';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { waitUntil } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
@@ -23,7 +23,7 @@ const whoAmI = async (client: RestClient): Promise<string | undefined> => {
   return answer.status?.userInfo?.username;
 };
 
-it('uses the new certificate for later requests while a watch continues', async () => {
+test('uses the new certificate for later requests while a watch continues', async () => {
   await using client = new RestClient(await cluster.configFor('old', ['system:masters']));
   expect(await whoAmI(client)).toBe('old');
   const receivedEvents: string[] = [];
@@ -45,7 +45,7 @@ it('uses the new certificate for later requests while a watch continues', async 
   await watching;
 });
 
-it('uses the new certificate if it changes during a connection attempt', async () => {
+test('uses the new certificate if it changes during a connection attempt', async () => {
   await using client = new RestClient(await cluster.configFor('old', ['system:masters']));
   const pair = await pairOf('new');
   const userNames = Promise.all([whoAmI(client), whoAmI(client)]);
@@ -53,7 +53,7 @@ it('uses the new certificate if it changes during a connection attempt', async (
   expect(await userNames).toEqual(['new', 'new']);
 });
 
-it('keeps the old certificate if the new one does not match its key', async () => {
+test('keeps the old certificate if the new one does not match its key', async () => {
   await using client = new RestClient(await cluster.configFor('old', ['system:masters']));
   const [{ cert }, { key }] = [await pairOf('a'), await pairOf('b')];
   expect(() => client.useCertificate({ cert, key })).toThrow('key values mismatch');

@@ -1,6 +1,6 @@
 import { connect as connectHttp2, createServer } from 'node:http2';
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { waitUntil } from '../testing/fake-server.ts';
 import { Http2Transport } from './http2-transport.ts';
 import { ConnectionError, type TransportResponse } from './transport.ts';
@@ -50,7 +50,7 @@ function endOf({ body }: TransportResponse): () => boolean {
   return () => ended;
 }
 
-it('detects a peer that no longer responds on an open connection', async () => {
+test('detects a peer that no longer responds on an open connection', async () => {
   using wire = await startServerBehindProxy();
   const { transport } = wire;
   const watch = await transport.request(get);
@@ -64,7 +64,7 @@ it('detects a peer that no longer responds on an open connection', async () => {
   expect(watch.complete()).toBe(false);
 });
 
-it('detects a dead peer also for a watch on a retired connection', async () => {
+test('detects a dead peer also for a watch on a retired connection', async () => {
   using wire = await startServerBehindProxy();
   const { transport } = wire;
   const watch = await transport.request(get);
@@ -80,7 +80,7 @@ it('detects a dead peer also for a watch on a retired connection', async () => {
   expect(transport.ended).toBe(true);
 });
 
-it('closes a retired connection after the last response', async () => {
+test('closes a retired connection after the last response', async () => {
   using wire = await startServerBehindProxy();
   const { transport } = wire;
   const watches = [await transport.request(get), await transport.request(get)];

@@ -71,7 +71,7 @@ function quote(value: string, style: Style): string {
   return style === 'single' ? `'${value.replaceAll("'", "''")}'` : doubleQuoted(value);
 }
 
-const BEST_WIDTH = 80;
+const bestWidth = 80;
 
 /**
  * Breaks a long line at the first space after the preferred width, like libyaml. YAML parsers read each of these line
@@ -89,7 +89,7 @@ function fold(line: string, style: Style, indent: number, start: number): string
     if (character !== ' ') {
       out += character;
       column++;
-    } else if (!afterSpace && column > BEST_WIDTH && inside && (style === 'double' || !beforeSpace)) {
+    } else if (!afterSpace && column > bestWidth && inside && (style === 'double' || !beforeSpace)) {
       out += `\n${' '.repeat(indent + 2)}${beforeSpace ? '\\' : ''}`;
       column = indent + 2 + (beforeSpace ? 1 : 0);
     } else {

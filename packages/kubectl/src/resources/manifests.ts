@@ -14,7 +14,7 @@ export interface Manifest {
 }
 
 /** A List holds many objects, so a document may be larger than a request. */
-const MAX_EXPANDED_BYTES = 16 * 1024 * 1024;
+const maxExpandedBytes = 16 * 1024 * 1024;
 const extensions = ['.json', '.yaml', '.yml'];
 
 /** Reads all objects from files, folders (in alphabetical order) and standard input (`-`). */
@@ -81,7 +81,7 @@ function parseValues(text: string, source: string): unknown[] {
   });
   return (Array.isArray(documents) ? documents : []).flatMap(({ errors: [problem], contents }) => {
     if (problem) throw invalid(`line ${lineAt(problem.pos[0])}: ${problem.message.split('\n')[0]}`);
-    const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: MAX_EXPANDED_BYTES });
+    const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: maxExpandedBytes });
     if (duplicates[0] !== undefined) throw invalid(duplicates[0]);
     return value === null || value === undefined ? [] : [value];
   });

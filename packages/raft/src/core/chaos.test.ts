@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { ChaosCluster } from '../testing/chaos.ts';
 import { cases } from '../../../../test/fixture/cases.ts';
 
@@ -10,7 +10,7 @@ const seeds = Number(process.env['RAFT_SEEDS'] ?? cases(300));
 const first = Number(process.env['RAFT_FIRST_SEED'] ?? 1);
 const steps = 2000;
 
-it(`keeps the safety properties of raft under random faults (seeds from ${first}, ${seeds} of them)`, {
+test(`keeps the safety properties of raft under random faults (seeds from ${first}, ${seeds} of them)`, {
   timeout: 600_000,
 }, () => {
   const sums = { applied: 0, terms: 0, answered: 0 };

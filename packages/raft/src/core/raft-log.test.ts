@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { RaftInvariantError } from './errors.ts';
 import { RaftLog } from './raft-log.ts';
 import { MemoryLog } from '../testing/memory-log.ts';
@@ -21,7 +21,7 @@ function disk(...logs: Entry[][]): MemoryLog {
 const configuration = { voters: [1], learners: [] };
 
 describe('RaftLog', () => {
-  it('marks written entries as stable only up to the first one that was replaced during the write', () => {
+  test('marks written entries as stable only up to the first one that was replaced during the write', () => {
     const stored = disk(entries(1, 1, 2));
     const log = new RaftLog(stored, 0, 0);
     log.append(entries(1, 3, 6));
@@ -32,7 +32,7 @@ describe('RaftLog', () => {
     expect(log.startWrite().entries).toEqual(entries(2, 5, 5));
   });
 
-  it('writes an entry again if it was replaced and then restored during a write', () => {
+  test('writes an entry again if it was replaced and then restored during a write', () => {
     const log = new RaftLog(disk(entries(1, 1, 2)), 0, 0);
     log.append(entries(1, 3, 4));
     log.startWrite();
@@ -42,7 +42,7 @@ describe('RaftLog', () => {
     expect([log.stable, log.startWrite().entries]).toEqual([3, entries(1, 4, 4)]);
   });
 
-  it('keeps a snapshot that replaces the entries of a running write, until it is written itself', () => {
+  test('keeps a snapshot that replaces the entries of a running write, until it is written itself', () => {
     const stored = disk(entries(1, 1, 2));
     const log = new RaftLog(stored, 0, 0);
     log.append(entries(1, 3, 9));
@@ -60,7 +60,7 @@ describe('RaftLog', () => {
     expect([log.stable, log.lastIndex, log.term(6), log.hasUnstable]).toEqual([6, 7, 2, true]);
   });
 
-  it('keeps the later of two snapshots while the earlier one is being written', () => {
+  test('keeps the later of two snapshots while the earlier one is being written', () => {
     const log = new RaftLog(disk(), 0, 0);
     log.restore({ index: 5, term: 1, timeMs: 5, configuration });
     log.startWrite();
@@ -70,7 +70,7 @@ describe('RaftLog', () => {
     expect(log.startWrite().snapshot).toBe(later);
   });
 
-  it('reads stable and unstable entries together, up to a size but at least one entry', () => {
+  test('reads stable and unstable entries together, up to a size but at least one entry', () => {
     const log = new RaftLog(disk(entries(1, 1, 3)), 0, 0);
     log.append(entries(1, 4, 6));
     const read = (from: number, to: number, maxBytes: number): number[] =>
@@ -83,7 +83,7 @@ describe('RaftLog', () => {
     expect(read(5, 5, 1000)).toEqual([]);
   });
 
-  it('finds the last index with at most a given term, or the one before the start of the log', () => {
+  test('finds the last index with at most a given term, or the one before the start of the log', () => {
     const log = new RaftLog(disk(entries(2, 1, 3), entries(4, 4, 6)), 0, 0);
     log.append(entries(5, 7, 8));
     expect(log.lastIndexUpToTerm(8, 5)).toBe(8);
@@ -95,7 +95,7 @@ describe('RaftLog', () => {
     expect(log.lastIndexUpToTerm(20, 4)).toBe(8);
   });
 
-  it('never replaces committed entries and never leaves a gap', () => {
+  test('never replaces committed entries and never leaves a gap', () => {
     const log = new RaftLog(disk(entries(1, 1, 3)), 2, 0);
     expect(() => log.append(entries(2, 2, 2))).toThrow(RaftInvariantError);
     expect(() => log.append(entries(2, 5, 5))).toThrow(RaftInvariantError);
@@ -103,7 +103,7 @@ describe('RaftLog', () => {
     expect(log.lastTerm).toBe(2);
   });
 
-  it('refuses a stored log that ends before its commit index or starts after the applied index', () => {
+  test('refuses a stored log that ends before its commit index or starts after the applied index', () => {
     expect(() => new RaftLog(disk(entries(1, 1, 3)), 4, 0)).toThrow('the log ends at 3, but 4 was committed');
     const stored = disk(entries(1, 1, 3));
     stored.compact(2);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { applyConfigurationChange, decodeConfigurationChange, encodeConfigurationChange } from './configuration.ts';
 import { RaftInvariantError } from './errors.ts';
 import type { ConfigurationChange, Entry, Message, RaftLimits } from './types.ts';
@@ -35,7 +35,7 @@ function leader(limits: Partial<RaftLimits> = {}): { raft: Raft; log: MemoryLog 
 }
 
 describe('Raft', () => {
-  it('makes the only voter leader at once, and commits the entries on its disk', () => {
+  test('makes the only voter leader at once, and commits the entries on its disk', () => {
     const one = member([1]);
     one.raft.campaign(500);
     expect([one.raft.role, one.raft.term, one.raft.leader]).toEqual(['leader', 1, 1]);
@@ -48,7 +48,7 @@ describe('Raft', () => {
     ]);
   });
 
-  it('never lets the time of entries go back, even if the clock does, and continues it after a restart', () => {
+  test('never lets the time of entries go back, even if the clock does, and continues it after a restart', () => {
     const one = member([1]);
     one.raft.campaign(500);
     one.raft.propose([data], 700.9);
@@ -61,7 +61,7 @@ describe('Raft', () => {
     expect(again.raft.clusterTimeMs(9001)).toBe(201);
   });
 
-  it('refuses proposals above the limit of uncommitted entries until earlier ones are committed', () => {
+  test('refuses proposals above the limit of uncommitted entries until earlier ones are committed', () => {
     const one = leader({ maxUncommittedBytes: 250 });
     expect(one.raft.propose([data, data], 0)).toBe(true);
     expect(one.raft.propose([data], 0)).toBe(false);
@@ -75,7 +75,7 @@ describe('Raft', () => {
     expect(member([1, 2, 3]).raft.propose([data], 0)).toBe(false);
   });
 
-  it('sends at most the allowed number of unanswered appends, and continues after replies', () => {
+  test('sends at most the allowed number of unanswered appends, and continues after replies', () => {
     const one = leader({ maxInflightMessages: 2, maxMessageBytes: 1 });
     const sent = (): number[] =>
       one.raft
@@ -98,18 +98,18 @@ describe('Raft', () => {
     expect(sent()).toEqual([5]);
   });
 
-  it('refuses reads above the limit', () => {
+  test('refuses reads above the limit', () => {
     const { raft } = leader({ maxPendingReads: 2 });
     expect([raft.readIndex(1), raft.readIndex(2), raft.readIndex(3)]).toEqual([true, true, false]);
   });
 
-  it('stops if its disk lost acknowledged entries', () => {
+  test('stops if its disk lost acknowledged entries', () => {
     const { raft } = member([1, 2, 3]);
     const heartbeat = { type: 'heartbeat', from: 2, to: 1, term: 1, commit: 5, context: 0 } as const;
     expect(() => raft.step(heartbeat, 0)).toThrow(RaftInvariantError);
   });
 
-  it('allows only one Ready at a time', () => {
+  test('allows only one Ready at a time', () => {
     const { raft } = member([1]);
     expect(() => raft.advance()).toThrow('advance() before ready()');
     raft.campaign(0);
@@ -118,7 +118,7 @@ describe('Raft', () => {
     expect(() => raft.ready()).toThrow('ready() before advance()');
   });
 
-  it('ignores messages for other members', () => {
+  test('ignores messages for other members', () => {
     const { raft } = member([1, 2, 3]);
     raft.step({ type: 'heartbeat', from: 2, to: 3, term: 7, commit: 0, context: 0 }, 0);
     expect(raft.term).toBe(0);
@@ -128,7 +128,7 @@ describe('Raft', () => {
 describe('a configuration change', () => {
   const change = (type: ConfigurationChange['type'], id: number): ConfigurationChange => ({ type, id, context: data });
 
-  it('is equal after encoding and decoding', () => {
+  test('is equal after encoding and decoding', () => {
     for (const type of ['addVoter', 'addLearner', 'promote', 'remove', 'update'] as const) {
       const one = change(type, Number.MAX_SAFE_INTEGER);
       expect(decodeConfigurationChange(encodeConfigurationChange(one))).toEqual(one);
@@ -137,7 +137,7 @@ describe('a configuration change', () => {
     expect(() => decodeConfigurationChange(new Uint8Array(3))).toThrow('too short');
   });
 
-  it('adds, promotes and removes one member, but never the last voter', () => {
+  test('adds, promotes and removes one member, but never the last voter', () => {
     const before = { voters: [1, 2], learners: [3] };
     expect(applyConfigurationChange(before, change('addVoter', 4))).toEqual({ voters: [1, 2, 4], learners: [3] });
     expect(applyConfigurationChange(before, change('addVoter', 3))).toEqual({ voters: [1, 2, 3], learners: [] });
@@ -177,7 +177,7 @@ describe('a configuration change', () => {
       return one;
     }
 
-    it('prevents the follower from campaigning if it is committed', () => {
+    test('prevents the follower from campaigning if it is committed', () => {
       const { raft } = follower(1);
       for (let tick = 0; tick < 100; tick++) raft.tick(tick);
       raft.campaign(100);
@@ -188,7 +188,7 @@ describe('a configuration change', () => {
       expect([raft.role, asked(raft)]).toEqual(['preCandidate', ['preVote']]);
     });
 
-    it('does not prevent the follower from campaigning if it may never be committed', () => {
+    test('does not prevent the follower from campaigning if it may never be committed', () => {
       const { raft } = follower(0);
       raft.campaign(100);
       expect([raft.role, asked(raft)]).toEqual(['preCandidate', ['preVote', 'preVote']]);

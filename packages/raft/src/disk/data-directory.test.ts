@@ -1,7 +1,7 @@
 import { cpSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import type { Disk } from './disk.ts';
 import { openLevelDisk } from './level-disk.ts';
 import { openDataDirectory } from './data-directory.ts';
@@ -22,7 +22,7 @@ async function read(disk: Disk): Promise<Record<string, string>> {
 }
 
 describe('a data directory', () => {
-  it('stores the log, the state and the acknowledged position', async () => {
+  test('stores the log, the state and the acknowledged position', async () => {
     const path = place();
     const dataDirectory = await openDataDirectory(path);
     await put(dataDirectory.log, 'l', '1');
@@ -37,7 +37,7 @@ describe('a data directory', () => {
     await again.close();
   });
 
-  it('refuses a second process without changing anything', async () => {
+  test('refuses a second process without changing anything', async () => {
     const path = place();
     const dataDirectory = await openDataDirectory(path);
     await dataDirectory.newState();
@@ -49,7 +49,7 @@ describe('a data directory', () => {
     await dataDirectory.close();
   });
 
-  it('opens a directory that has no raft log yet', async () => {
+  test('opens a directory that has no raft log yet', async () => {
     const path = place();
     const old = await openLevelDisk(join(path, 'db'));
     await put(old, 'a', '1');
@@ -59,7 +59,7 @@ describe('a data directory', () => {
     await dataDirectory.close();
   });
 
-  it('can replace the state repeatedly, and removes the old ones', async () => {
+  test('can replace the state repeatedly, and removes the old ones', async () => {
     const path = place();
     const dataDirectory = await openDataDirectory(path);
     for (const text of ['one', 'two', 'three']) {
@@ -79,7 +79,7 @@ describe('a data directory', () => {
     expect(readdirSync(path).toSorted()).toEqual(['log', 'state', 'state-3']);
   });
 
-  it('has either the old or the new state if the replacement was interrupted', async () => {
+  test('has either the old or the new state if the replacement was interrupted', async () => {
     const path = place();
     const dataDirectory = await openDataDirectory(path);
     await put(dataDirectory.state, 'text', 'old');
@@ -105,7 +105,7 @@ describe('a data directory', () => {
     }
   });
 
-  it('refuses to open if the folder of the state is missing', async () => {
+  test('refuses to open if the folder of the state is missing', async () => {
     const path = place();
     const dataDirectory = await openDataDirectory(path);
     const disk = await dataDirectory.newState();
@@ -127,7 +127,7 @@ describe('a data directory', () => {
     }
   });
 
-  it('returns snapshots that later writes do not change', async () => {
+  test('returns snapshots that later writes do not change', async () => {
     const dataDirectory = await openDataDirectory(place());
     await put(dataDirectory.state, 'a', '1');
     const snapshot = dataDirectory.state.snapshot();

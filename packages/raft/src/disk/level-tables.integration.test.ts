@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { openLevelDisk } from './level-disk.ts';
 import { findDamagedTable } from './level-tables.ts';
 import { cases } from '../../../../test/fixture/cases.ts';
@@ -25,12 +25,12 @@ describe('verification of LevelDB tables', () => {
   });
   const tables = () => readdirSync(path).filter((name) => name.endsWith('.ldb'));
 
-  it('accepts the tables that LevelDB wrote', async () => {
+  test('accepts the tables that LevelDB wrote', async () => {
     expect(tables().length).toBeGreaterThan(0);
     expect(await findDamagedTable(path)).toBe(undefined);
   });
 
-  it('detects every flipped bit and every missing end', async () => {
+  test('detects every flipped bit and every missing end', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(), fc.nat(), fc.nat(7), fc.boolean(), async (nth, at, bit, cut) => {
         const name = tables()[nth % tables().length] as string;
@@ -53,7 +53,7 @@ describe('verification of LevelDB tables', () => {
     );
   });
 
-  it('ignores tables that are not in use, because LevelDB may not have finished them', async () => {
+  test('ignores tables that are not in use, because LevelDB may not have finished them', async () => {
     writeFileSync(join(path, '999990.ldb'), 'half a table');
     expect(await findDamagedTable(path)).toBe(undefined);
     const disk = await openLevelDisk(path);

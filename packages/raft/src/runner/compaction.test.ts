@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import { ListStateMachine } from '../testing/list-state-machine.ts';
@@ -47,7 +47,7 @@ async function setUp(limits: ConstructorParameters<typeof LogCompactor>[1], entr
 }
 
 describe('log compaction', () => {
-  it('removes old entries if there are too many', async () => {
+  test('removes old entries if there are too many', async () => {
     const { after } = await setUp({ maxEntries: 100, keptEntries: 40 }, 1);
     expect([await after(100), await after(1), await after(50), await after(20)]).toEqual([
       undefined,
@@ -57,7 +57,7 @@ describe('log compaction', () => {
     ]);
   });
 
-  it('removes old entries if they are too large, even if they are few', async () => {
+  test('removes old entries if they are too large, even if they are few', async () => {
     const { log, after } = await setUp({ maxBytes: 32_000, keptBytes: 8200 }, 1000);
     expect(await after(30)).toBe(undefined);
     expect(await after(3)).toBe(33 - 7);
@@ -65,7 +65,7 @@ describe('log compaction', () => {
     expect(log.bytes).toBeLessThan(2 * 32_000);
   });
 
-  it('waits for snapshots in transit and for slow members, but only up to a limit', async () => {
+  test('waits for snapshots in transit and for slow members, but only up to a limit', async () => {
     const { log, after } = await setUp({ maxEntries: 100, keptEntries: 40 }, 1);
     expect(await after(150, [70])).toBe(70);
     expect(await after(100, [], 90)).toBe(90);

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { DiskError } from '../disk/disk.ts';
 import { openDataDirectory } from '../disk/data-directory.ts';
@@ -61,7 +61,7 @@ describe('a raft log with damaged files', () => {
     files = readdirSync(join(original, 'log')).filter((name) => !/^LOG/.test(name) && name !== 'LOCK');
   });
 
-  it('is intact or refused if any bit is flipped', async () => {
+  test('is intact or refused if any bit is flipped', async () => {
     const refused = await forAnyPlace((file, place) => {
       const bytes = readFileSync(file);
       const bit = Math.floor(place * bytes.length * 8);
@@ -71,14 +71,14 @@ describe('a raft log with damaged files', () => {
     expect(refused).toBeGreaterThan(0);
   });
 
-  it('is intact or refused if a file is truncated at any length', async () => {
+  test('is intact or refused if a file is truncated at any length', async () => {
     const refused = await forAnyPlace((file, place) =>
       truncateSync(file, Math.floor(place * readFileSync(file).length)),
     );
     expect(refused).toBeGreaterThan(0);
   });
 
-  it('is refused if any part of the last batch is missing', async () => {
+  test('is refused if any part of the last batch is missing', async () => {
     const path = copy();
     const dataDirectory = await openDataDirectory(path);
     const log = await DiskLog.open(dataDirectory, machine);
@@ -99,7 +99,7 @@ describe('a raft log with damaged files', () => {
     }
   });
 
-  it('is refused if it is older than the acknowledged position, and opened without that file', async () => {
+  test('is refused if it is older than the acknowledged position, and opened without that file', async () => {
     const path = copy();
     const dataDirectory = await openDataDirectory(path);
     const log = await DiskLog.open(dataDirectory, machine);

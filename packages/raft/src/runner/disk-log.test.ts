@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { type MemoryDisk, MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import { DiskLog } from './disk-log.ts';
@@ -31,7 +31,7 @@ async function filled(count = 10): Promise<{ dataDirectory: MemoryDataDirectory;
 }
 
 describe('the log on disk', () => {
-  it('is unchanged after a power failure', async () => {
+  test('is unchanged after a power failure', async () => {
     const { dataDirectory, log } = await filled();
     await log.append({ entries: [{ ...entry(11, 2), type: 'config' }], hardState: { term: 2, vote: 0, commit: 9 } });
     const again = await DiskLog.open(dataDirectory.powerCut(), none);
@@ -40,7 +40,7 @@ describe('the log on disk', () => {
     expect([again.term(0), again.term(10), again.term(11)]).toEqual([0, 1, 2]);
   });
 
-  it('returns as many entries as fit, but at least one', async () => {
+  test('returns as many entries as fit, but at least one', async () => {
     const { log } = await filled();
     expect(log.entries(3, 11, 0)).toHaveLength(1);
     expect(log.entries(3, 11, 2 * (7 + 33))).toHaveLength(2);
@@ -49,7 +49,7 @@ describe('the log on disk', () => {
     expect(() => log.entries(3, 12, 1e6)).toThrow(RangeError);
   });
 
-  it('replaces existing entries from the first new index on', async () => {
+  test('replaces existing entries from the first new index on', async () => {
     const { dataDirectory, log } = await filled();
     await log.append({ entries: [entry(5, 2, 'other')], hardState: { term: 2, vote: 2, commit: 4 } });
     expect(log.lastIndex).toBe(5);
@@ -57,7 +57,7 @@ describe('the log on disk', () => {
     expect(plain(again).slice(-2)).toEqual(['4 1 40 normal entry 4', '5 2 50 normal other']);
   });
 
-  it('starts after the compacted entries', async () => {
+  test('starts after the compacted entries', async () => {
     const { dataDirectory, log } = await filled();
     await log.compact(6);
     const state = { ...none, index: 8, term: 1 };
@@ -72,7 +72,7 @@ describe('the log on disk', () => {
     });
   });
 
-  it('restarts after an installed snapshot', async () => {
+  test('restarts after an installed snapshot', async () => {
     const { dataDirectory, log } = await filled();
     const snapshot = { ...none, index: 100, term: 7, timeMs: 900 };
     await log.append({ snapshot, entries: entries(101, 102, 7), hardState: { term: 7, vote: 0, commit: 100 } });
@@ -81,7 +81,7 @@ describe('the log on disk', () => {
     expect(plain(again)).toEqual(plain(log));
   });
 
-  it('restarts after the state if the process crashed while it installed a snapshot', async () => {
+  test('restarts after the state if the process crashed while it installed a snapshot', async () => {
     for (const [index, term] of [
       [100, 7],
       [10, 7],
@@ -97,7 +97,7 @@ describe('the log on disk', () => {
     }
   });
 
-  it('starts after the state of an old version without a raft log, and compares the acknowledged position', async () => {
+  test('starts after the state of an old version without a raft log, and compares the acknowledged position', async () => {
     const dataDirectory = new MemoryDataDirectory();
     dataDirectory.writeAcknowledged(encodeWithChecksum({ index: 40 }));
     await expect(DiskLog.open(dataDirectory, { ...none, index: 39 })).rejects.toMatchObject({ code: 'corrupt' });
@@ -107,7 +107,7 @@ describe('the log on disk', () => {
     expect((await DiskLog.open(dataDirectory.powerCut(), { ...none, index: 40 })).lastIndex).toBe(41);
   });
 
-  it('detects the loss of its last batches, even if they contained only a vote', async () => {
+  test('detects the loss of its last batches, even if they contained only a vote', async () => {
     const { dataDirectory, log } = await filled();
     const before = dataDirectory.powerCut();
     const after = new MemoryDataDirectory();
@@ -127,7 +127,7 @@ describe('the log on disk', () => {
     expect(log.lastIndex).toBe(10);
   });
 
-  it('is not reported as damaged if entries were replaced by fewer ones', async () => {
+  test('is not reported as damaged if entries were replaced by fewer ones', async () => {
     const { dataDirectory, log } = await filled();
     // The power failure occurs before the new position is written.
     const acknowledged = dataDirectory.readAcknowledged() as Buffer;
@@ -136,7 +136,7 @@ describe('the log on disk', () => {
     expect((await DiskLog.open(dataDirectory.powerCut(), none)).lastIndex).toBe(5);
   });
 
-  it('belongs to one member, because it contains the votes of that member', async () => {
+  test('belongs to one member, because it contains the votes of that member', async () => {
     const { dataDirectory, log } = await filled();
     await log.claim(7);
     await log.append({ entries: [entry(11)], hardState: { term: 1, vote: 7, commit: 0 } });
@@ -146,7 +146,7 @@ describe('the log on disk', () => {
     expect(plain(again)).toEqual(plain(log));
   });
 
-  it('refuses a newer format', async () => {
+  test('refuses a newer format', async () => {
     const { dataDirectory } = await filled();
     const meta = decodeWithChecksum(dataDirectory.log.getSync(metadataKey) as Buffer, '', '');
     await dataDirectory.log.batch(
@@ -161,7 +161,7 @@ describe('the log on disk', () => {
     });
   });
 
-  it('refuses records that are altered, missing, duplicated or outdated', async () => {
+  test('refuses records that are altered, missing, duplicated or outdated', async () => {
     const { dataDirectory, log } = await filled(6);
     const early = copyOf(dataDirectory);
     await log.append({ entries: entries(5, 8, 2), hardState: { term: 2, vote: 1, commit: 3 } });
@@ -193,7 +193,7 @@ describe('the log on disk', () => {
     );
   });
 
-  it('verifies entries that it reads from disk', async () => {
+  test('verifies entries that it reads from disk', async () => {
     const dataDirectory = new MemoryDataDirectory();
     const log = await DiskLog.open(dataDirectory, none);
     const big = (index: number): Entry => ({ ...entry(index), data: Buffer.alloc(1 << 20, index) });
@@ -204,7 +204,7 @@ describe('the log on disk', () => {
     expect(() => log.entries(1, 4, Infinity)).toThrow(/log entry 2 is damaged/);
   });
 
-  it('is equal to a simple list after any sequence of appends, compactions, snapshots and restarts', async () => {
+  test('is equal to a simple list after any sequence of appends, compactions, snapshots and restarts', async () => {
     type Step = { do: 'append' | 'replace' | 'compact' | 'snapshot' | 'reopen'; n: number };
     const step = fc.record<Step>({
       do: fc.constantFrom('append', 'append', 'replace', 'compact', 'snapshot', 'reopen'),

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 
 const victim = fileURLToPath(new URL('../testing/kill-writer.ts', import.meta.url));
 
@@ -13,7 +13,7 @@ describe('a member whose process is killed with -9', () => {
   const path = mkdtempSync(join(tmpdir(), 'wherry-raft-kill-'));
   afterAll(() => rmSync(path, { recursive: true }));
 
-  it('has every applied entry afterwards, once and in order', async () => {
+  test('has every applied entry afterwards, once and in order', async () => {
     const known: string[] = [];
     for (let life = 1; life <= 6; life++) {
       const more = 200 + ((life * 7919) % 700);

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { ReadRounds } from './read-rounds.ts';
 
 /** Records the result of a read. */
@@ -25,7 +25,7 @@ describe('pending linearizable reads', () => {
     return { reads, asked, ask };
   }
 
-  it('share one round, but later reads do not join a running round', async () => {
+  test('share one round, but later reads do not join a running round', async () => {
     const { reads, asked, ask } = setUp();
     const early = [follow(reads.add(0)), follow(reads.add(0))];
     ask(0);
@@ -46,7 +46,7 @@ describe('pending linearizable reads', () => {
     expect(late.result).toBe(9);
   });
 
-  it('are requested again if no reply arrives, and ignore replies to earlier requests', async () => {
+  test('are requested again if no reply arrives, and ignore replies to earlier requests', async () => {
     const { reads, asked, ask } = setUp();
     const read = follow(reads.add(0));
     ask(0);
@@ -66,7 +66,7 @@ describe('pending linearizable reads', () => {
     expect(read.result).toBe(4);
   });
 
-  it('fail with a reason after five seconds', async () => {
+  test('fail with a reason after five seconds', async () => {
     const { reads, ask } = setUp();
     const first = follow(reads.add(0));
     ask(0, false);
@@ -85,7 +85,7 @@ describe('pending linearizable reads', () => {
     expect([first.result, second.result]).toEqual(['no-leader', 'timeout']);
   });
 
-  it('fail after confirmation too, if their index is not applied in time', async () => {
+  test('fail after confirmation too, if their index is not applied in time', async () => {
     const { reads, asked, ask } = setUp();
     const read = follow(reads.add(0));
     ask(0);
@@ -95,7 +95,7 @@ describe('pending linearizable reads', () => {
     expect(read.result).toBe('timeout');
   });
 
-  it('use different ids after each restart', () => {
+  test('use different ids after each restart', () => {
     const contexts = [0.1, 0.2].map((random) => {
       const reads = new ReadRounds(() => random);
       follow(reads.add(0));

@@ -1,11 +1,11 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import { MemoryNetwork } from '../testing/memory-network.ts';
 import { applied, eventually, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';
 import { systemClock } from './types.ts';
 
 describe('a single member', () => {
-  it('becomes leader at once, and has all applied entries after a power failure', async () => {
+  test('becomes leader at once, and has all applied entries after a power failure', async () => {
     const dataDirectory = new MemoryDataDirectory();
     const member = await openMember(1, [1], dataDirectory, new MemoryNetwork().transport(1));
     expect(member.runner.status()).toMatchObject({ role: 'leader', leader: 1 });
@@ -19,7 +19,7 @@ describe('a single member', () => {
     await after.runner.close();
   });
 
-  it('refuses requests after it was closed', async () => {
+  test('refuses requests after it was closed', async () => {
     const { runner } = await openMember(1, [1], new MemoryDataDirectory(), new MemoryNetwork().transport(1));
     const read = runner.readIndex();
     await runner.close();
@@ -28,7 +28,7 @@ describe('a single member', () => {
     expect(runner.propose([Buffer.from('x')])).toBe(false);
   });
 
-  it('writes and applies a proposal without waiting for a turn of the event loop', async () => {
+  test('writes and applies a proposal without waiting for a turn of the event loop', async () => {
     let held = false;
     const turn = (): Promise<void> => (held ? new Promise(() => undefined) : systemClock.turn());
     const clock = { ...systemClock, turn };
@@ -40,7 +40,7 @@ describe('a single member', () => {
     await member.runner.close();
   });
 
-  it('writes concurrent proposals in one synced batch', async () => {
+  test('writes concurrent proposals in one synced batch', async () => {
     const batches: number[] = [];
     const dataDirectory = new MemoryDataDirectory({ beforeLogBatch: async ({ length }) => void batches.push(length) });
     const member = await openMember(1, [1], dataDirectory, new MemoryNetwork().transport(1));
@@ -75,7 +75,7 @@ describe('three members', () => {
   }
   const others = (members: TestMember[], one: TestMember) => members.filter((member) => member !== one);
 
-  it('apply all proposals in the same order', async () => {
+  test('apply all proposals in the same order', async () => {
     await using cluster = await three();
     const { members } = cluster;
     await Promise.all(
@@ -89,7 +89,7 @@ describe('three members', () => {
     for (const items of rest) expect(items).toEqual(first);
   });
 
-  it('commit a proposal without waiting for turns of the event loop', async () => {
+  test('commit a proposal without waiting for turns of the event loop', async () => {
     let held = false;
     const turn = (): Promise<void> => (held ? new Promise(() => undefined) : systemClock.turn());
     const clock = { ...systemClock, turn };
@@ -107,7 +107,7 @@ describe('three members', () => {
     await Promise.all(members.map(({ runner }) => runner.close()));
   });
 
-  it('can all read writes that another member has acknowledged', async () => {
+  test('can all read writes that another member has acknowledged', async () => {
     await using cluster = await three();
     for (let i = 0; i < 20; i++) {
       const [writer, reader] = [cluster.members[i % 3], cluster.members[(i + 1) % 3]] as [TestMember, TestMember];
@@ -117,7 +117,7 @@ describe('three members', () => {
     }
   });
 
-  it('elect a new leader if the old one is disconnected, which later follows it', async () => {
+  test('elect a new leader if the old one is disconnected, which later follows it', async () => {
     await using cluster = await three();
     const { members, network, leader } = cluster;
     await propose(leader, 'before');
@@ -133,7 +133,7 @@ describe('three members', () => {
     for (const { machine } of members) expect(machine.items).toEqual(['before', 'meanwhile', 'after']);
   });
 
-  it('lose no committed entry if all of them lose power', async () => {
+  test('lose no committed entry if all of them lose power', async () => {
     const first = await three();
     await propose(first.leader, 'a', 'b');
     const dataDirectories = first.dataDirectories.map((dataDirectory) => dataDirectory.powerCut());
@@ -144,7 +144,7 @@ describe('three members', () => {
     for (const { machine } of second.members) expect(machine.items).toEqual(['a', 'b', 'c']);
   });
 
-  it('send a snapshot to a member that is too far behind', async () => {
+  test('send a snapshot to a member that is too far behind', async () => {
     await using cluster = await three();
     const { members, network, leader } = cluster;
     const [behind, other] = others(members, leader) as [TestMember, TestMember];
@@ -162,7 +162,7 @@ describe('three members', () => {
     await applied(members, 'on');
   });
 
-  it('continue without a member whose disk fails, which stops and reports the error', async () => {
+  test('continue without a member whose disk fails, which stops and reports the error', async () => {
     const disk = { fails: 0 };
     const dataDirectories = voters.map((id) => {
       const beforeLogBatch = async () => {
@@ -183,7 +183,7 @@ describe('three members', () => {
     await applied(rest, 'after');
   });
 
-  it('elect a new leader if the disk of the old one hangs', async () => {
+  test('elect a new leader if the disk of the old one hangs', async () => {
     const disk = { hangs: 0 };
     const dataDirectories = voters.map((id) => {
       const beforeLogBatch = async () => {
@@ -202,7 +202,7 @@ describe('three members', () => {
     for (const { runner } of rest) await runner.close();
   });
 
-  it('transfer the leadership on request', async () => {
+  test('transfer the leadership on request', async () => {
     await using cluster = await three();
     const { members, leader } = cluster;
     const other = others(members, leader)[0] as TestMember;

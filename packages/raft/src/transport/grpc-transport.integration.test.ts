@@ -1,6 +1,6 @@
 import type { ServiceError } from '@grpc/grpc-js';
 import { connect, createServer, type Socket } from 'node:net';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { Message, NodeId } from '../core/types.ts';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import type { TransportReceiver } from '../runner/types.ts';
@@ -86,7 +86,7 @@ async function arrives(at: Node, message: Message, send: () => void): Promise<vo
 }
 
 describe('the gRPC transport', () => {
-  it('delivers messages in both directions, in order', async () => {
+  test('delivers messages in both directions, in order', async () => {
     const [a, b] = [await node(1), await node(2)];
     introduce(a, b);
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
@@ -101,7 +101,7 @@ describe('the gRPC transport', () => {
     expect(b.received.slice(-3000)).toEqual(messages);
   });
 
-  it('reports its traffic, and how long a member takes to answer', async () => {
+  test('reports its traffic, and how long a member takes to answer', async () => {
     const seen = new Map<string, number>();
     const note = (what: string) => (peer: NodeId, value: number) => void seen.set(`${what} ${peer}`, value);
     const observer = {
@@ -124,7 +124,7 @@ describe('the gRPC transport', () => {
     );
   });
 
-  it('delivers entries of many MiB', async () => {
+  test('delivers entries of many MiB', async () => {
     const [a, b] = [await node(1), await node(2)];
     introduce(a, b);
     const data = Buffer.alloc(9 << 20, 'x');
@@ -140,7 +140,7 @@ describe('the gRPC transport', () => {
     expect(data.equals(last.entries[0]?.data as Buffer)).toBe(true);
   });
 
-  it('reconnects to a member, and reports it as unreachable until then', async () => {
+  test('reconnects to a member, and reports it as unreachable until then', async () => {
     const [a, b] = [await node(1), await node(2)];
     introduce(a, b);
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
@@ -153,7 +153,7 @@ describe('the gRPC transport', () => {
     await arrives(again, heartbeat(1, 2, 7), () => a.transport.send([heartbeat(1, 2, 7)]));
   });
 
-  it('tries all URLs of a member, and uses changed ones', async () => {
+  test('tries all URLs of a member, and uses changed ones', async () => {
     const [a, b] = [await node(1), await node(2)];
     a.transport.setPeers(new Map([[2, ['https://127.0.0.1:9', b.url]]]), []);
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
@@ -162,7 +162,7 @@ describe('the gRPC transport', () => {
     await arrives(moved, heartbeat(1, 2, 1), () => a.transport.send([heartbeat(1, 2, 1)]));
   });
 
-  it.each<[string, Partial<GrpcTransportOptions>, NodeId, RegExp]>([
+  test.each<[string, Partial<GrpcTransportOptions>, NodeId, RegExp]>([
     ['of another cluster', { clusterId: 'c2' }, 3, /cluster c1, not of c2/],
     ['whose certificate is not a server certificate', { tls: clientTls }, 3, /certificate is not a server certificate/],
   ])('refuses a peer %s, and both sides log the reason', async (_, options, id, reason) => {
@@ -180,7 +180,7 @@ describe('the gRPC transport', () => {
     expect([a.received, a.snapshots]).toEqual([[], []]);
   });
 
-  it('refuses a peer that expects another member at this address', async () => {
+  test('refuses a peer that expects another member at this address', async () => {
     const [a, b] = [await node(1), await node(2)];
     b.transport.setPeers(new Map([[3, [a.url]]]), []);
     await eventually(
@@ -189,7 +189,7 @@ describe('the gRPC transport', () => {
     );
   });
 
-  it('refuses a peer whose certificate has another CA, in both directions', async () => {
+  test('refuses a peer whose certificate has another CA, in both directions', async () => {
     const a = await node(1, { members: () => Buffer.of(1) });
     const other = makeCertificates().member;
     await expect(fetchMembers(a.url, { ...other, ca: tls.ca })).rejects.toThrow();
@@ -199,13 +199,13 @@ describe('the gRPC transport', () => {
     expect(await fetchMembers(a.url, { ...tls, ca: tls.cert })).toEqual(Buffer.of(1));
   });
 
-  it('accepts a certificate only for its own address', async () => {
+  test('accepts a certificate only for its own address', async () => {
     const a = await node(1, { listen: '0.0.0.0:0', members: () => Buffer.of(1) });
     expect(await fetchMembers(a.url.replace('127.0.0.1', 'localhost'), tls)).toEqual(Buffer.of(1));
     await expect(fetchMembers(a.url.replace('127.0.0.1', '127.0.0.2'), tls)).rejects.toThrow(/127.0.0.2/);
   });
 
-  it('disconnects a removed member and refuses it afterwards', async () => {
+  test('disconnects a removed member and refuses it afterwards', async () => {
     const [a, b] = [await node(1), await node(2)];
     introduce(a, b);
     await arrives(a, heartbeat(2, 1, 0), () => b.transport.send([heartbeat(2, 1, 0)]));
@@ -225,7 +225,7 @@ describe('the gRPC transport', () => {
     expect(a.received).toEqual([]);
   });
 
-  it('replies to a member that is not in its configuration yet', async () => {
+  test('replies to a member that is not in its configuration yet', async () => {
     const [a, b] = [await node(1), await node(2)];
     b.transport.setPeers(
       new Map([
@@ -238,7 +238,7 @@ describe('the gRPC transport', () => {
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
   });
 
-  it.each([
+  test.each([
     ['garbage', () => Buffer.from('garbage')],
     ['nothing', () => Buffer.of()],
     ['messages of somebody else', () => encodeMessages([heartbeat(7, 1, 1)])],
@@ -264,7 +264,7 @@ describe('the gRPC transport', () => {
     await arrives(a, heartbeat(2, 1, 0), () => b.transport.send([heartbeat(2, 1, 0)]));
   });
 
-  it('sends a snapshot, and resolves when the receiver has stored it', async () => {
+  test('sends a snapshot, and resolves when the receiver has stored it', async () => {
     const [a, b] = [await node(1), await node(2)];
     introduce(a, b);
     const text = 'snapshot '.repeat(400_000);
@@ -275,7 +275,7 @@ describe('the gRPC transport', () => {
     expect(b.snapshots[1]?.text).toBe('');
   });
 
-  it('sends a snapshot only as fast as the receiver reads it', async () => {
+  test('sends a snapshot only as fast as the receiver reads it', async () => {
     let given = 0;
     let taken = 0;
     let largestLead = 0;
@@ -304,7 +304,7 @@ describe('the gRPC transport', () => {
     expect(largestLead).toBeLessThan(50);
   });
 
-  it('reports an error if the receiver refuses a snapshot, its source fails, or the transport is closed', async () => {
+  test('reports an error if the receiver refuses a snapshot, its source fails, or the transport is closed', async () => {
     const [a, b] = [
       await node(1),
       await node(2, {}, { onSnapshot: async () => Promise.reject(new Error('the disk is full')) }),
@@ -371,7 +371,7 @@ describe('the gRPC transport', () => {
     );
   });
 
-  it('is not blocked by a peer that reads nothing', async () => {
+  test('is not blocked by a peer that reads nothing', async () => {
     const [a, b] = [await node(1), await node(2)];
     // A server that accepts connections but never responds, like a paused process.
     const sockets: Socket[] = [];
@@ -399,7 +399,7 @@ describe('the gRPC transport', () => {
     silent.close();
   });
 
-  it('closes connections without TLS', async () => {
+  test('closes connections without TLS', async () => {
     const a = await node(1);
     const socket = connect(a.transport.port, '127.0.0.1');
     socket.on('error', () => undefined);
@@ -408,7 +408,7 @@ describe('the gRPC transport', () => {
     expect(a.received).toEqual([]);
   });
 
-  it('returns the member list of the application to a joining member', async () => {
+  test('returns the member list of the application to a joining member', async () => {
     const a = await node(1, { members: async () => Buffer.from('everybody') });
     expect(Buffer.from(await fetchMembers(a.url, tls)).toString()).toBe('everybody');
     const b = await node(2);
@@ -418,7 +418,7 @@ describe('the gRPC transport', () => {
 });
 
 describe('three members over gRPC with mTLS', () => {
-  it('replicate, replace a leader that stops, and send a snapshot to a slow member', async () => {
+  test('replicate, replace a leader that stops, and send a snapshot to a slow member', async () => {
     const voters = [1, 2, 3];
     const dataDirectories = voters.map(() => new MemoryDataDirectory());
     const silent = { info() {}, warn() {}, error() {} };

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Message } from '../core/types.ts';
 import { CodecError } from './byte-codec.ts';
 import { codecVersion, decodeMessages, encodeMessages } from './message-codec.ts';
@@ -47,7 +47,7 @@ const message = fc
   .map(([head, body]) => ({ ...head, ...body }) as Message);
 
 describe('encoded messages', () => {
-  it('decode to equal messages', () => {
+  test('decode to equal messages', () => {
     fc.assert(
       fc.property(fc.array(message), (messages) => {
         expect(decodeMessages(encodeMessages(messages, 1))).toEqual(messages);
@@ -56,7 +56,7 @@ describe('encoded messages', () => {
     );
   });
 
-  it('are refused with CodecError if they are malformed', () => {
+  test('are refused with CodecError if they are malformed', () => {
     const damaged = fc
       .tuple(fc.array(message, { minLength: 1, maxLength: 4 }), fc.nat(), fc.nat(255), fc.nat())
       .map(([messages, at, value, length]) => {
@@ -80,13 +80,13 @@ describe('encoded messages', () => {
     expect(refused).toBeGreaterThan(100);
   });
 
-  it('cannot cause large allocations with a wrong count', () => {
+  test('cannot cause large allocations with a wrong count', () => {
     // An append that claims to have a million entries, but contains none.
     const bytes = Buffer.from([codecVersion, 4, 1, 2, 1, 0, 0, 0xc0, 0x84, 0x3d]);
     expect(() => decodeMessages(bytes)).toThrow('the message ends too early');
   });
 
-  it('are refused if they have another version', () => {
+  test('are refused if they have another version', () => {
     expect(() => decodeMessages(Buffer.from([9]))).toThrow('messages have the unknown version 9');
   });
 });

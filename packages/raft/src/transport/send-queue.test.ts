@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Message } from '../core/types.ts';
 import { SendQueue } from './send-queue.ts';
 
@@ -12,7 +12,7 @@ function heartbeat(context: number): Message {
 }
 
 describe('the send queue of a peer', () => {
-  it('returns messages in order, in batches of about the given size but at least one message', () => {
+  test('returns messages in order, in batches of about the given size but at least one message', () => {
     const queue = new SendQueue({ messages: 100, bytes: 1e6 });
     const messages = [append(1, 500), append(2, 500), append(3, 5000), heartbeat(1)];
     for (const message of messages) expect(queue.push(message)).toBe(true);
@@ -21,7 +21,7 @@ describe('the send queue of a peer', () => {
     expect(batches).toEqual([messages.slice(0, 2), messages.slice(2, 3), messages.slice(3)]);
   });
 
-  it.each([
+  test.each([
     ['messages', { messages: 100, bytes: 1e9 }],
     ['bytes', { messages: 1e9, bytes: 100 * 66 }],
   ])('drops older appends and keeps other messages if there are too many %s', (_, limits) => {
@@ -38,7 +38,7 @@ describe('the send queue of a peer', () => {
     expect(messages.at(-1)).toEqual(append(999));
   });
 
-  it('stays within its limits without appends to drop, and with a message that is too large', () => {
+  test('stays within its limits without appends to drop, and with a message that is too large', () => {
     const queue = new SendQueue({ messages: 100, bytes: 10_000 });
     for (let i = 0; i < 1000; i++) queue.push(heartbeat(i));
     expect(queue.push(append(1, 20_000))).toBe(false);

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { applyCommand } from './apply.ts';
 import type { AppliedCommand, Command, KeyRef, ResultRef } from './command.ts';
 import type { KeyVersion } from './key-index.ts';
@@ -13,7 +13,7 @@ const folder = new URL('./testdata/apply/', import.meta.url);
 
 describe('apply', () => {
   for (const file of readdirSync(folder)) {
-    it(`produces the effects in ${file}`, () => {
+    test(`produces the effects in ${file}`, () => {
       const golden = readFileSync(new URL(file, folder), 'utf8');
       const played = play(golden.split('\n').filter((line) => line.startsWith('> ') || line.startsWith('#')));
       if (process.env['UPDATE_GOLDEN']) writeFileSync(new URL(file, folder), played);
@@ -21,7 +21,7 @@ describe('apply', () => {
     });
   }
 
-  it('produces the same state from the same commands', () => {
+  test('produces the same state from the same commands', () => {
     const lines = readdirSync(folder).flatMap((file) =>
       readFileSync(new URL(file, folder), 'utf8')
         .split('\n')
@@ -98,7 +98,7 @@ const readValue = (): never => {
   throw new Error('there is no value');
 };
 
-it('revokes an expired lease only if it has also expired at the time of the log entry', () => {
+test('revokes an expired lease only if it has also expired at the time of the log entry', () => {
   const state = createState();
   applyCommand(state, { type: 'leaseGrant', id: 1, ttlSeconds: 2 }, { timeMs: 1000, readValue });
   applyCommand(state, { type: 'leaseRevoke', id: 1, expiredByMs: 9000 }, { timeMs: 2999, readValue });

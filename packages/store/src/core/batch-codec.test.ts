@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import type { EtcdCompare, EtcdOperation, EtcdTxnRequest } from '../interface/etcd-store.ts';
 import { decodeBatch, encodeBatch } from './batch-codec.ts';
@@ -74,7 +74,7 @@ const batch: fc.Arbitrary<Batch> = fc.record({
 });
 
 describe('an encoded batch', () => {
-  it('decodes to an equal batch', () => {
+  test('decodes to an equal batch', () => {
     fc.assert(
       fc.property(batch, (each) => {
         expect(decodeBatch(encodeBatch(each))).toEqual(each);
@@ -83,7 +83,7 @@ describe('an encoded batch', () => {
     );
   });
 
-  it('is refused if bytes are missing or added', () => {
+  test('is refused if bytes are missing or added', () => {
     fc.assert(
       fc.property(batch, fc.double({ min: 0, max: 1, maxExcluded: true, noNaN: true }), (each, place) => {
         const bytes = encodeBatch(each);
@@ -93,7 +93,7 @@ describe('an encoded batch', () => {
     );
   });
 
-  it('is refused or decodes to a valid batch if any byte is changed', () => {
+  test('is refused or decodes to a valid batch if any byte is changed', () => {
     fc.assert(
       fc.property(batch, fc.nat(), fc.nat(255), (each, place, byte) => {
         const bytes = Buffer.from(encodeBatch(each));
@@ -113,7 +113,7 @@ describe('an encoded batch', () => {
     );
   });
 
-  it('is refused if it contains wrong counts or too many nested transactions', () => {
+  test('is refused if it contains wrong counts or too many nested transactions', () => {
     const claims = [
       Buffer.of(),
       Buffer.of(1, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff),
@@ -126,7 +126,7 @@ describe('an encoded batch', () => {
     for (const bytes of claims) expect(() => decodeBatch(bytes)).toThrow(RangeError);
   });
 
-  it('is decoded without copying the values', () => {
+  test('is decoded without copying the values', () => {
     const value = Buffer.from('the value');
     const bytes = encodeBatch({
       origin: 1,

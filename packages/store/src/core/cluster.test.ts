@@ -1,5 +1,5 @@
 import type { Configuration, ConfigurationChange } from '@wherry/raft';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { Member } from '../interface/etcd-store.ts';
 import { applyConfiguration, encodeMember } from './cluster.ts';
 import { applyCommand } from './apply.ts';
@@ -14,7 +14,7 @@ const member = (id: number, isLearner = false): Member => ({
 });
 
 describe('the member list', () => {
-  it('follows the configuration through additions, promotions, updates and removals', () => {
+  test('follows the configuration through additions, promotions, updates and removals', () => {
     const state = createState();
     change(state, 'addVoter', 3, member(3), { voters: [3], learners: [] });
     change(state, 'addLearner', 1, member(1, true), { voters: [3], learners: [1] });
@@ -33,13 +33,13 @@ describe('the member list', () => {
     expect(state.removed).toEqual([3]);
   });
 
-  it('ignores attributes of an unknown member', () => {
+  test('ignores attributes of an unknown member', () => {
     const state = createState();
     expect(introduce(state, 7)).toEqual({ type: 'error', code: 'member-not-found', message: 'member not found' });
     expect(state.members).toEqual([]);
   });
 
-  it('keeps the data of a member if a configuration change contains none', () => {
+  test('keeps the data of a member if a configuration change contains none', () => {
     const state = createState();
     change(state, 'addVoter', 3, member(3), { voters: [3], learners: [] });
     change(state, 'promote', 3, undefined, { voters: [3], learners: [] });

@@ -1,6 +1,6 @@
 import { MemoryDisk } from '@wherry/raft/disk';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import { importSnapshot, exportSnapshot } from '../disk/snapshot.ts';
 import { command } from '../testing/arbitrary.ts';
@@ -27,7 +27,7 @@ const step: fc.Arbitrary<Step> = fc.record({
 });
 
 describe('members that apply the same log', () => {
-  it('have the same state and chain, even after a restart or a snapshot', async () => {
+  test('have the same state and chain, even after a restart or a snapshot', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(step, { minLength: 2, maxLength: 40 }),
@@ -62,7 +62,7 @@ describe('members that apply the same log', () => {
     );
   });
 
-  it('detect whether their content differs', async () => {
+  test('detect whether their content differs', async () => {
     const one = await TestCore.open();
     const other = await TestCore.open();
     for (let i = 0; i < 10; i++) for (const core of [one, other]) core.apply(put(`/${i}`, 'same'));
@@ -81,7 +81,7 @@ describe('members that apply the same log', () => {
     expect(await other.hash()).not.toBe(await one.hash());
   });
 
-  it('know the chain of many past revisions, also after a restart', async () => {
+  test('know the chain of many past revisions, also after a restart', async () => {
     const core = await TestCore.open();
     const chains: number[] = [];
     for (let i = 0; i < 20_000; i++) {

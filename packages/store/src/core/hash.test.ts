@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { TestCore } from '../testing/test-core.ts';
 import type { Command } from './command.ts';
 import { hashState } from './hash.ts';
 
 describe('the hash of the state', () => {
-  it('depends only on the content, not on compacted versions that are still stored', async () => {
+  test('depends only on the content, not on compacted versions that are still stored', async () => {
     const [one, other] = [await filled(), await filled()];
     expect(await one.hash()).toBe(await other.hash());
     for (const core of [one, other]) core.apply({ type: 'compact', revision: 20 });
@@ -17,7 +17,7 @@ describe('the hash of the state', () => {
     expect(await (await TestCore.open(one.disk)).hash()).toBe(await other.hash());
   });
 
-  it('changes with every write, and stays the same for an earlier revision', async () => {
+  test('changes with every write, and stays the same for an earlier revision', async () => {
     const core = await filled();
     const { revision } = core.state;
     const before = await core.hash();
@@ -37,7 +37,7 @@ describe('the hash of the state', () => {
     });
   });
 
-  it('is refused for compacted and future revisions', async () => {
+  test('is refused for compacted and future revisions', async () => {
     const core = await filled();
     core.apply({ type: 'compact', revision: 10 });
     await expect(core.hash(9)).rejects.toMatchObject({ code: 'compacted' });
@@ -45,7 +45,7 @@ describe('the hash of the state', () => {
     await core.hash(10);
   });
 
-  it('lets other work run, and is correct if keys are written or compacted meanwhile', async () => {
+  test('lets other work run, and is correct if keys are written or compacted meanwhile', async () => {
     const core = await TestCore.open();
     for (let i = 0; i < 12_000; i++) core.apply(put(`/k/${i}`, 'x'));
     for (let i = 0; i < 12_000; i += 2) core.apply(put(`/k/${i}`, 'y'));

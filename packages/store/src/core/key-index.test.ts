@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { type KeyHistory, KeyIndex } from './key-index.ts';
 
-it('keeps all keys in order through any inserts and removals, also after a bulk load', () => {
+test('keeps all keys in order through any inserts and removals, also after a bulk load', () => {
   fc.assert(
     fc.property(
       fc.array(fc.nat({ max: 3000 }), { maxLength: 4000, size: 'max' }),
@@ -39,7 +39,7 @@ it('keeps all keys in order through any inserts and removals, also after a bulk 
   );
 });
 
-it('keeps ascending keys in order over many leaves', () => {
+test('keeps ascending keys in order over many leaves', () => {
   const index = new KeyIndex();
   const keys = Array.from({ length: 5000 }, (_, i) => `/k/${String(i).padStart(5, '0')}`);
   for (const key of keys) index.insert(history(key));

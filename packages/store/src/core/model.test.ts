@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import type {
   EtcdCompare,
@@ -204,7 +204,7 @@ function bytes(key: string): Buffer {
 }
 
 describe('the core, compared with a simple model', () => {
-  it('returns the same responses and errors, and has the same keys at every revision', async () => {
+  test('returns the same responses and errors, and has the same keys at every revision', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(command, { minLength: 1, maxLength: 30 }), async (commands) => {
         const core = await TestCore.open();
@@ -231,7 +231,7 @@ describe('the core, compared with a simple model', () => {
     );
   });
 
-  it('is tested with errors of every kind', async () => {
+  test('is tested with errors of every kind', async () => {
     const seen = new Map<string, number>();
     for (const [seed, commands] of fc
       .sample(fc.array(command, { maxLength: 30 }), { numRuns: 300, seed: 1 })

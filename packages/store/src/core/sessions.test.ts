@@ -1,10 +1,10 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { admitBatch, maxUnsettledBatches, wasApplied } from './sessions.ts';
 import { createState } from './state.ts';
 
 describe('a batch that arrives more than once', () => {
-  it('is applied once, whatever the order of batches and their duplicates', () => {
+  test('is applied once, whatever the order of batches and their duplicates', () => {
     fc.assert(
       fc.property(
         fc.array(fc.record({ origin: fc.integer({ min: 1, max: 5 }), sequence: fc.integer({ min: 1, max: 30 }) })),
@@ -22,7 +22,7 @@ describe('a batch that arrives more than once', () => {
     );
   });
 
-  it('is refused after it is settled, even if it never arrived before', () => {
+  test('is refused after it is settled, even if it never arrived before', () => {
     const state = createState();
     expect(admitBatch(state, { origin: 1, sequence: 3, settledBelow: 3 })).toBe(true);
     expect(admitBatch(state, { origin: 1, sequence: 2, settledBelow: 1 })).toBe(false);
@@ -32,7 +32,7 @@ describe('a batch that arrives more than once', () => {
     expect(state.sessions).toEqual([{ origin: 1, settledBelow: 5, applied: [9] }]);
   });
 
-  it('is detected for the last 64 active proposers', () => {
+  test('is detected for the last 64 active proposers', () => {
     const state = createState();
     for (let origin = 1; origin <= 64; origin++) admitBatch(state, { origin, sequence: 1, settledBelow: 1 });
     admitBatch(state, { origin: 1, sequence: 2, settledBelow: 1 });
@@ -43,7 +43,7 @@ describe('a batch that arrives more than once', () => {
     expect(state.sessions.at(-1)).toMatchObject({ origin: 65 });
   });
 
-  it('is detected within a limit, even if the proposer settles nothing', () => {
+  test('is detected within a limit, even if the proposer settles nothing', () => {
     const state = createState();
     for (let sequence = 1; sequence <= maxUnsettledBatches + 10; sequence++) {
       expect(admitBatch(state, { origin: 1, sequence, settledBelow: 0 })).toBe(true);

@@ -1,10 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import type { EtcdOperation } from '../interface/etcd-store.ts';
 import { TestCore, comparableState } from '../testing/test-core.ts';
 import type { Command } from './command.ts';
 
 describe('trimming compacted versions', () => {
-  it('removes only whole revisions, wherever it stops', async () => {
+  test('removes only whole revisions, wherever it stops', async () => {
     for (let limit = 1; limit < 12; limit++) {
       const core = await TestCore.open();
       // Deletes alternate with puts, because a tombstone becomes removable one revision later than a superseded
@@ -27,7 +27,7 @@ describe('trimming compacted versions', () => {
     }
   });
 
-  it('removes all data of a deleted key, so that a new key starts at version 1', async () => {
+  test('removes all data of a deleted key, so that a new key starts at version 1', async () => {
     const core = await TestCore.open();
     core.apply(txn(put('/a')));
     core.apply(txn(remove('/a')));

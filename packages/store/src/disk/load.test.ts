@@ -1,6 +1,6 @@
 import { MemoryDisk, type DiskOperation } from '@wherry/raft/disk';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import type { Command } from '../core/command.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -12,7 +12,7 @@ import { leaseKey, encodeWithChecksum, summaryKey, decodeWithChecksum } from './
 const options = { numRuns: Number(process.env['DAMAGE_RUNS'] ?? cases(150)) };
 
 describe('the state on disk', () => {
-  it('is loaded unchanged after any commands and flushes', async () => {
+  test('is loaded unchanged after any commands and flushes', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.array(command, { maxLength: 40 }),
@@ -35,7 +35,7 @@ describe('the state on disk', () => {
     );
   });
 
-  it('is an earlier state if the last batches are lost, which the log then completes', async () => {
+  test('is an earlier state if the last batches are lost, which the log then completes', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(command, { minLength: 1, maxLength: 30 }), fc.nat(), async (commands, lost) => {
         const batches: DiskOperation[][] = [];
@@ -58,7 +58,7 @@ describe('the state on disk', () => {
     );
   });
 
-  it('is refused if a batch in the middle is missing, unless that batch had no lasting effect', async () => {
+  test('is refused if a batch in the middle is missing, unless that batch had no lasting effect', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(command, { minLength: 2, maxLength: 30 }), fc.nat(), async (commands, nth) => {
         const batches: DiskOperation[][] = [];
@@ -78,7 +78,7 @@ describe('the state on disk', () => {
     );
   });
 
-  it('is refused if any bit is flipped or any record is missing', async () => {
+  test('is refused if any bit is flipped or any record is missing', async () => {
     const core = await filled();
     const records: [string, Buffer][] = [];
     for await (const page of core.disk.pages()) records.push(...page);
@@ -97,7 +97,7 @@ describe('the state on disk', () => {
     );
   });
 
-  it('of format 1, which had no raft log, is converted to the current format', async () => {
+  test('of format 1, which had no raft log, is converted to the current format', async () => {
     const core = await filled();
     const summary = decodeWithChecksum(core.disk.getSync(summaryKey) as Buffer, 'the summary');
     const { index, revision, compactedRevision, trimmedTo, lastLeaseId, chain, records, bytes, sum } = summary;
@@ -129,7 +129,7 @@ describe('the state on disk', () => {
     expect(comparableState((await loadState(core.disk)).state)).toEqual(comparableState(old.state));
   });
 
-  it('is refused if it has a newer format, even if nothing else can be read', async () => {
+  test('is refused if it has a newer format, even if nothing else can be read', async () => {
     const disk = new MemoryDisk(new Map([[summaryKey, encodeWithChecksum({ format: 3 })]]));
     await expect(loadState(disk)).rejects.toMatchObject({
       code: 'unavailable',
@@ -137,7 +137,7 @@ describe('the state on disk', () => {
     });
   });
 
-  it('is refused if there are records but no summary', async () => {
+  test('is refused if there are records but no summary', async () => {
     const disk = new MemoryDisk(new Map([[leaseKey(1), encodeWithChecksum({ id: 1 })]]));
     await expect(loadState(disk)).rejects.toMatchObject({
       code: 'corrupt',

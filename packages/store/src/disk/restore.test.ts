@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { openMemoryStore, openStore } from '../member/open.ts';
 import { dump, put, write } from '../testing/contract/shorthand.ts';
 import { restoreStore } from './restore.ts';
@@ -10,7 +10,7 @@ describe('a store restored from a backup', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-restore-'));
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('has the data and revision of the backup, and a new cluster id', async () => {
+  test('has the data and revision of the backup, and a new cluster id', async () => {
     const { backup, revision, clusterId } = await backedUp();
     const path = join(folder, 'new');
     const status = await restoreStore(() => once(backup), { path });
@@ -28,7 +28,7 @@ describe('a store restored from a backup', () => {
     }
   });
 
-  it('is not created in a folder that is not empty, or from a damaged backup', async () => {
+  test('is not created in a folder that is not empty, or from a damaged backup', async () => {
     const { backup } = await backedUp();
     const path = join(folder, 'again');
     const damaged = Buffer.from(backup);

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { MemoryDisk } from '@wherry/raft/disk';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import type { Command } from '../core/command.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -10,7 +10,7 @@ import { loadState } from './load.ts';
 import { importSnapshot, restoreBackup, snapshotStatus, exportSnapshot } from './snapshot.ts';
 
 describe('a snapshot', () => {
-  it('restores the state on another disk, whatever the size of its chunks', async () => {
+  test('restores the state on another disk, whatever the size of its chunks', async () => {
     const core = await filled();
     const bytes = await whole(core);
     await fc.assert(
@@ -25,7 +25,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('has chunks of at most 256 KiB, and is written in synced batches of limited size', async () => {
+  test('has chunks of at most 256 KiB, and is written in synced batches of limited size', async () => {
     const core = await filled();
     let chunks = 0;
     for await (const chunk of exportSnapshot(core.disk)) {
@@ -44,7 +44,7 @@ describe('a snapshot', () => {
     expect(Math.max(...batches)).toBeLessThan(3 << 20);
   });
 
-  it('is refused if any bit is flipped or the end is missing, and leaves nothing that can be opened', async () => {
+  test('is refused if any bit is flipped or the end is missing, and leaves nothing that can be opened', async () => {
     const core = await TestCore.open();
     for (let i = 0; i < 5; i++) core.apply(put(`/${i}`, 'value'));
     await core.flush();
@@ -70,7 +70,7 @@ describe('a snapshot', () => {
     );
   });
 
-  it('is refused with an error that describes the damage', async () => {
+  test('is refused with an error that describes the damage', async () => {
     const core = await TestCore.open();
     core.apply(put('/a', 'value'));
     core.state.clusterId = 0xabc;
@@ -94,7 +94,7 @@ describe('a snapshot', () => {
     await read(bytes, { clusterId: 0xabc });
   });
 
-  it('can be read from a backup file with padding and a checksum', async () => {
+  test('can be read from a backup file with padding and a checksum', async () => {
     const core = await TestCore.open();
     core.apply(put('/a', 'value'));
     await core.flush();
@@ -111,7 +111,7 @@ describe('a snapshot', () => {
     await expect(snapshotStatus(inChunks(file.subarray(0, -1), 100))).rejects.toMatchObject({ code: 'corrupt' });
   });
 
-  it('can be described without restoring it', async () => {
+  test('can be described without restoring it', async () => {
     const core = await filled();
     const status = await snapshotStatus(exportSnapshot(core.disk));
     const { revision, appliedIndex } = core.state;
@@ -126,7 +126,7 @@ describe('a snapshot', () => {
 });
 
 describe('a backup', () => {
-  it('creates a new cluster with the data and revisions of the old one, identical on all members', async () => {
+  test('creates a new cluster with the data and revisions of the old one, identical on all members', async () => {
     const core = await filled();
     const old = { id: 1, name: 'old', peerUrls: ['https://old'], clientUrls: [], isLearner: false };
     Object.assign(core.state, { clusterId: 5, members: [old], configuration: { voters: [1], learners: [] } });

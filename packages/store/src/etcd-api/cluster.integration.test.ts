@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { clusterService } from '../etcd-proto/index.ts';
 import { StorageError } from '../interface/storage.ts';
 import { expectRefused, startApi } from '../testing/etcd-api.ts';
@@ -7,7 +7,7 @@ import { expectRefused, startApi } from '../testing/etcd-api.ts';
 const header = { clusterId: 0xc0_0000_0001, memberId: 0x1000_0000_0001, revision: 0, raftTerm: 2 };
 
 describe('the member API', () => {
-  it('lists members, with a header without a revision', async () => {
+  test('lists members, with a header without a revision', async () => {
     const { client, store } = await startApi();
     const { self } = store;
     expect(await client.call(clusterService.memberList, {})).toEqual({ header, members: [self] });
@@ -16,7 +16,7 @@ describe('the member API', () => {
     expect(store.linearized).toBe(1);
   });
 
-  it('adds, updates and removes members, and returns the new list each time', async () => {
+  test('adds, updates and removes members, and returns the new list each time', async () => {
     const { client, store } = await startApi();
     const peerUrls = ['http://10.0.0.2:2380', 'http://10.0.0.1:2380'];
     const added = await client.call(clusterService.memberAdd, { peerUrls, isLearner: true });
@@ -31,19 +31,23 @@ describe('the member API', () => {
     expect(await client.call(clusterService.memberRemove, { id })).toEqual({ header, members: [store.self] });
   });
 
-  it.each([[[]], [['10.0.0.1:2380']], [['http://10.0.0.1']], [['ftp://a:1']], [['http://a:1/path']], [['http://:80']]])(
-    'refuses the peer URLs %j',
-    async (peerUrls) => {
-      const { client, store } = await startApi();
-      const words = 'etcdserver: given member URLs are invalid';
-      await expectRefused(client.call(clusterService.memberAdd, { peerUrls }), status.INVALID_ARGUMENT, words);
-      const update = { id: store.self.id, peerUrls };
-      await expectRefused(client.call(clusterService.memberUpdate, update), status.INVALID_ARGUMENT, words);
-      expect(store.members()).toEqual([store.self]);
-    },
-  );
+  test.each([
+    [[]],
+    [['10.0.0.1:2380']],
+    [['http://10.0.0.1']],
+    [['ftp://a:1']],
+    [['http://a:1/path']],
+    [['http://:80']],
+  ])('refuses the peer URLs %j', async (peerUrls) => {
+    const { client, store } = await startApi();
+    const words = 'etcdserver: given member URLs are invalid';
+    await expectRefused(client.call(clusterService.memberAdd, { peerUrls }), status.INVALID_ARGUMENT, words);
+    const update = { id: store.self.id, peerUrls };
+    await expectRefused(client.call(clusterService.memberUpdate, update), status.INVALID_ARGUMENT, words);
+    expect(store.members()).toEqual([store.self]);
+  });
 
-  it('refuses to change unknown members', async () => {
+  test('refuses to change unknown members', async () => {
     const { client } = await startApi();
     const words = 'etcdserver: member not found';
     for (const id of [5, 2n ** 63n]) {
@@ -54,7 +58,7 @@ describe('the member API', () => {
     }
   });
 
-  it.each<[ConstructorParameters<typeof StorageError>[0], number, string]>([
+  test.each<[ConstructorParameters<typeof StorageError>[0], number, string]>([
     ['member-exists', status.FAILED_PRECONDITION, 'etcdserver: member ID already exist'],
     ['peer-url-exists', status.FAILED_PRECONDITION, 'etcdserver: Peer URLs already exists'],
     ['too-many-learners', status.FAILED_PRECONDITION, 'etcdserver: too many learner members in cluster'],
@@ -74,7 +78,7 @@ describe('the member API', () => {
 });
 
 describe('a learner', () => {
-  it('refuses requests for the member list', async () => {
+  test('refuses requests for the member list', async () => {
     const { client, store } = await startApi();
     store.statusOverrides = { isLearner: true };
     const words = 'etcdserver: rpc not supported for learner';

@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   CompareResult,
   CompareTarget,
@@ -39,7 +39,7 @@ async function startWithKeys() {
 const all = { key: '\0', rangeEnd: '\0' };
 
 describe('range', () => {
-  it('returns a key, with a header that identifies the member and the revision', async () => {
+  test('returns a key, with a header that identifies the member and the revision', async () => {
     const api = await startWithKeys();
     const answer = await api.client.call(kvService.range, { key: 'a' });
     expect(answer).toEqual({
@@ -50,7 +50,7 @@ describe('range', () => {
     });
   });
 
-  it.each<[string, MessageInput<typeof rangeRequest>, string[]]>([
+  test.each<[string, MessageInput<typeof rangeRequest>, string[]]>([
     ['all keys from \\0 to \\0', all, ['a', 'b', 'c']],
     ['up to before its end', { key: 'a', rangeEnd: 'c' }, ['a', 'b']],
     ['from a key on', { key: 'b', rangeEnd: '\0' }, ['b', 'c']],
@@ -82,7 +82,7 @@ describe('range', () => {
     expect(await keysOf(api, request)).toEqual(keys);
   });
 
-  it('returns the total count and whether there are more keys than the limit, also with filters', async () => {
+  test('returns the total count and whether there are more keys than the limit, also with filters', async () => {
     const api = await startWithKeys();
     const count = async (request: MessageInput<typeof rangeRequest>) => {
       const { kvs, count, more } = await api.client.call(kvService.range, { ...all, ...request });
@@ -95,7 +95,7 @@ describe('range', () => {
     expect(await count({ sortTarget: SortTarget.mod, limit: 2 })).toEqual([2, 3, true]);
   });
 
-  it('returns a very large number of keys completely', async () => {
+  test('returns a very large number of keys completely', async () => {
     const api = await startApi();
     const keys = Array.from({ length: 25_000 }, (_, i) => `k${String(i).padStart(6, '0')}`);
     for (let i = 0; i < keys.length; i += 1000) {
@@ -110,13 +110,13 @@ describe('range', () => {
     expect(answer).toMatchObject({ count: 25_000, more: false, header: { revision: 26 } });
   });
 
-  it('has the current revision in the header of a read at an old revision', async () => {
+  test('has the current revision in the header of a read at an old revision', async () => {
     const api = await startWithKeys();
     const { header, kvs } = await api.client.call(kvService.range, { key: 'a', revision: 3 });
     expect([header?.revision, kvs[0]?.modRevision]).toEqual([5, 3]);
   });
 
-  it('can return keys without values', async () => {
+  test('can return keys without values', async () => {
     const api = await startWithKeys();
     const { kvs } = await api.client.call(kvService.range, { ...all, keysOnly: true });
     expect(kvs.map(({ key, value, modRevision }) => [key, value.length, modRevision])).toEqual([
@@ -126,7 +126,7 @@ describe('range', () => {
     ]);
   });
 
-  it('is linearizable unless the client requests a serializable read', async () => {
+  test('is linearizable unless the client requests a serializable read', async () => {
     const api = await startWithKeys();
     await api.client.call(kvService.range, { key: 'a', serializable: true });
     expect(api.store.linearized).toBe(0);
@@ -140,7 +140,7 @@ describe('range', () => {
     );
   });
 
-  it.each<[string, MessageInput<typeof rangeRequest>, number, string]>([
+  test.each<[string, MessageInput<typeof rangeRequest>, number, string]>([
     ['no key', {}, status.INVALID_ARGUMENT, 'etcdserver: key is not provided'],
     ['an order that is none', { ...all, sortOrder: 3 }, status.INVALID_ARGUMENT, 'etcdserver: invalid sort option'],
     [
@@ -175,7 +175,7 @@ describe('range', () => {
 });
 
 describe('put', () => {
-  it('returns the new revision, and the previous value if requested', async () => {
+  test('returns the new revision, and the previous value if requested', async () => {
     const api = await startApi();
     const first = await api.client.call(kvService.put, { key: 'a', value: bytes('1'), prevKv: true });
     expect(first).toMatchObject({ header: { revision: 2 }, prevKv: undefined });
@@ -184,7 +184,7 @@ describe('put', () => {
     expect((await put(api, 'a')).prevKv).toBeUndefined();
   });
 
-  it('can keep the current value or lease', async () => {
+  test('can keep the current value or lease', async () => {
     const api = await startApi();
     const { id } = await api.store.grantLeaseWithId(0, 60);
     await put(api, 'a', 'old', id);
@@ -199,13 +199,13 @@ describe('put', () => {
     });
   });
 
-  it('accepts any bytes as a key', async () => {
+  test('accepts any bytes as a key', async () => {
     const api = await startApi();
     await put(api, '\0\xff\x80');
     expect(await keysOf(api, all)).toEqual(['\0\xff\x80']);
   });
 
-  it.each([
+  test.each([
     ['no key', {}, status.INVALID_ARGUMENT, 'etcdserver: key is not provided'],
     [
       'a value that is to be ignored',
@@ -252,13 +252,13 @@ describe('put', () => {
     expect(api.store.status().revision).toBe(1);
   });
 
-  it('accepts a value just below the limit', async () => {
+  test('accepts a value just below the limit', async () => {
     const api = await startApi();
     await api.client.call(kvService.put, { key: 'a', value: Buffer.alloc(1.5 * 1024 * 1024 - 1) });
     expect(api.store.status().revision).toBe(2);
   });
 
-  it.each<[ConstructorParameters<typeof StorageError>[0], number, string]>([
+  test.each<[ConstructorParameters<typeof StorageError>[0], number, string]>([
     ['no-space', status.RESOURCE_EXHAUSTED, 'etcdserver: mvcc: database space exceeded'],
     ['no-leader', status.UNAVAILABLE, 'etcdserver: no leader'],
     ['timeout', status.UNAVAILABLE, 'etcdserver: request timed out'],
@@ -272,7 +272,7 @@ describe('put', () => {
     await expectRefused(put(api, 'a'), rpc, words);
   });
 
-  it('hides the details of internal errors', async () => {
+  test('hides the details of internal errors', async () => {
     const api = await startApi();
     api.store.transact = () => Promise.reject(new Error('secret'));
     await expectRefused(put(api, 'a'), status.INTERNAL, 'internal error');
@@ -280,7 +280,7 @@ describe('put', () => {
 });
 
 describe('delete', () => {
-  it('returns the number of deleted keys, and the keys if requested', async () => {
+  test('returns the number of deleted keys, and the keys if requested', async () => {
     const api = await startWithKeys();
     const answer = await api.client.call(kvService.deleteRange, { key: 'a', rangeEnd: 'c', prevKv: true });
     expect(answer).toMatchObject({ header: { revision: 6 }, deleted: 2 });
@@ -290,7 +290,7 @@ describe('delete', () => {
     expect(await api.client.call(kvService.deleteRange, { key: 'c' })).toMatchObject({ deleted: 1, prevKvs: [] });
   });
 
-  it('refuses an empty key, and deletes nothing if the end is before the start', async () => {
+  test('refuses an empty key, and deletes nothing if the end is before the start', async () => {
     const api = await startWithKeys();
     await expectRefused(
       api.client.call(kvService.deleteRange, {}),
@@ -306,7 +306,7 @@ describe('txn', () => {
   const puts = (key: string): InputRequestOp => ({ put: { key, value: bytes('t') } });
   const modIs = (key: string, modRevision: number) => ({ key, target: CompareTarget.mod, modRevision });
 
-  it('runs the success or failure branch, and returns a revision for each operation', async () => {
+  test('runs the success or failure branch, and returns a revision for each operation', async () => {
     const api = await startWithKeys();
     const good = await txn(api, {
       compare: [modIs('a', 5)],
@@ -323,7 +323,7 @@ describe('txn', () => {
     expect(bad.responses[0]?.range).toMatchObject({ header: { revision: 6 }, kvs: [{ modRevision: 6 }] });
   });
 
-  it('sorts, filters and limits its ranges like other range requests', async () => {
+  test('sorts, filters and limits its ranges like other range requests', async () => {
     const api = await startWithKeys();
     const { responses } = await txn(api, {
       success: [
@@ -335,7 +335,7 @@ describe('txn', () => {
     expect(responses[1]?.range).toMatchObject({ kvs: [], count: 3 });
   });
 
-  it.each([
+  test.each([
     ['version', { key: 'a', target: CompareTarget.version, version: 2 }, true],
     ['creation', { key: 'a', target: CompareTarget.create, createRevision: 3, result: CompareResult.equal }, true],
     [
@@ -359,7 +359,7 @@ describe('txn', () => {
     expect((await txn(api, { compare: [compare] })).succeeded).toBe(holds);
   });
 
-  it('runs nested transactions in one revision', async () => {
+  test('runs nested transactions in one revision', async () => {
     const api = await startWithKeys();
     const inner = { compare: [modIs('a', 5)], success: [puts('x'), range('x')], failure: [puts('y')] };
     const { header, responses } = await txn(api, { success: [range('a'), { txn: inner }, range('x')] });
@@ -374,7 +374,7 @@ describe('txn', () => {
     depth === 0 ? { success: [operation] } : { success: [{ txn: nested(depth - 1, operation) }] };
   const tooMany = Array.from({ length: 129 }, (__, i) => range(`k${i}`));
 
-  it.each<[string, InputTxnRequest, string]>([
+  test.each<[string, InputTxnRequest, string]>([
     ['an empty operation', { success: [{}] }, 'etcdserver: key not found'],
     ['two operations in one', { success: [{ ...range('a'), ...puts('a') }] }, 'etcdserver: key not found'],
     ['an empty operation, nested', nested(3, {}), 'etcdserver: key not found'],
@@ -454,24 +454,24 @@ describe('txn', () => {
     return { txn: { success: [{ put: { key } }] } };
   }
 
-  it('accepts the same key in both branches of a nested transaction', async () => {
+  test('accepts the same key in both branches of a nested transaction', async () => {
     const api = await startApi();
     const { succeeded } = await txn(api, { success: [{ txn: { success: [puts('a')], failure: [puts('a')] } }] });
     expect(succeeded).toBe(true);
   });
 
-  it('accepts a delete in one branch of a nested transaction and a put in the other', async () => {
+  test('accepts a delete in one branch of a nested transaction and a put in the other', async () => {
     const api = await startApi();
     const inner = { success: [puts('a')], failure: [{ deleteRange: { key: 'a' } }] };
     expect((await txn(api, { success: [puts('b'), { txn: inner }] })).succeeded).toBe(true);
   });
 
-  it('accepts 128 operations', async () => {
+  test('accepts 128 operations', async () => {
     const api = await startApi();
     expect((await txn(api, { success: tooMany.slice(1) })).responses).toHaveLength(128);
   });
 
-  it('returns the error of a nested operation', async () => {
+  test('returns the error of a nested operation', async () => {
     const api = await startApi();
     const future = { range: { key: 'a', revision: 9 } };
     await expectRefused(
@@ -489,13 +489,13 @@ describe('txn', () => {
 });
 
 describe('compact', () => {
-  it('refuses a negative revision as compacted', async () => {
+  test('refuses a negative revision as compacted', async () => {
     const api = await startWithKeys();
     const words = 'etcdserver: mvcc: required revision has been compacted';
     await expectRefused(api.client.call(kvService.compact, { revision: -1 }), status.OUT_OF_RANGE, words);
   });
 
-  it('succeeds only once for a revision', async () => {
+  test('succeeds only once for a revision', async () => {
     const api = await startWithKeys();
     const answer = await api.client.call(kvService.compact, { revision: 4, physical: true });
     expect(answer.header?.revision).toBe(5);

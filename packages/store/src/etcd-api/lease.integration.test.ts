@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { kvService, leaseService } from '../etcd-proto/index.ts';
 import { StorageError } from '../interface/storage.ts';
 import { expectRefused, startApi } from '../testing/etcd-api.ts';
@@ -10,7 +10,7 @@ const grant = ({ client }: Api, ttl: number, id?: number | bigint) =>
 const unknown = 'etcdserver: requested lease not found';
 
 describe('granting a lease', () => {
-  it('uses the requested id, or chooses a free one', async () => {
+  test('uses the requested id, or chooses a free one', async () => {
     const api = await startApi();
     expect(await grant(api, 60, 77)).toMatchObject({ header: { revision: 1 }, id: 77, ttl: 60, error: '' });
     const { id } = await grant(api, 60);
@@ -18,7 +18,7 @@ describe('granting a lease', () => {
     expect(id).not.toBe(77);
   });
 
-  it('refuses an existing id, an id that is too large, and a TTL that is too long', async () => {
+  test('refuses an existing id, an id that is too large, and a TTL that is too long', async () => {
     const api = await startApi();
     await grant(api, 60, 77);
     await expectRefused(grant(api, 60, 77), status.FAILED_PRECONDITION, 'etcdserver: lease already exists');
@@ -31,7 +31,7 @@ describe('granting a lease', () => {
 });
 
 describe('a lease', () => {
-  it('deletes its keys when it is revoked', async () => {
+  test('deletes its keys when it is revoked', async () => {
     const api = await startApi();
     await grant(api, 60, 5);
     await api.client.call(kvService.put, { key: 'a', lease: 5 });
@@ -41,7 +41,7 @@ describe('a lease', () => {
     await expectRefused(api.client.call(leaseService.leaseRevoke, { id: 2n ** 60n }), status.NOT_FOUND, unknown);
   });
 
-  it('reports its remaining time, and its keys if requested', async () => {
+  test('reports its remaining time, and its keys if requested', async () => {
     const api = await startApi();
     await grant(api, 60, 5);
     for (const key of ['b', 'a']) await api.client.call(kvService.put, { key, lease: 5 });
@@ -54,7 +54,7 @@ describe('a lease', () => {
     }
   });
 
-  it('is listed', async () => {
+  test('is listed', async () => {
     const api = await startApi();
     await grant(api, 60, 5);
     await grant(api, 60, 6);
@@ -63,7 +63,7 @@ describe('a lease', () => {
 });
 
 describe('renewing a lease', () => {
-  it('returns the remaining time for each request, or 0 if the lease does not exist', async () => {
+  test('returns the remaining time for each request, or 0 if the lease does not exist', async () => {
     const api = await startApi();
     await grant(api, 60, 5);
     const stream = api.client.open(leaseService.leaseKeepAlive);
@@ -81,7 +81,7 @@ describe('renewing a lease', () => {
     ]);
   });
 
-  it('ends after the last request of the client, and with an error if the store fails', async () => {
+  test('ends after the last request of the client, and with an error if the store fails', async () => {
     const api = await startApi();
     const done = api.client.open(leaseService.leaseKeepAlive);
     const ended = new Promise((resolve) => done.stream.on('status', resolve));

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { status } from '@grpc/grpc-js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   AlarmAction,
   AlarmType,
@@ -19,7 +19,7 @@ import { StorageError } from '../interface/storage.ts';
 import { expectRefused, startApi } from '../testing/etcd-api.ts';
 
 describe('status', () => {
-  it('returns the status of the store', async () => {
+  test('returns the status of the store', async () => {
     const { client, store } = await startApi();
     store.statusOverrides = {
       errors: ['etcdserver: no leader'],
@@ -44,7 +44,7 @@ describe('status', () => {
 });
 
 describe('alarms', () => {
-  it('are raised, listed and cleared, and prevent writes that add data', async () => {
+  test('are raised, listed and cleared, and prevent writes that add data', async () => {
     const { client, store } = await startApi();
     const memberId = store.self.id;
     const alarm = AlarmType.noSpace;
@@ -61,7 +61,7 @@ describe('alarms', () => {
     await client.call(kvService.put, { key: 'a' });
   });
 
-  it('without a type are neither raised nor cleared', async () => {
+  test('without a type are neither raised nor cleared', async () => {
     const { client, store } = await startApi();
     const action = AlarmAction.activate;
     expect((await client.call(maintenanceService.alarm, { action, memberId: store.self.id })).alarms).toEqual([]);
@@ -70,7 +70,7 @@ describe('alarms', () => {
 });
 
 describe('hashes', () => {
-  it('are calculated for a revision', async () => {
+  test('are calculated for a revision', async () => {
     const { client } = await startApi();
     await client.call(kvService.put, { key: 'a' });
     expect(await client.call(maintenanceService.hash, {})).toMatchObject({ hash: 0xdead_beef });
@@ -82,7 +82,7 @@ describe('hashes', () => {
 });
 
 describe('a snapshot', () => {
-  it('arrives in blobs with the remaining size, padded to whole pages and followed by its checksum', async () => {
+  test('arrives in blobs with the remaining size, padded to whole pages and followed by its checksum', async () => {
     const { client, store } = await startApi();
     store.backupChunks = [Buffer.alloc(100_000, 'a'), Buffer.alloc(1234, 'b')];
     const answers: DecodedMessage<typeof snapshotResponse>[] = [];
@@ -102,7 +102,7 @@ describe('a snapshot', () => {
     }
   });
 
-  it('fails with an error if the store cannot create it', async () => {
+  test('fails with an error if the store cannot create it', async () => {
     const { client, store } = await startApi();
     store.backup = () => Promise.reject(new StorageError('unavailable', 'the disk is gone'));
     const failed = new Promise((resolve) => client.read(maintenanceService.snapshot, {}).on('error', resolve).resume());
@@ -111,7 +111,7 @@ describe('a snapshot', () => {
 });
 
 describe('moving the leader', () => {
-  it('is possible only on the leader, and only to another member', async () => {
+  test('is possible only on the leader, and only to another member', async () => {
     const { client, store } = await startApi();
     await client.call(maintenanceService.moveLeader, { targetId: store.self.id });
     expect(store.calls).toEqual([`move leader ${store.self.id}`]);
@@ -125,13 +125,13 @@ describe('moving the leader', () => {
   });
 });
 
-it('defragments', async () => {
+test('defragments', async () => {
   const { client, store } = await startApi();
   await client.call(maintenanceService.defragment, {});
   expect(store.calls).toEqual(['defragment']);
 });
 
-it.each([
+test.each([
   [0, '3.4.0', status.INVALID_ARGUMENT, 'etcdserver: invalid downgrade target version'],
   [1, 'old', status.INVALID_ARGUMENT, 'etcdserver: wrong downgrade target version format'],
   [2, '', status.FAILED_PRECONDITION, 'etcdserver: no inflight downgrade job'],
@@ -141,7 +141,7 @@ it.each([
 });
 
 describe('authentication', () => {
-  it('is disabled and cannot be enabled', async () => {
+  test('is disabled and cannot be enabled', async () => {
     const { client } = await startApi();
     const { authStatus, ...others } = authService;
     expect(await client.call(authStatus, {})).toMatchObject({ enabled: false });
@@ -153,7 +153,7 @@ describe('authentication', () => {
 });
 
 describe('a member that cannot serve a request', () => {
-  it('refuses everything but status and serializable ranges if it is a learner', async () => {
+  test('refuses everything but status and serializable ranges if it is a learner', async () => {
     const { client, store } = await startApi();
     store.statusOverrides = { isLearner: true };
     await client.call(maintenanceService.status, {});
@@ -163,7 +163,7 @@ describe('a member that cannot serve a request', () => {
     await expectRefused(client.call(kvService.put, { key: 'a' }), status.UNAVAILABLE, words);
   });
 
-  it('refuses clients that require a leader if there is none', async () => {
+  test('refuses clients that require a leader if there is none', async () => {
     const { client, store } = await startApi();
     store.statusOverrides = { leader: 0 };
     const call = client.call(kvService.put, { key: 'a' }, { hasleader: 'true' });
@@ -177,7 +177,7 @@ describe('health', () => {
   const request = message('HealthCheckRequest', { service: singular(1, text) });
   const response = message('HealthCheckResponse', { status: singular(1, enumeration) });
 
-  it('is available through the health service of gRPC', async () => {
+  test('is available through the health service of gRPC', async () => {
     const { client, store } = await startApi();
     const check = ofHealth('Check', request, response);
     expect(await client.call(check, {})).toEqual({ status: 1 });
@@ -186,7 +186,7 @@ describe('health', () => {
     expect(await client.call(check, {})).toEqual({ status: 2 });
   });
 
-  it('is available through GET, and so is the version', async () => {
+  test('is available through GET, and so is the version', async () => {
     const { store, port } = await startApi();
     const get = async (path: string) => {
       const answer = await fetch(`http://127.0.0.1:${port}${path}`);

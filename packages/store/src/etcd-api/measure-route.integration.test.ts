@@ -1,4 +1,4 @@
-import { afterEach, expect, it } from 'vitest';
+import { afterEach, expect, test } from 'vitest';
 import { kvService, leaseService, maintenanceService } from '../etcd-proto/index.ts';
 import { MemoryEtcdStore } from '../testing/memory-etcd-store.ts';
 import { EtcdClient } from '../testing/etcd-contract/client.ts';
@@ -33,7 +33,7 @@ async function start() {
   return { seen, client, port };
 }
 
-it('reports each call with its status and its size', async () => {
+test('reports each call with its status and its size', async () => {
   const { seen, client } = await start();
   await client.call(kvService.put, { key: 'a', value: Buffer.from('1') });
   const name = 'unary etcdserverpb.KV/Put';
@@ -43,7 +43,7 @@ it('reports each call with its status and its size', async () => {
   expect(seen).toContain('unary etcdserverpb.Lease/LeaseRevoke NotFound true');
 });
 
-it('reports a stream when it ends', async () => {
+test('reports a stream when it ends', async () => {
   const { seen, client } = await start();
   const stream = client.read(maintenanceService.snapshot, {});
   await new Promise((resolve, reject) =>
@@ -55,7 +55,7 @@ it('reports a stream when it ends', async () => {
   await expect.poll(() => seen).toContain('server_stream etcdserverpb.Maintenance/Snapshot OK true');
 });
 
-it('serves metrics on the same port', async () => {
+test('serves metrics on the same port', async () => {
   const { port } = await start();
   const response = await fetch(`http://127.0.0.1:${port}/metrics`);
   expect([response.headers.get('content-type'), await response.text()]).toEqual([

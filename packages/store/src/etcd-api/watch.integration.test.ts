@@ -1,5 +1,5 @@
 import { status } from '@grpc/grpc-js';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import {
   type DecodedMessage,
   type MessageInput,
@@ -31,7 +31,7 @@ async function watch(api: Api, create: MessageInput<typeof watchCreateRequest>) 
 }
 
 describe('a watch', () => {
-  it('is confirmed first, and then receives new events in its range', async () => {
+  test('is confirmed first, and then receives new events in its range', async () => {
     const api = await startApi();
     await put(api, 'a');
     const { stream, created } = await watch(api, { key: 'a', rangeEnd: 'c' });
@@ -59,14 +59,14 @@ describe('a watch', () => {
     ]);
   });
 
-  it('receives all events from its start revision on', async () => {
+  test('receives all events from its start revision on', async () => {
     const api = await startApi();
     for (const key of ['a', 'b', 'a', 'x']) await put(api, key);
     const { stream } = await watch(api, { key: 'a', rangeEnd: 'c', startRevision: 3 });
     expect(events(await stream.next())).toEqual(['put b@3', 'put a@4']);
   });
 
-  it.each<[string, MessageInput<typeof watchCreateRequest>, string]>([
+  test.each<[string, MessageInput<typeof watchCreateRequest>, string]>([
     ['one key', { key: 'b' }, 'put b@3'],
     ['from a key on', { key: 'b', rangeEnd: '\0' }, 'put b@3 put c@4'],
     ['everything', { rangeEnd: '\0' }, 'put a@2 put b@3 put c@4 delete a@5'],
@@ -81,7 +81,7 @@ describe('a watch', () => {
     expect(events(await stream.next()).join(' ')).toBe(expected);
   });
 
-  it('receives previous values if requested', async () => {
+  test('receives previous values if requested', async () => {
     const api = await startApi();
     await put(api, 'a', '1');
     const { stream } = await watch(api, { key: 'a', startRevision: 2, prevKv: true });
@@ -95,7 +95,7 @@ describe('a watch', () => {
     ]);
   });
 
-  it('that starts at a future revision waits for it', async () => {
+  test('that starts at a future revision waits for it', async () => {
     const api = await startApi();
     const { stream, created } = await watch(api, { key: 'a', startRevision: 4 });
     expect(created).toMatchObject({ header: { revision: 1 }, created: true });
@@ -103,7 +103,7 @@ describe('a watch', () => {
     expect(events(await stream.next())).toEqual(['put a@4']);
   });
 
-  it('that starts at a compacted revision is created and then cancelled with the compacted revision', async () => {
+  test('that starts at a compacted revision is created and then cancelled with the compacted revision', async () => {
     const api = await startApi();
     for (let i = 0; i < 4; i++) await put(api, 'a');
     await api.store.compactTo(4, { physical: false });
@@ -121,7 +121,7 @@ describe('a watch', () => {
     expect(events(await stream.next())).toEqual(['put a@4', 'put a@5']);
   });
 
-  it('ends when the client cancels it, and cancelling an unknown watch has no effect', async () => {
+  test('ends when the client cancels it, and cancelling an unknown watch has no effect', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     stream.send({ cancel: { watchId: 5 } });
@@ -135,7 +135,7 @@ describe('a watch', () => {
     expect(api.store.watcherCount).toBe(0);
   });
 
-  it('ends when the client disconnects', async () => {
+  test('ends when the client disconnects', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     expect(api.store.watcherCount).toBe(1);
@@ -143,7 +143,7 @@ describe('a watch', () => {
     await expect.poll(() => api.store.watcherCount).toBe(0);
   });
 
-  it('continues after the last request of the client', async () => {
+  test('continues after the last request of the client', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     stream.stream.end();
@@ -151,7 +151,7 @@ describe('a watch', () => {
     expect(events(await stream.next())).toEqual(['put a@2']);
   });
 
-  it('catches up if it was too slow for the store', async () => {
+  test('catches up if it was too slow for the store', async () => {
     const api = await startApi();
     api.store.maxBehind = 3;
     const { stream } = await watch(api, { key: 'a' });
@@ -172,7 +172,7 @@ describe('a watch', () => {
 });
 
 describe('watches of one stream', () => {
-  it('get the next free id or the one that the client requests', async () => {
+  test('get the next free id or the one that the client requests', async () => {
     const api = await startApi();
     const stream = open(api);
     for (const watchId of [0, 1, 0, 7, 0]) stream.send({ create: { key: 'a', watchId } });
@@ -185,7 +185,7 @@ describe('watches of one stream', () => {
     expect(new Set(eventWatchIds)).toEqual(new Set([0, 1, 2, 3, 7]));
   });
 
-  it.each<[string, MessageInput<typeof watchCreateRequest>, string]>([
+  test.each<[string, MessageInput<typeof watchCreateRequest>, string]>([
     ['a number that is taken', { key: 'b', watchId: 4 }, 'mvcc: duplicate watch ID provided on the WatchStream'],
     ['an end that is the start', { key: 'b', rangeEnd: 'b' }, 'mvcc: watcher range is empty'],
     ['an end before the start', { key: 'b', rangeEnd: 'a' }, 'mvcc: watcher range is empty'],
@@ -205,14 +205,14 @@ describe('watches of one stream', () => {
     expect(events(await stream.next())).toEqual(['put a@2']);
   });
 
-  it('are limited in number', async () => {
+  test('are limited in number', async () => {
     const api = await startApi({ maxWatches: 1 });
     const { stream } = await watch(api, { key: 'a' });
     stream.send({ create: { key: 'b' } });
     expect(await stream.next()).toMatchObject({ canceled: true, cancelReason: 'etcdserver: too many requests' });
   });
 
-  it('are not affected by an empty request', async () => {
+  test('are not affected by an empty request', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     stream.send({});
@@ -222,7 +222,7 @@ describe('watches of one stream', () => {
 });
 
 describe('a progress notification', () => {
-  it('is sent once for all watches, when all of them have received all events', async () => {
+  test('is sent once for all watches, when all of them have received all events', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     await put(api, 'a');
@@ -232,7 +232,7 @@ describe('a progress notification', () => {
     expect(await stream.next()).toMatchObject({ header: { revision: 3 }, watchId: -1, events: [], canceled: false });
   });
 
-  it('is not sent earlier', async () => {
+  test('is not sent earlier', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a', startRevision: 1 });
     stream.send({ create: { key: 'b', startRevision: 3 } });
@@ -242,7 +242,7 @@ describe('a progress notification', () => {
     expect(await stream.next()).toMatchObject({ header: { revision: 2 }, watchId: -1 });
   });
 
-  it('is sent regularly to an idle watch that requested it', async () => {
+  test('is sent regularly to an idle watch that requested it', async () => {
     const api = await startApi({ watchProgressMs: 20 });
     const { stream } = await watch(api, { key: 'a', progressNotify: true });
     stream.send({ create: { key: 'a' } });
@@ -266,7 +266,7 @@ describe('fragments', () => {
       failure: [],
     });
 
-  it('split the events of a large revision, and all but the last are marked', async () => {
+  test('split the events of a large revision, and all but the last are marked', async () => {
     const api = await startApi({ fragmentBytes: 1000 });
     const { stream } = await watch(api, { rangeEnd: '\0', fragment: true });
     await write(api);
@@ -278,7 +278,7 @@ describe('fragments', () => {
     ]);
   });
 
-  it('are sent only to clients that allow them', async () => {
+  test('are sent only to clients that allow them', async () => {
     const api = await startApi({ fragmentBytes: 1000 });
     const { stream } = await watch(api, { rangeEnd: '\0' });
     await write(api);
@@ -287,7 +287,7 @@ describe('fragments', () => {
 });
 
 describe('a watch stream', () => {
-  it('ends when the store ends', async () => {
+  test('ends when the store ends', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     api.store.endWatches(new StorageError('closed', 'the store is closed'));
@@ -297,7 +297,7 @@ describe('a watch stream', () => {
     });
   });
 
-  it('ends when the store is closed while a watch catches up', async () => {
+  test('ends when the store is closed while a watch catches up', async () => {
     const api = await startApi();
     const { stream } = await watch(api, { key: 'a' });
     const watchRange = api.store.watchRange.bind(api.store);
@@ -313,7 +313,7 @@ describe('a watch stream', () => {
     api.store.watchRange = watchRange;
   });
 
-  it('that requires a leader is refused without one, and ends if there is none for too long', async () => {
+  test('that requires a leader is refused without one, and ends if there is none for too long', async () => {
     const api = await startApi({ noLeaderMs: 30 });
     const { stream } = await watch(api, { key: 'a' });
     const requiring = open(api, { hasleader: 'true' });
@@ -327,7 +327,7 @@ describe('a watch stream', () => {
     expect(events(await stream.next())).toEqual(['put a@2']);
   });
 
-  it('is refused by learners', async () => {
+  test('is refused by learners', async () => {
     const api = await startApi();
     api.store.statusOverrides = { isLearner: true };
     await expect(open(api).next()).rejects.toMatchObject({ details: 'etcdserver: rpc not supported for learner' });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import {
   type MessageInput,
@@ -15,7 +15,7 @@ import {
 const hex = (text: string) => Buffer.from(text.replaceAll(' ', ''), 'hex');
 
 describe('an encoded message', () => {
-  it('is equal to that of protobuf', () => {
+  test('is equal to that of protobuf', () => {
     const kv: MessageInput<typeof keyValue> = {
       key: 'a\xff',
       createRevision: 1,
@@ -27,7 +27,7 @@ describe('an encoded message', () => {
     expect(keyValue.decode(encoded)).toEqual({ ...kv, version: 0, lease: 0 });
   });
 
-  it('omits default values, except in members of a union', () => {
+  test('omits default values, except in members of a union', () => {
     expect(rangeRequest.encode({ key: '', limit: 0, serializable: false })).toEqual(hex(''));
     expect(txnRequest.encode({ compare: [{ modRevision: 0 }], success: [{ range: {} }] })).toEqual(
       hex('0a 02 30 00 12 02 0a 00'),
@@ -35,20 +35,20 @@ describe('an encoded message', () => {
     expect(watchRequest.decode(hex('1a 00'))).toEqual({ create: undefined, cancel: undefined, progress: {} });
   });
 
-  it('may contain unknown fields and packed or unpacked lists', () => {
+  test('may contain unknown fields and packed or unpacked lists', () => {
     const filters = (bytes: string) => watchRequest.decode(hex(bytes)).create?.filters;
     expect(filters('0a 08 2a 02 00 01 c2 3e 01 ff')).toEqual([0, 1]);
     expect(filters('0a 04 28 00 28 01')).toEqual([0, 1]);
     expect(watchRequest.encode({ create: { filters: [0, 1] } })).toEqual(hex('0a 04 2a 02 00 01'));
   });
 
-  it('can have free bytes at its start', () => {
+  test('can have free bytes at its start', () => {
     expect(keyValue.encode({ version: 5 }, 3).subarray(3)).toEqual(hex('20 05'));
   });
 });
 
 describe('numbers', () => {
-  it('are exact in 64-bit ids', () => {
+  test('are exact in 64-bit ids', () => {
     for (const id of [0, 1, 2 ** 53 - 1, 2n ** 53n, 2n ** 63n, 2n ** 64n - 1n]) {
       expect(responseHeader.decode(responseHeader.encode({ clusterId: id })).clusterId).toBe(id);
     }
@@ -57,20 +57,20 @@ describe('numbers', () => {
     }
   });
 
-  it('beyond the safe integers are refused in responses', () => {
+  test('beyond the safe integers are refused in responses', () => {
     expect(() => keyValue.decode(hex('18 8080808080808010'))).toThrow(WireError);
     expect(keyValue.decode(hex('18 ffffffffffffff0f')).modRevision).toBe(Number.MAX_SAFE_INTEGER);
     expect(() => keyValue.encode({ modRevision: 2 ** 53 })).toThrow(WireError);
     expect(() => keyValue.encode({ modRevision: 0.5 })).toThrow(WireError);
   });
 
-  it('beyond the safe integers are replaced by the nearest safe one in requests', () => {
+  test('beyond the safe integers are replaced by the nearest safe one in requests', () => {
     expect(rangeRequest.decode(hex('20 ffffffffffffffff7f')).revision).toBe(Number.MAX_SAFE_INTEGER);
     expect(rangeRequest.decode(hex('20 80808080808080808001')).revision).toBe(Number.MIN_SAFE_INTEGER);
     expect(rangeRequest.decode(hex('20 ffffffffffffffffff01')).revision).toBe(-1);
   });
 
-  it('are equal after encoding and decoding', () => {
+  test('are equal after encoding and decoding', () => {
     fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         expect(keyValue.decode(keyValue.encode({ modRevision: value })).modRevision).toBe(value);
@@ -80,7 +80,7 @@ describe('numbers', () => {
 });
 
 describe('invalid bytes', () => {
-  it.each([
+  test.each([
     ['ends in a tag', '80'],
     ['ends in a number', '10 80'],
     ['has a field longer than itself', '0a 05 61'],
@@ -92,11 +92,11 @@ describe('invalid bytes', () => {
     expect(() => keyValue.decode(hex(bytes))).toThrow(WireError);
   });
 
-  it('are refused if an inner message is longer than the outer one', () => {
+  test('are refused if an inner message is longer than the outer one', () => {
     expect(() => watchRequest.decode(hex('0a 02 0a 03 616161'))).toThrow(WireError);
   });
 
-  it('are refused if messages are nested too deeply, without a stack overflow', () => {
+  test('are refused if messages are nested too deeply, without a stack overflow', () => {
     let nested = Buffer.alloc(0);
     const wrap = (tag: number, inner: Buffer) => {
       const length: number[] = [];
@@ -108,7 +108,7 @@ describe('invalid bytes', () => {
     expect(() => txnRequest.decode(nested)).toThrow(/nested more than/);
   });
 
-  it('never cause any error but WireError', () => {
+  test('never cause any error but WireError', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         for (const kind of [txnRequest, watchResponse, rangeRequest]) {
@@ -124,6 +124,6 @@ describe('invalid bytes', () => {
   });
 });
 
-it('refuses a string with characters above U+00FF as bytes', () => {
+test('refuses a string with characters above U+00FF as bytes', () => {
   expect(() => keyValue.encode({ key: 'ключ' })).toThrow(WireError);
 });

@@ -16,9 +16,9 @@ import { StorageError } from '../interface/storage.ts';
 import { toStorageError } from './errors.ts';
 import type { ExternalLimits, ExternalStoreOptions } from './options.ts';
 
-const RETRY_DELAY_MS = 100;
+const retryDelayMs = 100;
 /** The maximum size of a gRPC message. It is larger than any response to one page of a list. */
-const MAX_MESSAGE_BYTES = 2 ** 31 - 1;
+const maxMessageBytes = 2 ** 31 - 1;
 
 /** The parts of a gRPC method that a client needs. */
 interface RpcMethod<RequestI, ResponseD> {
@@ -189,10 +189,10 @@ export class EndpointPool {
           this.reportFailure(client, failure);
         }
       }
-      if (Date.now() + RETRY_DELAY_MS >= byMs) {
+      if (Date.now() + retryDelayMs >= byMs) {
         throw new StorageError('unavailable', `etcd cannot be reached: ${failure?.message}`, { cause: failure });
       }
-      await sleep(RETRY_DELAY_MS);
+      await sleep(retryDelayMs);
     }
   }
 
@@ -228,8 +228,8 @@ function createClient(endpoint: string, tls: ExternalStoreOptions['tls']): Clien
     `${url.hostname}:${port}`,
     url.protocol === 'https:' ? tlsCredentials(host, tls) : credentials.createInsecure(),
     {
-      'grpc.max_receive_message_length': MAX_MESSAGE_BYTES,
-      'grpc.max_send_message_length': MAX_MESSAGE_BYTES,
+      'grpc.max_receive_message_length': maxMessageBytes,
+      'grpc.max_send_message_length': maxMessageBytes,
       'grpc.enable_retries': 0,
       'grpc.keepalive_time_ms': 10_000,
       'grpc.keepalive_timeout_ms': 5_000,

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, it } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import type { Storage } from '../interface/storage.ts';
 import { watchFromCompacted } from '../testing/contract/compact-cases.ts';
 import { storageContract, type ContractBackend } from '../testing/contract/contract.ts';
@@ -48,7 +48,7 @@ describe.skipIf(program === undefined)(`with ${program ?? 'no etcd: set $WHERRY_
   storageContract(
     'a real etcd',
     backend,
-    { describe, it },
+    { describe, test },
     {
       [watchFromCompacted]:
         'etcd forgets a deletion at the compaction of its revision (issue 18089), so such a watch ends with compacted',

@@ -22,9 +22,9 @@ import { SharedRequest } from './shared-request.ts';
 import { ExternalWatch } from './watch.ts';
 
 /** The number of keys that one request of a list returns. */
-const KEYS_PER_PAGE = 500;
+const keysPerPage = 500;
 /** The number of attempts to list the newest revision, which may be compacted while the pages are read. */
-const LIST_ATTEMPTS = 3;
+const listAttempts = 3;
 
 /**
  * Connects to an external etcd v3, and returns it as Storage. Resolves when one of the endpoints has answered a
@@ -76,7 +76,7 @@ class ExternalStore implements Storage {
         return await this.#list(prefix, options);
       } catch (error) {
         const compacted = error instanceof StorageError && error.code === 'compacted';
-        if (!compacted || (options.revision ?? 0) > 0 || attempt === LIST_ATTEMPTS) throw error;
+        if (!compacted || (options.revision ?? 0) > 0 || attempt === listAttempts) throw error;
       }
     }
   }
@@ -153,7 +153,7 @@ class ExternalStore implements Storage {
     const items: KeyValue[] = [];
     let first: { revision: number; count: number } | undefined;
     for (;;) {
-      const page = limit === 0 ? KEYS_PER_PAGE : Math.min(KEYS_PER_PAGE, limit - items.length);
+      const page = limit === 0 ? keysPerPage : Math.min(keysPerPage, limit - items.length);
       const request = { key, rangeEnd: range.rangeEnd, revision: first?.revision ?? revision, limit: page };
       const answer = await this.#range(request, consistency);
       first ??= answer;

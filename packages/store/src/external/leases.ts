@@ -5,7 +5,7 @@ import { StorageError, type Lease } from '../interface/storage.ts';
 import type { EndpointPool } from './endpoint-pool.ts';
 import { toStorageError } from './errors.ts';
 
-const ATTEMPTS = 8;
+const attempts = 8;
 
 /** Grants a lease with a random id. etcd would choose an id of 63 bits, which is not a safe integer. */
 export async function grantLease(connections: EndpointPool, ttlSeconds: number): Promise<Lease> {
@@ -17,7 +17,7 @@ export async function grantLease(connections: EndpointPool, ttlSeconds: number):
       const granted = await connections.call(leaseService.leaseGrant, { id, ttl }, { isWrite: true });
       return { id, ttlSeconds: granted.ttl };
     } catch (error) {
-      if (!(error instanceof StorageError) || error.code !== 'lease-exists' || attempt === ATTEMPTS) throw error;
+      if (!(error instanceof StorageError) || error.code !== 'lease-exists' || attempt === attempts) throw error;
     }
   }
 }

@@ -1,5 +1,5 @@
 import { MemoryDataDirectory } from '@wherry/raft/disk';
-import { describe, it } from 'vitest';
+import { describe, test } from 'vitest';
 import { startEtcdApi, type EtcdApi } from '../etcd-api/index.ts';
 import type { Storage } from '../interface/storage.ts';
 import { openStore } from '../member/open.ts';
@@ -49,6 +49,6 @@ function ownBackend(): ContractBackend {
 storageContract(
   'our own etcd API',
   async () => ownBackend(),
-  { describe, it },
+  { describe, test },
   { [watchFromCompacted]: 'as of a real etcd, which may have forgotten it' },
 );

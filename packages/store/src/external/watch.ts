@@ -23,13 +23,13 @@ type Request = MessageInput<typeof watchRequest>;
 type Response = DecodedMessage<typeof watchResponse>;
 type StoredEvent = Response['events'][number];
 
-const FIRST_RETRY_MS = 50;
-const LAST_RETRY_MS = 1_000;
+const firstRetryMs = 50;
+const lastRetryMs = 1_000;
 /**
  * While a watch is catching up, the stream is paused above this number of waiting events. A slow handler then does not
  * end the watch.
  */
-const CATCH_UP_EVENTS = 500;
+const catchUpEvents = 500;
 
 export interface WatchConfig {
   endpointPool: EndpointPool;
@@ -62,7 +62,7 @@ export class ExternalWatch implements Watch {
   /** True if the watch had reached the newest known revision, and no write has timed out waiting for it since. */
   #keepsUp = false;
   #call: ClientDuplexStream<Request, Response> | undefined;
-  #retryMs = FIRST_RETRY_MS;
+  #retryMs = firstRetryMs;
   #retry: NodeJS.Timeout | undefined;
 
   constructor(config: WatchConfig) {
@@ -162,7 +162,7 @@ export class ExternalWatch implements Watch {
     }
     const revision = header?.revision ?? 0;
     if (created) {
-      this.#retryMs = FIRST_RETRY_MS;
+      this.#retryMs = firstRetryMs;
       this.#caughtUpAt = Math.min(revision, this.#next - 1);
       if (revision >= this.#next) this.#caughtUpAt = revision;
       // No wanted event exists yet, so this empty batch reports the progress.
@@ -185,7 +185,7 @@ export class ExternalWatch implements Watch {
     const next = this.#next;
     const wanted = whole.filter((event) => revisionOf(event) >= next && event.kv?.key.startsWith(this.#range));
     this.#push({ revision, events: wanted.map((event) => this.#eventOf(event)) });
-    const behind = this.#delivery.busy && this.#delivery.waitingEvents > CATCH_UP_EVENTS;
+    const behind = this.#delivery.busy && this.#delivery.waitingEvents > catchUpEvents;
     if (behind && revision < this.#caughtUpAt) this.#call?.pause();
   }
 
@@ -230,7 +230,7 @@ export class ExternalWatch implements Watch {
     }
     if (client !== undefined) this.#config.endpointPool.reportFailure(client, error);
     this.#retry = setTimeout(() => this.#connect(), this.#retryMs);
-    this.#retryMs = Math.min(2 * this.#retryMs, LAST_RETRY_MS);
+    this.#retryMs = Math.min(2 * this.#retryMs, lastRetryMs);
   }
 }
 

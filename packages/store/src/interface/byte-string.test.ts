@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { fromByteString, isInRange, prefixEnd, prefixRange, toByteString } from './byte-string.ts';
 
 const byteString = fc.uint8Array({ maxLength: 6 }).map((bytes) => Buffer.from(bytes).toString('latin1'));
@@ -17,7 +17,7 @@ const text = fc
   .map((codes) => String.fromCodePoint(...codes));
 
 describe('keys as byte strings', () => {
-  it('represent any text and sort like its bytes', () => {
+  test('represent any text and sort like its bytes', () => {
     fc.assert(
       fc.property(text, text, (one, other) => {
         expect(fromByteString(toByteString(one))).toBe(one);
@@ -27,11 +27,11 @@ describe('keys as byte strings', () => {
     );
   });
 
-  it('are refused for malformed Unicode', () => {
+  test('are refused for malformed Unicode', () => {
     expect(() => toByteString('/\ud800')).toThrow(TypeError);
   });
 
-  it('are in the range of a prefix exactly if they start with it', () => {
+  test('are in the range of a prefix exactly if they start with it', () => {
     fc.assert(
       fc.property(fc.oneof(byteString, edgy), fc.oneof(byteString, edgy), edgy, (prefix, key, more) => {
         for (const each of [key, prefix + more]) {

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { checkTransaction } from './check-request.ts';
 import type { EtcdOperation } from './etcd-store.ts';
 
@@ -14,13 +14,13 @@ const txn = (success: EtcdOperation[], failure: EtcdOperation[] = []): EtcdOpera
 const check = (...success: EtcdOperation[]) => checkTransaction({ compares: [], success, failure: [] }, limits);
 
 describe('a key', () => {
-  it('may be put in one branch and put or deleted in the other', () => {
+  test('may be put in one branch and put or deleted in the other', () => {
     check(txn([put('a')], [remove('a'), put('b')]));
     check(txn([put('a')], [put('a')]));
     check(put('c'), txn([put('a')], [remove('a', 'b')]), remove('d'));
   });
 
-  it.each([
+  test.each([
     ['twice', [put('a'), put('a')]],
     ['and deleted', [put('b'), remove('a', 'c')]],
     ['and deleted before', [remove('a', '\0'), put('b')]],

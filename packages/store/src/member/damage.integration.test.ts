@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { Level } from 'level';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import { StorageError, type Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -45,12 +45,12 @@ describe('a store with damaged files', () => {
   });
   afterAll(() => rmSync(folder, { recursive: true }));
 
-  it('consists of LevelDB tables and logs', () => {
+  test('consists of LevelDB tables and logs', () => {
     expect(files.some((file) => file.endsWith('.ldb'))).toBe(true);
     expect(files.some((file) => file.endsWith('.log'))).toBe(true);
   });
 
-  it('is refused or complete if any bit is flipped', async () => {
+  test('is refused or complete if any bit is flipped', async () => {
     await forAnyPlace(async (path, file, place) => {
       const bytes = readFileSync(join(path, file));
       const at = Math.floor(place * bytes.length);
@@ -59,13 +59,13 @@ describe('a store with damaged files', () => {
     });
   });
 
-  it('is refused or complete if the end of a file is missing', async () => {
+  test('is refused or complete if the end of a file is missing', async () => {
     await forAnyPlace(async (path, file, place) =>
       truncateSync(join(path, file), Math.floor(statSync(join(path, file)).size * place)),
     );
   });
 
-  it('is refused or complete if a page of a file has only zeros', async () => {
+  test('is refused or complete if a page of a file has only zeros', async () => {
     await forAnyPlace(async (path, file, place) => {
       const bytes = readFileSync(join(path, file));
       bytes.fill(0, Math.floor((place * bytes.length) / 4096) * 4096, Math.ceil(place * bytes.length));
@@ -73,19 +73,19 @@ describe('a store with damaged files', () => {
     });
   });
 
-  it('is refused or complete if a file is missing', async () => {
+  test('is refused or complete if a file is missing', async () => {
     for (const file of files) {
       await check(file, (path) => rmSync(join(path, file)));
     }
   });
 
-  it('is refused if the raft log is outdated', async () => {
+  test('is refused if the raft log is outdated', async () => {
     const path = copy();
     await replaceByYesterdays(path, 'log');
     await expect(openStore({ path })).rejects.toMatchObject({ code: 'corrupt' });
   });
 
-  it('is complete if only the state is outdated, because the raft log has the later writes', async () => {
+  test('is complete if only the state is outdated, because the raft log has the later writes', async () => {
     const path = copy();
     await replaceByYesterdays(path, 'db');
     await using store = await openStore({ path });

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, test } from 'vitest';
 import { text } from '../testing/contract/shorthand.ts';
 import { openStore } from './open.ts';
 
@@ -15,7 +15,7 @@ describe('a store whose process is killed with -9', () => {
   const path = mkdtempSync(join(tmpdir(), 'wherry-kill-'));
   afterAll(() => rmSync(path, { recursive: true }));
 
-  it('has every acknowledged write afterwards, and no partial one', async () => {
+  test('has every acknowledged write afterwards, and no partial one', async () => {
     const seed = Date.now() % 1000;
     for (let life = 1; life <= 6; life++) {
       const acknowledged = await writeUntilKilled(life, 20 + ((seed * life * 7919) % 900));

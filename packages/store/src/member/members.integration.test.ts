@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, test } from 'vitest';
 import type { StorageError } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
 import { dump, put, read, write } from '../testing/contract/shorthand.ts';
@@ -16,7 +16,7 @@ afterEach(async () => {
 });
 
 describe('three members', () => {
-  it('have the same content, and can all read writes that another member has acknowledged', async () => {
+  test('have the same content, and can all read writes that another member has acknowledged', async () => {
     const [a, b, c] = await three();
     await Promise.all([a, b, c].map((store, i) => write(store, put(`/k/${i}`, `of ${i}`))));
     for (const store of [a, b, c]) expect(await dump(store, '/k/')).toEqual(['/k/0=of 0', '/k/1=of 1', '/k/2=of 2']);
@@ -24,7 +24,7 @@ describe('three members', () => {
     expect(others).toEqual([one, one]);
   });
 
-  it('have the same content although one of them is full', async () => {
+  test('have the same content although one of them is full', async () => {
     const [a, b, c] = await three();
     a.setQuota({ bytes: 1000 });
     await write(b, put('/large', 'x'.repeat(3000)));
@@ -37,7 +37,7 @@ describe('three members', () => {
     expect(others).toEqual([one, one]);
   });
 
-  it('remove compacted values from all files when they are defragmented, and still open', async () => {
+  test('remove compacted values from all files when they are defragmented, and still open', async () => {
     const { open, stores, folder } = await threeByName();
     const filesWith = (text: string): string[] =>
       readdirSync(folder, { recursive: true, withFileTypes: true })
@@ -63,7 +63,7 @@ describe('three members', () => {
     expect(await dump(again, '/')).toEqual(['/later=1', '/secret=encrypted']);
   });
 
-  it('continue if the leader stops, which catches up after its restart', async () => {
+  test('continue if the leader stops, which catches up after its restart', async () => {
     const { open, stores } = await threeByName();
     const name = leaderOf(stores);
     const leader = stores.get(name) as Store;
@@ -76,7 +76,7 @@ describe('three members', () => {
     expect(await read(again, '/a')).toBe('2');
   });
 
-  it('accept a new member with an empty disk, and a removed member reports the reason of its end', async () => {
+  test('accept a new member with an empty disk, and a removed member reports the reason of its end', async () => {
     const { open, stores, urls } = await threeByName();
     const leader = stores.get(leaderOf(stores)) as Store;
     await write(leader, put('/a', '1'));
@@ -99,7 +99,7 @@ describe('three members', () => {
     expect(leader.members()).toHaveLength(3);
   });
 
-  it('refuse the data directory of another member or cluster', async () => {
+  test('refuse the data directory of another member or cluster', async () => {
     const { open, stores, folder } = await threeByName();
     for (const store of stores.values()) await store[Symbol.asyncDispose]();
     await expect(open('a', { path: join(folder, 'b') })).rejects.toMatchObject({ code: 'cluster' });

@@ -1,6 +1,6 @@
 import { MemoryDataDirectory } from '@wherry/raft/disk';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { cases } from '../../../../test/fixture/cases.ts';
 import type { Operation } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -92,7 +92,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 describe('the store, compared with a simple model', () => {
-  it('has the same keys and events at every revision, through compactions, restarts and power failures', async () => {
+  test('has the same keys and events at every revision, through compactions, restarts and power failures', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 40 }), async (steps) => {
         const model = new Model();

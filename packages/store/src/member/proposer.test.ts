@@ -1,5 +1,5 @@
 import { systemClock } from '@wherry/raft';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { decodeBatch } from '../core/batch-codec.ts';
 import type { Command } from '../core/command.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -33,7 +33,7 @@ function open() {
   return { proposer, propose, entries, turns };
 }
 
-it('counts the proposals that fail', async () => {
+test('counts the proposals that fail', async () => {
   const { proposer, propose } = open();
   for (const id of [1, 2]) propose(id);
   proposer.close(new StorageError('closed', 'closed'));
@@ -41,7 +41,7 @@ it('counts the proposals that fail', async () => {
   expect(proposer.failed).toBe(2);
 });
 
-it('sends concurrent commands at once in one entry if no other entry is in flight', async () => {
+test('sends concurrent commands at once in one entry if no other entry is in flight', async () => {
   const { propose, entries, turns } = open();
   for (const id of [1, 2, 3]) propose(id);
   await microtasks();
@@ -49,7 +49,7 @@ it('sends concurrent commands at once in one entry if no other entry is in fligh
   expect(turns).toEqual([]);
 });
 
-it('collects commands for a turn of the event loop while an entry is in flight', async () => {
+test('collects commands for a turn of the event loop while an entry is in flight', async () => {
   const { propose, entries, turns } = open();
   propose(1);
   await microtasks();

@@ -9,7 +9,7 @@ import {
   type DiskReader,
   type DataDirectory,
 } from '@wherry/raft/disk';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { contractCases, ManualClock, storageContract, type ContractBackend } from '../testing/contract/contract.ts';
 import { acknowledgedSurvives } from '../testing/contract/durability-cases.ts';
 import { openStore } from './open.ts';
@@ -17,26 +17,26 @@ import type { Store } from './store.ts';
 
 const limits = { maxValueBytes: 200_000, watchQueueEvents: 2000 };
 
-storageContract('memory', async () => memoryBackend({ keepAcknowledged: true }), { describe, it });
+storageContract('memory', async () => memoryBackend({ keepAcknowledged: true }), { describe, test });
 storageContract('LevelDB, of which a power cut leaves only what was synced', async () => levelBackend(), {
   describe,
-  it,
+  test,
 });
 
 describe('a store that does not sync', () => {
   const survives = contractCases.find(({ name }) => name === acknowledgedSurvives);
 
-  it('fails the contract on memory', async () => {
+  test('fails the contract on memory', async () => {
     await using backend = memoryBackend({ keepAcknowledged: false, wrap: withoutSync });
     await expect(survives?.run(backend)).rejects.toThrow();
   });
 
-  it('fails the contract on LevelDB', async () => {
+  test('fails the contract on LevelDB', async () => {
     await using backend = levelBackend(withoutSync);
     await expect(survives?.run(backend)).rejects.toThrow();
   });
 
-  it('is refused when it is opened again, because writes after the acknowledged position are missing', async () => {
+  test('is refused when it is opened again, because writes after the acknowledged position are missing', async () => {
     await using backend = memoryBackend({ keepAcknowledged: true, wrap: withoutSync });
     const store = await backend.open();
     await store.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.from('1') }] });

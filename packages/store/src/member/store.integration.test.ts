@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDataDirectory, type DiskOperation, type DataDirectory } from '@wherry/raft/disk';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { changeKey, encodeWithChecksum, summaryKey } from '../disk/record.ts';
 import type { Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -11,7 +11,7 @@ import { dump, put, read, remove, write } from '../testing/contract/shorthand.ts
 import { openMemoryStore, openStore } from './open.ts';
 
 describe('group commit', () => {
-  it('writes all waiting transactions in one synced batch, and answers them after it is on disk', async () => {
+  test('writes all waiting transactions in one synced batch, and answers them after it is on disk', async () => {
     const disk = new HeldLog();
     await using store = await openStore({ dataDirectory: disk.dataDirectory });
     disk.releaseAll = false;
@@ -44,7 +44,7 @@ describe('group commit', () => {
     disk.releaseAll = true;
   });
 
-  it('informs watchers that keep up before it answers', async () => {
+  test('informs watchers that keep up before it answers', async () => {
     await using store = await openMemoryStore();
     const watcher = new Collector(store, '/', 0);
     await watcher.reached(1);
@@ -53,7 +53,7 @@ describe('group commit', () => {
     expect(watcher.lines()).toEqual([`${revision} put /a=1`]);
   });
 
-  it('copies the value, so that the caller may reuse its buffer after the answer', async () => {
+  test('copies the value, so that the caller may reuse its buffer after the answer', async () => {
     await using store = await openMemoryStore();
     const value = Buffer.from('mine');
     await write(store, { type: 'put', key: '/a', value });
@@ -61,7 +61,7 @@ describe('group commit', () => {
     expect(await read(store, '/a')).toBe('mine');
   });
 
-  it('refuses writes above the limit', async () => {
+  test('refuses writes above the limit', async () => {
     await using store = await openMemoryStore({ limits: { queuedProposals: 3 } });
     const settled = await Promise.allSettled(Array.from({ length: 5 }, (_, i) => write(store, put(`/${i}`, 'v'))));
     expect(settled.map(({ status }) => status)).toEqual([
@@ -77,7 +77,7 @@ describe('group commit', () => {
 });
 
 describe('a disk that fails', () => {
-  it('leaves the pending write unknown and refuses further writes, but acknowledged data remains readable', async () => {
+  test('leaves the pending write unknown and refuses further writes, but acknowledged data remains readable', async () => {
     const disk = new HeldLog();
     const failures: string[] = [];
     const store = await openStore({
@@ -101,7 +101,7 @@ describe('a disk that fails', () => {
 });
 
 describe('limits', () => {
-  it('refuse puts above the quota with no-space, until deletes and a compaction have freed space', async () => {
+  test('refuse puts above the quota with no-space, until deletes and a compaction have freed space', async () => {
     await using store = await openMemoryStore({ limits: { quotaBytes: 10_000 } });
     const big = 'x'.repeat(3000);
     for (const key of ['/a', '/b', '/c']) await write(store, put(key, big));
@@ -117,7 +117,7 @@ describe('limits', () => {
     expect((await store.list('/')).items.map(({ key }) => key)).toEqual(['/c', '/d']);
   });
 
-  it('let a full store accept leases and transactions that ignore the quota', async () => {
+  test('let a full store accept leases and transactions that ignore the quota', async () => {
     await using store = await openMemoryStore();
     await write(store, put('/a', 'x'.repeat(3000)));
     store.setQuota({ bytes: 1000 });
@@ -129,7 +129,7 @@ describe('limits', () => {
     expect(store.status().errors).toEqual([expect.stringContaining('alarm:NOSPACE')]);
   });
 
-  it('clear the alarm that an earlier version has raised in the state, although the store is still full', async () => {
+  test('clear the alarm that an earlier version has raised in the state, although the store is still full', async () => {
     await using store = await openMemoryStore();
     await write(store, put('/a', 'x'.repeat(3000)));
     store.setQuota({ bytes: 1000 });
@@ -138,14 +138,14 @@ describe('limits', () => {
     expect(store.alarms()).toHaveLength(1);
   });
 
-  it('end a list after maxBytes of values', async () => {
+  test('end a list after maxBytes of values', async () => {
     await using store = await openMemoryStore();
     for (const key of ['/a', '/b', '/c']) await write(store, put(key, 'x'.repeat(100)));
     const { items, more, count } = await store.list('/', { maxBytes: 150 });
     expect({ keys: items.map(({ key }) => key), more, count }).toEqual({ keys: ['/a', '/b'], more: true, count: 3 });
   });
 
-  it('refuse a transaction with too many operations', async () => {
+  test('refuse a transaction with too many operations', async () => {
     await using store = await openMemoryStore({ limits: { maxTxnOperations: 2 } });
     const attempt = write(store, put('/a', '1'), put('/b', '1'), put('/c', '1'));
     await expect(attempt).rejects.toMatchObject({ code: 'too-large' });
@@ -153,7 +153,7 @@ describe('limits', () => {
 });
 
 describe('opening a store', () => {
-  it('refuses a newer format and names the supported one', async () => {
+  test('refuses a newer format and names the supported one', async () => {
     const dataDirectory = await dataDirectoryOf(new Map([[summaryKey, encodeWithChecksum({ format: 3 })]]));
     await expect(openStore({ dataDirectory })).rejects.toMatchObject({
       code: 'unavailable',
@@ -161,7 +161,7 @@ describe('opening a store', () => {
     });
   });
 
-  it('refuses a folder that another store has open', async () => {
+  test('refuses a folder that another store has open', async () => {
     const path = mkdtempSync(join(tmpdir(), 'wherry-open-'));
     {
       await using first = await openStore({ path });
@@ -215,7 +215,7 @@ describe('opening a store', () => {
     },
   };
   for (const [what, { harm, message }] of Object.entries(harms)) {
-    it(`refuses ${what} and names it`, async () => {
+    test(`refuses ${what} and names it`, async () => {
       const records = await recordsOfSevenRevisions();
       harm(records);
       await expect(openStore({ dataDirectory: await dataDirectoryOf(records) })).rejects.toMatchObject({
@@ -225,7 +225,7 @@ describe('opening a store', () => {
     });
   }
 
-  it('refuses intact records after the last one', async () => {
+  test('refuses intact records after the last one', async () => {
     const records = await recordsOfSevenRevisions({ more: true });
     records.set(summaryKey, (await recordsOfSevenRevisions()).get(summaryKey) as Buffer);
     await expect(openStore({ dataDirectory: await dataDirectoryOf(records) })).rejects.toMatchObject({
@@ -234,7 +234,7 @@ describe('opening a store', () => {
     });
   });
 
-  it('refuses an intact record from another history', async () => {
+  test('refuses an intact record from another history', async () => {
     const records = await recordsOfSevenRevisions();
     const others = await recordsOfSevenRevisions({ other: true });
     records.set(changeKey(4, 0), others.get(changeKey(4, 0)) as Buffer);
@@ -244,7 +244,7 @@ describe('opening a store', () => {
     });
   });
 
-  it('refuses a missing record among those that compaction left', async () => {
+  test('refuses a missing record among those that compaction left', async () => {
     const records = await recordsOfSevenRevisions({ compactAt: 7 });
     expect(records.has(changeKey(2, 0))).toBe(false);
     expect(records.delete(changeKey(3, 0))).toBe(true);
@@ -254,7 +254,7 @@ describe('opening a store', () => {
     });
   });
 
-  it('does not count the time since it was closed for leases', async () => {
+  test('does not count the time since it was closed for leases', async () => {
     const dataDirectory = new MemoryDataDirectory();
     const clock = new ManualClock();
     {
@@ -275,7 +275,7 @@ describe('opening a store', () => {
   });
 });
 
-it('continues an interrupted removal of compacted versions', async () => {
+test('continues an interrupted removal of compacted versions', async () => {
   let dataDirectory = new MemoryDataDirectory();
   {
     await using store = await openStore({ dataDirectory });
@@ -291,7 +291,7 @@ it('continues an interrupted removal of compacted versions', async () => {
   expect((await dump(store, '/k/')).every((line) => line.endsWith('=4'))).toBe(true);
 });
 
-it('a record that is damaged while the store is open cannot be read', async () => {
+test('a record that is damaged while the store is open cannot be read', async () => {
   const dataDirectory = new MemoryDataDirectory();
   await using store = await openStore({ dataDirectory, limits: { cacheBytes: 0 } });
   const { revision } = await write(store, put('/a', 'right'));
@@ -301,7 +301,7 @@ it('a record that is damaged while the store is open cannot be read', async () =
   await expect(store.list('/')).rejects.toMatchObject({ code: 'corrupt' });
 });
 
-it('a long list lets other work run, and has the keys of one revision even if that is compacted meanwhile', async () => {
+test('a long list lets other work run, and has the keys of one revision even if that is compacted meanwhile', async () => {
   await using store = await openMemoryStore();
   for (let i = 0; i < 20_000; i += 500) {
     await write(store, ...Array.from({ length: 500 }, (_, j) => put(`/k/${i + j}`, 'v'.repeat(100))));

@@ -1,4 +1,4 @@
-import { FRAME_HEADER_BYTES, SPDY_VERSION, SpdyError } from './frames.ts';
+import { frameHeaderBytes, spdyVersion, SpdyError } from './frames.ts';
 
 export type SpdyFrame =
   | { kind: 'control'; type: number; flags: number; payload: Buffer }
@@ -7,7 +7,7 @@ export type SpdyFrame =
    */
   | { kind: 'data'; streamId: number; flags: number; data: Buffer; last: boolean };
 
-const MAX_CONTROL_BYTES = 64 * 1024;
+const maxControlBytes = 64 * 1024;
 
 /** Splits received data into SPDY frames. It buffers at most one control frame. */
 export class FrameReader {
@@ -28,21 +28,21 @@ export class FrameReader {
         if (last || data.length > 0) yield { kind: 'data', streamId, flags, data, last };
         if (!last) return;
       }
-      if (bytes.length < FRAME_HEADER_BYTES) break;
+      if (bytes.length < frameHeaderBytes) break;
       const firstWord = bytes.readUInt32BE(0);
       const flags = bytes[4]!;
       const length = bytes.readUIntBE(5, 3);
       if (firstWord < 0x8000_0000) {
         this.#dataFrame = { streamId: firstWord, flags, remaining: length };
-        bytes = bytes.subarray(FRAME_HEADER_BYTES);
+        bytes = bytes.subarray(frameHeaderBytes);
         continue;
       }
       const version = (firstWord >>> 16) & 0x7fff;
-      if (version !== SPDY_VERSION) throw new SpdyError(`SPDY version ${version} is not supported`);
-      if (length > MAX_CONTROL_BYTES) throw new SpdyError(`a control frame of ${length} bytes is too long`);
-      if (bytes.length < FRAME_HEADER_BYTES + length) break;
-      const payload = bytes.subarray(FRAME_HEADER_BYTES, FRAME_HEADER_BYTES + length);
-      bytes = bytes.subarray(FRAME_HEADER_BYTES + length);
+      if (version !== spdyVersion) throw new SpdyError(`SPDY version ${version} is not supported`);
+      if (length > maxControlBytes) throw new SpdyError(`a control frame of ${length} bytes is too long`);
+      if (bytes.length < frameHeaderBytes + length) break;
+      const payload = bytes.subarray(frameHeaderBytes, frameHeaderBytes + length);
+      bytes = bytes.subarray(frameHeaderBytes + length);
       yield { kind: 'control', type: firstWord & 0xffff, flags, payload };
     }
     // The rest is copied, because a subarray would keep the whole chunk in memory.

@@ -23,16 +23,16 @@ export const resetStatus = {
   streamAlreadyClosed: 9,
 } as const;
 
-export const FLAG_FIN = 1;
-export const SPDY_VERSION = 3;
-export const FRAME_HEADER_BYTES = 8;
-const MAX_DATA_BYTES = 0xffffff;
+export const flagFin = 1;
+export const spdyVersion = 3;
+export const frameHeaderBytes = 8;
+const maxDataBytes = 0xffffff;
 
 export function controlFrame(type: number, flags: number, ...payload: (number | Buffer)[]): Buffer {
   const parts = payload.map((part) => (typeof part === 'number' ? uint32(part) : part));
   const length = parts.reduce((sum, part) => sum + part.length, 0);
-  const head = Buffer.alloc(FRAME_HEADER_BYTES);
-  head.writeUInt16BE(0x8000 | SPDY_VERSION, 0);
+  const head = Buffer.alloc(frameHeaderBytes);
+  head.writeUInt16BE(0x8000 | spdyVersion, 0);
   head.writeUInt16BE(type, 2);
   head.writeUInt32BE(((flags << 24) | length) >>> 0, 4);
   return Buffer.concat([head, ...parts]);
@@ -40,10 +40,10 @@ export function controlFrame(type: number, flags: number, ...payload: (number | 
 
 /** Creates the header of a data frame. `fin` marks the last frame of this direction of the stream. */
 export function dataFrameHeader(streamId: number, length: number, fin: boolean): Buffer {
-  if (length > MAX_DATA_BYTES) throw new RangeError('a data frame must be smaller than 16 MiB');
-  const head = Buffer.alloc(FRAME_HEADER_BYTES);
+  if (length > maxDataBytes) throw new RangeError('a data frame must be smaller than 16 MiB');
+  const head = Buffer.alloc(frameHeaderBytes);
   head.writeUInt32BE(streamId, 0);
-  head.writeUInt32BE((((fin ? FLAG_FIN : 0) << 24) | length) >>> 0, 4);
+  head.writeUInt32BE((((fin ? flagFin : 0) << 24) | length) >>> 0, 4);
   return head;
 }
 

@@ -5,10 +5,10 @@ import { SpdyError } from './frames.ts';
 /** Headers of a stream, with lower-case names. If a header has several values, they are separated by \0. */
 export type SpdyHeaders = Readonly<Record<string, string>>;
 
-const WINDOW_BYTES = 32 * 1024;
-const MAX_BLOCK_BYTES = 64 * 1024;
-const MAX_PAIRS = 256;
-const MAX_STORED_BYTES = 0xffff;
+const windowBytes = 32 * 1024;
+const maxBlockBytes = 64 * 1024;
+const maxPairs = 256;
+const maxStoredBytes = 0xffff;
 
 /**
  * Reads header blocks. All blocks of a connection form one zlib stream with a sync flush after each block. Each block
@@ -26,7 +26,7 @@ export class HeaderReader {
       this.#window = dictionary;
     }
     const plain = inflate(deflated, this.#window);
-    this.#window = Buffer.concat([this.#window, plain]).subarray(-WINDOW_BYTES);
+    this.#window = Buffer.concat([this.#window, plain]).subarray(-windowBytes);
     return parseHeaders(plain);
   }
 }
@@ -51,8 +51,8 @@ export class HeaderWriter {
     const plain = Buffer.concat(parts);
     const blocks: Buffer[] = this.#started ? [] : [Buffer.from([0x78, 0x01])];
     this.#started = true;
-    for (let at = 0; at < plain.length; at += MAX_STORED_BYTES) {
-      const piece = plain.subarray(at, at + MAX_STORED_BYTES);
+    for (let at = 0; at < plain.length; at += maxStoredBytes) {
+      const piece = plain.subarray(at, at + maxStoredBytes);
       const head = Buffer.alloc(5);
       head.writeUInt16LE(piece.length, 1);
       head.writeUInt16LE(piece.length ^ 0xffff, 3);
@@ -73,7 +73,7 @@ function parseZlibHeader(block: Buffer): { body: Buffer; dictionary: Buffer } {
 }
 
 function inflate(deflated: Buffer, dictionary: Buffer): Buffer {
-  const options = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: MAX_BLOCK_BYTES };
+  const options = { finishFlush: constants.Z_SYNC_FLUSH, maxOutputLength: maxBlockBytes };
   try {
     return inflateRawSync(deflated, dictionary.length === 0 ? options : { ...options, dictionary });
   } catch (error) {
@@ -91,7 +91,7 @@ function parseHeaders(plain: Buffer): SpdyHeaders {
   };
   const text = (): string => take(take(4).readUInt32BE()).toString();
   const pairs = take(4).readUInt32BE();
-  if (pairs > MAX_PAIRS) throw new SpdyError('a header block has too many headers');
+  if (pairs > maxPairs) throw new SpdyError('a header block has too many headers');
   for (let i = 0; i < pairs; i++) {
     const name = text().toLowerCase();
     headers[name] = text();

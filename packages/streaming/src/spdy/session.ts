@@ -1,5 +1,5 @@
 import { FrameReader, type SpdyFrame } from './frame-reader.ts';
-import { controlFrame, dataFrameHeader, FLAG_FIN, frameType, resetStatus, SpdyError } from './frames.ts';
+import { controlFrame, dataFrameHeader, flagFin, frameType, resetStatus, SpdyError } from './frames.ts';
 import { HeaderReader, HeaderWriter, type SpdyHeaders } from './header-block.ts';
 
 export type SpdyEvent =
@@ -21,7 +21,7 @@ interface StreamState {
 }
 
 /** Maximum number of concurrent streams. Port-forward uses two for each forwarded connection. */
-const MAX_STREAMS = 2_000;
+const maxStreams = 2_000;
 
 /**
  * The protocol state of one end of a SPDY/3.1 connection, without I/O. It converts received bytes to events, and calls
@@ -57,7 +57,7 @@ export class SpdySession {
 
   open(headers: SpdyHeaders): { id: number; bytes: Buffer } {
     if (this.#isClosing) throw new SpdyError('the peer accepts no more streams');
-    if (this.#streams.size >= MAX_STREAMS) throw new SpdyError('too many streams');
+    if (this.#streams.size >= maxStreams) throw new SpdyError('too many streams');
     const id = this.#nextId;
     this.#nextId += 2;
     this.#streams.set(id, { replied: false, localEnded: false, remoteEnded: false });
@@ -110,7 +110,7 @@ export class SpdySession {
     // Data for an unknown stream is ignored, because the peer may have sent it before it received a reset.
     if (stream === undefined || stream.remoteEnded) return;
     if (data.length > 0) yield { type: 'data', id, data };
-    if (last && (flags & FLAG_FIN) !== 0) yield* this.#onRemoteEnd(id, stream);
+    if (last && (flags & flagFin) !== 0) yield* this.#onRemoteEnd(id, stream);
   }
 
   *#onControl({ type, flags, payload }: Extract<SpdyFrame, { kind: 'control' }>): Generator<SpdyEvent> {
@@ -129,7 +129,7 @@ export class SpdySession {
           stream.replied = true;
           yield { type: 'reply', id };
         }
-        if ((flags & FLAG_FIN) !== 0) yield* this.#onRemoteEnd(id, stream);
+        if ((flags & flagFin) !== 0) yield* this.#onRemoteEnd(id, stream);
         return;
       }
       case frameType.rstStream: {
@@ -160,12 +160,12 @@ export class SpdySession {
     if (id === 0 || (id & 1) === this.#idParity || id <= this.#lastPeerStreamId)
       return yield { type: 'send', bytes: resetFrame(id, resetStatus.protocolError) };
     this.#lastPeerStreamId = id;
-    if (this.#isClosing || this.#streams.size >= MAX_STREAMS)
+    if (this.#isClosing || this.#streams.size >= maxStreams)
       return yield { type: 'send', bytes: resetFrame(id, resetStatus.refusedStream) };
     const stream = { replied: true, localEnded: false, remoteEnded: false };
     this.#streams.set(id, stream);
     yield { type: 'open', id, headers };
-    if ((flags & FLAG_FIN) !== 0) yield* this.#onRemoteEnd(id, stream);
+    if ((flags & flagFin) !== 0) yield* this.#onRemoteEnd(id, stream);
   }
 
   *#onRemoteEnd(id: number, stream: StreamState): Generator<SpdyEvent> {

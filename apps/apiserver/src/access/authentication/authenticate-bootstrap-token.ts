@@ -4,7 +4,7 @@ import type { FindCachedObject, TokenAuthenticatorResult } from './token-authent
 
 const tokenPattern = /^([a-z0-9]{6})\.([a-z0-9]{16})$/;
 const groupPattern = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
-const SECRET_TYPE = 'bootstrap.kubernetes.io/token';
+const secretType = 'bootstrap.kubernetes.io/token';
 
 /**
  * Authenticates a bootstrap token `<id>.<secret>`, with which new nodes join, by the Secret
@@ -19,7 +19,7 @@ export function authenticateBootstrapToken(
   if (match === null) return undefined;
   const [, id = '', secretPart = ''] = match;
   const secret = lookUp('/v1/secrets', `kube-system/bootstrap-token-${id}`) as Secret | undefined;
-  if (secret === undefined || secret.metadata.deletionTimestamp !== undefined || secret.type !== SECRET_TYPE)
+  if (secret === undefined || secret.metadata.deletionTimestamp !== undefined || secret.type !== secretType)
     return undefined;
   const data = (key: string): string => {
     const base64 = secret.data && Object.hasOwn(secret.data, key) ? secret.data[key] : undefined;

@@ -30,16 +30,16 @@ export interface OidcOptions {
 }
 
 /** Minimum time between two downloads of the issuer's keys. */
-const REFRESH_MS = 1_000;
+const refreshMs = 1_000;
 /**
  * Minimum time between two downloads because of the same missing key. A key is missing if a token names it, but the
  * issuer has not published it. Clients may repeat an outdated token again and again.
  */
-const SAME_KEY_MS = 10_000;
-/** Maximum number of missing keys to remember. There cannot be more downloads than this within SAME_KEY_MS. */
-const MAX_MISSING_KEYS = SAME_KEY_MS / REFRESH_MS;
+const sameKeyMs = 10_000;
+/** Maximum number of missing keys to remember. There cannot be more downloads than this within sameKeyMs. */
+const maxMissingKeys = sameKeyMs / refreshMs;
 /** Maximum number of requests that wait for the issuer's keys. Further requests are rejected at once. */
-const MAX_WAITING = 1_000;
+const maxWaiting = 1_000;
 
 export class OidcAuthenticator {
   readonly #options: OidcOptions;
@@ -80,10 +80,10 @@ export class OidcAuthenticator {
     return isVerified ? this.#accept(jwt) : this.#reject();
   }
 
-  /** Downloads the issuer's keys, unless the last download began less than REFRESH_MS ago. */
+  /** Downloads the issuer's keys, unless the last download began less than refreshMs ago. */
   refresh(now: number): Promise<void> {
     if (this.#refreshing !== undefined) return this.#refreshing;
-    if (isWithin(REFRESH_MS, this.#requestedAtMs, now)) return Promise.resolve();
+    if (isWithin(refreshMs, this.#requestedAtMs, now)) return Promise.resolve();
     this.#requestedAtMs = now;
     this.#refreshing = this.#fetchKeys().finally(() => (this.#refreshing = undefined));
     return this.#refreshing;
@@ -101,17 +101,17 @@ export class OidcAuthenticator {
   }
 
   /**
-   * Downloads the keys of the issuer because the key `kid` is missing. Returns undefined if MAX_WAITING, REFRESH_MS or
-   * SAME_KEY_MS forbids a download now.
+   * Downloads the keys of the issuer because the key `kid` is missing. Returns undefined if maxWaiting, refreshMs or
+   * sameKeyMs forbids a download now.
    */
   #refreshFor(kid: string, now: number): Promise<void> | undefined {
-    if (this.#waiting >= MAX_WAITING) return undefined;
+    if (this.#waiting >= maxWaiting) return undefined;
     if (this.#refreshing === undefined) {
       const sameKeyAtMs = this.#missing.get(kid) ?? Number.NEGATIVE_INFINITY;
-      if (isWithin(REFRESH_MS, this.#requestedAtMs, now) || isWithin(SAME_KEY_MS, sameKeyAtMs, now)) return undefined;
+      if (isWithin(refreshMs, this.#requestedAtMs, now) || isWithin(sameKeyMs, sameKeyAtMs, now)) return undefined;
       this.#missing.delete(kid);
       this.#missing.set(kid, now);
-      if (this.#missing.size > MAX_MISSING_KEYS) this.#missing.delete(this.#missing.keys().next().value!);
+      if (this.#missing.size > maxMissingKeys) this.#missing.delete(this.#missing.keys().next().value!);
     }
     this.#waiting++;
     return this.refresh(now).finally(() => this.#waiting--);
@@ -201,8 +201,8 @@ function groupsOf(value: unknown): string[] | undefined {
   return Array.isArray(value) && value.every((one): one is string => typeof one === 'string') ? value : undefined;
 }
 
-const TIMEOUT_MS = 10_000;
-const MAX_BYTES = 1024 * 1024;
+const timeoutMs = 10_000;
+const maxBytes = 1024 * 1024;
 
 /**
  * Downloads a JSON document of at most 1 MiB. Redirects are not followed.
@@ -211,13 +211,13 @@ const MAX_BYTES = 1024 * 1024;
  */
 export function fetchJson(url: string, ca: string | undefined): Promise<unknown> {
   return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const signal = AbortSignal.timeout(timeoutMs);
     const request = get(url, { ...trustAnchors(ca), agent: false, signal }, (response) => {
       const chunks: Buffer[] = [];
       let size = 0;
       response.on('data', (chunk: Buffer) => {
         size += chunk.length;
-        if (size > MAX_BYTES) request.destroy(new Error(`${url}: the response is too large`));
+        if (size > maxBytes) request.destroy(new Error(`${url}: the response is too large`));
         else chunks.push(chunk);
       });
       response.on('error', reject);

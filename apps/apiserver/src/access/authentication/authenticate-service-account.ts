@@ -6,9 +6,9 @@ import type { ServiceAccountKeys } from './service-account-keys.ts';
 import type { FindCachedObject, TokenAuthenticatorResult } from './token-authenticator.ts';
 
 /** The issuer of legacy tokens, which a controller stores in Secrets of type kubernetes.io/service-account-token. */
-export const LEGACY_TOKEN_ISSUER = 'kubernetes/serviceaccount';
+export const legacyTokenIssuer = 'kubernetes/serviceaccount';
 /** Number of tokens whose verified signature is remembered. Expiry and bound objects are checked for every request. */
-const MAX_REMEMBERED = 4_096;
+const maxRemembered = 4_096;
 
 export class ServiceAccountAuthenticator {
   readonly #keys: ServiceAccountKeys;
@@ -36,7 +36,7 @@ export class ServiceAccountAuthenticator {
       return { error: `token audiences ${quoted(own)} is invalid for the target audiences ${quoted(wanted)}` };
     }
     const verdict =
-      issuer === LEGACY_TOKEN_ISSUER
+      issuer === legacyTokenIssuer
         ? userFromLegacyClaims(verified, token, this.#lookUp)
         : userFromClaims(verified, this.#lookUp, now);
     return 'error' in verdict ? verdict : { user: verdict.user, audiences };
@@ -53,11 +53,11 @@ export class ServiceAccountAuthenticator {
     const jwt = parseJwt(token);
     if (jwt === undefined) return undefined;
     const issuer = getOwn(jwt.claims as JsonMap, 'iss');
-    if (issuer !== LEGACY_TOKEN_ISSUER && !this.#keys.issuers.some((one) => one === issuer)) return undefined;
+    if (issuer !== legacyTokenIssuer && !this.#keys.issuers.some((one) => one === issuer)) return undefined;
     if (!(await isSignedBy(token, jwt, this.#keys.keys))) return { error: 'invalid signature' };
     const verified = jwt.claims as JsonMap;
     this.#verified.set(hash, verified);
-    if (this.#verified.size > MAX_REMEMBERED) this.#verified.delete(this.#verified.keys().next().value!);
+    if (this.#verified.size > maxRemembered) this.#verified.delete(this.#verified.keys().next().value!);
     return { verified };
   }
 }

@@ -6,7 +6,7 @@ import type { ClientCertificate, Connection } from '@wherry/client/authenticator
 import { createCa, issue } from '@wherry/pki';
 import { signJwt } from '@wherry/pki/jwt';
 import fc from 'fast-check';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 import { cases } from '../../../../../test/fixture/cases.ts';
 import { parseTokenAuthFile } from './authenticate-static-token.ts';
 import { Authenticator, type AuthenticationOptions } from './authenticator.ts';
@@ -84,13 +84,13 @@ const who = (connection: Connection, request = sent({}), chain = authenticator()
   chain.authenticateOn(connection, request);
 
 describe('a request', () => {
-  it('is anonymous without credentials, if that is enabled', async () => {
+  test('is anonymous without credentials, if that is enabled', async () => {
     expect(await who(nobody)).toEqual({ name: 'system:anonymous', groups: ['system:unauthenticated'] });
     expect(await who(nobody, sent({}), authenticator({ anonymous: false }))).toBeUndefined();
     expect((await who(nobody, sent({ Authorization: 'Basic eDp5' })))?.name).toBe('system:anonymous');
   });
 
-  it('is authenticated by a client certificate until it expires', async () => {
+  test('is authenticated by a client certificate until it expires', async () => {
     expect(await who({ certificate: jane })).toEqual({
       name: 'jane',
       uid: 'u-1',
@@ -104,7 +104,7 @@ describe('a request', () => {
     expect(await who({ certificate: proxy })).toBeUndefined();
   });
 
-  it('is authenticated by the headers of a front proxy, which are removed', async () => {
+  test('is authenticated by the headers of a front proxy, which are removed', async () => {
     const request = sent({
       'X-Remote-User': 'eve',
       'X-Remote-Uid': 'u-9',
@@ -124,7 +124,7 @@ describe('a request', () => {
     expect(await who({ certificate: { ...proxy, subject: { CN: 'other' } } }, headers())).toBeUndefined();
   });
 
-  it('is authenticated by a token of the token file', async () => {
+  test('is authenticated by a token of the token file', async () => {
     const request = bearer('secret-token');
     expect(await who(nobody, request)).toEqual({
       name: 'ann',
@@ -136,7 +136,7 @@ describe('a request', () => {
     expect((await who({ certificate: proxy }, bearer('secret-token')))?.name).toBe('ann');
   });
 
-  it('is authenticated by a token among the protocols of a WebSocket, which is removed', async () => {
+  test('is authenticated by a token among the protocols of a WebSocket, which is removed', async () => {
     const protocol = (token: string) =>
       `base64url.bearer.authorization.k8s.io.${Buffer.from(token).toString('base64url')}`;
     const socket = (protocols: string) =>
@@ -168,7 +168,7 @@ describe('a bootstrap token', () => {
     return who(nobody, bearer('abcdef.0123456789abcdef'));
   };
 
-  it('authenticates a new node', async () => {
+  test('authenticates a new node', async () => {
     expect(await putToken({})).toEqual({
       name: 'system:bootstrap:abcdef',
       groups: ['system:bootstrappers', 'system:authenticated'],
@@ -182,7 +182,7 @@ describe('a bootstrap token', () => {
     expect((await putToken({ expiration: '2026-06-01T12:00:01Z' }))?.name).toBe('system:bootstrap:abcdef');
   });
 
-  it('is rejected if its Secret is invalid', async () => {
+  test('is rejected if its Secret is invalid', async () => {
     for (const data of [
       { expiration: '2026-06-01T11:59:59Z' },
       { expiration: 'tomorrow' },
@@ -219,7 +219,7 @@ describe('a token of a service account', () => {
     return authenticator({}, at).authenticateToken(await signJwt(privateKey, claims(more)), [issuer]);
   };
 
-  it('is valid in its time, with a tolerance of a minute', async () => {
+  test('is valid in its time, with a tolerance of a minute', async () => {
     expect(await verdict()).toMatchObject({
       user: { name: 'system:serviceaccount:ns:web', uid: 'u' },
       audiences: [issuer],
@@ -234,12 +234,12 @@ describe('a token of a service account', () => {
     expect(await verdict({ exp: undefined })).toHaveProperty('error');
   });
 
-  it('is valid only for its audience', async () => {
+  test('is valid only for its audience', async () => {
     expect(await verdict({ aud: issuer })).toHaveProperty('user');
     for (const aud of [['vault'], [7], 'x']) expect(await verdict({ aud })).toHaveProperty('error');
   });
 
-  it('of another issuer or with a forged signature is rejected', async () => {
+  test('of another issuer or with a forged signature is rejected', async () => {
     expect(await verdict({ iss: 'https://other' })).toEqual({ error: 'invalid bearer token' });
     const other = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
     const forged = await signJwt(other.privateKey, claims());
@@ -248,7 +248,7 @@ describe('a token of a service account', () => {
     });
   });
 
-  it('from a Secret is valid as long as the Secret contains it', async () => {
+  test('from a Secret is valid as long as the Secret contains it', async () => {
     const part = (key: string) => `kubernetes.io/serviceaccount/${key}`;
     const token = await signJwt(privateKey, {
       iss: 'kubernetes/serviceaccount',
@@ -275,7 +275,7 @@ describe('a token of a service account', () => {
     expect(await chain.authenticateToken(token, [issuer])).toHaveProperty('error');
   });
 
-  it('with random claims is rejected without a crash', async () => {
+  test('with random claims is rejected without a crash', async () => {
     world.set('/v1/serviceaccounts ns/web', account);
     const chain = authenticator();
     const signed = fc
@@ -308,7 +308,7 @@ describe('a token of a service account', () => {
   });
 });
 
-it('random headers never cause a crash', async () => {
+test('random headers never cause a crash', async () => {
   const name = fc.constantFrom(
     'authorization',
     'upgrade',
@@ -346,7 +346,7 @@ it('random headers never cause a crash', async () => {
 });
 
 describe('a token file', () => {
-  it('is CSV with quoted groups and at least three columns', () => {
+  test('is CSV with quoted groups and at least three columns', () => {
     expect(parseTokenAuthFile('t1,ann,1,"a,b"\n\n# no\nt2,"bob ""b""",2\n,x,3\n')).toEqual([
       ['t1', { name: 'ann', uid: '1', groups: ['a', 'b'] }],
       ['t2', { name: 'bob "b"', uid: '2', groups: [] }],

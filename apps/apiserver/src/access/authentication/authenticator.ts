@@ -45,12 +45,12 @@ type TokenAuthenticator = (
 ) => TokenAuthenticatorResult | Promise<TokenAuthenticatorResult>;
 
 const anonymous: User = { name: 'system:anonymous', groups: ['system:unauthenticated'] };
-const AUTHENTICATED = 'system:authenticated';
+const authenticated = 'system:authenticated';
 
-const HOUR = 3_600;
-const DAY = 24 * HOUR;
+const hour = 3_600;
+const day = 24 * hour;
 // biome-ignore format: one line for the set of buckets
-const lifetimeBuckets = [0, HOUR / 2, HOUR, 2 * HOUR, 6 * HOUR, 12 * HOUR, DAY, 2 * DAY, 4 * DAY, 7 * DAY, 30 * DAY, 90 * DAY, 180 * DAY, 360 * DAY];
+const lifetimeBuckets = [0, hour / 2, hour, 2 * hour, 6 * hour, 12 * hour, day, 2 * day, 4 * day, 7 * day, 30 * day, 90 * day, 180 * day, 360 * day];
 
 /** Authenticates requests in upstream's order: front proxy, client certificate, tokens, anonymous. */
 export class Authenticator {
@@ -159,9 +159,9 @@ export class Authenticator {
 function withAuthenticated(user: User): User {
   if (
     user.name === anonymous.name ||
-    user.groups.includes(AUTHENTICATED) ||
+    user.groups.includes(authenticated) ||
     user.groups.includes('system:unauthenticated')
   )
     return user;
-  return { ...user, groups: [...user.groups, AUTHENTICATED] };
+  return { ...user, groups: [...user.groups, authenticated] };
 }

@@ -32,7 +32,7 @@ interface Mode {
   groups(wanted: ImpersonatedUser): readonly string[];
 }
 
-const NODE_NAME = 'authentication.kubernetes.io/node-name';
+const nodeName = 'authentication.kubernetes.io/node-name';
 
 const modes: readonly Mode[] = [
   {
@@ -89,7 +89,9 @@ export function impersonateConstrained(
     if (resources === undefined) continue;
     const forRequest = check({ ...request, verb: `impersonate-on:${mode.name}:${request.verb}` });
     const forUser = resources
-      .map((each) => check(resourceAttributes({ ...each, verb: `impersonate:${mode.name}`, group: GROUP })))
+      .map((each) =>
+        check(resourceAttributes({ ...each, verb: `impersonate:${mode.name}`, group: authenticationGroup })),
+      )
       .find((error) => error !== undefined);
     if (forRequest === undefined && forUser === undefined) return { user: userOf(wanted, mode.groups(wanted)) };
     if (forRequest === undefined || forUser === undefined) missing ??= forRequest ?? forUser;
@@ -97,7 +99,7 @@ export function impersonateConstrained(
   return { missing };
 }
 
-const GROUP = 'authentication.k8s.io';
+const authenticationGroup = 'authentication.k8s.io';
 
 function userOf({ name, uid, extra }: ImpersonatedUser, groups: readonly string[]): User {
   return {
@@ -148,7 +150,7 @@ function nodeOf(user: string): string | undefined {
 
 /** Returns true if the token of the sender is bound to a pod on the impersonated node. */
 function isNodeOf(wanted: ImpersonatedUser, { extra }: User): boolean {
-  const names = extra?.[NODE_NAME] ?? [];
+  const names = extra?.[nodeName] ?? [];
   return hasOnlyName(wanted) && names.length === 1 && nodeOf(wanted.name) === names[0];
 }
 

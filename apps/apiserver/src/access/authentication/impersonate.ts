@@ -15,8 +15,8 @@ import {
 } from './constrained-impersonation.ts';
 import { withDefaultGroups } from './default-groups.ts';
 
-const GROUP = 'authentication.k8s.io';
-const EXTRA = 'impersonate-extra-';
+const authenticationGroup = 'authentication.k8s.io';
+const extraHeaderPrefix = 'impersonate-extra-';
 
 /**
  * Returns the user that the Impersonate headers describe, or the sender if there are no such headers. The sender needs
@@ -60,10 +60,10 @@ function checksFor({ name, groups, uid, extra }: ImpersonatedUser): Authorizatio
     ...groups.map((group) => resourceAttributes({ verb, resource: 'groups', name: group })),
     ...[...extra].flatMap(([key, values]) =>
       values.map((value) =>
-        resourceAttributes({ verb, group: GROUP, resource: 'userextras', subresource: key, name: value }),
+        resourceAttributes({ verb, group: authenticationGroup, resource: 'userextras', subresource: key, name: value }),
       ),
     ),
-    ...(uid === '' ? [] : [resourceAttributes({ verb, group: GROUP, resource: 'uids', name: uid })]),
+    ...(uid === '' ? [] : [resourceAttributes({ verb, group: authenticationGroup, resource: 'uids', name: uid })]),
   ];
 }
 
@@ -76,8 +76,8 @@ function readHeaders(raw: readonly string[]): ImpersonatedUser | undefined {
     if (header === 'impersonate-user') wanted.name ||= value;
     else if (header === 'impersonate-uid') wanted.uid ||= value;
     else if (header === 'impersonate-group') wanted.groups.push(value);
-    else if (header.startsWith(EXTRA)) {
-      const key = unescape(header.slice(EXTRA.length));
+    else if (header.startsWith(extraHeaderPrefix)) {
+      const key = unescape(header.slice(extraHeaderPrefix.length));
       wanted.extra.set(key, [...(wanted.extra.get(key) ?? []), value]);
     }
   }

@@ -1,6 +1,6 @@
 import type { Secret } from '@wherry/api';
 import { getOwn, isMap, type JsonMap, type KubeObject } from '@wherry/apimachinery';
-import { CREDENTIAL_ID } from '@wherry/client/authenticators';
+import { credentialIdKey } from '@wherry/client/authenticators';
 import type { User } from '../../request/context.ts';
 import type { FindCachedObject } from './token-authenticator.ts';
 
@@ -52,8 +52,8 @@ export interface ServiceAccountClaimOptions {
  * Tolerance for clock differences when the times in a token are checked. If a token is bound to a pod or another
  * object, it also remains valid for this time after the deletionTimestamp of the object.
  */
-const LEEWAY_MS = 60_000;
-const EXTRA = 'authentication.kubernetes.io/';
+const leewayMs = 60_000;
+const extraPrefix = 'authentication.kubernetes.io/';
 
 export function serviceAccountUsername(namespace: string, name: string): string {
   return `system:serviceaccount:${namespace}:${name}`;
@@ -154,10 +154,10 @@ function timeError(claims: JsonMap, now: number): string | undefined {
     return typeof seconds === 'number' ? seconds * 1_000 : undefined;
   };
   const [expires, begins, issued] = [at('exp'), at('nbf'), at('iat')];
-  if (begins !== undefined && now + LEEWAY_MS < begins) return 'service account token is not valid yet';
+  if (begins !== undefined && now + leewayMs < begins) return 'service account token is not valid yet';
   // The apiserver issues only tokens with an expiry.
-  if (expires === undefined || now - LEEWAY_MS > expires) return 'service account token has expired';
-  if (issued !== undefined && now + LEEWAY_MS < issued)
+  if (expires === undefined || now - leewayMs > expires) return 'service account token has expired';
+  if (issued !== undefined && now + leewayMs < issued)
     return 'service account token claims could not be validated due to unexpected validation error';
   return undefined;
 }
@@ -183,18 +183,18 @@ function boundError(about: JsonMap, namespace: string, lookUp: FindCachedObject,
 }
 
 function isGone({ metadata }: KubeObject, now: number): boolean {
-  return metadata.deletionTimestamp !== undefined && Date.parse(metadata.deletionTimestamp) < now - LEEWAY_MS;
+  return metadata.deletionTimestamp !== undefined && Date.parse(metadata.deletionTimestamp) < now - leewayMs;
 }
 
 function userOf(claims: JsonMap, about: JsonMap, namespace: string, name: string): User {
   const extra: Record<string, string[]> = {};
   const id = textOf(claims, 'jti');
-  if (id !== '') extra[CREDENTIAL_ID] = [`JTI=${id}`];
+  if (id !== '') extra[credentialIdKey] = [`JTI=${id}`];
   for (const kind of ['node', 'pod']) {
     const reference = mapOf(about, kind);
     const [named, uid] = [textOf(reference, 'name'), textOf(reference, 'uid')];
-    if (named !== '') extra[`${EXTRA}${kind}-name`] = [named];
-    if (uid !== '') extra[`${EXTRA}${kind}-uid`] = [uid];
+    if (named !== '') extra[`${extraPrefix}${kind}-name`] = [named];
+    if (uid !== '') extra[`${extraPrefix}${kind}-uid`] = [uid];
   }
   return accountUser(namespace, name, textOf(mapOf(about, 'serviceaccount'), 'uid'), extra);
 }

@@ -1,6 +1,6 @@
 import type { PersistentVolume, Pod, Role, RoleBinding, VolumeAttachment } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { MAX_KEPT_FACTOR, type CacheObserver } from '../../cache/watch-cache.ts';
+import { maxKeptFactor, type CacheObserver } from '../../cache/watch-cache.ts';
 import type { Served } from '../../registry/served.ts';
 import type { Authorizer } from './authorizer.ts';
 import { AuthorizerChain, alwaysAllow, alwaysDeny } from './authorizer-chain.ts';
@@ -69,7 +69,7 @@ function nodeAuthorizer(served: ReadonlyMap<string, Served>): NodeAuthorizer {
 function feedRbac(rbac: RbacAuthorizer, served: ReadonlyMap<string, Served>): void {
   const prefix = 'rbac.authorization.k8s.io/v1/';
   // The authorizer keeps the parsed objects, and an index entry for each subject.
-  const keptBytes = (entriesBytes: number): number => entriesBytes * MAX_KEPT_FACTOR;
+  const keptBytes = (entriesBytes: number): number => entriesBytes * maxKeptFactor;
   for (const plural of ['roles', 'clusterroles']) {
     follow<Role>(
       served,

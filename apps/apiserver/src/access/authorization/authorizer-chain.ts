@@ -7,7 +7,7 @@ import {
   type SubjectRules,
 } from './authorizer.ts';
 
-const PRIVILEGED = 'system:masters';
+const privileged = 'system:masters';
 
 /**
  * Calls the authorizers in order until one allows the request. The group system:masters may do everything, as in
@@ -21,7 +21,7 @@ export class AuthorizerChain implements Authorizer {
   }
 
   authorize(user: User, attributes: AuthorizationAttributes): AuthorizationDecision {
-    if (user.groups.includes(PRIVILEGED)) return allowedWithoutReason;
+    if (user.groups.includes(privileged)) return allowedWithoutReason;
     let reason = '';
     for (const link of this.#links) {
       const decision = link.authorize(user, attributes);

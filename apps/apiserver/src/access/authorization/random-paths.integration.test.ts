@@ -16,9 +16,9 @@ import { configMap, deployment } from '../../testing/objects.ts';
 import { Random } from '../../testing/random.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 
-const SEED = 1;
-const REQUESTS = 1_200;
-const AT_ONCE = 24;
+const seed = 1;
+const requests = 1_200;
+const atOnce = 24;
 /** Each object that the users must not see has this label. */
 const secretLabel = { hidden: 'must-stay-hidden' };
 const apiGroup = 'rbac.authorization.k8s.io';
@@ -63,12 +63,12 @@ const writes = ['POST', 'PUT', 'PATCH', 'DELETE'];
 
 /** Sends random requests as a user. Returns those whose responses contain a hidden object, and the number of successes. */
 async function attempt(user: string): Promise<{ leaks: string[]; successes: number }> {
-  const random = new Random(SEED);
+  const random = new Random(seed);
   const client = new RawClient(await cluster.configFor(user));
   const leaks: string[] = [];
   let [sent, successes] = [0, 0];
   const run = async (): Promise<void> => {
-    while (sent++ < REQUESTS) {
+    while (sent++ < requests) {
       const method = random.chance(0.25) ? random.pick(writes) : 'GET';
       const path = randomPath(random);
       const type = method === 'PATCH' ? 'application/merge-patch+json' : 'application/json';
@@ -78,7 +78,7 @@ async function attempt(user: string): Promise<{ leaks: string[]; successes: numb
       if (answer.includes(secretLabel.hidden)) leaks.push(`${method} ${path}`);
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, run));
+  await Promise.all(Array.from({ length: atOnce }, run));
   client.close();
   return { leaks, successes };
 }
@@ -111,7 +111,7 @@ test('no path shows or changes objects for which a user has no permission', asyn
   await grant('chief', [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]);
   const chief = await attempt('chief');
   expect(chief.leaks).toEqual([]);
-  expect(chief.successes).toBeGreaterThan(REQUESTS / 30);
+  expect(chief.successes).toBeGreaterThan(requests / 30);
   for (const [index, [resource, { metadata }]] of elsewhere.entries()) {
     const { name, namespace } = metadata;
     expect(await cluster.client.resource(resource).get(name, { namespace })).toEqual(stored[index]);

@@ -13,7 +13,7 @@ const levels: readonly [name: string, shares: number, lendable: number, queues?:
   ['global-default', 20, 50, 128, 6],
   ['catch-all', 5, 0],
 ];
-const QUEUE_LENGTH = 50;
+const queueLength = 50;
 
 const everything = {
   resourceRules: [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'], namespaces: ['*'], clusterScope: true }],
@@ -113,8 +113,8 @@ const schemas: readonly [
  * Annotation of FlowSchemas and PriorityLevelConfigurations. If its value is `true`, the apiserver restores the default
  * spec after a change.
  */
-export const AUTO_UPDATE_ANNOTATION = 'apf.kubernetes.io/autoupdate-spec';
-const annotations = { [AUTO_UPDATE_ANNOTATION]: 'true' };
+export const autoUpdateAnnotation = 'apf.kubernetes.io/autoupdate-spec';
+const annotations = { [autoUpdateAnnotation]: 'true' };
 
 export function defaultPriorityLevels(): PriorityLevelConfiguration[] {
   const exempt = {
@@ -131,7 +131,7 @@ export function defaultPriorityLevels(): PriorityLevelConfiguration[] {
         limitResponse:
           queues === undefined || handSize === undefined
             ? { type: 'Reject' }
-            : { type: 'Queue', queuing: { queues, handSize, queueLengthLimit: QUEUE_LENGTH } },
+            : { type: 'Queue', queuing: { queues, handSize, queueLengthLimit: queueLength } },
       },
     },
   }));

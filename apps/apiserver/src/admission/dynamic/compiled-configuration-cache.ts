@@ -2,7 +2,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import type { WatchCache } from '../../cache/watch-cache.ts';
 import type { Registry } from '../../registry/registry.ts';
 
-const GROUP_VERSION = 'admissionregistration.k8s.io/v1';
+const groupVersion = 'admissionregistration.k8s.io/v1';
 
 /**
  * Compiles the webhooks or policies of a cluster and caches the result. After a change of any of these objects, the
@@ -18,7 +18,7 @@ export class CompiledConfigurationCache<T> {
    * @param compile receives one list for each resource, sorted by name. It must not fail for any stored object.
    */
   constructor(plurals: readonly string[], compile: (...objects: never[][]) => Promise<T>) {
-    this.#ids = plurals.map((plural) => `${GROUP_VERSION}/${plural}`);
+    this.#ids = plurals.map((plural) => `${groupVersion}/${plural}`);
     this.#compile = compile as (...objects: KubeObject[][]) => Promise<T>;
   }
 

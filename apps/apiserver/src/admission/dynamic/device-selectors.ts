@@ -8,7 +8,7 @@ import {
   type KubeObject,
   type Steps,
 } from '@wherry/apimachinery';
-import { MAX_EXPRESSION_COST } from '../../extensions/schemas/cel/cost-budget.ts';
+import { maxExpressionCost } from '../../extensions/schemas/cel/cost-budget.ts';
 import { compileExpression } from '../../extensions/schemas/cel/expression.ts';
 import { CompilationError } from '../../extensions/schemas/cel/language/errors.ts';
 import {
@@ -22,22 +22,22 @@ import {
 import { kubernetesEnvironment } from '../../extensions/schemas/cel/libraries/index.ts';
 import { structTypeWithFields } from './cel-environment.ts';
 
-const MAX_LENGTH = 10 * 1024;
+const maxLength = 10 * 1024;
 
 /**
  * The types of the domains and identifiers in the names of device attributes. Cost estimates use their maximum lengths.
  */
 const domain: CelType = { ...stringType, maxElements: 63 };
 const identifier: CelType = { ...stringType, maxElements: 32 };
-const MAX_ENTRIES = 32;
+const maxEntries = 32;
 
 /**
  * Returns the type of `device.attributes` and `device.capacity`: maps by domain and then by identifier, as in
  * `device.attributes["gpu.example.com"].model`.
  */
 function byDomain(value: CelType): CelType {
-  const inner: CelType = { ...mapTypeOf(identifier, value), maxElements: MAX_ENTRIES, field: () => value };
-  return { ...mapTypeOf(domain, inner), maxElements: MAX_ENTRIES };
+  const inner: CelType = { ...mapTypeOf(identifier, value), maxElements: maxEntries, field: () => value };
+  return { ...mapTypeOf(domain, inner), maxElements: maxEntries };
 }
 
 const device = structTypeWithFields('kubernetes.DRADevice', {
@@ -64,12 +64,12 @@ export function* deviceSelectorErrors(object: KubeObject, old: KubeObject | unde
 }
 
 function check(field: string, text: string): FieldError[] {
-  if (Buffer.byteLength(text) > MAX_LENGTH) return [fieldTooLong(field, MAX_LENGTH)];
+  if (Buffer.byteLength(text) > maxLength) return [fieldTooLong(field, maxLength)];
   try {
     const { type, maxCost } = compileExpression(text, environment);
     if (type.kind !== 'bool' && type.kind !== 'any')
       return [fieldInvalid(field, text, `must evaluate to bool or the unknown type, not ${formatType(type)}`)];
-    return maxCost() > MAX_EXPRESSION_COST ? [fieldForbidden(field, 'too complex, exceeds cost limit')] : [];
+    return maxCost() > maxExpressionCost ? [fieldForbidden(field, 'too complex, exceeds cost limit')] : [];
   } catch (error) {
     if (!(error instanceof CompilationError)) throw error;
     return [fieldInvalid(field, text, `compilation failed: ${error.message}`)];

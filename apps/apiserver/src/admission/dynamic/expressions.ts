@@ -2,7 +2,7 @@ import type { MatchCondition, Variable } from '@wherry/api';
 import { shortenText, type KubeObject } from '@wherry/apimachinery';
 import { aggregateErrors } from '../../access/authorization/rbac/describe.ts';
 import { pauseIfBlocking } from '../../cache/turns.ts';
-import { MAX_MATCH_CONDITIONS_COST, PermitNeeded, CostBudget } from '../../extensions/schemas/cel/cost-budget.ts';
+import { maxMatchConditionsCost, PermitNeeded, CostBudget } from '../../extensions/schemas/cel/cost-budget.ts';
 import {
   compileStoredExpression,
   evaluateInSlices,
@@ -24,9 +24,9 @@ import { admissionReviewRequest, type VersionedAttributes } from './versioned-at
  */
 const compiled = new LruCache<Expression>(2_000);
 
-const MAX_SHOWN_LENGTH = 8 * 1024;
+const maxShownLength = 8 * 1024;
 
-const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
+const outOfBudget = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
 /**
  * A CEL expression of a stored policy or webhook. It is compiled at its first use, because a policy can have thousands.
@@ -65,7 +65,7 @@ export class StoredExpression {
   }
 
   #compiled(budget: CostBudget): Expression {
-    if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
+    if (budget.left < 0) throw new Error(outOfBudget);
     const environment = this.#isMutation ? storedMutationExpressionEnvironment : storedExpressionEnvironment;
     const compile = () => compileStoredExpression(this.text, environment);
     try {
@@ -77,10 +77,10 @@ export class StoredExpression {
 
   #charge({ value, error, cost }: EvaluationResult, budget: CostBudget): unknown {
     budget.left -= cost;
-    if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
+    if (budget.left < 0) throw new Error(outOfBudget);
     if (error === undefined) return value;
     throw new Error(
-      `expression '${shortenText(this.text, MAX_SHOWN_LENGTH)}' resulted in error: ${shortenText(error.message, MAX_SHOWN_LENGTH)}`,
+      `expression '${shortenText(this.text, maxShownLength)}' resulted in error: ${shortenText(error.message, maxShownLength)}`,
       { cause: error },
     );
   }
@@ -166,9 +166,9 @@ export async function matchConditionsHold(
   const before = budget.left;
   for (const condition of conditions) {
     try {
-      if (before - budget.left > MAX_MATCH_CONDITIONS_COST) throw new Error(OUT_OF_BUDGET);
+      if (before - budget.left > maxMatchConditionsCost) throw new Error(outOfBudget);
       const holds = (await condition.run(input)) === true;
-      if (before - budget.left > MAX_MATCH_CONDITIONS_COST) throw new Error(OUT_OF_BUDGET);
+      if (before - budget.left > maxMatchConditionsCost) throw new Error(outOfBudget);
       if (!holds) return false;
     } catch (error) {
       errors.push((error as Error).message);

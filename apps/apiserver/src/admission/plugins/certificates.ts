@@ -30,8 +30,8 @@ function statusOf(object: AdmissionRequest['object']): NonNullable<CertificateSi
   return (object as CertificateSigningRequest | undefined)?.status ?? {};
 }
 
-const CLIENT_SIGNER = 'kubernetes.io/kube-apiserver-client';
-const MASTERS = 'system:masters';
+const clientSigner = 'kubernetes.io/kube-apiserver-client';
+const masters = 'system:masters';
 
 /** Rejects requests for client certificates of the group system:masters. */
 export const certificateSubjectRestriction: AdmissionPlugin = {
@@ -40,15 +40,15 @@ export const certificateSubjectRestriction: AdmissionPlugin = {
   async validate(request) {
     if (!isSigningRequest(request) || request.operation !== 'CREATE' || request.subresource !== '') return;
     const { spec } = request.object as CertificateSigningRequest;
-    if (spec.signerName !== CLIENT_SIGNER) return;
+    if (spec.signerName !== clientSigner) return;
     // The X.509 library is large, so it is loaded on first use.
     const { readCertificateRequest } = await import('@wherry/pki/certificate-request');
     const text = Buffer.from(spec.request, 'base64').toString();
     const { organizations } = await readCertificateRequest(text).catch((error: Error) => {
       throw refuseRequest(request, `failed to parse CSR: ${error.message}`);
     });
-    if (!organizations.includes(MASTERS)) return;
-    throw refuseRequest(request, `use of ${CLIENT_SIGNER} signer with ${MASTERS} group is not allowed`);
+    if (!organizations.includes(masters)) return;
+    throw refuseRequest(request, `use of ${clientSigner} signer with ${masters} group is not allowed`);
   },
 };
 

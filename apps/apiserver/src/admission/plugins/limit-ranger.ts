@@ -17,7 +17,7 @@ import { groupResource } from '../../registry/object-meta.ts';
 import { findServed, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
 
-const ANNOTATION = 'kubernetes.io/limit-ranger';
+const annotation = 'kubernetes.io/limit-ranger';
 
 /**
  * Sets default requests and limits from the LimitRanges of the namespace. Rejects pods and PersistentVolumeClaims that
@@ -36,7 +36,7 @@ export const limitRanger: AdmissionPlugin = {
     });
     if (said.length === 0) return;
     const text = `LimitRanger plugin set: ${said.join('; ')}`;
-    pod.metadata.annotations = { ...pod.metadata.annotations, [ANNOTATION]: text };
+    pod.metadata.annotations = { ...pod.metadata.annotations, [annotation]: text };
   },
   validate(request, registry) {
     const isPod = isOf(request, 'pods') && request.operation === 'CREATE';

@@ -4,8 +4,8 @@ import { groupResource } from '../../registry/object-meta.ts';
 import { isRequestFor, listCachedObjects, newestObject } from './find-objects.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 
-const LEGACY = 'kubernetes.io/ingress.class';
-const MARK = 'ingressclass.kubernetes.io/is-default-class';
+const legacy = 'kubernetes.io/ingress.class';
+const mark = 'ingressclass.kubernetes.io/is-default-class';
 
 /** Sets the default ingress class on Ingresses without a class. */
 export const defaultIngressClass: AdmissionPlugin = {
@@ -14,9 +14,9 @@ export const defaultIngressClass: AdmissionPlugin = {
   mutate(request, registry) {
     if (request.operation !== 'CREATE' || !isRequestFor(request, ingresses)) return;
     const { metadata, spec } = request.object as Ingress;
-    if (spec.ingressClassName !== undefined || metadata.annotations?.[LEGACY] !== undefined) return;
+    if (spec.ingressClassName !== undefined || metadata.annotations?.[legacy] !== undefined) return;
     const marked = listCachedObjects(registry, ingressClasses).filter(
-      (one) => one.metadata.annotations?.[MARK] === 'true',
+      (one) => one.metadata.annotations?.[mark] === 'true',
     );
     const found = newestObject(marked);
     if (found !== undefined) spec.ingressClassName = found.metadata.name;

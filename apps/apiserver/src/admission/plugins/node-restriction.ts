@@ -16,8 +16,8 @@ import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
 import { requestedCommonName } from './signing-request.ts';
 
-const MIRROR = 'kubernetes.io/config.mirror';
-const LEASES = 'kube-node-lease';
+const mirror = 'kubernetes.io/config.mirror';
+const leases = 'kube-node-lease';
 const kubeletSigners = new Set(['kubernetes.io/kubelet-serving', 'kubernetes.io/kube-apiserver-client-kubelet']);
 
 /** A request of a kubelet. `node` is the node name of the kubelet, and `refuse` throws a 403 error. */
@@ -81,8 +81,8 @@ function admitPod(request: NodeRequest): void {
 function admitNewPod({ object, node, registry, refuse }: NodeRequest): void {
   const pod = object as Pod;
   const who = `node ${quote(node)}`;
-  if (pod.metadata.annotations?.[MIRROR] === undefined)
-    refuse(`pod does not have ${quote(MIRROR)} annotation, ${who} can only create mirror pods`);
+  if (pod.metadata.annotations?.[mirror] === undefined)
+    refuse(`pod does not have ${quote(mirror)} annotation, ${who} can only create mirror pods`);
   if (pod.spec.nodeName !== node) refuse(`${who} can only create pods with spec.nodeName set to itself`);
   const owners = pod.metadata.ownerReferences ?? [];
   if (owners.length > 1) refuse(`${who} can only create pods with a single owner reference set to itself`);
@@ -176,7 +176,7 @@ function rest(object: KubeObject | undefined) {
 }
 
 function admitLease({ operation, namespace, node, name, object, refuse }: NodeRequest): void {
-  if (namespace !== LEASES) refuse(`can only access leases in the ${quote(LEASES)} system namespace`);
+  if (namespace !== leases) refuse(`can only access leases in the ${quote(leases)} system namespace`);
   const own = operation === 'CREATE' ? object?.metadata.name : name;
   if (own !== node) refuse('can only access node lease with the same name as the requesting node');
 }
@@ -259,7 +259,7 @@ function quote(text: string): string {
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
-const RESTRICTED = 'node-restriction.kubernetes.io';
+const restricted = 'node-restriction.kubernetes.io';
 /** Labels that a kubelet may set on its node (upstream: k8s.io/kubelet/pkg/apis). */
 const own = new Set([
   'kubernetes.io/hostname',
@@ -288,7 +288,7 @@ function forbiddenLabels(labels: Labels, old: Labels): string[] {
 
 function isForbidden(key: string): boolean {
   const namespace = key.includes('/') ? key.slice(0, key.indexOf('/')) : '';
-  if (isWithin(namespace, RESTRICTED)) return true;
+  if (isWithin(namespace, restricted)) return true;
   const reserved = isWithin(namespace, 'kubernetes.io') || isWithin(namespace, 'k8s.io');
   return reserved && !own.has(key) && !ownNamespaces.some((allowed) => isWithin(namespace, allowed));
 }

@@ -4,7 +4,7 @@ import { resourceAttributes } from '../../access/authorization/authorizer.ts';
 import { findCachedObject } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
 
-const GROUP = 'admissionregistration.k8s.io';
+const group = 'admissionregistration.k8s.io';
 
 /** The spec of an admission policy or a binding. Only bindings have a `policyName`. */
 interface PolicySpec {
@@ -27,7 +27,7 @@ export const policyParameterCheck: AdmissionPlugin = {
   name: 'PolicyParameters',
   mutate(request, registry) {
     const { served, operation, subresource } = request;
-    if (served.resource.group !== GROUP || operation === 'DELETE' || subresource !== '') return;
+    if (served.resource.group !== group || operation === 'DELETE' || subresource !== '') return;
     const { spec } = request.object as Policy;
     if (spec === undefined) return;
     const before = (request.old as Policy | undefined)?.spec;
@@ -59,7 +59,7 @@ function checkBinding(
   if (paramRef === undefined) return;
   if (deepEqual(paramRef, before?.paramRef) && policyName === before?.policyName) return;
   const policies = request.served.resource.plural.replace('policybindings', 'policies');
-  const policy = findCachedObject(registry, `${GROUP}/v1/${policies}`, policyName) as Policy | undefined;
+  const policy = findCachedObject(registry, `${group}/v1/${policies}`, policyName) as Policy | undefined;
   const { name = '', namespace = '' } = paramRef;
   const verb = name === '' ? 'list' : 'get';
   const attributes = resourceAttributes({ verb, namespace, name, ...resourceOf(registry, policy?.spec?.paramKind) });

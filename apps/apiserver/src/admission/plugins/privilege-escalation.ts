@@ -6,8 +6,8 @@ import { aggregateErrors, describeRule } from '../../access/authorization/rbac/d
 import { groupResource } from '../../registry/object-meta.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
 
-const GROUP = 'rbac.authorization.k8s.io';
-const PRIVILEGED = 'system:masters';
+const rbacGroup = 'rbac.authorization.k8s.io';
+const privileged = 'system:masters';
 
 const fullAuthority: readonly PolicyRule[] = [
   { verbs: ['*'], apiGroups: ['*'], resources: ['*'] },
@@ -23,8 +23,8 @@ export const privilegeEscalationCheck: AdmissionPlugin = {
   name: 'RBACGrants',
   mutate(request, registry) {
     const { served, operation, subresource, user } = request;
-    if (served.resource.group !== GROUP || operation === 'DELETE' || subresource !== '') return;
-    if (user.groups.includes(PRIVILEGED)) return;
+    if (served.resource.group !== rbacGroup || operation === 'DELETE' || subresource !== '') return;
+    if (user.groups.includes(privileged)) return;
     if (changesOwnersAlone(request)) return;
     if (served.resource.plural.endsWith('bindings')) checkBinding(request, registry);
     else checkRole(request, registry);
@@ -36,7 +36,7 @@ function checkRole(request: AdmissionRequest, registry: ServerRegistry): void {
   const role = request.object as Role | ClusterRole;
   const name = operation === 'CREATE' ? '' : request.name;
   const resource = served.resource.plural;
-  const escalate = resourceAttributes({ verb: 'escalate', group: GROUP, resource, namespace, name });
+  const escalate = resourceAttributes({ verb: 'escalate', group: rbacGroup, resource, namespace, name });
   if (registry.authorizer.authorize(user, escalate).allowed) return;
   confirm(request, registry, role.rules ?? []);
   if (!aggregates(role) && !aggregates(request.old as ClusterRole | undefined)) return;
@@ -58,7 +58,7 @@ function checkBinding(request: AdmissionRequest, registry: ServerRegistry): void
   });
   if (registry.authorizer.authorize(request.user, bind).allowed) return;
   const rules = registry.rbac.rulesOf(roleRef, namespace);
-  if (rules === undefined) throw notFound({ group: GROUP, resource }, roleRef.name);
+  if (rules === undefined) throw notFound({ group: rbacGroup, resource }, roleRef.name);
   confirm(request, registry, rules);
 }
 

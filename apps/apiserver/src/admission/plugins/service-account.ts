@@ -5,18 +5,18 @@ import { generateName } from '../../registry/object-meta.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
 
-const MIRROR = 'kubernetes.io/config.mirror';
-const ENFORCE = 'kubernetes.io/enforce-mountable-secrets';
-const VOLUME_PREFIX = 'kube-api-access-';
-const MOUNT_PATH = '/var/run/secrets/kubernetes.io/serviceaccount';
+const mirror = 'kubernetes.io/config.mirror';
+const enforce = 'kubernetes.io/enforce-mountable-secrets';
+const volumePrefix = 'kube-api-access-';
+const tokenMountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 /**
  * Lifetime of the tokens that are mounted into pods: one hour and 7 seconds, as in upstream. The TokenRequest handler
  * recognizes these tokens by this unusual lifetime, and may extend it.
  */
-const TOKEN_SECONDS = 3_607;
+const tokenSeconds = 3_607;
 /** Number of attempts to find the service account `default`. A controller creates it shortly after the namespace. */
-const ATTEMPTS = 10;
-const RETRY_MS = 150;
+const attempts = 10;
+const retryMs = 150;
 
 /**
  * Sets the service account of a pod, and adds its image pull secrets. Mounts a token for the account unless
@@ -68,7 +68,7 @@ function isPod({ served, object }: AdmissionRequest): boolean {
  * cannot use service accounts or Secrets.
  */
 function isMirror({ metadata }: Pod): boolean {
-  return metadata.annotations !== undefined && Object.hasOwn(metadata.annotations, MIRROR);
+  return metadata.annotations !== undefined && Object.hasOwn(metadata.annotations, mirror);
 }
 
 function refuse({ object, name }: AdmissionRequest, why: string): StatusError {
@@ -85,22 +85,22 @@ async function findAccount(request: AdmissionRequest, registry: Registry, name: 
       | ServiceAccount
       | undefined;
     if (found !== undefined) return found;
-    if (name !== 'default' || attempt === ATTEMPTS) {
+    if (name !== 'default' || attempt === attempts) {
       const why = `error looking up service account ${namespace}/${name}: serviceaccount ${JSON.stringify(name)} not found`;
       throw refuse(request, why);
     }
-    await sleep(RETRY_MS);
+    await sleep(retryMs);
   }
 }
 
 function mountToken(spec: Pod['spec']): void {
-  const known = spec.volumes?.find(({ name }) => name.startsWith(VOLUME_PREFIX))?.name;
-  const name = known ?? generateName(VOLUME_PREFIX);
+  const known = spec.volumes?.find(({ name }) => name.startsWith(volumePrefix))?.name;
+  const name = known ?? generateName(volumePrefix);
   let needed = false;
   for (const container of [...(spec.initContainers ?? []), ...spec.containers]) {
     // A container can mount its own credentials at this path.
-    if (container.volumeMounts?.some(({ mountPath }) => mountPath === MOUNT_PATH)) continue;
-    container.volumeMounts = [...(container.volumeMounts ?? []), { name, readOnly: true, mountPath: MOUNT_PATH }];
+    if (container.volumeMounts?.some(({ mountPath }) => mountPath === tokenMountPath)) continue;
+    container.volumeMounts = [...(container.volumeMounts ?? []), { name, readOnly: true, mountPath: tokenMountPath }];
     needed = true;
   }
   if (needed && known === undefined) spec.volumes = [...(spec.volumes ?? []), tokenVolume(name)];
@@ -111,7 +111,7 @@ function tokenVolume(name: string): Volume {
     name,
     projected: {
       sources: [
-        { serviceAccountToken: { expirationSeconds: TOKEN_SECONDS, path: 'token' } },
+        { serviceAccountToken: { expirationSeconds: tokenSeconds, path: 'token' } },
         { configMap: { name: 'kube-root-ca.crt', items: [{ key: 'ca.crt', path: 'ca.crt' }] } },
         {
           downwardAPI: {
@@ -147,7 +147,7 @@ function mirrorError(pod: Pod): string | undefined {
 }
 
 function isEnforced({ metadata }: ServiceAccount): boolean {
-  return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(metadata.annotations?.[ENFORCE] ?? '');
+  return ['1', 't', 'T', 'true', 'TRUE', 'True'].includes(metadata.annotations?.[enforce] ?? '');
 }
 
 /**

@@ -1,8 +1,8 @@
-const SEQUENCE = 0x30;
-const INTEGER = 0x02;
-const SET = 0x31;
+const sequence = 0x30;
+const integer = 0x02;
+const setTag = 0x31;
 /** The object identifier 2.5.4.3 (commonName) in DER, as hexadecimal digits. */
-const COMMON_NAME = '550403';
+const commonName = '550403';
 
 /**
  * Returns the common name in a certificate signing request (PKCS #10), or '' if it has none. Throws an Error for
@@ -14,15 +14,15 @@ export function requestedCommonName(encoded: string): string {
   const block = /-----BEGIN CERTIFICATE REQUEST-----([^-]*)-----END CERTIFICATE REQUEST-----/.exec(pem);
   if (block === null) throw new Error('PEM block type must be CERTIFICATE REQUEST');
   const [whole] = children(Buffer.from(block[1] ?? '', 'base64'));
-  const [info] = whole?.tag === SEQUENCE ? children(whole.content) : [];
-  const [version, subject] = info?.tag === SEQUENCE ? children(info.content) : [];
-  if (version?.tag !== INTEGER || subject?.tag !== SEQUENCE) throw new Error('x509: malformed certificate request');
+  const [info] = whole?.tag === sequence ? children(whole.content) : [];
+  const [version, subject] = info?.tag === sequence ? children(info.content) : [];
+  if (version?.tag !== integer || subject?.tag !== sequence) throw new Error('x509: malformed certificate request');
   let found = '';
   for (const set of children(subject.content)) {
-    for (const pair of set.tag === SET ? children(set.content) : []) {
+    for (const pair of set.tag === setTag ? children(set.content) : []) {
       const [type, value] = children(pair.content);
       // The last common name is used, like in client certificates.
-      if (type?.content.toString('hex') === COMMON_NAME) found = value?.content.toString('utf8') ?? '';
+      if (type?.content.toString('hex') === commonName) found = value?.content.toString('utf8') ?? '';
     }
   }
   return found;

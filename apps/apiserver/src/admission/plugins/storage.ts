@@ -13,7 +13,7 @@ import type { Registry } from '../../registry/registry.ts';
 import { findClusterObject, isRequestFor, listCachedObjects, newestObject } from './find-objects.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 
-const CLASS_ANNOTATION = 'volume.beta.kubernetes.io/storage-class';
+const classAnnotation = 'volume.beta.kubernetes.io/storage-class';
 
 /**
  * Sets the default StorageClass on PersistentVolumeClaims without a class. The class name '' is kept and means no
@@ -25,7 +25,7 @@ export const defaultStorageClass: AdmissionPlugin = {
   mutate(request, registry) {
     if (request.operation !== 'CREATE' || !isRequestFor(request, persistentVolumeClaims)) return;
     const { metadata, spec } = request.object as PersistentVolumeClaim;
-    if (spec.storageClassName !== undefined || metadata.annotations?.[CLASS_ANNOTATION] !== undefined) return;
+    if (spec.storageClassName !== undefined || metadata.annotations?.[classAnnotation] !== undefined) return;
     const found = newestObject(listCachedObjects(registry, storageClasses).filter(isDefaultStorageClass));
     if (found !== undefined) spec.storageClassName = found.metadata.name;
   },
@@ -62,7 +62,7 @@ async function mayGrow(claim: PersistentVolumeClaim, before: PersistentVolumeCla
 }
 
 function classOf({ metadata, spec }: PersistentVolumeClaim): string {
-  return metadata.annotations?.[CLASS_ANNOTATION] ?? spec.storageClassName ?? '';
+  return metadata.annotations?.[classAnnotation] ?? spec.storageClassName ?? '';
 }
 
 const protections: readonly { readonly resource: Resource; readonly finalizer: string }[] = [

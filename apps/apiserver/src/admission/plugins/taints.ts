@@ -2,7 +2,7 @@ import { nodes, type Node, type Pod, type Toleration } from '@wherry/api';
 import { isRequestFor } from './find-objects.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 
-const NOT_READY = 'node.kubernetes.io/not-ready';
+const notReady = 'node.kubernetes.io/not-ready';
 
 /**
  * Adds the taint node.kubernetes.io/not-ready to new nodes. The node-lifecycle controller removes it when the node is
@@ -15,12 +15,12 @@ export const taintNodesByCondition: AdmissionPlugin = {
     if (request.operation !== 'CREATE' || !isRequestFor(request, nodes)) return;
     const node = request.object as Node;
     const taints = node.spec?.taints ?? [];
-    if (taints.some((taint) => taint.key === NOT_READY && taint.effect === 'NoSchedule')) return;
-    node.spec = { ...node.spec, taints: [...taints, { key: NOT_READY, effect: 'NoSchedule' }] };
+    if (taints.some((taint) => taint.key === notReady && taint.effect === 'NoSchedule')) return;
+    node.spec = { ...node.spec, taints: [...taints, { key: notReady, effect: 'NoSchedule' }] };
   },
 };
 
-const SECONDS = 300;
+const runSeconds = 300;
 const keys = ['node.kubernetes.io/not-ready', 'node.kubernetes.io/unreachable'];
 
 /**
@@ -38,7 +38,7 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     const missing = keys.filter((key) => !present.some((toleration) => tolerates(toleration, key)));
     if (missing.length === 0) return;
     const added = missing.map(
-      (key): Toleration => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: SECONDS }),
+      (key): Toleration => ({ key, operator: 'Exists', effect: 'NoExecute', tolerationSeconds: runSeconds }),
     );
     spec.tolerations = [...present, ...added];
   },

@@ -18,13 +18,13 @@ import {
   isStricter,
   parsePodSecurityLabels,
   formatLevelVersion,
-  PREFIX,
+  prefix,
   type LevelVersion,
   type Policy,
 } from './policy.ts';
 
 /** Maximum number of existing pods to check when the level of a namespace is raised, as in upstream. */
-const MAX_PODS = 3_000;
+const maxPods = 3_000;
 const templated = new Set([
   'replicationcontrollers',
   'replicasets',
@@ -68,7 +68,7 @@ async function judgeNamespace(request: AdmissionRequest, registry: Registry): Pr
 async function existingViolations(registry: Registry, namespace: string, level: LevelVersion): Promise<string[]> {
   const byFault = new Map<string, string[]>();
   const found = findServed(registry, pods.group, pods.version, pods.plural)?.cache.list(namespace) ?? [];
-  for (const entry of found.slice(0, MAX_PODS)) {
+  for (const entry of found.slice(0, maxPods)) {
     if (isTurnOver()) await nextTurn();
     const pod = entry.object as Pod;
     const faults = evaluatePodSecurity(level, pod.metadata, pod.spec);
@@ -150,7 +150,7 @@ function audit(
 }
 
 function annotate(request: AdmissionRequest, key: string, value: string): void {
-  request.context?.audit?.annotate(PREFIX + key, value);
+  request.context?.audit?.annotate(prefix + key, value);
 }
 
 function warn(

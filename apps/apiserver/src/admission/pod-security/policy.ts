@@ -24,9 +24,9 @@ export interface Policy {
 }
 
 /** The prefix of the labels of namespaces, and of the annotations of audit events. */
-export const PREFIX = 'pod-security.kubernetes.io/';
+export const prefix = 'pod-security.kubernetes.io/';
 /** The minor version of Kubernetes that `latest` means. */
-const LATEST_MINOR = 36;
+const latestMinor = 36;
 
 /**
  * Parses the pod-security.kubernetes.io labels of a namespace. An invalid level counts as `restricted` for `enforce`,
@@ -35,8 +35,8 @@ const LATEST_MINOR = 36;
 export function parsePodSecurityLabels(labels: Readonly<Record<string, string>> | undefined): Policy {
   const errors: FieldError[] = [];
   const read = (mode: 'enforce' | 'audit' | 'warn'): LevelVersion => {
-    const level = labels?.[PREFIX + mode];
-    const version = labels?.[`${PREFIX}${mode}-version`];
+    const level = labels?.[prefix + mode];
+    const version = labels?.[`${prefix}${mode}-version`];
     const known = level === undefined || levels.includes(level);
     if (!known) errors.push(wrong(mode, level, `must be one of ${levels.join(', ')}`));
     const readable = version === undefined || version === 'latest' || /^v1\.\d{1,3}$/.test(version);
@@ -50,7 +50,7 @@ export function parsePodSecurityLabels(labels: Readonly<Record<string, string>> 
 }
 
 function wrong(label: string, badValue: string | undefined, detail: string): FieldError {
-  return { type: 'FieldValueInvalid', field: `metadata.labels[${PREFIX}${label}]`, badValue, detail };
+  return { type: 'FieldValueInvalid', field: `metadata.labels[${prefix}${label}]`, badValue, detail };
 }
 
 export function formatLevelVersion({ level, version }: LevelVersion): string {
@@ -63,7 +63,7 @@ export function evaluatePodSecurity(
   spec: PodSpec,
 ): PodSecurityViolation[] {
   if (level === 'privileged') return [];
-  const minor = version === 'latest' ? LATEST_MINOR : Math.min(Number(version.slice('v1.'.length)), LATEST_MINOR);
+  const minor = version === 'latest' ? latestMinor : Math.min(Number(version.slice('v1.'.length)), latestMinor);
   return podSecurityViolations(level, minor, metadata, spec);
 }
 

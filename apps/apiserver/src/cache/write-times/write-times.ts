@@ -8,28 +8,28 @@ import { WriteTimeline, type WriteMoment } from './timeline.ts';
  * The key in the store for the times of writes. Each version of its value contains the moments since the previous
  * version. Compaction thus removes the times together with the revisions.
  */
-const KEY = '/wherry/write-times';
+const key = '/wherry/write-times';
 /**
  * Minimum time between two recorded moments (see WriteMoment). The time is longer if the store keeps old revisions for
- * so long that there would be more than MAX_MOMENTS.
+ * so long that there would be more than maxMoments.
  */
-const MIN_SPACING_MS = 100;
-const MAX_MOMENTS = 36_000;
+const minSpacingMs = 100;
+const maxMoments = 36_000;
 /**
  * Maximum number of moments in memory. The timeline only becomes this long if compaction is disabled. The oldest
  * moments are then removed.
  */
-const MAX_TIMELINE = 2 * MAX_MOMENTS;
+const maxTimeline = 2 * maxMoments;
 /**
  * Maximum number of moments that are not stored yet. If the store accepts no writes, later writes extend the last
  * moment.
  */
-const MAX_PENDING = 1_000;
+const maxPending = 1_000;
 /**
  * Maximum number of attempts to store the moments. An attempt only fails if another apiserver has stored its moments at
  * the same time.
  */
-const MAX_ATTEMPTS = 10;
+const maxAttempts = 10;
 
 /** A moment that is not stored yet. */
 interface PendingMoment extends WriteMoment {
@@ -74,7 +74,7 @@ export class WriteTimes implements WriteObserver {
     this.#storage = hub.storage;
     this.#now = now;
     this.#recentMs = recentMs;
-    this.#spacingMs = Math.max(MIN_SPACING_MS, Math.ceil(retentionMs / MAX_MOMENTS));
+    this.#spacingMs = Math.max(minSpacingMs, Math.ceil(retentionMs / maxMoments));
   }
 
   filled(revision: number): void {
@@ -91,7 +91,7 @@ export class WriteTimes implements WriteObserver {
     const timeMs = this.#now();
     const last = this.#pending.at(-1);
     const isNear = timeMs >= this.#pendingSinceMs && timeMs < this.#pendingSinceMs + this.#spacingMs;
-    if (last !== undefined && (isNear || this.#pending.length >= MAX_PENDING)) {
+    if (last !== undefined && (isNear || this.#pending.length >= maxPending)) {
       supersededBytes += last.supersededBytes;
       Object.assign(last, { timeMs, revision, supersededBytes, isFill: false });
       return;
@@ -154,18 +154,18 @@ export class WriteTimes implements WriteObserver {
     } catch (error) {
       if (!(error instanceof StorageError) || error.code !== 'no-space') throw error;
       // A full external etcd accepts no record. The moments stay pending, and its history can still be read.
-      await this.#readRecords((await this.#storage.get(KEY)).kv);
+      await this.#readRecords((await this.#storage.get(key)).kv);
     }
     this.#hasReadRecords = true;
   }
 
   async #record(): Promise<void> {
-    for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
+    for (let attempt = 1; attempt <= maxAttempts; attempt++) {
       const moments = this.#unrecorded();
       const { succeeded, revision, results } = await this.#storage.txn({
-        compares: [{ key: KEY, target: 'modRevision', op: '=', value: this.#recordRevision }],
-        success: moments.length === 0 ? [] : [{ type: 'put', key: KEY, value: encodeWriteMoments(moments) }],
-        failure: [{ type: 'get', key: KEY }],
+        compares: [{ key: key, target: 'modRevision', op: '=', value: this.#recordRevision }],
+        success: moments.length === 0 ? [] : [{ type: 'put', key: key, value: encodeWriteMoments(moments) }],
+        failure: [{ type: 'get', key: key }],
         ignoreQuota: true,
       });
       if (succeeded) {
@@ -187,7 +187,7 @@ export class WriteTimes implements WriteObserver {
 
   #add(moments: readonly WriteMoment[], recordRevision: number): void {
     for (const moment of moments) this.#timeline.add(moment);
-    this.#timeline.keepLast(MAX_TIMELINE);
+    this.#timeline.keepLast(maxTimeline);
     if (this.#recentMs !== Infinity) this.#addRecent(moments);
     this.#recordRevision = recordRevision;
     const covered = moments.at(-1)?.revision ?? 0;
@@ -199,7 +199,7 @@ export class WriteTimes implements WriteObserver {
   #addRecent(moments: readonly WriteMoment[]): void {
     for (const moment of moments) this.#recent.add(moment);
     this.#recent.dropBefore(this.#recent.at(this.#now() - this.#recentMs)?.revision ?? 0);
-    this.#recent.keepLast(MAX_TIMELINE);
+    this.#recent.keepLast(maxTimeline);
   }
 
   /** Reads the records of other apiservers, from `newest` back to the last known one. */
@@ -210,7 +210,7 @@ export class WriteTimes implements WriteObserver {
       const moments = decodeWriteMoments(record.value);
       records.push({ moments, revision: record.modRevision });
       count += moments.length;
-      const isLast = record.version === 1 || count >= MAX_TIMELINE;
+      const isLast = record.version === 1 || count >= maxTimeline;
       record = isLast ? undefined : await this.#recordBefore(record.modRevision);
       if (isTurnOver()) await nextTurn();
     }
@@ -219,7 +219,7 @@ export class WriteTimes implements WriteObserver {
 
   async #recordBefore(revision: number): Promise<KeyValue | undefined> {
     try {
-      return (await this.#storage.get(KEY, { revision: revision - 1, consistency: 'serializable' })).kv;
+      return (await this.#storage.get(key, { revision: revision - 1, consistency: 'serializable' })).kv;
     } catch (error) {
       if (isCompacted(error)) return undefined;
       throw error;
@@ -243,7 +243,7 @@ export class WriteTimes implements WriteObserver {
 
   async #isReadable(revision: number): Promise<boolean> {
     try {
-      await this.#storage.get(KEY, { revision, consistency: 'serializable' });
+      await this.#storage.get(key, { revision, consistency: 'serializable' });
       return true;
     } catch (error) {
       if (isCompacted(error)) return false;

@@ -3,7 +3,7 @@ import { envelopeMagic } from './encode.ts';
 import { protobufMessageForSchema, type ProtobufMessage, type ProtobufField } from './messages.ts';
 import { ProtobufReader } from './protobuf-reader.ts';
 
-const MAX_DEPTH = 250;
+const maxDepth = 250;
 
 /** The envelope of a protobuf body (runtime.Unknown). `raw` contains the encoded object. */
 export interface ProtobufEnvelope {
@@ -40,7 +40,7 @@ export function decodeProtobufMessage(schema: ObjectSchema, message: Buffer): Js
 }
 
 function readInto(object: JsonMap, message: ProtobufMessage, reader: ProtobufReader, depth: number): void {
-  if (depth > MAX_DEPTH) throw new Error('proto: exceeded max depth');
+  if (depth > maxDepth) throw new Error('proto: exceeded max depth');
   while (reader.next()) {
     const field = message.byNumber.get(reader.number);
     if (field === undefined) continue;
@@ -169,7 +169,7 @@ function readRaw(reader: ProtobufReader): unknown {
  * field for a schema, and another one for the boolean, the schemas or the strings that can replace it.
  */
 function readUnion(choices: readonly Schema[], reader: ProtobufReader, depth: number): unknown {
-  if (depth > MAX_DEPTH) throw new Error('proto: exceeded max depth');
+  if (depth > maxDepth) throw new Error('proto: exceeded max depth');
   const schema = choices.find(({ type }) => type === 'object') as Schema;
   const other = choices.find(({ type }) => type !== 'object') as Schema;
   const schemaNumber = other.type === 'boolean' ? 2 : 1;

@@ -4,9 +4,9 @@ import { ProtobufWriter } from './protobuf-writer.ts';
 
 export const envelopeMagic = Buffer.from([0x6b, 0x38, 0x73, 0x00]);
 
-const VARINT = 0;
-const EIGHT_BYTES = 1;
-const LENGTH_DELIMITED = 2;
+const varint = 0;
+const eightBytes = 1;
+const lengthDelimited = 2;
 
 const writer = new ProtobufWriter();
 
@@ -27,7 +27,7 @@ export function encodeProtobufMessage(schema: ObjectSchema, object: object): Buf
  */
 export function encodeEnvelopeHeader(apiVersion: string, kind: string, rawLength: number): Buffer {
   writer.varint(rawLength);
-  writer.varint((2 << 3) | LENGTH_DELIMITED);
+  writer.varint((2 << 3) | lengthDelimited);
   const before = writer.length;
   if (kind !== '') writeText(2, kind);
   if (apiVersion !== '') writeText(1, apiVersion);
@@ -95,15 +95,15 @@ function writeValue(number: number, schema: Schema, value: unknown): void {
       return;
     case 'boolean':
       writer.varint(value ? 1 : 0);
-      writer.varint((number << 3) | VARINT);
+      writer.varint((number << 3) | varint);
       return;
     case 'integer':
       writer.varint(value as number | bigint);
-      writer.varint((number << 3) | VARINT);
+      writer.varint((number << 3) | varint);
       return;
     case 'number':
       writer.double(Number(value));
-      writer.varint((number << 3) | EIGHT_BYTES);
+      writer.varint((number << 3) | eightBytes);
       return;
     default:
       if (value !== undefined && value !== null) writeNested(number, schema, value);
@@ -120,10 +120,10 @@ function writeNested(number: number, schema: Schema, value: unknown): void {
     case 'int-or-string':
       if (typeof value === 'number') {
         writer.varint(value);
-        writer.varint((2 << 3) | VARINT);
+        writer.varint((2 << 3) | varint);
       } else writeText(3, value as string);
       writer.varint(typeof value === 'number' ? 0 : 1);
-      writer.varint((1 << 3) | VARINT);
+      writer.varint((1 << 3) | varint);
       break;
     case 'any':
       if (schema.oneOf) writeUnion(schema.oneOf(), value);
@@ -160,9 +160,9 @@ function writeTime(number: number, text: string, micro: boolean): void {
   if (!Number.isNaN(milliseconds)) {
     const fraction = micro ? (/\.(\d{1,9})/.exec(text)?.[1] ?? '') : '';
     writer.varint(Number(fraction.padEnd(9, '0')));
-    writer.varint((2 << 3) | VARINT);
+    writer.varint((2 << 3) | varint);
     writer.varint(Math.floor(milliseconds / 1_000));
-    writer.varint((1 << 3) | VARINT);
+    writer.varint((1 << 3) | varint);
   }
   writeHead(number, writer.length - before);
 }
@@ -175,5 +175,5 @@ function writeText(number: number, text: string, encoding: 'utf8' | 'base64' = '
 
 function writeHead(number: number, length: number): void {
   writer.varint(length);
-  writer.varint((number << 3) | LENGTH_DELIMITED);
+  writer.varint((number << 3) | lengthDelimited);
 }

@@ -1,6 +1,6 @@
 import { jsonInteger } from '@wherry/apimachinery';
 
-const MAX_VARINT_BYTES = 10;
+const maxVarintBytes = 10;
 
 /**
  * Reads the fields of a protobuf message. Each call of `next` reads one field. The other properties then contain its
@@ -82,7 +82,7 @@ export class ProtobufReader {
   #varint(): number | bigint {
     let value = 0;
     let unit = 1;
-    for (let i = 0; i < MAX_VARINT_BYTES; i++) {
+    for (let i = 0; i < maxVarintBytes; i++) {
       if (this.#at >= this.#end) throw new Error('unexpected EOF');
       const byte = this.#message[this.#at++]!;
       value += (byte & 0x7f) * unit;

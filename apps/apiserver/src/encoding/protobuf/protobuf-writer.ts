@@ -1,15 +1,15 @@
-const FIRST_BYTES = 16 * 1024;
+const firstBytes = 16 * 1024;
 /** Maximum size of the buffer that is kept for the next message. */
-const KEEP_BYTES = 1024 * 1024;
+const keepBytes = 1024 * 1024;
 
 /**
  * Writes a protobuf message from its end to its beginning. The length of a nested message is thus known when its header
  * is written. A writer can only write one message at a time.
  */
 export class ProtobufWriter {
-  #buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+  #buffer = Buffer.allocUnsafeSlow(firstBytes);
   /** The index of the first byte of the message in the buffer. */
-  #at = FIRST_BYTES;
+  #at = firstBytes;
 
   /** The number of written bytes. Callers subtract an earlier value to calculate the length of a nested message. */
   get length(): number {
@@ -20,7 +20,7 @@ export class ProtobufWriter {
   take(): Buffer {
     const bytes = Buffer.allocUnsafeSlow(this.length);
     this.#buffer.copy(bytes, 0, this.#at);
-    if (this.#buffer.length > KEEP_BYTES) this.#buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+    if (this.#buffer.length > keepBytes) this.#buffer = Buffer.allocUnsafeSlow(firstBytes);
     this.#at = this.#buffer.length;
     return bytes;
   }

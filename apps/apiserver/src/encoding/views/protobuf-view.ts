@@ -19,7 +19,7 @@ import type { ListBody, ObjectView } from './json-view.ts';
 
 /** Limits the memory of encoded objects, for all kinds together. */
 const encoded = new MemoryLimit(32 * 1024 * 1024);
-const STEP_ENTRIES = 16;
+const stepEntries = 16;
 
 /** Creates the view for complete objects in protobuf. Encoded objects are cached while they are in use. */
 export function createProtobufView(served: Served): ObjectView {
@@ -64,7 +64,7 @@ function createView(
       const messages: Buffer[] = [];
       for (const entry of entries) {
         messages.push(messageOf(entry));
-        if (messages.length % STEP_ENTRIES === 0 && isTurnOver()) await nextTurn();
+        if (messages.length % stepEntries === 0 && isTurnOver()) await nextTurn();
       }
       return listOf(listKind, apiVersion, messages, meta);
     },

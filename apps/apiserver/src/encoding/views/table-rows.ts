@@ -13,7 +13,7 @@ interface Row {
   readonly created: string | undefined;
 }
 
-const AGE = -1;
+const age = -1;
 
 /** Creates the cells of table rows. They are cached for each object, except those that depend on the current time. */
 export class TableRows {
@@ -33,7 +33,7 @@ export class TableRows {
     let text = '';
     for (const part of row.parts) {
       if (typeof part === 'string') text += part;
-      else if (part === AGE) text += `"${ageSince(row.created, now)}"`;
+      else if (part === age) text += `"${ageSince(row.created, now)}"`;
       else text += textOf(this.#columns[part]!.cell(servedObject(this.#served, entry), now));
     }
     return text;
@@ -51,7 +51,7 @@ export class TableRows {
       if (!clock.read) text += textOf(cell);
       else {
         // The age is calculated without parsing the object again. Nearly all kinds have this column.
-        parts.push(text, column.name === 'Age' && cell === ageSince(created, now) ? AGE : i);
+        parts.push(text, column.name === 'Age' && cell === ageSince(created, now) ? age : i);
         text = '';
       }
     });

@@ -6,7 +6,7 @@ import type { Answer, RequestContext } from '../../request/context.ts';
 import { serviceReferenceOf } from './locate-server.ts';
 import type { RemoteApi, RemoteApiOptions } from './remote-api.ts';
 
-const SERVICE_NAME_LABEL = 'kubernetes.io/service-name';
+const serviceNameLabel = 'kubernetes.io/service-name';
 
 export type AggregatorOptions = Omit<RemoteApiOptions, 'apiServices' | 'onChange'>;
 
@@ -53,7 +53,7 @@ export class Aggregator {
         // Labels are only read if an APIService refers to this namespace, because a cluster may have many
         // EndpointSlices.
         if (!this.#references().some((one) => one.namespace === namespace)) return;
-        const names = new Set([entry, previous].map((one) => one?.labels?.[SERVICE_NAME_LABEL]));
+        const names = new Set([entry, previous].map((one) => one?.labels?.[serviceNameLabel]));
         for (const name of names) if (name !== undefined) this.#serviceChanged(`${namespace}/${name}`);
       },
     });

@@ -7,17 +7,17 @@ import { type BackendEndpoint, hostAndPort } from '../../streaming/connector.ts'
  * Time limit for the TCP handshake. Linux sends three SYN packets in this time, so a single lost packet causes no
  * error.
  */
-const CONNECT_TIMEOUT_MS = 4_000;
+const connectTimeoutMs = 4_000;
 /** Time limit for the TLS handshake of a request, as in upstream. */
-const HANDSHAKE_TIMEOUT_MS = 10_000;
+const defaultHandshakeTimeoutMs = 10_000;
 /**
  * Time limit for the TLS handshake of a check. It is longer than the limit for requests, so that a busy server does not
  * count as gone.
  */
-const CHECK_HANDSHAKE_TIMEOUT_MS = 30_000;
+const checkHandshakeTimeoutMs = 30_000;
 /** Time without a response after which the server of a request is checked. Most responses arrive much earlier. */
-const FIRST_CHECK_MS = 1_000;
-const NEXT_CHECKS_MS = 15_000;
+const firstCheckMs = 1_000;
+const nextChecksMs = 15_000;
 
 type Place = Pick<BackendEndpoint, 'address' | 'port'>;
 
@@ -37,14 +37,14 @@ export class ConnectionCheck {
       timer = setTimeout(() => {
         void this.#check(place).then((problem) => {
           if (isOver) return;
-          if (problem === undefined) checkIn(NEXT_CHECKS_MS);
+          if (problem === undefined) checkIn(nextChecksMs);
           else sent.destroy(problem);
         });
       }, delayMs);
     };
     sent.once('socket', (socket) => {
-      if (socket.connecting) limitConnect(socket, place, HANDSHAKE_TIMEOUT_MS);
-      checkIn(FIRST_CHECK_MS);
+      if (socket.connecting) limitConnect(socket, place, defaultHandshakeTimeoutMs);
+      checkIn(firstCheckMs);
     });
     return sent.once('close', () => {
       isOver = true;
@@ -64,7 +64,7 @@ export class ConnectionCheck {
 function checkServer(place: Place): Promise<Error | undefined> {
   const { promise, resolve } = Promise.withResolvers<Error | undefined>();
   const socket = connect({ host: place.address, port: place.port, rejectUnauthorized: false });
-  limitConnect(socket, place, CHECK_HANDSHAKE_TIMEOUT_MS);
+  limitConnect(socket, place, checkHandshakeTimeoutMs);
   socket.once('secureConnect', () => resolve(undefined));
   // A server that refuses connections may still complete its last requests. If it is gone, its host resets their
   // connections.
@@ -76,7 +76,7 @@ function checkServer(place: Place): Promise<Error | undefined> {
 function limitConnect(socket: Socket, { address, port }: Place, handshakeTimeoutMs: number): void {
   const fail = (message: string) => () => socket.destroy(Object.assign(new Error(message), { code: 'ETIMEDOUT' }));
   const connectMessage = `dial tcp ${hostAndPort({ host: address, port })}: i/o timeout`;
-  let timer = setTimeout(fail(connectMessage), CONNECT_TIMEOUT_MS);
+  let timer = setTimeout(fail(connectMessage), connectTimeoutMs);
   const done = (): void => clearTimeout(timer);
   socket.once('connect', () => {
     done();

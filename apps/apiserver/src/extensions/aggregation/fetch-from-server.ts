@@ -9,8 +9,8 @@ export interface BufferedResponse {
   body: Buffer;
 }
 
-const MAX_REPLY_BYTES = 4 * 1024 * 1024;
-const TIMEOUT_MS = 5_000;
+const maxReplyBytes = 4 * 1024 * 1024;
+const timeoutMs = 5_000;
 /**
  * The headers that identify the apiserver in its own requests to aggregated API servers. As in upstream, it may read
  * everything that they serve.
@@ -28,7 +28,7 @@ export async function fetchFromServer(
   headers: OutgoingHttpHeaders,
   stopping: AbortSignal,
 ): Promise<BufferedResponse> {
-  const signal = AbortSignal.any([stopping, AbortSignal.timeout(TIMEOUT_MS)]);
+  const signal = AbortSignal.any([stopping, AbortSignal.timeout(timeoutMs)]);
   const sent = connector.open(endpoint, {
     method: 'GET',
     path,
@@ -48,7 +48,7 @@ export async function fetchFromServer(
   let size = 0;
   for await (const chunk of reply as AsyncIterable<Buffer>) {
     size += chunk.length;
-    if (size > MAX_REPLY_BYTES) throw new Error(`the response is longer than ${MAX_REPLY_BYTES} bytes`);
+    if (size > maxReplyBytes) throw new Error(`the response is longer than ${maxReplyBytes} bytes`);
     chunks.push(chunk);
   }
   return { status: reply.statusCode ?? 0, headers: reply.headers, body: Buffer.concat(chunks) };

@@ -6,12 +6,12 @@ import { forwardedResponseHeaders } from '../../streaming/forwarded-headers.ts';
 import { isUnreachableError } from './connection-check.ts';
 import type { RemoteApi } from './remote-api.ts';
 
-const ANSWER_TIMEOUT_MS = 10 * 60_000;
+const answerTimeoutMs = 10 * 60_000;
 /**
  * Time limit for discovery documents. Clients read those of all servers before anything else, so one slow server would
  * delay them.
  */
-const DISCOVERY_TIMEOUT_MS = 5_000;
+const discoveryTimeoutMs = 5_000;
 
 /** Forwards a request to the aggregated API server of its group-version, and the response to the client. */
 export async function forwardToAggregatedServer(
@@ -79,7 +79,7 @@ class Attempt {
       sent.once('error', (error) => (this.isServerGone = isUnreachableError(error)));
       return this.#remote.connectionCheck.guard(sent, to);
     };
-    const timeoutMs = this.#context.info.isResource ? ANSWER_TIMEOUT_MS : DISCOVERY_TIMEOUT_MS;
+    const timeoutMs = this.#context.info.isResource ? answerTimeoutMs : discoveryTimeoutMs;
     return forwardRequest(this.#context, { open }, forwarded, timeoutMs);
   }
 }

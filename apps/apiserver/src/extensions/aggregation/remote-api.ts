@@ -30,12 +30,12 @@ interface Finding {
 }
 
 /** Interval of the checks, as in upstream. A server is also checked when its endpoints change or a request fails. */
-const CHECK_MS = 30_000;
-const OPENAPI_MS = 60_000;
-const RETRY_MS = 1_000;
-const MAX_RETRY_MS = 30_000;
+const checkMs = 30_000;
+const openapiMs = 60_000;
+const retryMs = 1_000;
+const maxRetryMs = 30_000;
 /** Maximum number of endpoints to which a check connects at once. */
-const ATTEMPTS = 5;
+const attempts = 5;
 const passed: Finding = { reason: 'Passed', message: 'all checks passed' };
 
 /**
@@ -117,7 +117,7 @@ export class RemoteApi {
     while (!signal.aborted) {
       this.#wake = new AbortController();
       const { log } = this.#options;
-      let waitMs = RETRY_MS;
+      let waitMs = retryMs;
       try {
         waitMs = await this.#check();
       } catch (error) {
@@ -134,7 +134,7 @@ export class RemoteApi {
     const located = this.#server.locate();
     if ('reason' in located) {
       await this.#reportAvailability('False', located);
-      return RETRY_MS;
+      return retryMs;
     }
     let found: { address: HostAndPort; reply: BufferedResponse };
     try {
@@ -143,20 +143,20 @@ export class RemoteApi {
       // The pod of the server may have been replaced in the meantime.
       if (!deepEqual(this.#server.locate(), located)) return 0;
       await this.#reportAvailability('False', { reason: 'FailedDiscoveryCheck', message: (error as Error).message });
-      return Math.min(MAX_RETRY_MS, RETRY_MS * 2 ** this.#failures++);
+      return Math.min(maxRetryMs, retryMs * 2 ** this.#failures++);
     }
     this.#failures = 0;
     const resources = parseApiResourceList(found.reply.body.toString(), this.group, this.version);
     const isNew = this.#discovered(resources ?? this.#resources, resources === undefined);
     await this.#reportAvailability('True', passed);
     if (isNew || Date.now() >= this.#openApiDue) await this.#readOpenApi(found.address);
-    return CHECK_MS;
+    return checkMs;
   }
 
   /** Requests the resources from several endpoints at once. One successful response is enough. */
   async #discover(candidates: readonly HostAndPort[]): Promise<{ address: HostAndPort; reply: BufferedResponse }> {
     const path = `/apis/${this.group}/${this.version}`;
-    const tries = candidates.slice(0, ATTEMPTS).map(async (address) => {
+    const tries = candidates.slice(0, attempts).map(async (address) => {
       const url = `https://${hostAndPort({ host: address.address, port: address.port })}${path}`;
       try {
         const reply = await this.#server.ask(address, path);
@@ -202,7 +202,7 @@ export class RemoteApi {
   }
 
   async #readOpenApi(address: HostAndPort): Promise<void> {
-    this.#openApiDue = Date.now() + OPENAPI_MS;
+    this.#openApiDue = Date.now() + openapiMs;
     const get = (path: string, headers?: OutgoingHttpHeaders) => this.#server.ask(address, path, headers);
     for (const read of [() => this.openApi.readV2(get), () => this.openApi.readV3(get)]) {
       try {

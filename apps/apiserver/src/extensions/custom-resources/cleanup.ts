@@ -6,9 +6,9 @@ import type { Entry } from '../../cache/entry.ts';
 import type { Served } from '../../registry/served.ts';
 import { deleteObject } from '../../writes/delete.ts';
 
-const POLL_MS = 200;
+const pollMs = 200;
 /** Number of parallel deletions, which the store then commits together. */
-const AT_ONCE = 32;
+const atOnce = 32;
 
 /** Deletes all objects of a resource. Resolves when they are gone, so only after all their finalizers were removed. */
 export async function deleteAllInstances(registry: ServerRegistry, served: Served, signal: AbortSignal): Promise<void> {
@@ -18,9 +18,9 @@ export async function deleteAllInstances(registry: ServerRegistry, served: Serve
     await registry.hub.sync();
     if (served.cache.size === 0 || signal.aborted) return;
     const left = served.cache.size === deleted.size ? [] : served.cache.list().filter(({ key }) => !deleted.has(key));
-    for (let i = 0; i < left.length && !signal.aborted; i += AT_ONCE)
-      await Promise.all(left.slice(i, i + AT_ONCE).map((entry) => remove(registry, served, entry, deleted)));
-    if (served.cache.size > 0) await sleep(POLL_MS, undefined, { ref: false });
+    for (let i = 0; i < left.length && !signal.aborted; i += atOnce)
+      await Promise.all(left.slice(i, i + atOnce).map((entry) => remove(registry, served, entry, deleted)));
+    if (served.cache.size > 0) await sleep(pollMs, undefined, { ref: false });
   }
 }
 

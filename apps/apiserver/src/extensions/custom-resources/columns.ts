@@ -35,8 +35,8 @@ export function printerColumnsOf(
  * Maximum work for one row, in visited values. A definition can have thousands of columns that each search or contain
  * the whole object. The cells beyond this limit are empty.
  */
-const MAX_ROW_WORK = 500_000;
-const CHARACTERS_PER_VALUE = 4;
+const maxRowWork = 500_000;
+const charactersPerValue = 4;
 
 /** The work that remains for a row, and the last cell that was calculated. */
 interface RowBudget {
@@ -56,13 +56,13 @@ function columnOf(definition: CustomResourceColumnDefinition, budget: RowBudget,
       definition.description ?? `Custom resource definition column (in JSONPath format): ${definition.jsonPath}`,
     priority: definition.priority ?? 0,
     cell(object, now) {
-      if (index <= budget.index || object.metadata.uid !== budget.uid) budget.left = MAX_ROW_WORK;
+      if (index <= budget.index || object.metadata.uid !== budget.uid) budget.left = maxRowWork;
       budget.uid = object.metadata.uid;
       budget.index = index;
       const [found] = path(object, budget);
       const cell = cellOf(type, found, now);
       const text = typeof found === 'string' ? found : cell;
-      if (typeof text === 'string') budget.left -= text.length / CHARACTERS_PER_VALUE;
+      if (typeof text === 'string') budget.left -= text.length / charactersPerValue;
       return cell;
     },
   };

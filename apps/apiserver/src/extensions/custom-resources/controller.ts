@@ -19,10 +19,10 @@ import { DefinitionSource } from './definition-source.ts';
 import { statusWithAcceptedNames } from './names.ts';
 import type { ServedDefinition } from './serve.ts';
 
-const DEFINITIONS = 'apiextensions.k8s.io/v1/customresourcedefinitions';
-const RETRY_MS = 1_000;
+const definitions = 'apiextensions.k8s.io/v1/customresourcedefinitions';
+const retryMs = 1_000;
 /** Number of definitions that are reconciled in parallel. The store commits their writes together. */
-const WORKERS = 8;
+const workers = 8;
 
 type Definition = CustomResourceDefinition;
 type Status = Definition['status'];
@@ -77,7 +77,7 @@ export class CustomResourceController {
     this.#apiServices = new WorkQueue({ observer: observeQueue?.('autoregister') });
     this.#registry = registry;
     this.#several = several;
-    this.#definitions = registry.served.get(DEFINITIONS)!;
+    this.#definitions = registry.served.get(definitions)!;
     this.#builtIn = new Set([...registry.served.values()].map(({ cache }) => cache.encoding.keyPrefix));
     this.#log = log;
     this.#stopping = stopping;
@@ -111,7 +111,7 @@ export class CustomResourceController {
         if (isTurnOver()) await nextTurn();
       }
     };
-    await Promise.all(Array.from({ length: WORKERS }, serveNext));
+    await Promise.all(Array.from({ length: workers }, serveNext));
     this.#run(this.#queue, 'custom resource definition not reconciled', (name) => this.#reconcile(name));
     this.#run(this.#apiServices, 'APIService not reconciled', (name) =>
       reconcileApiService(this.#registry, name, this.#registry.now()).then(() => ({})),
@@ -134,15 +134,15 @@ export class CustomResourceController {
         return await reconcile(name);
       } catch (error) {
         if (!this.#stopping.aborted) this.#log.error({ err: error, name }, failed);
-        return { requeueAfterMs: RETRY_MS };
+        return { requeueAfterMs: retryMs };
       }
     };
-    void runWorkers(queue, WORKERS, attempt, this.#stopping, () => undefined).finally(() => queue.shutDown());
+    void runWorkers(queue, workers, attempt, this.#stopping, () => undefined).finally(() => queue.shutDown());
   }
 
   async #reconcile(name: string): Promise<Result> {
     // While the caches are refilled, a definition that is missing has not been deleted.
-    if (!this.#registry.hub.ready) return { requeueAfterMs: RETRY_MS };
+    if (!this.#registry.hub.ready) return { requeueAfterMs: retryMs };
     const entry = await this.#settle(name);
     if (entry === undefined) {
       this.#close(name);
@@ -292,7 +292,7 @@ export class CustomResourceController {
           { err: error, definition: name },
           'objects of a deleted custom resource definition not removed',
         );
-        this.#queue.addAfter(name, RETRY_MS);
+        this.#queue.addAfter(name, retryMs);
       })
       .finally(() => this.#cleaning.delete(name));
   }

@@ -4,8 +4,8 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
 import { Entry } from '../../cache/entry.ts';
 
-const STORED = 300;
-const AT_ONCE = 50;
+const stored = 300;
+const atOnce = 50;
 
 let storage: Storage;
 let cluster: TestApiserver;
@@ -14,7 +14,7 @@ const lookedInto = new Set<string>();
 
 beforeAll(async () => {
   storage = await openMemoryStore();
-  for (let n = 0; n < STORED; n += AT_ONCE) await store(Array.from({ length: AT_ONCE }, (_, i) => definition(n + i)));
+  for (let n = 0; n < stored; n += atOnce) await store(Array.from({ length: atOnce }, (_, i) => definition(n + i)));
   cluster = await startTestApiserver({ storage });
   const { get } = Object.getOwnPropertyDescriptor(Entry.prototype, 'object')!;
   vi.spyOn(Entry.prototype, 'object', 'get').mockImplementation(function (this: Entry) {
@@ -23,7 +23,7 @@ beforeAll(async () => {
     return get!.call(this) as Entry['object'];
   });
   // Wait until startup work is finished, and build every document once.
-  await serves(STORED);
+  await serves(stored);
   for (const path of documents) await ask(path);
 }, 60_000);
 afterAll(async () => {
@@ -89,7 +89,7 @@ async function serves(n: number): Promise<void> {
 }
 
 test('a new definition does not cause work for hundreds of others', async () => {
-  const n = STORED + 1;
+  const n = stored + 1;
   await serves(n);
   await ask('/apis');
   expect([...lookedInto].filter((key) => key !== nameOf(n) && key !== `v1.${groupOf(n)}`)).toEqual([]);

@@ -9,7 +9,7 @@ import { itemSchemaOf } from './structural-schema.ts';
 export type Defaulter = (value: unknown) => void;
 
 /** Maximum size of all defaults that one object gets, as JSON. Each item of a list can get a large default. */
-const MAX_ADDED_BYTES = 3 * 1024 * 1024;
+const maxAddedBytes = 3 * 1024 * 1024;
 
 /**
  * Compiles the defaults of a structural schema. The result visits only parts with defaults. A null in a field that is
@@ -77,7 +77,7 @@ function fillMap(defaults: readonly Default[], propertyNamed: (name: string) => 
       if (current !== undefined && (current !== null || nullable)) continue;
       added.bytes += size.bytes;
       added.fields += size.fields;
-      if (added.bytes > MAX_ADDED_BYTES || added.fields > maxFields)
+      if (added.bytes > maxAddedBytes || added.fields > maxFields)
         throw requestTooLarge('the defaults of the schema make the object too large');
       setOwn(value, name, clone(fallback));
     }

@@ -13,7 +13,7 @@ interface Budget {
 type Step = (values: unknown[], budget: Budget) => unknown[];
 
 /** Maximum depth of filters within filters. */
-const MAX_DEPTH = 10;
+const maxDepth = 10;
 
 /**
  * Parses a JSON path of printer columns and selectable fields: `.a.b`, `['a.b']`, `[0]`, `[-1]`, `[1:3]`, `[*]`,
@@ -21,7 +21,7 @@ const MAX_DEPTH = 10;
  * @throws {Error} with the reason if the path is invalid
  */
 export function parseJsonPath(text: string, depth = 0): JsonPath {
-  if (depth > MAX_DEPTH) throw new Error(`more than ${MAX_DEPTH} nested filters`);
+  if (depth > maxDepth) throw new Error(`more than ${maxDepth} nested filters`);
   const steps: Step[] = [];
   let rest = text
     .trim()

@@ -5,9 +5,9 @@ import { interruptAfterCpuTime } from '../../cache/cpu-limit.ts';
  * Matching needs at most the length of the text times the size of the compiled pattern in steps. Up to this number, it
  * takes a few milliseconds and needs no timer.
  */
-const SHORT_MATCH_STEPS = 200_000;
+const shortMatchSteps = 200_000;
 /** Compiling a pattern up to this length is fast, unless it has a large count of repetitions. */
-const SHORT_PATTERN = 256;
+const shortPattern = 256;
 
 /**
  * Compiled patterns, the least recently used first. Definitions repeat a few patterns many times, and compiling one
@@ -15,12 +15,12 @@ const SHORT_PATTERN = 256;
  */
 const cache = new Map<string, { readonly compiled: RE2JS; bytes: number }>();
 let cachedBytes = 0;
-const MAX_CACHED_BYTES = 64 * 1024 * 1024;
-const BYTES_PER_INSTRUCTION = 300;
-const BYTES_PER_STATE = 200;
+const maxCachedBytes = 64 * 1024 * 1024;
+const bytesPerInstruction = 300;
+const bytesPerState = 200;
 /** The library's limit for the states of one pattern. */
-const MAX_STATE_BYTES = 8 * 1024 * 1024;
-const MIN_BYTES = 16 * 1024;
+const maxStateBytes = 8 * 1024 * 1024;
+const minBytes = 16 * 1024;
 
 /**
  * Compiles a regular expression that is matched in linear time (RE2).
@@ -34,9 +34,9 @@ export function compilePattern(pattern: string): RE2JS {
     return known.compiled;
   }
   const compile = () => RE2JS.compile(pattern);
-  const isShort = pattern.length <= SHORT_PATTERN && !/\{[\d,]*\d\d\d|\)\{|\(\?[a-zA-Z]*i/.test(pattern);
+  const isShort = pattern.length <= shortPattern && !/\{[\d,]*\d\d\d|\)\{|\(\?[a-zA-Z]*i/.test(pattern);
   const compiled = isShort ? compile() : interruptAfterCpuTime('compiling the pattern', compile);
-  add(pattern, compiled, MIN_BYTES + BYTES_PER_INSTRUCTION * compiled.programSize());
+  add(pattern, compiled, minBytes + bytesPerInstruction * compiled.programSize());
   return compiled;
 }
 
@@ -56,11 +56,8 @@ export function withPattern<T>(pattern: string, text: string, search: (compiled:
   const compiled = compilePattern(pattern);
   const steps = text.length * compiled.programSize();
   // The library keeps up to one state for each character, with up to one number for each instruction.
-  charge(
-    pattern,
-    Math.min(4 * steps + BYTES_PER_STATE * text.length, MAX_STATE_BYTES - (cache.get(pattern)?.bytes ?? 0)),
-  );
-  if (steps <= SHORT_MATCH_STEPS) return search(compiled);
+  charge(pattern, Math.min(4 * steps + bytesPerState * text.length, maxStateBytes - (cache.get(pattern)?.bytes ?? 0)));
+  if (steps <= shortMatchSteps) return search(compiled);
   // An interrupted search can leave the states incomplete, so the pattern returns to the cache only after a whole one.
   const entry = cache.get(pattern);
   remove(pattern);
@@ -88,7 +85,7 @@ function charge(pattern: string, bytes: number): void {
   entry.bytes += bytes;
   cachedBytes += bytes;
   for (const oldest of cache.keys()) {
-    if (cachedBytes <= MAX_CACHED_BYTES) return;
+    if (cachedBytes <= maxCachedBytes) return;
     remove(oldest);
   }
 }

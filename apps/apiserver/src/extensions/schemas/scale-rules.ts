@@ -1,7 +1,7 @@
 import type { CustomResourceSubresourceScale } from '@wherry/api';
 import { fieldInvalid, formatGoType, formatGoValue, getOwn, isMap, type FieldError } from '@wherry/apimachinery';
 
-const MAX_INT32 = 2 ** 31 - 1;
+const maxInt32 = 2 ** 31 - 1;
 
 /** Validates the fields of a custom resource that its subresource /scale reads. */
 export function scaleFieldErrors(object: unknown, scale: CustomResourceSubresourceScale): FieldError[] {
@@ -19,7 +19,7 @@ function replicaErrors(object: unknown, path: string): FieldError[] {
   if ('error' in found) return [fieldInvalid(path, 0, found.error)];
   const replicas = Number(found.value);
   if (replicas < 0) return [fieldInvalid(path, replicas, 'should be a non-negative integer')];
-  return replicas > MAX_INT32 ? [fieldInvalid(path, replicas, `should be less than or equal to ${MAX_INT32}`)] : [];
+  return replicas > maxInt32 ? [fieldInvalid(path, replicas, `should be less than or equal to ${maxInt32}`)] : [];
 }
 
 function selectorErrors(object: unknown, path: string): FieldError[] {

@@ -90,10 +90,10 @@ export function jsonType(value: unknown): string {
 /** The formats of Go's types for numbers, by their type in JSON. */
 const goFormats: Readonly<Record<string, string>> = { integer: 'int64', number: 'float64' };
 
-const MAX_SHOWN_LENGTH = 1024;
+const maxShownLength = 1024;
 
 function typeError(path: string, wanted: string, value: string): FieldError {
-  const detail = `${path} in body must be of type ${wanted}: ${JSON.stringify(shortenText(value, MAX_SHOWN_LENGTH))}`;
+  const detail = `${path} in body must be of type ${wanted}: ${JSON.stringify(shortenText(value, maxShownLength))}`;
   return { type: 'FieldValueTypeInvalid', field: fieldOf(path), badValue: value, detail };
 }
 
@@ -195,11 +195,11 @@ function bodyError(path: string, value: unknown, what: string): FieldError {
   return fieldInvalid(fieldOf(path), value, `${path} in body ${what}`);
 }
 
-const MAX_FLOAT = 3.4028234663852886e38;
+const maxFloat = 3.4028234663852886e38;
 /** The smallest and the largest values of numeric formats. All other numbers fit int64 or double. */
 const numericLimits: Readonly<Record<string, { min: number; max: number }>> = {
   'integer int32': { min: -(2 ** 31), max: 2 ** 31 - 1 },
-  'number float': { min: -MAX_FLOAT, max: MAX_FLOAT },
+  'number float': { min: -maxFloat, max: maxFloat },
 };
 
 function amount(props: JSONSchemaProps): ValueCheck | undefined {
@@ -323,7 +323,7 @@ function canonical(value: unknown): string {
 }
 
 /** Up to this number of properties, looking for each of them is faster than reading the keys of a value. */
-const FEW_FIELDS = 32;
+const fewFields = 32;
 
 function objectCheck(props: JSONSchemaProps): ValueCheck | undefined {
   const { minProperties, maxProperties } = props;
@@ -346,7 +346,7 @@ function objectCheck(props: JSONSchemaProps): ValueCheck | undefined {
       if (!Object.hasOwn(value, name)) errors.push(fieldRequired(at + name));
     }
     if (embedded) embeddedErrors(value, at, errors);
-    for (const [name, check] of fields.length <= FEW_FIELDS ? fields : fieldsIn(value)) {
+    for (const [name, check] of fields.length <= fewFields ? fields : fieldsIn(value)) {
       if (Object.hasOwn(value, name)) check(value[name], oldOf(name), at + name, errors);
     }
     if (additional) {

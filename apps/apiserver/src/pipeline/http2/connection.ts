@@ -37,14 +37,14 @@ export interface Http2Options extends StreamResetLimits {
  * Flow-control window of the whole connection, in bytes. It is always refilled, because the window of each stream
  * already limits the unread data.
  */
-const CONNECTION_WINDOW = 8 * 1024 * 1024;
+const connectionWindow = 8 * 1024 * 1024;
 /**
  * Maximum size of received data, in bytes, that is processed even while the apiserver is overloaded. Health checks and
  * renewals of Leases are smaller. Larger data may contain hundreds of requests, so it has to wait.
  */
-const URGENT_BYTES = 1_500;
+const urgentBytes = 1_500;
 /** How long a connection stays open after a protocol error, so that the client can read the GOAWAY frame. */
-const LINGER_MS = 1_000;
+const lingerMs = 1_000;
 
 /**
  * Serves one HTTP/2 connection (RFC 9113). Node's own implementation took almost half of the CPU time of a small
@@ -78,12 +78,12 @@ export class Http2Connection implements ResponseConnection {
         [settingIds.maxHeaderListSize, options.headers.maxBytes],
       ]),
     );
-    this.sender.push(uint32Frame(frameTypes.windowUpdate, 0, CONNECTION_WINDOW));
+    this.sender.push(uint32Frame(frameTypes.windowUpdate, 0, connectionWindow));
     const opening = setTimeout(() => {
       if (!this.#reader.isOpen) socket.destroy();
     }, options.openingMs).unref();
     socket.on('data', (bytes: Buffer) => {
-      if (bytes.length <= URGENT_BYTES || !isRequestTimeUsedUp()) this.#read(bytes);
+      if (bytes.length <= urgentBytes || !isRequestTimeUsedUp()) this.#read(bytes);
       else void this.#readLater(bytes);
     });
     socket.on('end', () => socket.destroy());
@@ -141,7 +141,7 @@ export class Http2Connection implements ResponseConnection {
     this.#socket.removeAllListeners('data').resume();
     sender.push(uint32Frame(frameTypes.goAway, 0, this.#lastStream, code));
     setImmediate(() => this.#socket.end());
-    setTimeout(() => this.#socket.destroy(), LINGER_MS).unref();
+    setTimeout(() => this.#socket.destroy(), lingerMs).unref();
   }
 
   #onFrame(type: number, flag: number, stream: number, payload: Buffer): void {
@@ -211,7 +211,7 @@ export class Http2Connection implements ResponseConnection {
 
   #onData(flag: number, stream: number, payload: Buffer): void {
     this.#received += payload.length;
-    if (this.#received >= CONNECTION_WINDOW / 2) {
+    if (this.#received >= connectionWindow / 2) {
       this.sender.push(uint32Frame(frameTypes.windowUpdate, 0, this.#received));
       this.#received = 0;
     }

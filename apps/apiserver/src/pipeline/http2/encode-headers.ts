@@ -22,7 +22,7 @@ export function encodeHeaders(status: number, headers: OutgoingHttpHeaders): str
  * Sets the size of the header table to 0, because responses do not use it. HPACK requires such an update after the
  * client has reduced the size.
  */
-export const ZERO_TABLE_SIZE = '\x20';
+export const zeroTableSize = '\x20';
 
 /** Headers that HTTP/2 does not allow. They can come from the backends of proxies. */
 const forbidden = new Set([
@@ -34,7 +34,7 @@ const forbidden = new Set([
   'http2-settings',
 ]);
 
-const MAX_NAMES = 500;
+const maxNames = 500;
 const names = new Map<string, string>();
 
 /** Encodes the name of a header. Returns an empty string for a header that must be omitted. */
@@ -48,7 +48,7 @@ function encodeName(name: string): string {
     : index > 0
       ? encodeInteger(index, 4)
       : `\0${encodeText(Buffer.from(lower).toString('latin1'))}`;
-  if (names.size < MAX_NAMES) names.set(name, encoded);
+  if (names.size < maxNames) names.set(name, encoded);
   return encoded;
 }
 

@@ -1,7 +1,7 @@
-import { ConnectionError, errorCodes, DEFAULT_MAX_FRAME_BYTES, FRAME_HEADER_BYTES } from './frames.ts';
+import { ConnectionError, errorCodes, defaultMaxFrameBytes, frameHeaderBytes } from './frames.ts';
 
 /** The connection preface, which every client sends first. */
-const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+const preface = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
 export type FrameHandler = (type: number, flags: number, stream: number, payload: Buffer) => void;
 
@@ -31,16 +31,16 @@ export class FrameReader {
     let at = 0;
     if (!this.#isOpen) {
       this.#isOpen = hasPreface(bytes);
-      if (this.#isOpen) at = PREFACE.length;
+      if (this.#isOpen) at = preface.length;
       else {
         this.#rest = bytes;
         return;
       }
     }
-    while (bytes.length - at >= FRAME_HEADER_BYTES) {
+    while (bytes.length - at >= frameHeaderBytes) {
       const length = (bytes[at]! << 16) | (bytes[at + 1]! << 8) | bytes[at + 2]!;
-      if (length > DEFAULT_MAX_FRAME_BYTES) throw new ConnectionError(errorCodes.frameSize, 'the frame is too large');
-      const from = at + FRAME_HEADER_BYTES;
+      if (length > defaultMaxFrameBytes) throw new ConnectionError(errorCodes.frameSize, 'the frame is too large');
+      const from = at + frameHeaderBytes;
       if (bytes.length < from + length) break;
       const type = bytes[at + 3]!;
       const flags = bytes[at + 4]!;
@@ -57,7 +57,7 @@ export class FrameReader {
  * @throws {ConnectionError} if the client has sent something else
  */
 function hasPreface(bytes: Buffer): boolean {
-  const begun = bytes.toString('latin1', 0, PREFACE.length);
-  if (!PREFACE.startsWith(begun)) throw new ConnectionError(errorCodes.protocol, 'the client does not speak HTTP/2');
-  return begun.length === PREFACE.length;
+  const begun = bytes.toString('latin1', 0, preface.length);
+  if (!preface.startsWith(begun)) throw new ConnectionError(errorCodes.protocol, 'the client does not speak HTTP/2');
+  return begun.length === preface.length;
 }

@@ -36,12 +36,12 @@ export const errorCodes = {
   enhanceYourCalm: 11,
 } as const;
 
-export const FRAME_HEADER_BYTES = 9;
+export const frameHeaderBytes = 9;
 /** Maximum payload of a frame, until a peer allows larger frames with SETTINGS_MAX_FRAME_SIZE. */
-export const DEFAULT_MAX_FRAME_BYTES = 16_384;
-export const MAX_WINDOW = 2 ** 31 - 1;
+export const defaultMaxFrameBytes = 16_384;
+export const maxWindow = 2 ** 31 - 1;
 /** Flow-control window of connections and streams, in bytes, until a peer changes it. */
-export const DEFAULT_WINDOW = 65_535;
+export const defaultWindow = 65_535;
 
 /** A violation of the protocol, after which the connection is closed. */
 export class ConnectionError extends Error {
@@ -69,14 +69,14 @@ export function writeFrameHeader(
 
 /** Returns a frame whose payload consists of 32-bit numbers. */
 export function uint32Frame(type: number, stream: number, ...numbers: readonly number[]): Buffer {
-  const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + 4 * numbers.length);
+  const frame = Buffer.allocUnsafe(frameHeaderBytes + 4 * numbers.length);
   let at = writeFrameHeader(frame, 0, 4 * numbers.length, type, 0, stream);
   for (const number of numbers) at = frame.writeUInt32BE(number, at);
   return frame;
 }
 
 export function settingsFrame(values: readonly (readonly [id: number, value: number])[]): Buffer {
-  const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + 6 * values.length);
+  const frame = Buffer.allocUnsafe(frameHeaderBytes + 6 * values.length);
   let at = writeFrameHeader(frame, 0, 6 * values.length, frameTypes.settings, 0, 0);
   for (const [id, value] of values) at = frame.writeUInt32BE(value, frame.writeUInt16BE(id, at));
   return frame;

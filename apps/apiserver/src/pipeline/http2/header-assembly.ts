@@ -1,7 +1,7 @@
 import { ConnectionError, errorCodes, frameFlags, removePadding } from './frames.ts';
 
-const MAX_FRAMES = 1_000;
-const PRIORITY_BYTES = 5;
+const maxFrames = 1_000;
+const priorityBytes = 5;
 
 /** The complete header block of a request, still encoded. */
 export interface HeaderBlock {
@@ -32,8 +32,8 @@ export class HeaderAssembly {
   begin(flag: number, stream: number, payload: Buffer): HeaderBlock | undefined {
     let part = removePadding(flag, payload);
     if (flag & frameFlags.priority) {
-      if (part.length < PRIORITY_BYTES) throw new ConnectionError(errorCodes.frameSize, 'the priority is incomplete');
-      part = part.subarray(PRIORITY_BYTES);
+      if (part.length < priorityBytes) throw new ConnectionError(errorCodes.frameSize, 'the priority is incomplete');
+      part = part.subarray(priorityBytes);
     }
     const isLast = (flag & frameFlags.endStream) !== 0;
     if (flag & frameFlags.endHeaders) return { stream, isLast, bytes: part };
@@ -51,7 +51,7 @@ export class HeaderAssembly {
   continue(flag: number, payload: Buffer): HeaderBlock | undefined {
     if (this.#stream === 0) throw new ConnectionError(errorCodes.protocol, 'there are no headers to continue');
     this.#bytes += payload.length;
-    if (this.#parts.push(payload) > MAX_FRAMES || this.#bytes > this.#maxBytes)
+    if (this.#parts.push(payload) > maxFrames || this.#bytes > this.#maxBytes)
       throw new ConnectionError(errorCodes.enhanceYourCalm, 'the headers are too large');
     if ((flag & frameFlags.endHeaders) === 0) return undefined;
     const block = { stream: this.#stream, isLast: this.#isLast, bytes: Buffer.concat(this.#parts) };

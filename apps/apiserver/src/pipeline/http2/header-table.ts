@@ -30,9 +30,9 @@ export const staticTable: readonly (readonly [name: string, value: string])[] = 
 ];
 
 /** Maximum size of the dynamic table in bytes. This is HTTP/2's default, so clients do not have to be told. */
-const DEFAULT_BYTES = 4_096;
+const defaultBytes = 4_096;
 /** Size of a table entry in addition to its name and value (RFC 7541, section 4.1). */
-export const ENTRY_OVERHEAD_BYTES = 32;
+export const entryOverheadBytes = 32;
 
 type Field = readonly [name: string, value: string];
 
@@ -45,7 +45,7 @@ export class HeaderTable {
   #fields: Field[] = [];
   #first = 0;
   #bytes = 0;
-  #maxBytes = DEFAULT_BYTES;
+  #maxBytes = defaultBytes;
 
   /** Returns the field with an index, or undefined if there is none. */
   at(index: number): Field | undefined {
@@ -68,7 +68,7 @@ export class HeaderTable {
    * allowed.
    */
   resize(bytes: number): boolean {
-    if (bytes > DEFAULT_BYTES) return false;
+    if (bytes > defaultBytes) return false;
     this.#maxBytes = bytes;
     this.#makeRoom(bytes);
     return true;
@@ -83,5 +83,5 @@ export class HeaderTable {
 }
 
 export function headerFieldSize([name, value]: Field): number {
-  return name.length + value.length + ENTRY_OVERHEAD_BYTES;
+  return name.length + value.length + entryOverheadBytes;
 }

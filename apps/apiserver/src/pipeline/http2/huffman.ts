@@ -15,24 +15,24 @@ const lengths = [
   27, 27, 27, 26, 30,
 ];
 
-const END = 256;
+const end = 256;
 /**
  * Number of bits that the decoder processes in one step. Every code is longer, so a step completes at most one symbol.
  */
-const STEP_BITS = 4;
-const EMITS = 0x10000;
-const FAILS = 0x20000;
+const stepBits = 4;
+const emits = 0x10000;
+const fails = 0x20000;
 /**
  * Maximum number of padding bits at the end of a string. They fill its last byte with the first bits of the
  * end-of-string code.
  */
-const MAX_PADDING = 7;
+const maxPadding = 7;
 
 /**
  * The decoder's state machine. For each state and the next four bits, it has the next state in the lowest byte, and the
  * completed symbol in the byte above it.
  */
-const steps = new Int32Array(256 << STEP_BITS);
+const steps = new Int32Array(256 << stepBits);
 /** For each state of the decoder: 1 if a string may end in this state, otherwise 0. */
 const isEnd = new Uint8Array(256);
 buildSteps();
@@ -46,9 +46,9 @@ type Node = [number, number];
 function buildSteps(): void {
   const nodes = buildTree();
   for (let state = 0; state < nodes.length; state++) {
-    for (let bits = 0; bits < 1 << STEP_BITS; bits++) steps[(state << STEP_BITS) | bits] = follow(nodes, state, bits);
+    for (let bits = 0; bits < 1 << stepBits; bits++) steps[(state << stepBits) | bits] = follow(nodes, state, bits);
   }
-  for (let node = 0, depth = 0; depth <= MAX_PADDING; depth++) {
+  for (let node = 0, depth = 0; depth <= maxPadding; depth++) {
     isEnd[node] = 1;
     node = nodes[node]![1];
   }
@@ -78,12 +78,12 @@ function buildTree(): Node[] {
 function follow(nodes: readonly Node[], state: number, bits: number): number {
   let node = state;
   let emitted = 0;
-  for (let at = STEP_BITS - 1; at >= 0; at--) {
+  for (let at = stepBits - 1; at >= 0; at--) {
     const next = nodes[node]![(bits >> at) & 1]!;
     if (next >= 0) node = next;
-    else if (~next === END) return FAILS;
+    else if (~next === end) return fails;
     else {
-      emitted = EMITS | (~next << 8);
+      emitted = emits | (~next << 8);
       node = 0;
     }
   }
@@ -101,11 +101,11 @@ export function decodeHuffman(bytes: Uint8Array, from: number, to: number): stri
   let length = 0;
   for (let at = from; at < to; at++) {
     const byte = bytes[at]!;
-    const first = steps[(state << STEP_BITS) | (byte >> 4)]!;
-    if (first & EMITS) scratch[length++] = first >> 8;
-    const second = steps[((first & 0xff) << STEP_BITS) | (byte & 15)]!;
-    if (second & EMITS) scratch[length++] = second >> 8;
-    if ((first | second) & FAILS) return undefined;
+    const first = steps[(state << stepBits) | (byte >> 4)]!;
+    if (first & emits) scratch[length++] = first >> 8;
+    const second = steps[((first & 0xff) << stepBits) | (byte & 15)]!;
+    if (second & emits) scratch[length++] = second >> 8;
+    if ((first | second) & fails) return undefined;
     state = second & 0xff;
   }
   return isEnd[state] === 1 ? scratch.toString('latin1', 0, length) : undefined;

@@ -66,13 +66,13 @@ const pseudoNames = new Set([':method', ':path', ':scheme', ':authority']);
 
 /** Cache of valid header names, because most requests have the same ones. */
 const valid = new Set<string>();
-const MAX_VALID = 500;
+const maxValid = 500;
 
 function isValid(name: string, value: string): boolean {
   if (invalidValue.test(value) || (name === 'te' && value !== 'trailers')) return false;
   if (valid.has(name)) return true;
   if (name === '' || invalidName.test(name) || forbidden.has(name)) return false;
-  if (valid.size < MAX_VALID) valid.add(name);
+  if (valid.size < maxValid) valid.add(name);
   return true;
 }
 

@@ -1,14 +1,14 @@
 import type { TLSSocket } from 'node:tls';
-import { ZERO_TABLE_SIZE } from './encode-headers.ts';
+import { zeroTableSize } from './encode-headers.ts';
 import {
   ConnectionError,
   errorCodes,
   frameFlags,
-  DEFAULT_MAX_FRAME_BYTES,
-  FRAME_HEADER_BYTES,
+  defaultMaxFrameBytes,
+  frameHeaderBytes,
   frameTypes,
-  DEFAULT_WINDOW,
-  MAX_WINDOW,
+  defaultWindow,
+  maxWindow,
   writeFrameHeader,
 } from './frames.ts';
 
@@ -25,12 +25,12 @@ export interface SendableResponse {
 }
 
 /** Limit for the unsent data of a connection, in bytes. Above it, responses wait. */
-const MAX_UNSENT = 256 * 1024;
+const maxUnsent = 256 * 1024;
 /**
  * Maximum size of the unsent data of a connection, in bytes. If a control frame exceeds it, the client is disconnected.
  * Otherwise, a client could send pings without ever reading the responses.
  */
-const MAX_UNREAD_CONTROL = 4 * 1024 * 1024;
+const maxUnreadControl = 4 * 1024 * 1024;
 const nothing = Buffer.alloc(0);
 
 /** Sends the frames of one connection, within the flow-control windows of the client. */
@@ -38,9 +38,9 @@ export class FrameSender {
   readonly #socket: TLSSocket;
   #frames: Buffer[] = [];
   #unsent = 0;
-  #window = DEFAULT_WINDOW;
-  #streamWindow = DEFAULT_WINDOW;
-  #frameBytes = DEFAULT_MAX_FRAME_BYTES;
+  #window = defaultWindow;
+  #streamWindow = defaultWindow;
+  #frameBytes = defaultMaxFrameBytes;
   #prefix = '';
   /** Responses that wait until the client accepts more data. The first one is the next to send. */
   readonly #waiting = new Set<SendableResponse>();
@@ -58,7 +58,7 @@ export class FrameSender {
   /** Sends a control frame, regardless of flow control. */
   push(frame: Buffer): void {
     this.#write(frame);
-    if (this.#socket.writableLength + this.#unsent > MAX_UNREAD_CONTROL) this.#socket.destroy();
+    if (this.#socket.writableLength + this.#unsent > maxUnreadControl) this.#socket.destroy();
   }
 
   /** Sends a header block. It is a latin1 string, with one character for each byte. */
@@ -66,10 +66,10 @@ export class FrameSender {
     const whole = this.#take(block);
     let at = 0;
     do {
-      const part = whole.slice(at, at + DEFAULT_MAX_FRAME_BYTES);
+      const part = whole.slice(at, at + defaultMaxFrameBytes);
       const isEnd = at + part.length === whole.length;
       const flag = (isEnd ? frameFlags.endHeaders : 0) | (isLast && at === 0 ? frameFlags.endStream : 0);
-      const frame = Buffer.allocUnsafe(FRAME_HEADER_BYTES + part.length);
+      const frame = Buffer.allocUnsafe(frameHeaderBytes + part.length);
       const type = at === 0 ? frameTypes.headers : frameTypes.continuation;
       frame.write(part, writeFrameHeader(frame, 0, part.length, type, flag, stream), 'latin1');
       this.#write(frame);
@@ -83,10 +83,10 @@ export class FrameSender {
    */
   sendWhole({ id, window }: SendableResponse, block: string, body: Buffer | string): boolean {
     const length = typeof body === 'string' ? Buffer.byteLength(body) : body.length;
-    const room = Math.min(window, this.#window, DEFAULT_MAX_FRAME_BYTES);
-    if (length > room || block.length >= DEFAULT_MAX_FRAME_BYTES || this.#isFull) return false;
+    const room = Math.min(window, this.#window, defaultMaxFrameBytes);
+    if (length > room || block.length >= defaultMaxFrameBytes || this.#isFull) return false;
     const headers = this.#take(block);
-    const bytes = Buffer.allocUnsafe(2 * FRAME_HEADER_BYTES + headers.length + length);
+    const bytes = Buffer.allocUnsafe(2 * frameHeaderBytes + headers.length + length);
     let at = writeFrameHeader(bytes, 0, headers.length, frameTypes.headers, frameFlags.endHeaders, id);
     at += bytes.write(headers, at, 'latin1');
     at = writeFrameHeader(bytes, at, length, frameTypes.data, frameFlags.endStream, id);
@@ -131,7 +131,7 @@ export class FrameSender {
    * protocol allows.
    */
   growStream(outgoing: SendableResponse, bytes: number): boolean {
-    if (outgoing.window + bytes > MAX_WINDOW) return false;
+    if (outgoing.window + bytes > maxWindow) return false;
     outgoing.window += bytes;
     if (this.#waiting.has(outgoing)) this.send(outgoing);
     return true;
@@ -151,11 +151,11 @@ export class FrameSender {
 
   /** Called when the client has changed the size of its header table. */
   clearTable(): void {
-    this.#prefix = ZERO_TABLE_SIZE;
+    this.#prefix = zeroTableSize;
   }
 
   get #isFull(): boolean {
-    return this.#socket.writableLength + this.#unsent > MAX_UNSENT;
+    return this.#socket.writableLength + this.#unsent > maxUnsent;
   }
 
   #resume(): void {
@@ -175,7 +175,7 @@ export class FrameSender {
 
   #dataFrames(stream: number, data: Buffer, size: number, isLast: boolean): Buffer {
     const count = Math.max(1, Math.ceil(size / this.#frameBytes));
-    const bytes = Buffer.allocUnsafe(size + count * FRAME_HEADER_BYTES);
+    const bytes = Buffer.allocUnsafe(size + count * frameHeaderBytes);
     for (let n = 0, at = 0; n < count; n++) {
       const from = n * this.#frameBytes;
       const to = Math.min(size, from + this.#frameBytes);
@@ -201,6 +201,6 @@ export class FrameSender {
 }
 
 function grown(window: number, bytes: number): number {
-  if (window + bytes > MAX_WINDOW) throw new ConnectionError(errorCodes.flowControl, 'the window is too large');
+  if (window + bytes > maxWindow) throw new ConnectionError(errorCodes.flowControl, 'the window is too large');
   return window + bytes;
 }

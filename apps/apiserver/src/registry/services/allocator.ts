@@ -5,9 +5,9 @@ import { noSideEffects, type Allocator, type SideEffects } from '../strategy.ts'
 import type { ClusterIps } from './cluster-ips.ts';
 import { formatIp, isInRange, parseIp, pickFreeOffset, staticBandSize, type IpRange } from './ip-range.ts';
 
-const RANGES = 'ranges';
-const PORTS = 'servicenodeports/';
-const ALLOCATED = 'provided port is already allocated';
+const rangesKey = 'ranges';
+const portsPrefix = 'servicenodeports/';
+const allocated = 'provided port is already allocated';
 const serviceKind = { group: '', kind: 'Service' };
 
 export interface PortRange {
@@ -42,7 +42,7 @@ export class ServiceAllocator implements Allocator {
     this.#addresses = addresses;
     this.#ports = ports;
     this.#random = random;
-    hub.listen(RANGES, (key, value) => {
+    hub.listen(rangesKey, (key, value) => {
       if (value === undefined) this.#used.delete(key);
       else this.#used.add(key);
     });
@@ -69,10 +69,11 @@ export class ServiceAllocator implements Allocator {
     const hadPorts = new Set(nodePortsOf(before));
     if (canHaveNodePorts(service)) this.#takePorts(service, hadPorts, effects);
     const has = new Set(nodePortsOf(service));
-    for (const port of hadPorts) if (!has.has(port)) release(PORTS + port, effects);
+    for (const port of hadPorts) if (!has.has(port)) release(portsPrefix + port, effects);
     if (needsHealthCheckPort(service) && !needsHealthCheckPort(before)) this.#takeHealthCheckPort(service, effects);
     const healthCheckPort = healthCheckPortOf(before);
-    if (healthCheckPort !== undefined && !needsHealthCheckPort(service)) release(PORTS + healthCheckPort, effects);
+    if (healthCheckPort !== undefined && !needsHealthCheckPort(service))
+      release(portsPrefix + healthCheckPort, effects);
     return effects;
   }
 
@@ -81,9 +82,9 @@ export class ServiceAllocator implements Allocator {
     const effects = noSideEffects();
     const ip = ipOf(service);
     if (ip !== undefined) this.#addresses.release(ip, effects);
-    for (const port of new Set(nodePortsOf(service))) release(PORTS + port, effects);
+    for (const port of new Set(nodePortsOf(service))) release(portsPrefix + port, effects);
     const healthCheckPort = healthCheckPortOf(service);
-    if (healthCheckPort !== undefined) release(PORTS + healthCheckPort, effects);
+    if (healthCheckPort !== undefined) release(portsPrefix + healthCheckPort, effects);
     return effects;
   }
 
@@ -129,7 +130,7 @@ export class ServiceAllocator implements Allocator {
       if (wanted === 0 || own.has(wanted)) return;
       this.#checkPort(service, wanted, `spec.ports[${index}].nodePort`);
       own.add(wanted);
-      take(PORTS + wanted, service, effects);
+      take(portsPrefix + wanted, service, effects);
     });
     if (!needsNodePorts(service)) return;
     const byNumber = portsByNumber(service);
@@ -138,7 +139,7 @@ export class ServiceAllocator implements Allocator {
       port.nodePort = sameNumber(byNumber.get(port.port)!, port) ?? this.#freePort(own);
       if (own.has(port.nodePort)) continue;
       own.add(port.nodePort);
-      take(PORTS + port.nodePort, service, effects);
+      take(portsPrefix + port.nodePort, service, effects);
     }
   }
 
@@ -151,11 +152,11 @@ export class ServiceAllocator implements Allocator {
     const wanted = spec.healthCheckNodePort ?? 0;
     const own = new Set(nodePortsOf(service));
     if (wanted !== 0) {
-      const why = own.has(wanted) ? ALLOCATED : this.#whyNotPort(wanted);
+      const why = own.has(wanted) ? allocated : this.#whyNotPort(wanted);
       if (why !== undefined) throw internalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${why}`);
     }
     spec.healthCheckNodePort = wanted === 0 ? this.#freePort(own) : wanted;
-    take(PORTS + spec.healthCheckNodePort, service, effects);
+    take(portsPrefix + spec.healthCheckNodePort, service, effects);
   }
 
   #checkPort(service: Service, port: number, field: string): void {
@@ -168,13 +169,13 @@ export class ServiceAllocator implements Allocator {
     const { first, last } = this.#ports;
     if (port < first || port > last)
       return `provided port is not in the valid range. The range of valid ports is ${first}-${last}`;
-    return this.#used.has(PORTS + port) ? ALLOCATED : undefined;
+    return this.#used.has(portsPrefix + port) ? allocated : undefined;
   }
 
   #freePort(own: ReadonlySet<number>): number {
     const { first, last } = this.#ports;
     const size = last - first + 1;
-    const used = (offset: number) => this.#used.has(PORTS + (first + offset - 1)) || own.has(first + offset - 1);
+    const used = (offset: number) => this.#used.has(portsPrefix + (first + offset - 1)) || own.has(first + offset - 1);
     const offset = pickFreeOffset(size, staticBandSize(size), used, this.#random());
     if (offset === undefined) throw internalError('failed to allocate a nodePort: range is full');
     return first + offset - 1;
@@ -327,12 +328,12 @@ function nodePortsOf(service: Service): number[] {
 }
 
 function take(name: string, service: Service, effects: SideEffects): void {
-  const key = `/registry/${RANGES}/${name}`;
+  const key = `/registry/${rangesKey}/${name}`;
   const value = Buffer.from(`${service.metadata.namespace ?? ''}/${service.metadata.name}`);
   effects.compares.push({ key, target: 'createRevision', op: '=', value: 0 });
   effects.operations.push({ type: 'put', key, value });
 }
 
 function release(name: string, effects: SideEffects): void {
-  effects.operations.push({ type: 'delete', key: `/registry/${RANGES}/${name}` });
+  effects.operations.push({ type: 'delete', key: `/registry/${rangesKey}/${name}` });
 }

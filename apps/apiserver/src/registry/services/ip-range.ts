@@ -11,9 +11,9 @@ export interface IpRange {
   readonly size: number;
 }
 
-const MIN_BAND = 16;
-const MAX_BAND = 256;
-const BAND_STEP = 16;
+const minBand = 16;
+const maxBand = 256;
+const bandStep = 16;
 
 /**
  * Parses an IPv4 CIDR.
@@ -56,7 +56,7 @@ export function formatIp(value: number): string {
  * so that users can choose them (KEP-3070).
  */
 export function staticBandSize(size: number): number {
-  return size <= MIN_BAND ? 0 : Math.min(Math.max(MIN_BAND, Math.floor(size / BAND_STEP)), MAX_BAND);
+  return size <= minBand ? 0 : Math.min(Math.max(minBand, Math.floor(size / bandStep)), maxBand);
 }
 
 /**

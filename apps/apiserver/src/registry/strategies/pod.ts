@@ -2,9 +2,9 @@ import { podQosClass, type Container, type Pod } from '@wherry/api';
 import { clone, deepEqual } from '@wherry/apimachinery';
 import type { Strategy, SubresourceStrategy } from '../strategy.ts';
 
-const DEFAULT_GRACE_SECONDS = 30;
+const defaultGraceSeconds = 30;
 /** Go's longest duration, 292 years. Clients cannot read a list in which a deletionTimestamp is after the year 9999. */
-const MAX_GRACE_SECONDS = 9_223_372_036;
+const maxGraceSeconds = 9_223_372_036;
 
 /** pods/ephemeralcontainers changes only the ephemeral containers. */
 const ephemeralContainers: SubresourceStrategy = {
@@ -85,10 +85,10 @@ export const podStrategy: Strategy = {
   },
   graceSeconds(object, requestedSeconds) {
     const pod = object as Pod;
-    const period = requestedSeconds ?? pod.spec.terminationGracePeriodSeconds ?? DEFAULT_GRACE_SECONDS;
+    const period = requestedSeconds ?? pod.spec.terminationGracePeriodSeconds ?? defaultGraceSeconds;
     const unassigned = (pod.spec.nodeName ?? '') === '';
     const finished = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
     if (unassigned || finished) return 0;
-    return period < 0 ? 1 : Math.min(Number(period), MAX_GRACE_SECONDS);
+    return period < 0 ? 1 : Math.min(Number(period), maxGraceSeconds);
   },
 };

@@ -10,12 +10,12 @@ import { configMap, pod, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import { Capacity, type CapacityOptions } from './capacity.ts';
 
-const MIB = 1024 * 1024;
+const mebibyte = 1024 * 1024;
 const namespace = 'default';
 const merge = { type: 'merge', namespace } as const;
 const large = { value: 'x'.repeat(200_000) };
 /** With this memory, the objects may use 6 MiB of it. The default quota is 24 MiB. */
-const LITTLE_MEMORY = 72 * MIB;
+const littleMemory = 72 * mebibyte;
 
 let store: Store;
 let cluster: TestApiserver | undefined;
@@ -32,7 +32,13 @@ afterEach(async () => {
 /** @param settings undefined for an apiserver without limits, like that of an earlier version */
 async function restart(settings?: Partial<CapacityOptions>): Promise<void> {
   await stop();
-  const capacity = settings && { member: store, name: 'default', memoryBytes: 1024 * MIB, quotaBytes: 0, ...settings };
+  const capacity = settings && {
+    member: store,
+    name: 'default',
+    memoryBytes: 1024 * mebibyte,
+    quotaBytes: 0,
+    ...settings,
+  };
   metrics = new Registry();
   cluster = await startTestApiserver({ storage: store, capacity, metrics });
   ({ client } = cluster);
@@ -102,7 +108,7 @@ test('a store far above its quota starts, refuses growth, and accepts everything
 });
 
 test('a full store accepts small changes, and accepts growth again after deletions without any other step', async () => {
-  await restart({ quotaBytes: 4 * MIB });
+  await restart({ quotaBytes: 4 * mebibyte });
   await client.resource(configMaps).create(configMap('small'));
   await fill(large, 100);
   await client.resource(configMaps).patch('small', { data: { a: 'b' } }, merge);
@@ -113,11 +119,11 @@ test('a full store accepts small changes, and accepts growth again after deletio
 });
 
 test('history alone does not keep a store full', async () => {
-  await restart({ quotaBytes: 4 * MIB });
+  await restart({ quotaBytes: 4 * mebibyte });
   await client.resource(configMaps).create(configMap('busy', large));
   for (let i = 0; i < 40; i++)
     await client.resource(configMaps).patch('busy', { data: { round: String(i % 10) } }, merge);
-  await vi.waitFor(() => expect(store.stats().bytes).toBeLessThan(4 * MIB), 30_000);
+  await vi.waitFor(() => expect(store.stats().bytes).toBeLessThan(4 * mebibyte), 30_000);
   await vi.waitFor(() => create(large), 30_000);
 });
 
@@ -125,10 +131,10 @@ test.each([
   ['tiny objects, long before their bytes reach the quota', {}, 10_000],
   ['large objects, although the explicit quota is larger', large, 100],
 ])('the memory limits %s', async (_, data, atMost) => {
-  await restart({ memoryBytes: LITTLE_MEMORY, quotaBytes: 1024 * MIB });
+  await restart({ memoryBytes: littleMemory, quotaBytes: 1024 * mebibyte });
   expect(await fill(data, atMost)).toBeGreaterThan(0);
-  expect(store.stats()).toMatchObject({ quotaBytes: 1024 * MIB });
-  expect(store.stats().bytes).toBeLessThan(6 * MIB);
+  expect(store.stats()).toMatchObject({ quotaBytes: 1024 * mebibyte });
+  expect(store.stats().bytes).toBeLessThan(6 * mebibyte);
 });
 
 test('the memory that the authorizers keep for bindings and for pods counts too', async () => {
@@ -152,7 +158,7 @@ test('an upgrade warns about a store that is too large and accepts writes, until
   await restart();
   for (let i = 0; i < 40; i++) await create(large);
   for (let start = 0; start < 2; start++) {
-    await restart({ memoryBytes: LITTLE_MEMORY });
+    await restart({ memoryBytes: littleMemory });
     const raw = new RawClient(cluster!.config);
     const body = JSON.stringify(configMap(`after-${start}`, large));
     const headers = { 'content-type': 'application/json' };
@@ -163,15 +169,15 @@ test('an upgrade warns about a store that is too large and accepts writes, until
   }
   await client.request({ method: 'DELETE', path: '/api/v1/namespaces/default/configmaps' });
   await store.compactTo(await store.currentRevision(), { physical: true });
-  await vi.waitFor(() => expect(store.stats().quotaBytes).toBe(LITTLE_MEMORY / 3), 30_000);
+  await vi.waitFor(() => expect(store.stats().quotaBytes).toBe(littleMemory / 3), 30_000);
 });
 
 test('a store that this version has filled is still full after a restart', async () => {
-  await restart({ memoryBytes: LITTLE_MEMORY });
+  await restart({ memoryBytes: littleMemory });
   await fill(large, 100);
-  await restart({ memoryBytes: LITTLE_MEMORY });
+  await restart({ memoryBytes: littleMemory });
   expect(await fill(large, 10)).toBe(0);
-  await restart({ memoryBytes: 2 * LITTLE_MEMORY });
+  await restart({ memoryBytes: 2 * littleMemory });
   await create(large);
 });
 
@@ -191,13 +197,13 @@ test('the smallest limits of all members apply, until that member is removed', a
   const [self] = store.members();
   const members = vi.spyOn(store, 'members').mockReturnValue([self!, { ...self!, id: 2, name: 'small' }]);
   const open = (name: string, mib: number) =>
-    new Capacity({ member: store, name, memoryBytes: mib * MIB, quotaBytes: 0 }, store, () => 0, log);
+    new Capacity({ member: store, name, memoryBytes: mib * mebibyte, quotaBytes: 0 }, store, () => 0, log);
   await open('small', 300).update();
   const capacity = open('default', 3000);
   await capacity.update();
-  expect(capacity.limits).toEqual({ diskBytes: 100 * MIB, memoryBytes: 177 * MIB });
-  expect(store.stats().quotaBytes).toBe(100 * MIB);
+  expect(capacity.limits).toEqual({ diskBytes: 100 * mebibyte, memoryBytes: 177 * mebibyte });
+  expect(store.stats().quotaBytes).toBe(100 * mebibyte);
   members.mockRestore();
   await capacity.update();
-  expect(store.stats().quotaBytes).toBe(1000 * MIB);
+  expect(store.stats().quotaBytes).toBe(1000 * mebibyte);
 });

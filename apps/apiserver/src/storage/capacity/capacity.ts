@@ -33,16 +33,16 @@ export interface HistoryLimits {
   readonly bytes: number;
 }
 
-const RESERVE_SHARE = 1.1;
-const NEARLY_FULL_SHARE = 0.9;
-const HISTORY_SHARE = 0.05;
+const reserveShare = 1.1;
+const nearlyFullShare = 0.9;
+const historyShare = 0.05;
 /** A full store keeps its history for this time, so that lists in pages can still be completed. */
-const FULL_HISTORY_MS = 10_000;
+const fullHistoryMs = 10_000;
 /** Memory of the store's index for each key, and for each version of a key. */
-const KEY_BYTES = 200;
-const VERSION_BYTES = 100;
+const keyBytes = 200;
+const versionBytes = 100;
 /** The store counts as full if less memory than this is left, which is enough for the largest object. */
-const HEADROOM_BYTES = 2 * 1024 * 1024;
+const headroomBytes = 2 * 1024 * 1024;
 
 export const fullStoreRemedy =
   'Delete objects that are not needed, or raise the limit with the flag --max-memory-mib of the apiservers ' +
@@ -87,14 +87,14 @@ export class Capacity {
   get warning(): string | undefined {
     if (this.#inherited !== undefined)
       return `the store is too large for the memory of the apiserver, which may run out. ${fullStoreRemedy}`;
-    return this.#usedShare() > NEARLY_FULL_SHARE ? `the store is nearly full. ${fullStoreRemedy}` : undefined;
+    return this.#usedShare() > nearlyFullShare ? `the store is nearly full. ${fullStoreRemedy}` : undefined;
   }
 
   /** The history to keep; undefined if the store has enough room for all of it. */
   get historyLimits(): HistoryLimits | undefined {
-    if (this.#options.member === undefined || this.#usedShare() <= NEARLY_FULL_SHARE) return undefined;
-    const bytes = Math.min(this.#limits.diskBytes, this.#limits.memoryBytes) * HISTORY_SHARE;
-    return { durationMs: this.#isFull() ? FULL_HISTORY_MS : Infinity, bytes };
+    if (this.#options.member === undefined || this.#usedShare() <= nearlyFullShare) return undefined;
+    const bytes = Math.min(this.#limits.diskBytes, this.#limits.memoryBytes) * historyShare;
+    return { durationMs: this.#isFull() ? fullHistoryMs : Infinity, bytes };
   }
 
   /**
@@ -104,7 +104,7 @@ export class Capacity {
    */
   admit(priority: WritePriority, memoryBytes: number): void {
     if (priority === 'growth' && this.#isOutOfMemory()) throw new StorageError('no-space', this.#memoryMessage());
-    if (priority === 'upkeep' && this.#usedShare() > RESERVE_SHARE)
+    if (priority === 'upkeep' && this.#usedShare() > reserveShare)
       throw new StorageError('no-space', 'database space exceeded: the reserve for small changes is used up');
     this.#admittedBytes += Math.max(0, memoryBytes);
   }
@@ -127,7 +127,7 @@ export class Capacity {
 
   #measure(): void {
     const { bytes = 0, keys = 0, records = 0 } = this.#options.member?.stats() ?? {};
-    this.#size = { diskBytes: bytes, memoryBytes: this.#cachedBytes() + keys * KEY_BYTES + records * VERSION_BYTES };
+    this.#size = { diskBytes: bytes, memoryBytes: this.#cachedBytes() + keys * keyBytes + records * versionBytes };
     this.#admittedBytes = 0;
   }
 
@@ -163,7 +163,7 @@ export class Capacity {
   }
 
   #isOutOfMemory(): boolean {
-    return this.#size.memoryBytes + this.#admittedBytes + HEADROOM_BYTES > this.#limits.memoryBytes;
+    return this.#size.memoryBytes + this.#admittedBytes + headroomBytes > this.#limits.memoryBytes;
   }
 
   #usedShare(): number {

@@ -5,7 +5,7 @@ import type { StoreSize } from './limits.ts';
  * The prefix of one record for each member of the store, by name. The records have no lease, because a member that is
  * down must be able to load everything that the others accept in the meantime.
  */
-const PREFIX = '/wherry/limits/';
+const prefix = '/wherry/limits/';
 
 /** The limits of one member. Later versions may add fields, and must keep the meaning of these. */
 export interface LimitRecord {
@@ -17,18 +17,18 @@ export interface LimitRecord {
 
 /** Returns the records by the names of their members. A record that is not valid counts as missing. */
 export async function readLimitRecords(storage: Storage): Promise<Map<string, LimitRecord>> {
-  const { items } = await storage.list(PREFIX, { consistency: 'serializable' });
+  const { items } = await storage.list(prefix, { consistency: 'serializable' });
   const records = new Map<string, LimitRecord>();
   for (const { key, value } of items) {
     const record = parseRecord(Buffer.from(value).toString());
-    if (record !== undefined) records.set(key.slice(PREFIX.length), record);
+    if (record !== undefined) records.set(key.slice(prefix.length), record);
   }
   return records;
 }
 
 export async function writeLimitRecord(storage: Storage, name: string, record: LimitRecord): Promise<void> {
   const value = Buffer.from(JSON.stringify(record));
-  await storage.txn({ compares: [], success: [{ type: 'put', key: PREFIX + name, value }], ignoreQuota: true });
+  await storage.txn({ compares: [], success: [{ type: 'put', key: prefix + name, value }], ignoreQuota: true });
 }
 
 function parseRecord(text: string): LimitRecord | undefined {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { limitsOf } from './limits.ts';
 import { usableMemory } from './usable-memory.ts';
 
-const MIB = 1024 * 1024;
+const mib = 1024 * 1024;
 
 test.each([
   ['the heap', 0, 1024, 16_384, 1024],
@@ -11,20 +11,20 @@ test.each([
   ['the heap, if the setting is larger', 8192, 4096, 16_384, 4096],
   ['three quarters of the host, if the setting is larger', 8192, 8192, 4096, 3072],
 ])('the usable memory is %s', (_, requested, heap, host, expected) => {
-  const facts = { requestedBytes: requested * MIB, heapBytes: heap * MIB, hostBytes: host * MIB };
-  expect(usableMemory(facts)).toBe(expected * MIB);
+  const facts = { requestedBytes: requested * mib, heapBytes: heap * mib, hostBytes: host * mib };
+  expect(usableMemory(facts)).toBe(expected * mib);
 });
 
 test('the quota follows from the memory unless it is set', () => {
-  const memoryBytes = 768 * MIB;
-  expect(limitsOf({ memoryBytes, quotaBytes: 0 })).toEqual({ diskBytes: 256 * MIB, memoryBytes: 528 * MIB });
-  expect(limitsOf({ memoryBytes, quotaBytes: 8192 * MIB })).toEqual({ diskBytes: 8192 * MIB, memoryBytes: 528 * MIB });
+  const memoryBytes = 768 * mib;
+  expect(limitsOf({ memoryBytes, quotaBytes: 0 })).toEqual({ diskBytes: 256 * mib, memoryBytes: 528 * mib });
+  expect(limitsOf({ memoryBytes, quotaBytes: 8192 * mib })).toEqual({ diskBytes: 8192 * mib, memoryBytes: 528 * mib });
 });
 
 test('an upgraded store keeps its quota, and may grow beyond the memory that it has', () => {
-  const inherited = { diskBytes: 600 * MIB, memoryBytes: 600 * MIB };
-  const limits = limitsOf({ memoryBytes: 768 * MIB, quotaBytes: 0 }, inherited);
-  expect(limits.diskBytes).toBe(8192 * MIB);
-  expect(limits.memoryBytes).toBeGreaterThan(630 * MIB);
-  expect(limitsOf({ memoryBytes: 768 * MIB, quotaBytes: 700 * MIB }, inherited).diskBytes).toBe(700 * MIB);
+  const inherited = { diskBytes: 600 * mib, memoryBytes: 600 * mib };
+  const limits = limitsOf({ memoryBytes: 768 * mib, quotaBytes: 0 }, inherited);
+  expect(limits.diskBytes).toBe(8192 * mib);
+  expect(limits.memoryBytes).toBeGreaterThan(630 * mib);
+  expect(limitsOf({ memoryBytes: 768 * mib, quotaBytes: 700 * mib }, inherited).diskBytes).toBe(700 * mib);
 });

@@ -1,16 +1,16 @@
 import { defaultLimits } from '@wherry/store';
 
-const MIB = 1024 * 1024;
+const mib = 1024 * 1024;
 /** Memory of an apiserver with an empty store. */
-const BASE_BYTES = 48 * MIB;
+const baseBytes = 48 * mib;
 /** Share of the memory for stored objects. The rest is for requests and for the garbage collector. */
-const OBJECTS_SHARE = 0.75;
+const objectsShare = 0.75;
 /** The default quota as a share of the memory. Small objects need about twice their size on disk. */
-const QUOTA_SHARE = 1 / 3;
+const quotaShare = 1 / 3;
 /** Share of a default limit from which a store of an earlier version keeps larger limits. */
-const INHERIT_SHARE = 0.8;
+const inheritShare = 0.8;
 /** Share of the memory by which the objects of an earlier version may always grow after the upgrade. */
-const INHERITED_GROWTH_SHARE = 0.05;
+const inheritedGrowthShare = 0.05;
 
 /** The size of a store, or the limits of that size. */
 export interface StoreSize {
@@ -32,12 +32,12 @@ export interface CapacitySettings {
  * @param inherited the size of the store at its upgrade, if it was too large for the limits of the settings
  */
 export function limitsOf({ memoryBytes, quotaBytes }: CapacitySettings, inherited?: StoreSize): StoreSize {
-  const forObjects = Math.floor(memoryBytes * OBJECTS_SHARE - BASE_BYTES);
+  const forObjects = Math.floor(memoryBytes * objectsShare - baseBytes);
   if (inherited === undefined)
-    return { diskBytes: quotaBytes || Math.floor(memoryBytes * QUOTA_SHARE), memoryBytes: forObjects };
+    return { diskBytes: quotaBytes || Math.floor(memoryBytes * quotaShare), memoryBytes: forObjects };
   return {
-    diskBytes: quotaBytes || Math.max(defaultLimits.quotaBytes, Math.floor(memoryBytes * QUOTA_SHARE)),
-    memoryBytes: Math.max(forObjects, Math.ceil(inherited.memoryBytes + memoryBytes * INHERITED_GROWTH_SHARE)),
+    diskBytes: quotaBytes || Math.max(defaultLimits.quotaBytes, Math.floor(memoryBytes * quotaShare)),
+    memoryBytes: Math.max(forObjects, Math.ceil(inherited.memoryBytes + memoryBytes * inheritedGrowthShare)),
   };
 }
 
@@ -45,7 +45,7 @@ export function limitsOf({ memoryBytes, quotaBytes }: CapacitySettings, inherite
 export function needsInheritedLimits(settings: CapacitySettings, size: StoreSize): boolean {
   const limits = limitsOf(settings);
   const diskBytes = settings.quotaBytes === 0 ? limits.diskBytes : Infinity;
-  return usedShare(size, { ...limits, diskBytes }) > INHERIT_SHARE;
+  return usedShare(size, { ...limits, diskBytes }) > inheritShare;
 }
 
 /** Returns the used share of the limit that is nearer. It is above 1 if a limit is exceeded. */
@@ -61,5 +61,5 @@ export function smallestLimits(all: readonly StoreSize[]): StoreSize {
 }
 
 export function formatMib(bytes: number): string {
-  return `${Math.round(bytes / MIB)} MiB`;
+  return `${Math.round(bytes / mib)} MiB`;
 }

@@ -2,9 +2,9 @@ import { totalmem } from 'node:os';
 import { getHeapStatistics } from 'node:v8';
 import type { Logger } from '@wherry/daemon';
 
-const MIB = 1024 * 1024;
+const mib = 1024 * 1024;
 /** The smallest value of --max-memory-mib. */
-export const MIN_MEMORY_MIB = 128;
+export const minMemoryMib = 128;
 
 export interface MemoryFacts {
   /** The value of --max-memory-mib in bytes; 0 if it is not set. */
@@ -20,13 +20,13 @@ export interface MemoryFacts {
  */
 export function usableMemory({ requestedBytes, heapBytes, hostBytes }: MemoryFacts): number {
   const wanted = requestedBytes === 0 ? hostBytes / 2 : Math.min(requestedBytes, hostBytes * 0.75);
-  return Math.max(MIN_MEMORY_MIB * MIB, Math.floor(Math.min(wanted, heapBytes)));
+  return Math.max(minMemoryMib * mib, Math.floor(Math.min(wanted, heapBytes)));
 }
 
 /** Returns the memory that this process may use, in bytes. Logs a warning if it is less than requested. */
 export function detectUsableMemory(requestedMib: number, log: Logger): number {
   const facts = {
-    requestedBytes: requestedMib * MIB,
+    requestedBytes: requestedMib * mib,
     heapBytes: oldSpaceBytes(),
     hostBytes: Math.min(totalmem(), process.constrainedMemory() || Infinity),
   };
@@ -40,5 +40,5 @@ export function detectUsableMemory(requestedMib: number, log: Logger): number {
 function oldSpaceBytes(): number {
   const options = `${process.env['NODE_OPTIONS'] ?? ''} ${process.execArgv.join(' ')}`;
   const given = [...options.matchAll(/--max[-_]old[-_]space[-_]size=(\d+)/g)].at(-1)?.[1];
-  return Math.min(Number(given ?? 0) * MIB || Infinity, getHeapStatistics().heap_size_limit);
+  return Math.min(Number(given ?? 0) * mib || Infinity, getHeapStatistics().heap_size_limit);
 }

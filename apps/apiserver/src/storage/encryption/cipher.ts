@@ -11,9 +11,9 @@ export interface Cipher {
   open(sealed: Uint8Array, context: string): Uint8Array;
 }
 
-const NONCE_BYTES = 12;
-const TAG_BYTES = 16;
-const BLOCK_BYTES = 16;
+const nonceBytes = 12;
+const tagBytes = 16;
+const blockBytes = 16;
 
 /**
  * Creates an AES-GCM cipher, which writes the nonce, the ciphertext and the tag. The nonce is random, so upstream
@@ -23,22 +23,22 @@ export function createAesGcmCipher({ secret }: EncryptionKey): Cipher {
   const algorithm = `aes-${secret.length * 8}-gcm` as 'aes-256-gcm';
   return {
     seal(plain, context) {
-      const nonce = randomBytes(NONCE_BYTES);
+      const nonce = randomBytes(nonceBytes);
       const cipher = createCipheriv(algorithm, secret, nonce);
       cipher.setAAD(Buffer.from(context));
       return Buffer.concat([nonce, cipher.update(plain), cipher.final(), cipher.getAuthTag()]);
     },
     open(sealed, context) {
-      if (sealed.length < NONCE_BYTES + TAG_BYTES) {
+      if (sealed.length < nonceBytes + tagBytes) {
         throw new Error('the stored data was shorter than the required size');
       }
-      const end = sealed.length - TAG_BYTES;
-      const decipher = createDecipheriv(algorithm, secret, sealed.subarray(0, NONCE_BYTES), {
-        authTagLength: TAG_BYTES,
+      const end = sealed.length - tagBytes;
+      const decipher = createDecipheriv(algorithm, secret, sealed.subarray(0, nonceBytes), {
+        authTagLength: tagBytes,
       });
       decipher.setAAD(Buffer.from(context));
       decipher.setAuthTag(sealed.subarray(end));
-      const plain = decipher.update(sealed.subarray(NONCE_BYTES, end));
+      const plain = decipher.update(sealed.subarray(nonceBytes, end));
       try {
         return Buffer.concat([plain, decipher.final()]);
       } catch (error) {
@@ -56,15 +56,15 @@ export function createAesCbcCipher({ secret }: EncryptionKey): Cipher {
   const algorithm = `aes-${secret.length * 8}-cbc`;
   return {
     seal(plain) {
-      const vector = randomBytes(BLOCK_BYTES);
+      const vector = randomBytes(blockBytes);
       const cipher = createCipheriv(algorithm, secret, vector);
       return Buffer.concat([vector, cipher.update(plain), cipher.final()]);
     },
     open(sealed) {
-      if (sealed.length < 2 * BLOCK_BYTES) throw new Error('the stored data was shorter than the required size');
-      if (sealed.length % BLOCK_BYTES !== 0) throw new Error('the stored data is not a multiple of the block size');
-      const decipher = createDecipheriv(algorithm, secret, sealed.subarray(0, BLOCK_BYTES));
-      const plain = decipher.update(sealed.subarray(BLOCK_BYTES));
+      if (sealed.length < 2 * blockBytes) throw new Error('the stored data was shorter than the required size');
+      if (sealed.length % blockBytes !== 0) throw new Error('the stored data is not a multiple of the block size');
+      const decipher = createDecipheriv(algorithm, secret, sealed.subarray(0, blockBytes));
+      const plain = decipher.update(sealed.subarray(blockBytes));
       try {
         return Buffer.concat([plain, decipher.final()]);
       } catch (error) {

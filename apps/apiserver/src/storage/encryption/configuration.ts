@@ -26,7 +26,7 @@ export interface ResourceConfiguration {
 const apiVersions: readonly unknown[] = ['apiserver.config.k8s.io/v1', 'v1'];
 const aesKeyBytes = [16, 24, 32];
 const providerTypes = ['kms', 'aesgcm', 'aescbc', 'secretbox', 'identity'];
-const MAX_ALIASES = 100;
+const maxAliases = 100;
 
 /**
  * Parses an EncryptionConfiguration (apiserver.config.k8s.io/v1) in YAML or JSON.
@@ -55,7 +55,7 @@ function parseYaml(text: string): unknown {
   const document = parseDocument(text, { prettyErrors: false, logLevel: 'silent' });
   const problem = document.errors[0];
   if (problem) throw new Error(`it is not YAML: ${problem.code} at character ${problem.pos[0]}`);
-  return document.toJS({ maxAliasCount: MAX_ALIASES }) as unknown;
+  return document.toJS({ maxAliasCount: maxAliases }) as unknown;
 }
 
 function parseEntry(entry: unknown, path: string, errors: FieldError[]): ResourceConfiguration {

@@ -10,7 +10,7 @@ import { startTestApiserver, type TestApiserver } from '../../../../../test/fixt
 import { configMap, refusal, summary, take } from '../../testing/objects.ts';
 import { openEncryption } from './open-encryption.ts';
 
-const RELOAD_MS = 10;
+const reloadMs = 10;
 const log = createLogger('encryption-test');
 log.level = 'silent';
 
@@ -53,7 +53,7 @@ async function start(options: { encrypted?: boolean } = {}): Promise<Running> {
   const stopping = new AbortController();
   metrics = new Registry();
   const path = options.encrypted === false ? undefined : file;
-  const storage = await openEncryption(store, { path, reloadMs: RELOAD_MS, signal: stopping.signal, log, metrics });
+  const storage = await openEncryption(store, { path, reloadMs: reloadMs, signal: stopping.signal, log, metrics });
   const cluster = await startTestApiserver({ storage });
   let stopped = false;
   const stop = async (): Promise<void> => {

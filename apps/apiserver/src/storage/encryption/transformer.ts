@@ -2,8 +2,8 @@ import { createAesCbcCipher, createAesGcmCipher, type Cipher } from './cipher.ts
 import type { EncryptionProvider, ResourceConfiguration } from './configuration.ts';
 import { formatGroupResource, parseGroupResource, type GroupResource } from './group-resources.ts';
 
-const ENCRYPTED = Buffer.from('k8s:enc:');
-const ROOT = '/registry/';
+const encrypted = Buffer.from('k8s:enc:');
+const checkoutRoot = '/registry/';
 /** Keys under these names are not resources: allocated node ports and records of live apiservers. */
 const noResources: ReadonlySet<string> = new Set(['ranges', 'masterleases']);
 
@@ -44,7 +44,7 @@ export class Transformer {
     let failure: unknown;
     for (const [i, key] of this.#keys.entries()) {
       if (key === undefined) {
-        if (!startsWith(stored, ENCRYPTED)) return { plain: stored, stale: i > 0 };
+        if (!startsWith(stored, encrypted)) return { plain: stored, stale: i > 0 };
       } else if (startsWith(stored, key.prefix)) {
         try {
           return { plain: key.cipher.open(stored.subarray(key.prefix.length), context), stale: i > 0 };
@@ -57,9 +57,9 @@ export class Transformer {
   }
 
   #noMatch(stored: Uint8Array): string {
-    if (!startsWith(stored, ENCRYPTED)) return 'no matching prefix found';
+    if (!startsWith(stored, encrypted)) return 'no matching prefix found';
     // This part of the prefix ends before the name of the key, as in `k8s:enc:aesgcm:v1:`.
-    const known = this.#keys.some((key) => key && startsWith(stored, key.prefix.subarray(0, ENCRYPTED.length + 10)));
+    const known = this.#keys.some((key) => key && startsWith(stored, key.prefix.subarray(0, encrypted.length + 10)));
     if (known) return 'no matching key was found for the provided AES transformer';
     return this.#keys.includes(undefined)
       ? 'identity transformer tried to read encrypted data'
@@ -115,10 +115,10 @@ export class Transformers {
    * encrypted.
    */
   of(key: string): Transformer | undefined {
-    if (!key.startsWith(ROOT)) return undefined;
-    const end = key.indexOf('/', ROOT.length);
+    if (!key.startsWith(checkoutRoot)) return undefined;
+    const end = key.indexOf('/', checkoutRoot.length);
     if (end < 0) return undefined;
-    const name = key.slice(ROOT.length, end);
+    const name = key.slice(checkoutRoot.length, end);
     if (noResources.has(name)) return undefined;
     const own = this.#byName.get(name);
     if (own !== undefined) return own;

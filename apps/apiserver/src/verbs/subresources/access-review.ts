@@ -22,7 +22,7 @@ import {
   validateSubjectAccessReviewSpec,
 } from './validate-access-review.ts';
 
-const GROUP = 'authorization.k8s.io';
+const authorizationGroup = 'authorization.k8s.io';
 
 /** POST subjectaccessreviews: returns whether a user may perform an action. */
 export async function createSubjectAccessReview(
@@ -89,7 +89,7 @@ function answer(
 
 /** Throws the validation errors with status 422. As in upstream, the message does not name the kind. */
 function check(errors: readonly FieldError[]): void {
-  if (errors.length > 0) throw invalid({ group: GROUP, kind: '' }, '', errors);
+  if (errors.length > 0) throw invalid({ group: authorizationGroup, kind: '' }, '', errors);
 }
 
 function subjectOf({ user = '', uid, groups = [], extra }: SubjectAccessReviewSpec): User {

@@ -12,7 +12,7 @@ import { parseSelection } from '../selection.ts';
 /** Checks a component. The message is its response or the error. */
 type Probe = (registry: Registry) => Promise<{ ok: boolean; message: string }>;
 
-const TIMEOUT_MS = 1_000;
+const timeoutMs = 1_000;
 const probes: ReadonlyMap<string, Probe> = new Map<string, Probe>([
   ['controller-manager', () => probe('https://127.0.0.1:10257/healthz')],
   ['etcd-0', probeStore],
@@ -68,7 +68,7 @@ async function probeStore({ hub }: Registry): Promise<{ ok: boolean; message: st
  */
 function probe(url: string): Promise<{ ok: boolean; message: string }> {
   return new Promise((resolve) => {
-    const sent = request(url, { rejectUnauthorized: false, timeout: TIMEOUT_MS, agent: false }, (response) => {
+    const sent = request(url, { rejectUnauthorized: false, timeout: timeoutMs, agent: false }, (response) => {
       response.resume();
       const ok = response.statusCode === 200;
       resolve({ ok, message: ok ? 'ok' : `HTTP status ${response.statusCode}` });

@@ -28,7 +28,7 @@ import { decodeAs } from '../decode-object.ts';
 import { admissionRequestFor } from './admission-request.ts';
 import { matchingBudgets, budgetNotProcessedError, decrementBudget } from './disruption.ts';
 
-const ATTEMPTS = 6;
+const attempts = 6;
 
 /** POST pods/NAME/eviction (policy/v1): deletes a pod unless a PodDisruptionBudget forbids it. */
 export async function evict(context: RequestContext, registry: ServerRegistry, served: Served): Promise<Answer> {
@@ -90,7 +90,7 @@ async function evictPod(eviction: EvictionRequest): Promise<void> {
     } catch (error) {
       // If the client requires a resourceVersion, a retry would fail again.
       const again = isConflict(error) && options.preconditions?.resourceVersion === undefined;
-      if (!again || attempt === ATTEMPTS) throw error;
+      if (!again || attempt === attempts) throw error;
     }
   }
 }

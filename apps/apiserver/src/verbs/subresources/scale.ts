@@ -7,7 +7,7 @@ import { groupResource } from '../../registry/object-meta.ts';
 import { cacheKey, servedObject, convertEntry, type ScaleMapping, type Served } from '../../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../../request/context.ts';
 import { updateObject } from '../../writes/update.ts';
-import { APPLY_PATCH_TYPE, applyScalePatch } from '../apply.ts';
+import { applyPatchType, applyScalePatch } from '../apply.ts';
 import { writeOptionsOf } from '../create.ts';
 import { decodeAs } from '../decode-object.ts';
 import type { Handler } from '../handler.ts';
@@ -34,7 +34,7 @@ export const scaleHandlers: Readonly<Record<'get' | 'update' | 'patch', Handler>
   },
   async patch(context, registry, served) {
     const shape = shapeOf(served);
-    if (requestMediaType(context) === APPLY_PATCH_TYPE)
+    if (requestMediaType(context) === applyPatchType)
       return answer(served, await applyScalePatch(context, registry, served, shape.path, admissionShape(shape)));
     const apply = readPatch(context, { ...served, resource: { ...served.resource, schema: Scale } });
     const produce = (old: KubeObject) => decodeAs(context, Scale, scaleKind, apply(clone(shape.scaleOf(old)))) as Scale;

@@ -23,12 +23,12 @@ import { decodeAs } from '../decode-object.ts';
 import { admissionRequestFor } from './admission-request.ts';
 
 const kind = { group: 'authentication.k8s.io', kind: 'TokenRequest' };
-const DEFAULT_SECONDS = 3_600;
-const MIN_SECONDS = 600;
-const MAX_SECONDS = 2 ** 32;
+const defaultSeconds = 3_600;
+const minSeconds = 600;
+const maxSeconds = 2 ** 32;
 /** The expiration that kubelets request for the tokens of pods. The apiserver recognizes these tokens by it. */
-const POD_TOKEN_SECONDS = 3_607;
-const EXTENDED_SECONDS = 365 * 24 * 3_600;
+const podTokenSeconds = 3_607;
+const extendedSeconds = 365 * 24 * 3_600;
 
 /**
  * POST serviceaccounts/NAME/token: creates a token for the account. It becomes invalid when the object that it is bound
@@ -48,7 +48,7 @@ export async function createTokenRequest(
   request.metadata ??= { name: '' };
   request.spec ??= {};
   const { metadata, spec } = request;
-  spec.expirationSeconds ??= DEFAULT_SECONDS;
+  spec.expirationSeconds ??= defaultSeconds;
   const admission = admissionRequestFor(context, served, 'token', request, TokenRequest);
   await mutate(registry, admission);
   checkNames(request, namespace, name);
@@ -70,11 +70,11 @@ export async function createTokenRequest(
   }
   const asked = spec.expirationSeconds;
   const isForUs = spec.audiences.every((audience) => audiences.includes(audience));
-  const extended = keys.extendExpiration && binding.pod !== undefined && asked === POD_TOKEN_SECONDS && isForUs;
+  const extended = keys.extendExpiration && binding.pod !== undefined && asked === podTokenSeconds && isForUs;
   const claims = serviceAccountClaims(servedObject(served, entry), binding, {
     issuer: keys.issuers[0]!,
     audiences: spec.audiences,
-    expirationSeconds: extended ? EXTENDED_SECONDS : asked,
+    expirationSeconds: extended ? extendedSeconds : asked,
     warnAfterSeconds: extended ? asked : undefined,
     id: randomUUID(),
     now: context.now.getTime(),
@@ -100,8 +100,8 @@ function checkNames({ metadata }: TokenRequest, namespace: string, name: string)
 function validateTokenRequest({ spec }: TokenRequest): FieldError[] {
   const field = 'spec.expirationSeconds';
   const seconds = spec.expirationSeconds ?? 0;
-  if (seconds < MIN_SECONDS) return [fieldInvalid(field, seconds, 'may not specify a duration less than 10 minutes')];
-  if (seconds > MAX_SECONDS)
+  if (seconds < minSeconds) return [fieldInvalid(field, seconds, 'may not specify a duration less than 10 minutes')];
+  if (seconds > maxSeconds)
     return [fieldInvalid(field, seconds, 'may not specify a duration larger than 2^32 seconds')];
   return [];
 }

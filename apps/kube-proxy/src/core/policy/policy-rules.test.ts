@@ -2,7 +2,7 @@ import type { LabelSelector } from '@wherry/apimachinery';
 import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Pod } from '@wherry/api';
 import type { RuleSet } from '@wherry/node-iptables';
 import fc from 'fast-check';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { isAllowedByPolicyRules } from '../../testing/packet-simulation.ts';
 import { addressToNumber } from './address-set.ts';
 import { type PolicyCluster, type Connection, isConnectionAllowed } from '../../testing/policy-oracle.ts';
@@ -129,7 +129,7 @@ const cluster = fc
     policies: specs.map(({ namespace, ...spec }, index) => policy(spec, `p${index}`, namespace)),
   }));
 
-it('allows exactly the connections that the policies of random clusters allow', () => {
+test('allows exactly the connections that the policies of random clusters allow', () => {
   const anyAddress = fc.constantFrom(...addresses, '203.0.113.9', '203.0.113.200');
   const connection = fc.record({
     source: anyAddress,
@@ -161,24 +161,24 @@ describe('an address of this node without a known pod', () => {
     namespaceLabels: {},
   });
 
-  it('is closed in both directions if the cluster has any policy', () => {
+  test('is closed in both directions if the cluster has any policy', () => {
     for (const pods of [[], [pod({ ip: '10.244.1.6' })], [pod({ ip: '10.244.1.90' })]])
       for (const way of [web, outwards]) expect(passes(of(pods, elsewhere), way)).toBe(false);
   });
 
-  it('is opened when its pod is known and no policy restricts it', () => {
+  test('is opened when its pod is known and no policy restricts it', () => {
     for (const way of [web, outwards]) expect(passes(of([pod({})], elsewhere), way)).toBe(true);
   });
 
-  it('is open without policies, because there are no rules', () => {
+  test('is open without policies, because there are no rules', () => {
     expect(policyRules(viewOf(of([pod({})]), podCidrs.node1), 'node1')).toEqual({ chains: [], jumps: [] });
   });
 
-  it('is closed again when its pod has ended, because another pod can get it', () => {
+  test('is closed again when its pod has ended, because another pod can get it', () => {
     for (const phase of ['Succeeded', 'Failed']) expect(passes(of([pod({ phase })], elsewhere), web)).toBe(false);
   });
 
-  it('does not affect pods of other nodes and addresses outside the pod range', () => {
+  test('does not affect pods of other nodes and addresses outside the pod range', () => {
     expect(passes(of([], elsewhere), { ...web, destination: '192.168.1.9' })).toBe(true);
     const mangle = policyRules(viewOf(of([], elsewhere), podCidrs.node1), 'node1');
     expect(
@@ -186,7 +186,7 @@ describe('an address of this node without a known pod', () => {
     ).toBe(true);
   });
 
-  it('is not closed before the node has its pod range', () => {
+  test('is not closed before the node has its pod range', () => {
     const view = { ...viewOf(of([], elsewhere), ''), podCidr: undefined };
     expect(
       isAllowedByPolicyRules({ mangle: policyRules(view, 'node1') }, { ...web, protocol: 'tcp', fromHost: false }),
@@ -207,7 +207,7 @@ describe('invalid values match nothing and create valid rules', () => {
       connection,
     );
 
-  it.each<[string, NetworkPolicyPort]>([
+  test.each<[string, NetworkPolicyPort]>([
     ['a range that ends before it begins', { port: 90, endPort: 80 }],
     ['a range without a begin', { endPort: 90 }],
     ['a range that begins with a name', { port: 'web', endPort: 90 }],
@@ -219,7 +219,7 @@ describe('invalid values match nothing and create valid rules', () => {
     expect(open([{ ports: [one] }])).toBe(false);
   });
 
-  it.each<[string, NetworkPolicyPeer]>([
+  test.each<[string, NetworkPolicyPeer]>([
     ['a block of the other family', { ipBlock: { cidr: '::/0' } }],
     ['a block that is none', { ipBlock: { cidr: '10.244.2.5' } }],
     ['a block with an exception that is none', { ipBlock: { cidr: '0.0.0.0/0', except: ['x'] } }],
@@ -232,7 +232,7 @@ describe('invalid values match nothing and create valid rules', () => {
     expect(open([{ from: [one] }])).toBe(false);
   });
 
-  it('valid values match', () => {
+  test('valid values match', () => {
     expect(open([{ ports: [{ port: 70, endPort: 80 }] }])).toBe(true);
     expect(open([{ from: [{ ipBlock: { cidr: '0.0.0.0/0', except: ['10.244.1.0/24'] } }] }])).toBe(true);
     expect(open([{ from: [{ podSelector: {} }] }])).toBe(true);
@@ -248,19 +248,19 @@ describe('the rules of a node', () => {
   const of = (pods: readonly Pod[]): PolicyView =>
     viewOf({ policies: [deny, fromApp], pods, namespaceLabels: {} }, podCidrs.node1);
 
-  it('stay few with a thousand pods, and pods with the same policies share a chain', () => {
+  test('stay few with a thousand pods, and pods with the same policies share a chain', () => {
     const { chains } = policyRules(of(many), 'node1');
     expect(chains.filter(({ name }) => name.startsWith('KUBE-NP-IN-'))).toHaveLength(1);
     const longest = Math.max(...chains.map(({ rules }) => rules.length));
     expect(longest).toBeLessThan(70);
   });
 
-  it('exist only for pods of this node', () => {
+  test('exist only for pods of this node', () => {
     const { chains } = policyRules(of(many.filter((one) => one.spec?.nodeName === 'node2')), 'node1');
     expect(chains.map(({ name }) => name)).toEqual(['KUBE-NETWORK-POLICY']);
   });
 
-  it('have names that are short enough for the kernel', () => {
+  test('have names that are short enough for the kernel', () => {
     const { chains } = policyRules(
       { ...of([]), pods: [{ ...toPolicyPod(pod({}))!, address: addressToNumber('255.255.255.254') }] },
       'node1',
@@ -268,7 +268,7 @@ describe('the rules of a node', () => {
     for (const { name } of chains) expect(name.length).toBeLessThanOrEqual(28);
   });
 
-  it('restrict egress without policyTypes only when there are rules for it', () => {
+  test('restrict egress without policyTypes only when there are rules for it', () => {
     const view = of([pod({})]);
     const sets = (spec: NetworkPolicy['spec']): string[] =>
       policyRules({ ...view, policies: [policy(spec)] }, 'node1')
@@ -278,7 +278,7 @@ describe('the rules of a node', () => {
     expect(sets({ egress: [{}] })).toEqual(['IN', 'OUT']);
   });
 
-  it('ignore pods on the host network', () => {
+  test('ignore pods on the host network', () => {
     const { chains } = policyRules(of([pod({ hostNetwork: true })]), 'node1');
     expect(chains).toHaveLength(1);
   });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 
 /** Interval of full checks. They are needed because `files` do not contain forwarding entries and MTUs. */
-const FULL_CHECK_MS = 60_000;
+const fullCheckMs = 60_000;
 
 /**
  * Files with the routes, addresses and neighbours of this network namespace. Reading them is much faster than starting
@@ -26,7 +26,7 @@ export class NetworkStateWatcher {
     const state = await this.#read();
     if (state !== undefined && state === this.#seen && this.#nowMs() < this.#fullCheckAtMs) return false;
     this.#seen = state;
-    this.#fullCheckAtMs = this.#nowMs() + FULL_CHECK_MS;
+    this.#fullCheckAtMs = this.#nowMs() + fullCheckMs;
     return true;
   }
 }

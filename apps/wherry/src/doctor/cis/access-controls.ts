@@ -14,10 +14,10 @@ import {
 import { flagIsSet } from './flag-check.ts';
 import type { ClusterObjects } from './facts.ts';
 
-const BOOTSTRAP_GROUP = 'system:bootstrappers';
+const bootstrapGroup = 'system:bootstrappers';
 /** Roles that new hosts need to join. */
-const JOIN_ROLES = /^(kubeadm:|wherry:|system:node-bootstrapper$|system:certificates\.k8s\.io:)/;
-const RBAC = 'rbac.authorization.k8s.io';
+const joinRoles = /^(kubeadm:|wherry:|system:node-bootstrapper$|system:certificates\.k8s\.io:)/;
+const rbac = 'rbac.authorization.k8s.io';
 
 /** Section 3 of the CIS Kubernetes Benchmark: authentication of users, and the audit log. */
 export const authenticationControls: readonly CisControl[] = createControls([
@@ -92,9 +92,9 @@ function tokenSecrets({ tokenSecrets: secrets }: ClusterObjects): ControlVerdict
 }
 
 function bootstrapGrants(objects: ClusterObjects): ControlVerdict {
-  const isBootstrapper = ({ name }: Subject): boolean => name.startsWith(BOOTSTRAP_GROUP);
+  const isBootstrapper = ({ name }: Subject): boolean => name.startsWith(bootstrapGroup);
   const others = rbacGrantsOf(objects).filter(
-    ({ role, subjects }) => subjects.some(isBootstrapper) && !JOIN_ROLES.test(role),
+    ({ role, subjects }) => subjects.some(isBootstrapper) && !joinRoles.test(role),
   );
   return rejectGrants(others, 'bootstrap tokens only let new hosts join', 'bootstrap tokens have other permissions');
 }
@@ -182,8 +182,8 @@ function escalation(objects: ClusterObjects): ControlVerdict {
       subjects.some((one) => isEverybody(one) || !isSystemSubject(one)) &&
       rules.some(
         (rule) =>
-          ruleAllows(rule, ['bind', 'escalate'], RBAC, 'clusterroles') ||
-          ruleAllows(rule, ['bind', 'escalate'], RBAC, 'roles') ||
+          ruleAllows(rule, ['bind', 'escalate'], rbac, 'clusterroles') ||
+          ruleAllows(rule, ['bind', 'escalate'], rbac, 'roles') ||
           ['users', 'groups', 'serviceaccounts'].some((resource) => ruleAllows(rule, ['impersonate'], '', resource)),
       ),
   );

@@ -12,13 +12,13 @@ import {
 import { allChecks, flagCheck, flagIsSet, splitFlagList, daemonNotRunning } from './flag-check.ts';
 import type { DaemonFacts } from './facts.ts';
 
-const EMBEDDED_STORE = 'the store is part of the apiserver, without a connection between them';
-const MIN_LOG_DAYS = 30;
-const MIN_LOG_FILES = 10;
-const MIN_LOG_MB = 100;
+const embeddedStore = 'the store is part of the apiserver, without a connection between them';
+const minLogDays = 30;
+const minLogFiles = 10;
+const minLogMb = 100;
 /** Encryption providers that the benchmark accepts, and `aesgcm`, which also detects changed values. */
-const STRONG_PROVIDERS = ['aesgcm', 'aescbc', 'kms', 'secretbox'];
-const SECRETS = ['secrets', '*.', '*.*'];
+const strongProviders = ['aesgcm', 'aescbc', 'kms', 'secretbox'];
+const secrets = ['secrets', '*.', '*.*'];
 
 /** Section 1.2 of the CIS Kubernetes Benchmark: the apiserver. */
 export const apiserverControls: readonly CisControl[] = createControls([
@@ -38,9 +38,9 @@ export const apiserverControls: readonly CisControl[] = createControls([
   ['1.2.14', 'Admission plugin NodeRestriction', plugin('NodeRestriction', 'on')],
   ['1.2.15', 'No profiling', alwaysPass('the apiserver has no endpoints for profiling')],
   ['1.2.16', 'Audit log', flagIsSet('apiserver', 'audit-log-path')],
-  ['1.2.17', 'Age of old audit logs', auditLimit('audit-log-maxage', '366', MIN_LOG_DAYS)],
-  ['1.2.18', 'Number of old audit logs', auditLimit('audit-log-maxbackup', '100', MIN_LOG_FILES)],
-  ['1.2.19', 'Size of the audit log', auditLimit('audit-log-maxsize', '100', MIN_LOG_MB)],
+  ['1.2.17', 'Age of old audit logs', auditLimit('audit-log-maxage', '366', minLogDays)],
+  ['1.2.18', 'Number of old audit logs', auditLimit('audit-log-maxbackup', '100', minLogFiles)],
+  ['1.2.19', 'Size of the audit log', auditLimit('audit-log-maxsize', '100', minLogMb)],
   ['1.2.20', 'Time limit for requests', requestTimeout()],
   ['1.2.21', 'Tokens of deleted service accounts', alwaysPass('the apiserver rejects them')],
   ['1.2.22', 'Keys for service account tokens', flagIsSet('apiserver', 'service-account-key-file')],
@@ -79,7 +79,7 @@ function both(...flags: readonly string[]): ControlCheck {
 /** Creates a check that flags for an external etcd are set. It does not apply to clusters with Wherry's own store. */
 function external(...flags: readonly string[]): ControlCheck {
   const exempt = ({ flags: given }: DaemonFacts): string | undefined =>
-    given.has('etcd-servers') ? undefined : EMBEDDED_STORE;
+    given.has('etcd-servers') ? undefined : embeddedStore;
   const rule = { daemon: 'apiserver', byDefault: '', accepts: (value: string) => value !== '', exempt } as const;
   return allChecks(...flags.map((flag) => flagCheck({ ...rule, flag, wanted: 'FILE' })));
 }
@@ -150,12 +150,12 @@ function encryption(): ControlCheck {
 function encryptionProviders(): ControlCheck {
   return ({ encryption: configuration }) => {
     if (configuration === undefined) return notApplicable('there is no encryption: see 1.2.27');
-    const rule = configuration.resources?.find(({ resources = [] }) => resources.some((one) => SECRETS.includes(one)));
+    const rule = configuration.resources?.find(({ resources = [] }) => resources.some((one) => secrets.includes(one)));
     const provider = Object.keys(rule?.providers?.[0] ?? {})[0] ?? 'none';
-    if (STRONG_PROVIDERS.includes(provider)) return pass(`${provider} encrypts Secrets`);
+    if (strongProviders.includes(provider)) return pass(`${provider} encrypts Secrets`);
     return fail(
       `the first provider for Secrets is ${provider}`,
-      `put one of ${STRONG_PROVIDERS.join(', ')} first in the file of --encryption-provider-config`,
+      `put one of ${strongProviders.join(', ')} first in the file of --encryption-provider-config`,
     );
   };
 }

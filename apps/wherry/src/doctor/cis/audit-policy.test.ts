@@ -1,7 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { auditPolicyProblems } from './audit-policy.ts';
 
-it('reports requests that are not recorded, and contents of Secrets in the log', () => {
+test('reports requests that are not recorded, and contents of Secrets in the log', () => {
   expect(auditPolicyProblems({ rules: [{ level: 'Metadata' }] })).toEqual([]);
   expect(auditPolicyProblems({ rules: [{ level: 'Metadata', users: ['eve'] }] })).toContain(
     'get secrets is not recorded',
@@ -16,7 +16,7 @@ it('reports requests that are not recorded, and contents of Secrets in the log',
   ]);
 });
 
-it('takes the first rule that matches, also for subresources', () => {
+test('takes the first rule that matches, also for subresources', () => {
   const rules = [
     { level: 'None', resources: [{ group: '', resources: ['pods/*'] }] },
     { level: 'None', nonResourceURLs: ['/healthz*'] },

@@ -24,7 +24,7 @@ export const securityRelevantRequests: readonly AuditedRequest[] = [
 ];
 
 /** Resources whose contents must not be in the log. */
-const SENSITIVE = ['secrets', 'configmaps', 'tokenreviews'];
+const sensitive = ['secrets', 'configmaps', 'tokenreviews'];
 
 /** Returns the problems of a policy for requests of ordinary users. */
 export function auditPolicyProblems(policy: AuditPolicy): string[] {
@@ -32,7 +32,7 @@ export function auditPolicyProblems(policy: AuditPolicy): string[] {
     const level = policy.rules?.find((rule) => matches(rule, request))?.level ?? 'None';
     const name = `${request.verb} ${request.resource}`;
     if (level === 'None') return [`${name} is not recorded`];
-    return SENSITIVE.includes(request.resource) && level !== 'Metadata' ? [`${name} is recorded with its content`] : [];
+    return sensitive.includes(request.resource) && level !== 'Metadata' ? [`${name} is recorded with its content`] : [];
   });
 }
 

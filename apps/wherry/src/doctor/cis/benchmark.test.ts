@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterRole, ClusterRoleBinding, Pod, PodSpec, PolicyRule } from '@wherry/api';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { type Component, singleHostComponents } from '../../daemons/components.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
@@ -96,25 +96,25 @@ function withFlags(name: DaemonName, flags: Record<string, string>): CisFacts {
 }
 
 /** Controls that a default cluster does not pass. */
-const BY_DEFAULT = ['1.2.3', '1.2.19', '1.2.27', '1.2.30', '1.3.7', '1.4.2', '4.2.14'];
+const byDefault = ['1.2.3', '1.2.19', '1.2.27', '1.2.30', '1.3.7', '1.4.2', '4.2.14'];
 
 describe('the CIS benchmark', () => {
-  it('has each number once, in order', () => {
+  test('has each number once, in order', () => {
     const numbers = cisControls.map(({ id }) => id.split('.').map(Number));
     const sorted = numbers.toSorted((a, b) => a.map((part, at) => part - (b[at] ?? 0)).find((rest) => rest !== 0) ?? 0);
     expect(numbers).toEqual(sorted);
     expect(new Set(cisControls.map(({ id }) => id)).size).toBe(cisControls.length);
   });
 
-  it('passes on clusters of up, init and join, except for the controls that docs/cis.md explains', () => {
-    expect(failures(facts)).toEqual(BY_DEFAULT);
-    expect(failures(factsOf(ofInit))).toEqual(BY_DEFAULT);
+  test('passes on clusters of up, init and join, except for the controls that docs/cis.md explains', () => {
+    expect(failures(facts)).toEqual(byDefault);
+    expect(failures(factsOf(ofInit))).toEqual(byDefault);
     expect(failures(factsOf(ofJoin))).toEqual(['4.2.14']);
     const page = readFileSync(new URL('../../../../../docs/cis.md', import.meta.url), 'utf8');
-    for (const id of BY_DEFAULT) expect(page).toMatch(new RegExp(`^\\| [\\d., ]*\\b${id}\\b`, 'm'));
+    for (const id of byDefault) expect(page).toMatch(new RegExp(`^\\| [\\d., ]*\\b${id}\\b`, 'm'));
   });
 
-  it('passes with the settings that it suggests', () => {
+  test('passes with the settings that it suggests', () => {
     const hardened = withFlags('apiserver', {
       'enable-admission-plugins': 'DenyServiceExternalIPs',
       'encryption-provider-config': '/etc/wherry/encryption.yaml',
@@ -129,7 +129,7 @@ describe('the CIS benchmark', () => {
     ).toContain('1.2.28');
   });
 
-  it.each([
+  test.each([
     ['apiserver', { 'token-auth-file': '/t' }, '1.2.2', 'unset apiserver.token-auth-file'],
     ['apiserver', { 'authorization-mode': 'AlwaysAllow' }, '1.2.6', 'unset apiserver.authorization-mode'],
     ['apiserver', { 'audit-log-maxsize': '5' }, '1.2.19', 'set apiserver.audit-log-maxsize=100'],
@@ -152,21 +152,21 @@ describe('the CIS benchmark', () => {
     expect(remedyOf(withFlags(daemon, flags), id)).toBe(`wherry settings ${remedy}`);
   });
 
-  it('suggests commands for files with the wrong mode or owner', () => {
+  test('suggests commands for files with the wrong mode or owner', () => {
     const kubeconfigs = { admin: [{ path: '/a', mode: 0o644, uid: 1000, gid: 0 }] };
     const changed = { ...facts, files: { ...facts.files, kubeconfigs } };
     expect([remedyOf(changed, '1.1.13'), remedyOf(changed, '1.1.14')]).toEqual(['chmod 600 /a', 'chown root:root /a']);
   });
 
-  it('adds the folder of a cluster to the commands', () => {
+  test('adds the folder of a cluster to the commands', () => {
     const result = runCisBenchmark(facts, '/srv/c').find(({ id }) => id === '4.2.14');
     expect(result).toMatchObject({ remedy: 'wherry settings set kubelet.seccomp-default=true --home=/srv/c' });
   });
 
-  it('prints a row for each control, and the remedy below a failure', () => {
+  test('prints a row for each control, and the remedy below a failure', () => {
     const results = runCisBenchmark(facts, undefined);
     const rows = controlResultRows(results);
-    expect(rows).toHaveLength(results.length + BY_DEFAULT.length);
+    expect(rows).toHaveLength(results.length + byDefault.length);
     const at = rows.findIndex(([id]) => id === '4.2.14');
     expect(rows[at + 1]).toEqual(['', '', '', '-> wherry settings set kubelet.seccomp-default=true']);
     expect(formatBenchmarkSummary(results)).toMatch(/^\d+ controls passed, 7 failed, \d+ are not applicable$/);
@@ -195,7 +195,7 @@ describe('permissions', () => {
     resources: [resources],
   });
 
-  it.each([
+  test.each([
     ['secrets for everybody', grant({}, rule('list', '', 'secrets')), '5.1.2'],
     ['a role of anonymous users', grant({ name: 'system:anonymous' }, rule('get', '', 'pods')), '1.2.1'],
     ['a cluster-admin', grant({ kind: 'User', name: 'eve' }, rule('*', '*', '*'), 'cluster-admin'), '5.1.1'],
@@ -217,7 +217,7 @@ describe('permissions', () => {
 
 describe('pods', () => {
   const mount = { volumes: [{ name: 'kube-api-access-x', projected: {} }] };
-  it.each([
+  test.each([
     ['5.2.2', podOf({}, { securityContext: { privileged: true } })],
     ['5.2.3', podOf({ hostPID: true })],
     ['5.2.5', podOf({ hostNetwork: true })],
@@ -238,7 +238,7 @@ describe('pods', () => {
   });
 });
 
-it('reads flags in all forms', () => {
+test('reads flags in all forms', () => {
   const flags = parseDaemonFlags(['node', 'main.ts', '--a=1=2', '--b', 'x', '--c', '--d=1', '--d=2']);
   expect(Object.fromEntries(flags)).toEqual({ a: '1=2', b: 'x', c: 'true', d: '1,2' });
 });

@@ -9,7 +9,7 @@ import { podControls } from './pod-controls.ts';
 import { storeControls } from './store-controls.ts';
 
 /** Version of the CIS Kubernetes Benchmark whose numbers the controls have. */
-export const CIS_BENCHMARK_VERSION = '1.12';
+export const cisBenchmarkVersion = '1.12';
 
 export const cisControls: readonly CisControl[] = [
   ...controlPlaneFileControls,

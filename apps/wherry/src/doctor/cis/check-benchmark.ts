@@ -2,7 +2,7 @@ import { CliError, SilentExit } from '@wherry/command-line';
 import { printTable } from '../../etcd/output.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
-import { CIS_BENCHMARK_VERSION, controlResultRows, runCisBenchmark, formatBenchmarkSummary } from './benchmark.ts';
+import { cisBenchmarkVersion, controlResultRows, runCisBenchmark, formatBenchmarkSummary } from './benchmark.ts';
 import { gatherCisFacts } from './gather-cis.ts';
 
 /** Prints the result of each control. The exit code is 1 if one fails. */
@@ -18,6 +18,6 @@ export async function checkCisBenchmark(
   const columns = ['CONTROL', 'TITLE', '', 'FOUND'];
   printTable(invocation, { columns, rows: controlResultRows(results), json: results });
   if (invocation.flags.output === '')
-    invocation.out(`\nCIS Kubernetes Benchmark ${CIS_BENCHMARK_VERSION}: ${formatBenchmarkSummary(results)}.\n`);
+    invocation.out(`\nCIS Kubernetes Benchmark ${cisBenchmarkVersion}: ${formatBenchmarkSummary(results)}.\n`);
   if (results.some(({ status }) => status === 'fail')) throw new SilentExit(1);
 }

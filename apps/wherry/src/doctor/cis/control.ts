@@ -43,11 +43,11 @@ export function neverApplicable(reason: string): ControlCheck {
   return () => notApplicable(reason);
 }
 
-const MAX_NAMES = 3;
+const maxNames = 3;
 
 /** Returns the first three names, and the number of further ones. */
 export function listNames(names: readonly string[]): string {
   const distinct = [...new Set(names)];
-  const more = distinct.length - MAX_NAMES;
-  return `${distinct.slice(0, MAX_NAMES).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  const more = distinct.length - maxNames;
+  return `${distinct.slice(0, maxNames).join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
 }

@@ -13,10 +13,10 @@ import type { CisFacts, FileFacts, FileGroups } from './facts.ts';
 
 type Select = (files: FileGroups) => readonly FileFacts[];
 
-const OWNER_ONLY = 0o600;
-const PUBLIC = 0o644;
-const STORE_IN_APISERVER = 'the store is part of the apiserver';
-const NO_CNI = 'the kubelet connects pods itself, without files for network plugins';
+const ownerOnly = 0o600;
+const publicMode = 0o644;
+const storeInApiserver = 'the store is part of the apiserver';
+const noCni = 'the kubelet connects pods itself, without files for network plugins';
 
 /** Section 1.1 of the CIS Kubernetes Benchmark: files of a control plane. */
 export const controlPlaneFileControls: readonly CisControl[] = createControls([
@@ -26,10 +26,10 @@ export const controlPlaneFileControls: readonly CisControl[] = createControls([
   ['1.1.4', 'Owner of the files that define the controller-manager', definitionOwner('controller-manager')],
   ['1.1.5', 'Mode of the files that define the scheduler', definitionMode('scheduler')],
   ['1.1.6', 'Owner of the files that define the scheduler', definitionOwner('scheduler')],
-  ['1.1.7', 'Mode of the files that define etcd', neverApplicable(STORE_IN_APISERVER)],
-  ['1.1.8', 'Owner of the files that define etcd', neverApplicable(STORE_IN_APISERVER)],
-  ['1.1.9', 'Mode of the files for network plugins', neverApplicable(NO_CNI)],
-  ['1.1.10', 'Owner of the files for network plugins', neverApplicable(NO_CNI)],
+  ['1.1.7', 'Mode of the files that define etcd', neverApplicable(storeInApiserver)],
+  ['1.1.8', 'Owner of the files that define etcd', neverApplicable(storeInApiserver)],
+  ['1.1.9', 'Mode of the files for network plugins', neverApplicable(noCni)],
+  ['1.1.10', 'Owner of the files for network plugins', neverApplicable(noCni)],
   ['1.1.11', "Mode of the store's data directory", onControlPlane(modeCheck((files) => files.storeData, 0o700))],
   ['1.1.12', "Owner of the store's data directory", onControlPlane(ownerCheck((files) => files.storeData))],
   ['1.1.13', "Mode of the administrator's kubeconfig", kubeconfigMode('admin')],
@@ -42,9 +42,9 @@ export const controlPlaneFileControls: readonly CisControl[] = createControls([
   [
     '1.1.20',
     'Mode of certificates',
-    modeCheck((files) => files.pki.filter(({ path }) => path.endsWith('.crt')), PUBLIC),
+    modeCheck((files) => files.pki.filter(({ path }) => path.endsWith('.crt')), publicMode),
   ],
-  ['1.1.21', 'Mode of keys', modeCheck((files) => files.pki.filter(({ path }) => path.endsWith('.key')), OWNER_ONLY)],
+  ['1.1.21', 'Mode of keys', modeCheck((files) => files.pki.filter(({ path }) => path.endsWith('.key')), ownerOnly)],
 ]);
 
 /** Section 4.1 of the CIS Kubernetes Benchmark: files of a node. */
@@ -55,16 +55,16 @@ export const nodeFileControls: readonly CisControl[] = createControls([
   ['4.1.4', "Owner of kube-proxy's kubeconfig", kubeconfigOwner('kube-proxy')],
   ['4.1.5', "Mode of the kubelet's kubeconfig", kubeconfigMode('kubelet')],
   ['4.1.6', "Owner of the kubelet's kubeconfig", kubeconfigOwner('kubelet')],
-  ['4.1.7', 'Mode of the CA bundle for client certificates', modeCheck((files) => files.clientCa, PUBLIC)],
+  ['4.1.7', 'Mode of the CA bundle for client certificates', modeCheck((files) => files.clientCa, publicMode)],
   ['4.1.8', 'Owner of the CA bundle for client certificates', ownerCheck((files) => files.clientCa)],
-  ['4.1.9', "Mode of the kubelet's configuration file", modeCheck((files) => files.kubeletConfig, OWNER_ONLY)],
+  ['4.1.9', "Mode of the kubelet's configuration file", modeCheck((files) => files.kubeletConfig, ownerOnly)],
   ['4.1.10', "Owner of the kubelet's configuration file", ownerCheck((files) => files.kubeletConfig)],
 ]);
 
 function definitionMode(name: DaemonName): ControlCheck {
   return ifRunning(
     name,
-    modeCheck((files) => files.definitions.get(name) ?? [], OWNER_ONLY),
+    modeCheck((files) => files.definitions.get(name) ?? [], ownerOnly),
   );
 }
 
@@ -76,7 +76,7 @@ function definitionOwner(name: DaemonName): ControlCheck {
 }
 
 function kubeconfigMode(name: string): ControlCheck {
-  return modeCheck((files) => files.kubeconfigs[name] ?? [], OWNER_ONLY);
+  return modeCheck((files) => files.kubeconfigs[name] ?? [], ownerOnly);
 }
 
 function kubeconfigOwner(name: string): ControlCheck {

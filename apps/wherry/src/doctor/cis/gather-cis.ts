@@ -20,7 +20,7 @@ import type { AuditPolicy, CisFacts, ClusterObjects, DaemonFacts, EncryptionConf
 import { gatherCisFiles } from './gather-files.ts';
 
 /** Namespaces of the cluster itself. */
-const SYSTEM_NAMESPACES = ['kube-system', 'kube-public', 'kube-node-lease'];
+const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease'];
 
 export async function gatherCisFacts(paths: ClusterPaths): Promise<CisFacts> {
   const daemons = findRunningDaemons(paths).map(daemonFacts);
@@ -100,7 +100,7 @@ async function readObjects(client: RestClient): Promise<ClusterObjects> {
     client.resource(networkPolicies).list(),
     client.resource(secrets).list({ fieldSelector: 'type=kubernetes.io/service-account-token' }),
   ]);
-  const isUsers = ({ metadata }: Pod): boolean => !SYSTEM_NAMESPACES.includes(metadata.namespace ?? '');
+  const isUsers = ({ metadata }: Pod): boolean => !systemNamespaces.includes(metadata.namespace ?? '');
   return {
     clusterRoles: clusterRoleList.items,
     roles: roleList.items,

@@ -5,12 +5,12 @@ import { hostRecordPath } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { unitName } from '../../services/systemd-manager.ts';
 import { serviceFilePath } from '../../services/service-files.ts';
-import { DAEMON_NAMES, type DaemonName } from '../../settings/extra-args.ts';
+import { daemonNames, type DaemonName } from '../../settings/extra-args.ts';
 import { upSettingsPath } from '../../up/cluster-settings.ts';
 import type { DaemonFacts, FileFacts, FileGroups } from './facts.ts';
 
-const UNIT_FOLDER = '/etc/systemd/system';
-const KUBECONFIGS = ['admin', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
+const unitFolder = '/etc/systemd/system';
+const kubeconfigs = ['admin', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
 
 export function gatherCisFiles(paths: ClusterPaths, daemons: readonly DaemonFacts[]): FileGroups {
   const named = (daemon: DaemonName, flag: string): FileFacts[] =>
@@ -18,11 +18,11 @@ export function gatherCisFiles(paths: ClusterPaths, daemons: readonly DaemonFact
   // `up` keeps the flags of all daemons in one file; `init` and `join` have a file or a unit for each daemon.
   const shared = [hostRecordPath(paths), upSettingsPath(paths)];
   const definitionOf = (name: DaemonName): FileFacts[] =>
-    filesAt([...shared, serviceFilePath(paths, name), join(UNIT_FOLDER, unitName(paths, name))]);
+    filesAt([...shared, serviceFilePath(paths, name), join(unitFolder, unitName(paths, name))]);
   return {
-    definitions: new Map(DAEMON_NAMES.map((name) => [name, definitionOf(name)])),
+    definitions: new Map(daemonNames.map((name) => [name, definitionOf(name)])),
     storeData: named('apiserver', 'data-dir'),
-    kubeconfigs: Object.fromEntries(KUBECONFIGS.map((name) => [name, filesAt([kubeconfigPath(paths, name)])])),
+    kubeconfigs: Object.fromEntries(kubeconfigs.map((name) => [name, filesAt([kubeconfigPath(paths, name)])])),
     pki: filesBelow(paths.pki),
     clientCa: named('kubelet', 'client-ca-file'),
     kubeletConfig: named('kubelet', 'config'),

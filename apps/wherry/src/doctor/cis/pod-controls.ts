@@ -11,9 +11,9 @@ import {
 } from './control.ts';
 import { flagCheck, splitFlagList } from './flag-check.ts';
 
-const ORGANIZATION = 'a decision of your organization';
+const organization = 'a decision of your organization';
 /** Capability for listening on ports below 1024. Many images need it, and the Pod Security Standards allow it. */
-const HARMLESS_CAPABILITY = 'NET_BIND_SERVICE';
+const harmlessCapability = 'NET_BIND_SERVICE';
 
 /**
  * Sections 5.2 to 5.6 of the CIS Kubernetes Benchmark: pods of users. Pods in the namespace kube-system belong to the
@@ -39,13 +39,13 @@ export const podControls: readonly CisControl[] = createControls([
   ['5.3.1', 'Network policies are enforced', policiesEnforced()],
   ['5.3.2', 'Every namespace with pods has a network policy', networkPolicies()],
   ['5.4.1', 'Secrets are files, and not environment variables', secretVariables()],
-  ['5.4.2', 'External storage of Secrets', neverApplicable(ORGANIZATION)],
+  ['5.4.2', 'External storage of Secrets', neverApplicable(organization)],
   [
     '5.5.1',
     'Images come from trusted registries',
     neverApplicable('ValidatingAdmissionPolicies and webhooks can check images'),
   ],
-  ['5.6.1', 'Namespaces separate users', neverApplicable(ORGANIZATION)],
+  ['5.6.1', 'Namespaces separate users', neverApplicable(organization)],
   ['5.6.2', 'Pods have a seccomp profile', seccomp()],
   ['5.6.3', 'Pods have a security context', noPod(hasNoSecurityContext, 'restricted')],
   ['5.6.4', 'The namespace default is not used', defaultNamespace()],
@@ -97,7 +97,7 @@ function hasNetRaw(_: Pod, { securityContext }: Container): boolean {
 }
 
 function addsCapabilities(_: Pod, { securityContext }: Container): boolean {
-  return securityContext?.capabilities?.add?.some((name) => name !== HARMLESS_CAPABILITY) ?? false;
+  return securityContext?.capabilities?.add?.some((name) => name !== harmlessCapability) ?? false;
 }
 
 function hasNoSecurityContext({ spec }: Pod, { securityContext }: Container): boolean {

@@ -38,12 +38,12 @@ export function rbacGrantsOf(objects: ClusterObjects): RbacGrant[] {
   ];
 }
 
-const EVERYBODY = ['system:authenticated', 'system:unauthenticated', 'system:anonymous', 'system:serviceaccounts'];
+const everybody = ['system:authenticated', 'system:unauthenticated', 'system:anonymous', 'system:serviceaccounts'];
 
 /** Whether a subject includes all users or all service accounts, or is a default service account. */
 export function isEverybody({ kind, name }: Subject): boolean {
   if (kind === 'ServiceAccount') return name === 'default';
-  return EVERYBODY.includes(name) || name.startsWith('system:serviceaccounts:');
+  return everybody.includes(name) || name.startsWith('system:serviceaccounts:');
 }
 
 /** Whether Kubernetes itself has created a user, group or service account. */
@@ -60,13 +60,13 @@ export function ruleAllows(rule: PolicyRule, verbs: readonly string[], group: st
   return has(rule.verbs, ...verbs) && has(rule.apiGroups, group) && has(rule.resources, ...names);
 }
 
-const ANONYMOUS = ['system:anonymous', 'system:unauthenticated'];
-const PUBLIC_ROLES = ['system:public-info-viewer', 'kubeadm:bootstrap-signer-clusterinfo'];
+const anonymous = ['system:anonymous', 'system:unauthenticated'];
+const publicRoles = ['system:public-info-viewer', 'kubeadm:bootstrap-signer-clusterinfo'];
 
 /** Returns the bindings that allow anonymous users more than new hosts and health checks need. */
 export function unneededAnonymousBindings(objects: ClusterObjects): string[] {
   return rbacGrantsOf(objects)
-    .filter(({ subjects }) => subjects.some(({ name }) => ANONYMOUS.includes(name)))
-    .filter(({ role, rules }) => rules.length > 0 && !PUBLIC_ROLES.includes(role))
+    .filter(({ subjects }) => subjects.some(({ name }) => anonymous.includes(name)))
+    .filter(({ role, rules }) => rules.length > 0 && !publicRoles.includes(role))
     .map(({ binding }) => binding);
 }

@@ -1,8 +1,8 @@
 import type { Deployment, ReplicaSet } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { deploymentRevisionsOf, formatRolloutHistory } from './history.ts';
 
-it('orders and prints revisions above 2^53 exactly', () => {
+test('orders and prints revisions above 2^53 exactly', () => {
   const ownerReferences = [{ uid: 'web', controller: true }];
   const sets = ['9007199254740993', '9007199254740992'].map((revision) => ({
     metadata: { ownerReferences, annotations: { 'deployment.kubernetes.io/revision': revision } },

@@ -3,7 +3,7 @@ import { request } from 'node:https';
 import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { credentials, status } from '@grpc/grpc-js';
-import { afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { kvService, putRequest, putResponse, watchService } from '../../etcd-proto/index.ts';
 import { type Certificates, makeCertificates } from '../../testing/certificates.ts';
 import { startApi } from '../../testing/etcd-api.ts';
@@ -58,7 +58,7 @@ const framed = (message: Buffer, length = message.length, compressed = 0): Buffe
 const aPut = framed(putRequest.encode({ key: 'a', value: Buffer.from('1') }));
 
 describe('a gRPC call', () => {
-  it('may arrive in pieces of any size', async () => {
+  test('may arrive in pieces of any size', async () => {
     const { port, store } = await startApi();
     const pieces = [...aPut].map((byte) => Buffer.from([byte]));
     const { headers, trailers, body } = await post(session(port), path, pieces);
@@ -68,7 +68,7 @@ describe('a gRPC call', () => {
     expect(store.status().revision).toBe(2);
   });
 
-  it.each<[string, Buffer[], number, string]>([
+  test.each<[string, Buffer[], number, string]>([
     ['without a message', [], status.INTERNAL, 'incomplete request message'],
     ['with half a message', [aPut.subarray(0, 8)], status.INTERNAL, 'incomplete request message'],
     ['with two messages', [aPut, aPut], status.INTERNAL, 'more than one request message'],
@@ -100,13 +100,13 @@ describe('a gRPC call', () => {
     expect(store.status().revision).toBe(1);
   });
 
-  it('is refused as soon as its message is known to be too large, and closed if it continues', async () => {
+  test('is refused as soon as its message is known to be too large, and closed if it continues', async () => {
     const { port } = await startApi();
     const { headers } = await post(session(port), path, [framed(Buffer.alloc(0), 2 ** 30)], false);
     expect(headers['grpc-status']).toBe(String(status.RESOURCE_EXHAUSTED));
   });
 
-  it.each([
+  test.each([
     ['/etcdserverpb.KV/Nothing', 'unknown method Nothing for service etcdserverpb.KV'],
     ['/__proto__/constructor', 'unknown method constructor for service __proto__'],
     ['/nowhere', 'unknown method  for service nowhere'],
@@ -116,7 +116,7 @@ describe('a gRPC call', () => {
     expect([headers['grpc-status'], headers['grpc-message']]).toEqual([String(status.UNIMPLEMENTED), words]);
   });
 
-  it('is refused if it does not use gRPC', async () => {
+  test('is refused if it does not use gRPC', async () => {
     const { port } = await startApi();
     const stream = session(port).request({ ':method': 'POST', ':path': path, 'content-type': 'application/json' });
     stream.end('{}');
@@ -124,7 +124,7 @@ describe('a gRPC call', () => {
     expect(answered).toBe(415);
   });
 
-  it('has its error message encoded as gRPC requires', async () => {
+  test('has its error message encoded as gRPC requires', async () => {
     const { port, store } = await startApi();
     const { StorageError } = await import('../../interface/storage.ts');
     store.transact = () => Promise.reject(new StorageError('unavailable', '100% là\n'));
@@ -132,7 +132,7 @@ describe('a gRPC call', () => {
     expect(headers['grpc-message']).toBe('etcdserver: 100%25 l%C3%A0%0A');
   });
 
-  it('is refused if there are too many', async () => {
+  test('is refused if there are too many', async () => {
     const { client, port } = await startApi({ maxCalls: 2 });
     const streams = [client.open(watchService.watch), client.open(watchService.watch)];
     for (const stream of streams) {
@@ -145,7 +145,7 @@ describe('a gRPC call', () => {
     await expect.poll(async () => (await post(session(port), path, [aPut])).trailers['grpc-status']).toBe('0');
   });
 
-  it('can be cancelled at any time', async () => {
+  test('can be cancelled at any time', async () => {
     const { client, port, store } = await startApi();
     let answer: (() => void) | undefined;
     const transact = store.transact.bind(store);
@@ -166,21 +166,21 @@ describe('a gRPC call', () => {
 });
 
 describe('connections', () => {
-  it('have a limited number of streams', async () => {
+  test('have a limited number of streams', async () => {
     const { port } = await startApi({ maxStreamsPerConnection: 7 });
     const opened = session(port);
     await new Promise((resolve) => opened.on('remoteSettings', resolve));
     expect(opened.remoteSettings.maxConcurrentStreams).toBe(7);
   });
 
-  it('are closed if they send nothing in time', async () => {
+  test('are closed if they send nothing in time', async () => {
     const { port, client } = await startApi({ handshakeTimeoutMs: 50 });
     const silent = await openTcp(port);
     await closed(silent);
     await client.call(kvService.put, { key: 'a' });
   });
 
-  it('are closed if they send nothing and new ones need the space (GHSA-6vch-q96h-7gc3)', async () => {
+  test('are closed if they send nothing and new ones need the space (GHSA-6vch-q96h-7gc3)', async () => {
     const { port, client } = await startApi({ maxHandshakes: 3, handshakeTimeoutMs: 60_000 });
     const silent = [await openTcp(port), await openTcp(port), await openTcp(port), await openTcp(port)];
     await closed(silent[0] as Socket);
@@ -188,14 +188,14 @@ describe('connections', () => {
     expect(silent.slice(2).map((socket) => socket.destroyed)).toEqual([false, false]);
   });
 
-  it('are refused above the limit', async () => {
+  test('are refused above the limit', async () => {
     const { port, client } = await startApi({ maxConnections: 1 });
     await client.call(kvService.put, { key: 'a' });
     await closed(await openTcp(port));
     await client.call(kvService.put, { key: 'a' });
   });
 
-  it('are closed if they reset many calls (CVE-2023-44487)', async () => {
+  test('are closed if they reset many calls (CVE-2023-44487)', async () => {
     const { port, client, store } = await startApi();
     const opened = session(port);
     const over = new Promise((resolve) => opened.on('close', resolve));
@@ -215,7 +215,7 @@ describe('connections', () => {
     await client.call(kvService.put, { key: 'a' });
   });
 
-  it('are closed if they use another protocol', async () => {
+  test('are closed if they use another protocol', async () => {
     const { port } = await startApi();
     for (const words of ['PRI nonsense\r\n\r\n', '\0\x01\x02\r\n\r\n']) {
       const socket = await openTcp(port);
@@ -226,7 +226,7 @@ describe('connections', () => {
 });
 
 describe('closing the server', () => {
-  it('lets running calls finish, and ends streams after a while', async () => {
+  test('lets running calls finish, and ends streams after a while', async () => {
     const store = new MemoryEtcdStore();
     const api = await startEtcdApi({ store, listen: [{ host: '127.0.0.1', port: 0 }], limits: { closeGraceMs: 300 } });
     const client = new EtcdClient(`127.0.0.1:${api.ports[0]}`);
@@ -251,7 +251,7 @@ describe('closing the server', () => {
     await expect.poll(() => store.watcherCount).toBe(0);
   });
 
-  it('also happens if a port is not available', async () => {
+  test('also happens if a port is not available', async () => {
     const { port } = await startApi();
     const store = new MemoryEtcdStore();
     const listen = [0, port].map((each) => ({ host: '127.0.0.1', port: each }));
@@ -288,7 +288,7 @@ describe('with TLS', () => {
     return client;
   }
 
-  it('serves clients with a certificate of its CA', async () => {
+  test('serves clients with a certificate of its CA', async () => {
     const client = clientWith(await start(), ours, ours);
     await client.call(kvService.put, { key: 'a' });
     const stream = client.open(watchService.watch);
@@ -296,7 +296,7 @@ describe('with TLS', () => {
     expect((await stream.next()).created).toBe(true);
   });
 
-  it('refuses all other clients', async () => {
+  test('refuses all other clients', async () => {
     const port = await start();
     for (const own of [undefined, others]) {
       const client = clientWith(port, ours, own);
@@ -307,7 +307,7 @@ describe('with TLS', () => {
     await expect(plain.call(kvService.put, { key: 'a' })).rejects.toMatchObject({ code: status.UNAVAILABLE });
   });
 
-  it('uses renewed certificates', async () => {
+  test('uses renewed certificates', async () => {
     const port = await start();
     const before = clientWith(port, ours, ours);
     await before.call(kvService.put, { key: 'a' });
@@ -318,7 +318,7 @@ describe('with TLS', () => {
     await expect(late).rejects.toMatchObject({ code: status.UNAVAILABLE });
   });
 
-  it('answers GET requests over HTTP/1.1 from clients with a certificate', async () => {
+  test('answers GET requests over HTTP/1.1 from clients with a certificate', async () => {
     const port = await start();
     const get = (own: Partial<Certificates>) =>
       new Promise<string>((resolve, reject) => {
@@ -334,14 +334,14 @@ describe('with TLS', () => {
     await expect(get({})).rejects.toThrow();
   });
 
-  it('limits the number of unfinished handshakes', async () => {
+  test('limits the number of unfinished handshakes', async () => {
     const port = await start({ maxHandshakes: 2, handshakeTimeoutMs: 60_000 });
     const silent = [await openTcp(port), await openTcp(port), await openTcp(port)];
     await closed(silent[0] as Socket);
     await clientWith(port, ours, ours).call(kvService.put, { key: 'a' });
   });
 
-  it('closes connections that send nothing after the handshake', async () => {
+  test('closes connections that send nothing after the handshake', async () => {
     const port = await start({ handshakeTimeoutMs: 200 });
     const socket = connectTls({ host: '127.0.0.1', port, ...ours, ALPNProtocols: ['h2'] });
     await new Promise((resolve) => socket.on('secureConnect', resolve));

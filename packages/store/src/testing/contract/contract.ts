@@ -22,7 +22,7 @@ export const contractCases: readonly ContractCase[] = [
 /** The functions of a test runner that the contract needs. Those of vitest and node:test fit. */
 export interface TestRunner {
   describe(name: string, body: () => void): unknown;
-  it: { (name: string, body: () => Promise<void>): unknown; skip(name: string, body: () => Promise<void>): unknown };
+  test: { (name: string, body: () => Promise<void>): unknown; skip(name: string, body: () => Promise<void>): unknown };
 }
 
 /** Names of cases that an implementation cannot pass, with the reason. */
@@ -44,8 +44,8 @@ export function storageContract(
         await run(backend);
       };
       const reason = exceptions[sentence];
-      if (reason === undefined) runner.it(sentence, body);
-      else runner.it.skip(`${sentence} [not here: ${reason}]`, body);
+      if (reason === undefined) runner.test(sentence, body);
+      else runner.test.skip(`${sentence} [not here: ${reason}]`, body);
     }
   });
 }

@@ -2,8 +2,8 @@ import type { ClusterRole, ClusterRoleBinding } from '@wherry/api';
 import { controllerRules } from './controller-roles.ts';
 import { serviceAccountSubject, groupSubject, roleBinding, userSubject } from './rule.ts';
 
-const PREFIX = 'system:controller:';
-const EVERYONE = ['system:authenticated', 'system:unauthenticated'];
+const prefix = 'system:controller:';
+const everyone = ['system:authenticated', 'system:unauthenticated'];
 
 export function defaultClusterRoleBindings(): ClusterRoleBinding[] {
   const bind = (role: string, ...subjects: Parameters<typeof roleBinding>[2]) =>
@@ -13,7 +13,7 @@ export function defaultClusterRoleBindings(): ClusterRoleBinding[] {
     bind('system:monitoring', groupSubject('system:monitoring')),
     bind('system:discovery', groupSubject('system:authenticated')),
     bind('system:basic-user', groupSubject('system:authenticated')),
-    bind('system:public-info-viewer', ...EVERYONE.map(groupSubject)),
+    bind('system:public-info-viewer', ...everyone.map(groupSubject)),
     bind('system:node-proxier', userSubject('system:kube-proxy')),
     bind('system:kube-controller-manager', userSubject('system:kube-controller-manager')),
     bind('system:kube-dns', serviceAccountSubject('kube-system', 'kube-dns')),
@@ -22,13 +22,13 @@ export function defaultClusterRoleBindings(): ClusterRoleBinding[] {
     bind('system:service-account-issuer-discovery', groupSubject('system:serviceaccounts')),
     // Has no subjects, because the Node authorizer authorizes kubelets.
     bind('system:node'),
-    ...Object.keys(controllerRules).map((name) => bind(`${PREFIX}${name}`, serviceAccountSubject('kube-system', name))),
+    ...Object.keys(controllerRules).map((name) => bind(`${prefix}${name}`, serviceAccountSubject('kube-system', name))),
   ];
 }
 
 export function controllerClusterRoles(): ClusterRole[] {
   return Object.entries(controllerRules).map(([name, rules]) => ({
-    metadata: { name: `${PREFIX}${name}` },
+    metadata: { name: `${prefix}${name}` },
     rules: [...rules],
   }));
 }

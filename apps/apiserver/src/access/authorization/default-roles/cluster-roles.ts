@@ -2,12 +2,12 @@ import type { ClusterRole, PolicyRule } from '@wherry/api';
 import { nodeRules } from './node-rules.ts';
 import { allowResources, allowPaths, writeEvents, readVerbs, readWriteVerbs, writeVerbs } from './rule.ts';
 
-const RBAC = 'rbac.authorization.k8s.io';
-const AUTHENTICATION = 'authentication.k8s.io';
-const AUTHORIZATION = 'authorization.k8s.io';
-const CERTIFICATES = 'certificates.k8s.io';
-const STORAGE = 'storage.k8s.io';
-const CLAIMS = 'resource.k8s.io';
+const rbac = 'rbac.authorization.k8s.io';
+const authentication = 'authentication.k8s.io';
+const authorization = 'authorization.k8s.io';
+const certificates = 'certificates.k8s.io';
+const storage = 'storage.k8s.io';
+const claims = 'resource.k8s.io';
 
 /**
  * The default ClusterRoles of Kubernetes 1.36 with the features that are on by default, except the roles of controllers
@@ -25,8 +25,8 @@ export function defaultClusterRoles(): ClusterRole[] {
       allowPaths('get', '/livez /readyz /healthz /version /version/ /openapi /openapi/* /api /api/* /apis /apis/*'),
     ]),
     role('system:basic-user', [
-      allowResources('create', AUTHORIZATION, 'selfsubjectaccessreviews selfsubjectrulesreviews'),
-      allowResources('create', AUTHENTICATION, 'selfsubjectreviews'),
+      allowResources('create', authorization, 'selfsubjectaccessreviews selfsubjectrulesreviews'),
+      allowResources('create', authentication, 'selfsubjectreviews'),
     ]),
     role('system:public-info-viewer', [allowPaths('get', '/livez /readyz /healthz /version /version/')]),
     aggregated('admin', []),
@@ -52,11 +52,11 @@ export function defaultClusterRoles(): ClusterRole[] {
       allowResources('*', 'core', 'nodes/configz nodes/healthz nodes/pods'),
     ]),
     role('system:node-bootstrapper', [
-      allowResources('create get list watch', CERTIFICATES, 'certificatesigningrequests'),
+      allowResources('create get list watch', certificates, 'certificatesigningrequests'),
     ]),
     role('system:auth-delegator', [
-      allowResources('create', AUTHENTICATION, 'tokenreviews'),
-      allowResources('create', AUTHORIZATION, 'subjectaccessreviews'),
+      allowResources('create', authentication, 'tokenreviews'),
+      allowResources('create', authorization, 'subjectaccessreviews'),
     ]),
     role('system:kube-aggregator', [allowResources(readVerbs, 'core', 'services endpoints')]),
     role('system:kube-controller-manager', controllerManager),
@@ -64,19 +64,19 @@ export function defaultClusterRoles(): ClusterRole[] {
     role('system:persistent-volume-provisioner', [
       allowResources('get list watch create delete', 'core', 'persistentvolumes'),
       allowResources('get list watch update', 'core', 'persistentvolumeclaims'),
-      allowResources(readVerbs, STORAGE, 'storageclasses'),
+      allowResources(readVerbs, storage, 'storageclasses'),
       allowResources('watch', 'core', 'events'),
       writeEvents,
     ]),
     role('system:certificates.k8s.io:certificatesigningrequests:nodeclient', [
-      allowResources('create', CERTIFICATES, 'certificatesigningrequests/nodeclient'),
+      allowResources('create', certificates, 'certificatesigningrequests/nodeclient'),
     ]),
     role('system:certificates.k8s.io:certificatesigningrequests:selfnodeclient', [
-      allowResources('create', CERTIFICATES, 'certificatesigningrequests/selfnodeclient'),
+      allowResources('create', certificates, 'certificatesigningrequests/selfnodeclient'),
     ]),
     role('system:volume-scheduler', [
       allowResources('get list watch update patch', 'core', 'persistentvolumes'),
-      allowResources(readVerbs, STORAGE, 'storageclasses'),
+      allowResources(readVerbs, storage, 'storageclasses'),
       allowResources('get list watch update patch', 'core', 'persistentvolumeclaims'),
     ]),
     approver('legacy-unknown'),
@@ -104,8 +104,8 @@ const workloads =
   'statefulsets statefulsets/scale daemonsets deployments deployments/scale deployments/rollback replicasets replicasets/scale';
 
 const aggregateToAdmin: readonly PolicyRule[] = [
-  allowResources('create', AUTHORIZATION, 'localsubjectaccessreviews'),
-  allowResources(readWriteVerbs, RBAC, 'roles rolebindings'),
+  allowResources('create', authorization, 'localsubjectaccessreviews'),
+  allowResources(readWriteVerbs, rbac, 'roles rolebindings'),
 ];
 
 const aggregateToEdit: readonly PolicyRule[] = [
@@ -132,7 +132,7 @@ const aggregateToEdit: readonly PolicyRule[] = [
   allowResources(writeVerbs, 'policy', 'poddisruptionbudgets'),
   allowResources(writeVerbs, 'networking.k8s.io', 'networkpolicies ingresses'),
   allowResources(readWriteVerbs, 'coordination.k8s.io', 'leases'),
-  allowResources(writeVerbs, CLAIMS, 'resourceclaims resourceclaimtemplates'),
+  allowResources(writeVerbs, claims, 'resourceclaims resourceclaimtemplates'),
 ];
 
 const aggregateToView: readonly PolicyRule[] = [
@@ -166,7 +166,7 @@ const aggregateToView: readonly PolicyRule[] = [
   ),
   allowResources(readVerbs, 'policy', 'poddisruptionbudgets poddisruptionbudgets/status'),
   allowResources(readVerbs, 'networking.k8s.io', 'networkpolicies ingresses ingresses/status'),
-  allowResources(readVerbs, CLAIMS, 'resourceclaims resourceclaims/status resourceclaimtemplates'),
+  allowResources(readVerbs, claims, 'resourceclaims resourceclaims/status resourceclaimtemplates'),
 ];
 
 const controllerManager: readonly PolicyRule[] = [
@@ -177,8 +177,8 @@ const controllerManager: readonly PolicyRule[] = [
   allowResources('delete', 'core', 'secrets'),
   allowResources('get', 'core', 'namespaces secrets serviceaccounts configmaps'),
   allowResources('update', 'core', 'secrets serviceaccounts'),
-  allowResources('create', AUTHENTICATION, 'tokenreviews'),
-  allowResources('create', AUTHORIZATION, 'subjectaccessreviews'),
+  allowResources('create', authentication, 'tokenreviews'),
+  allowResources('create', authorization, 'subjectaccessreviews'),
   allowResources('list watch', '*', '*'),
   allowResources('create', 'core', 'serviceaccounts/token'),
 ];
@@ -196,19 +196,19 @@ const scheduler: readonly PolicyRule[] = [
   allowResources(readVerbs, 'apps', 'statefulsets'),
   allowResources(readVerbs, 'policy', 'poddisruptionbudgets'),
   allowResources(readVerbs, 'core', 'persistentvolumeclaims persistentvolumes'),
-  allowResources('create', AUTHENTICATION, 'tokenreviews'),
-  allowResources('create', AUTHORIZATION, 'subjectaccessreviews'),
-  allowResources(readVerbs, STORAGE, 'csinodes'),
-  allowResources(readVerbs, STORAGE, 'volumeattachments'),
+  allowResources('create', authentication, 'tokenreviews'),
+  allowResources('create', authorization, 'subjectaccessreviews'),
+  allowResources(readVerbs, storage, 'csinodes'),
+  allowResources(readVerbs, storage, 'volumeattachments'),
   allowResources(readVerbs, 'core', 'namespaces'),
-  allowResources(readVerbs, STORAGE, 'csidrivers'),
-  allowResources(readVerbs, STORAGE, 'csistoragecapacities'),
-  allowResources(readVerbs, CLAIMS, 'deviceclasses'),
-  allowResources(`${readVerbs} update patch`, CLAIMS, 'resourceclaims'),
-  allowResources(`${readVerbs} update patch`, CLAIMS, 'resourceclaims/status'),
-  allowResources('update patch', CLAIMS, 'resourceclaims/binding'),
+  allowResources(readVerbs, storage, 'csidrivers'),
+  allowResources(readVerbs, storage, 'csistoragecapacities'),
+  allowResources(readVerbs, claims, 'deviceclasses'),
+  allowResources(`${readVerbs} update patch`, claims, 'resourceclaims'),
+  allowResources(`${readVerbs} update patch`, claims, 'resourceclaims/status'),
+  allowResources('update patch', claims, 'resourceclaims/binding'),
   allowResources(`${readVerbs} update patch`, 'core', 'pods/finalizers'),
-  allowResources(readVerbs, CLAIMS, 'resourceslices'),
+  allowResources(readVerbs, claims, 'resourceslices'),
 ];
 
 function role(name: string, rules: readonly PolicyRule[]): ClusterRole {
@@ -239,6 +239,6 @@ function aggregationLabel(name: string): string {
 
 function approver(signer: string): ClusterRole {
   return role(`system:certificates.k8s.io:${signer}-approver`, [
-    allowResources('approve', CERTIFICATES, 'signers', `kubernetes.io/${signer}`),
+    allowResources('approve', certificates, 'signers', `kubernetes.io/${signer}`),
   ]);
 }

@@ -1,9 +1,9 @@
 import type { PolicyRule } from '@wherry/api';
 import { allowResources, writeEvents, readVerbs } from './rule.ts';
 
-const CERTIFICATES = 'certificates.k8s.io';
-const CLAIMS = 'resource.k8s.io';
-const STORAGE = 'storage.k8s.io';
+const certificates = 'certificates.k8s.io';
+const claims = 'resource.k8s.io';
+const storage = 'storage.k8s.io';
 
 const managePods = allowResources('create delete list patch watch', 'core', 'pods');
 
@@ -18,17 +18,17 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources('patch update', 'core', 'nodes/status'),
     allowResources('list watch', 'core', 'pods'),
     writeEvents,
-    allowResources('get create delete list watch', STORAGE, 'volumeattachments'),
-    allowResources(readVerbs, STORAGE, 'csidrivers'),
-    allowResources(readVerbs, STORAGE, 'csinodes'),
+    allowResources('get create delete list watch', storage, 'volumeattachments'),
+    allowResources(readVerbs, storage, 'csidrivers'),
+    allowResources(readVerbs, storage, 'csinodes'),
   ],
   'certificate-controller': [
-    allowResources('get list watch delete', CERTIFICATES, 'certificatesigningrequests'),
-    allowResources('update', CERTIFICATES, 'certificatesigningrequests/status certificatesigningrequests/approval'),
-    allowResources('approve', CERTIFICATES, 'signers', 'kubernetes.io/kube-apiserver-client-kubelet'),
+    allowResources('get list watch delete', certificates, 'certificatesigningrequests'),
+    allowResources('update', certificates, 'certificatesigningrequests/status certificatesigningrequests/approval'),
+    allowResources('approve', certificates, 'signers', 'kubernetes.io/kube-apiserver-client-kubelet'),
     allowResources(
       'sign',
-      CERTIFICATES,
+      certificates,
       'signers',
       `kubernetes.io/legacy-unknown kubernetes.io/kubelet-serving kubernetes.io/kube-apiserver-client
        kubernetes.io/kube-apiserver-client-kubelet`,
@@ -68,9 +68,9 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
   'device-taint-eviction-controller': [
     allowResources('get list watch delete', 'core', 'pods'),
     allowResources('update patch', 'core', 'pods/status'),
-    allowResources(readVerbs, CLAIMS, 'resourceclaims'),
-    allowResources(readVerbs, CLAIMS, 'resourceslices'),
-    allowResources(readVerbs, CLAIMS, 'deviceclasses'),
+    allowResources(readVerbs, claims, 'resourceclaims'),
+    allowResources(readVerbs, claims, 'resourceslices'),
+    allowResources(readVerbs, claims, 'deviceclasses'),
     writeEvents,
   ],
   'disruption-controller': [
@@ -156,7 +156,7 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources('get list watch update', 'core', 'persistentvolumeclaims'),
     allowResources('update', 'core', 'persistentvolumeclaims/status'),
     allowResources('list watch get create delete', 'core', 'pods'),
-    allowResources(readVerbs, STORAGE, 'storageclasses'),
+    allowResources(readVerbs, storage, 'storageclasses'),
     allowResources('list watch', 'core', 'nodes'),
     writeEvents,
     allowResources('watch', 'core', 'events'),
@@ -190,11 +190,11 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
   'resource-claim-controller': [
     allowResources(readVerbs, 'core', 'pods'),
     allowResources('update', 'core', 'pods/finalizers'),
-    allowResources('get list watch create delete', CLAIMS, 'resourceclaims'),
-    allowResources('update patch', CLAIMS, 'resourceclaims resourceclaims/status'),
+    allowResources('get list watch create delete', claims, 'resourceclaims'),
+    allowResources('update patch', claims, 'resourceclaims resourceclaims/status'),
     allowResources('update patch', 'core', 'pods/status'),
     writeEvents,
-    allowResources('update patch', CLAIMS, 'resourceclaims/binding'),
+    allowResources('update patch', claims, 'resourceclaims/binding'),
   ],
   'resourcequota-controller': [
     allowResources('list watch', '*', '*'),
@@ -212,7 +212,7 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
     allowResources(readVerbs, 'core', 'persistentvolumes'),
     allowResources(readVerbs, 'core', 'persistentvolumeclaims'),
     allowResources(readVerbs, 'core', 'pods'),
-    allowResources(readVerbs, STORAGE, 'csidrivers'),
+    allowResources(readVerbs, storage, 'csidrivers'),
   ],
   'service-account-controller': [allowResources('create', 'core', 'serviceaccounts'), writeEvents],
   'service-cidrs-controller': [
@@ -250,7 +250,7 @@ export const controllerRules: Readonly<Record<string, readonly PolicyRule[]>> = 
   'volumeattributesclass-protection-controller': [
     allowResources(readVerbs, 'core', 'persistentvolumeclaims'),
     allowResources(readVerbs, 'core', 'persistentvolumes'),
-    allowResources('get list watch update', STORAGE, 'volumeattributesclasses'),
+    allowResources('get list watch update', storage, 'volumeattributesclasses'),
     writeEvents,
   ],
 };

@@ -1,26 +1,26 @@
 import type { PolicyRule, Role, RoleBinding, Subject } from '@wherry/api';
 import { serviceAccountSubject, allowResources, writeEvents, readVerbs, roleBinding, userSubject } from './rule.ts';
 
-const SYSTEM = 'kube-system';
-const PUBLIC = 'kube-public';
-const MANAGER = 'system:kube-controller-manager';
-const SCHEDULER = 'system:kube-scheduler';
+const system = 'kube-system';
+const publicNamespace = 'kube-public';
+const manager = 'system:kube-controller-manager';
+const scheduler = 'system:kube-scheduler';
 
 /** Upstream's default Roles. Their namespaces, kube-system and kube-public, may not exist yet at the first start. */
 export function defaultRoles(): Role[] {
   return [
-    role(SYSTEM, 'extension-apiserver-authentication-reader', [
+    role(system, 'extension-apiserver-authentication-reader', [
       allowResources(readVerbs, 'core', 'configmaps', 'extension-apiserver-authentication'),
     ]),
-    role(SYSTEM, 'system:controller:bootstrap-signer', [allowResources(readVerbs, 'core', 'secrets')]),
-    role(SYSTEM, 'system:controller:cloud-provider', [allowResources('create get list watch', 'core', 'configmaps')]),
-    role(SYSTEM, 'system:controller:token-cleaner', [
+    role(system, 'system:controller:bootstrap-signer', [allowResources(readVerbs, 'core', 'secrets')]),
+    role(system, 'system:controller:cloud-provider', [allowResources('create get list watch', 'core', 'configmaps')]),
+    role(system, 'system:controller:token-cleaner', [
       allowResources('get list watch delete', 'core', 'secrets'),
       writeEvents,
     ]),
-    role(SYSTEM, 'system::leader-locking-kube-controller-manager', leaderLocking('kube-controller-manager')),
-    role(SYSTEM, 'system::leader-locking-kube-scheduler', leaderLocking('kube-scheduler')),
-    role(PUBLIC, 'system:controller:bootstrap-signer', [
+    role(system, 'system::leader-locking-kube-controller-manager', leaderLocking('kube-controller-manager')),
+    role(system, 'system::leader-locking-kube-scheduler', leaderLocking('kube-scheduler')),
+    role(publicNamespace, 'system:controller:bootstrap-signer', [
       allowResources(readVerbs, 'core', 'configmaps'),
       allowResources('update', 'core', 'configmaps', 'cluster-info'),
       writeEvents,
@@ -31,23 +31,23 @@ export function defaultRoles(): Role[] {
 export function defaultRoleBindings(): RoleBinding[] {
   return [
     binding(
-      SYSTEM,
+      system,
       'system::extension-apiserver-authentication-reader',
-      [userSubject(MANAGER), userSubject(SCHEDULER)],
+      [userSubject(manager), userSubject(scheduler)],
       'extension-apiserver-authentication-reader',
     ),
-    binding(SYSTEM, 'system::leader-locking-kube-controller-manager', [
-      userSubject(MANAGER),
-      serviceAccountSubject(SYSTEM, 'kube-controller-manager'),
+    binding(system, 'system::leader-locking-kube-controller-manager', [
+      userSubject(manager),
+      serviceAccountSubject(system, 'kube-controller-manager'),
     ]),
-    binding(SYSTEM, 'system::leader-locking-kube-scheduler', [
-      userSubject(SCHEDULER),
-      serviceAccountSubject(SYSTEM, 'kube-scheduler'),
+    binding(system, 'system::leader-locking-kube-scheduler', [
+      userSubject(scheduler),
+      serviceAccountSubject(system, 'kube-scheduler'),
     ]),
-    binding(SYSTEM, 'system:controller:bootstrap-signer', [serviceAccountSubject(SYSTEM, 'bootstrap-signer')]),
-    binding(SYSTEM, 'system:controller:cloud-provider', [serviceAccountSubject(SYSTEM, 'cloud-provider')]),
-    binding(SYSTEM, 'system:controller:token-cleaner', [serviceAccountSubject(SYSTEM, 'token-cleaner')]),
-    binding(PUBLIC, 'system:controller:bootstrap-signer', [serviceAccountSubject(SYSTEM, 'bootstrap-signer')]),
+    binding(system, 'system:controller:bootstrap-signer', [serviceAccountSubject(system, 'bootstrap-signer')]),
+    binding(system, 'system:controller:cloud-provider', [serviceAccountSubject(system, 'cloud-provider')]),
+    binding(system, 'system:controller:token-cleaner', [serviceAccountSubject(system, 'token-cleaner')]),
+    binding(publicNamespace, 'system:controller:bootstrap-signer', [serviceAccountSubject(system, 'bootstrap-signer')]),
   ];
 }
 

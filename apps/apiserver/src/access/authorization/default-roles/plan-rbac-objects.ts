@@ -19,9 +19,9 @@ export interface RbacObjectWrite {
   readonly object: RbacObject | undefined;
 }
 
-const AUTO_UPDATE = 'rbac.authorization.kubernetes.io/autoupdate';
+const autoUpdate = 'rbac.authorization.kubernetes.io/autoupdate';
 const labels = { 'kubernetes.io/bootstrapping': 'rbac-defaults' };
-const annotations = { [AUTO_UPDATE]: 'true' };
+const annotations = { [autoUpdate]: 'true' };
 
 /**
  * Returns the writes that restore the default roles and bindings. As in upstream, only missing parts are added.
@@ -36,7 +36,7 @@ export function planDefaultRbacObjects(
     const key = namespace === undefined ? name : `${namespace}/${name}`;
     const present = find(plural, key);
     if (present === undefined) writes.push({ plural, key, object });
-    else if (present.metadata.annotations?.[AUTO_UPDATE] !== 'false') {
+    else if (present.metadata.annotations?.[autoUpdate] !== 'false') {
       const next = reconcile(object, present);
       if (next === undefined || !deepEqual(next, present)) writes.push({ plural, key, object: next });
     }

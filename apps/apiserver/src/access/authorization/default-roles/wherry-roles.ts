@@ -2,8 +2,8 @@ import type { ClusterRole, ClusterRoleBinding, PolicyRule } from '@wherry/api';
 import { controllerRules } from './controller-roles.ts';
 import { allowResources, roleBinding, userSubject } from './rule.ts';
 
-const CONTROLLERS = 'wherry:controllers';
-const CERTIFICATES = 'certificates.k8s.io';
+const controllers = 'wherry:controllers';
+const certificates = 'certificates.k8s.io';
 
 /**
  * Permissions of Wherry's kube-proxy in addition to system:node-proxier. It also implements NetworkPolicies, which
@@ -23,7 +23,7 @@ const nodeProxier: ClusterRole = {
  */
 const kubeProxyClient: ClusterRole = {
   metadata: { name: 'wherry:certificatesigningrequests:kubeproxyclient' },
-  rules: [allowResources('create', CERTIFICATES, 'certificatesigningrequests/kubeproxyclient')],
+  rules: [allowResources('create', certificates, 'certificatesigningrequests/kubeproxyclient')],
 };
 
 /**
@@ -33,7 +33,7 @@ const kubeProxyClient: ClusterRole = {
 const ownControllerRules: readonly PolicyRule[] = [
   allowResources(
     'approve',
-    CERTIFICATES,
+    certificates,
     'signers',
     'kubernetes.io/kube-apiserver-client kubernetes.io/kubelet-serving',
   ),
@@ -49,7 +49,7 @@ export function wherryClusterRoles(): ClusterRole[] {
     for (const rule of rules) distinct.set(JSON.stringify(rule), rule);
   }
   return [
-    { metadata: { name: CONTROLLERS }, rules: [...distinct.values(), ...ownControllerRules] },
+    { metadata: { name: controllers }, rules: [...distinct.values(), ...ownControllerRules] },
     nodeProxier,
     kubeProxyClient,
   ];
@@ -57,7 +57,7 @@ export function wherryClusterRoles(): ClusterRole[] {
 
 export function wherryClusterRoleBindings(): ClusterRoleBinding[] {
   return [
-    roleBinding('ClusterRole', CONTROLLERS, [userSubject('system:kube-controller-manager')]),
+    roleBinding('ClusterRole', controllers, [userSubject('system:kube-controller-manager')]),
     roleBinding('ClusterRole', 'wherry:node-proxier', [userSubject('system:kube-proxy')]),
   ];
 }

@@ -12,7 +12,7 @@ import {
 import { PermissionIndex, ruleKeys } from '../rbac/permission-index.ts';
 import type { NodeGraph } from './node-graph.ts';
 
-const LEASES = 'kube-node-lease';
+const leases = 'kube-node-lease';
 const readVerbs = new Set(['get', 'list', 'watch']);
 const ownVerbs = new Set(['get', 'create', 'update', 'patch', 'delete']);
 
@@ -145,7 +145,7 @@ function ownNode(node: string, { verb, subresource, name }: AuthorizationAttribu
 
 function ownLease(node: string, { verb, namespace, name }: AuthorizationAttributes): AuthorizationDecision {
   if (!ownVerbs.has(verb)) return refuse('can only get, create, update, patch, or delete a node lease');
-  if (namespace !== LEASES) return refuse(`can only access leases in the ${JSON.stringify(LEASES)} system namespace`);
+  if (namespace !== leases) return refuse(`can only access leases in the ${JSON.stringify(leases)} system namespace`);
   if (verb !== 'create' && name !== node)
     return refuse('can only access node lease with the same name as the requesting node');
   return allowedWithoutReason;
@@ -182,11 +182,11 @@ function refuse(reason: string): AuthorizationDecision {
   return { allowed: false, reason };
 }
 
-const PREFIX = 'system:node:';
-const GROUP = 'system:nodes';
+const prefix = 'system:node:';
+const group = 'system:nodes';
 
 /** Returns the node name of a kubelet, or undefined for other users. The name is empty for the user `system:node:`. */
 export function kubeletNodeName(user: User): string | undefined {
-  if (!user.name.startsWith(PREFIX) || !user.groups.includes(GROUP)) return undefined;
-  return user.name.slice(PREFIX.length);
+  if (!user.name.startsWith(prefix) || !user.groups.includes(group)) return undefined;
+  return user.name.slice(prefix.length);
 }

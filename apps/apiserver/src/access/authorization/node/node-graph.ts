@@ -2,7 +2,7 @@ import type { PersistentVolume, Pod, VolumeAttachment } from '@wherry/api';
 import { objectsReferencedByPod, referenceKey, secretsOfPersistentVolume } from './pod-references.ts';
 
 /** Estimated memory of one reference of a pod, with a long namespace. */
-const REFERENCE_BYTES = 250;
+const referenceBytes = 250;
 
 interface BoundVolume {
   /** The key of the bound PersistentVolumeClaim (see referenceKey). */
@@ -25,7 +25,7 @@ export class NodeGraph {
 
   /** Estimated memory of the references of all pods. */
   get podBytes(): number {
-    return this.#references * REFERENCE_BYTES;
+    return this.#references * referenceBytes;
   }
 
   setPod(key: string, pod: Pod | undefined): void {

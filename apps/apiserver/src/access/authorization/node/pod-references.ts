@@ -1,6 +1,6 @@
 import type { PersistentVolume, Pod, Volume } from '@wherry/api';
 
-const MIRROR = 'kubernetes.io/config.mirror';
+const mirror = 'kubernetes.io/config.mirror';
 
 /** The resources that a pod can refer to. */
 export type ReferencedResource =
@@ -22,7 +22,7 @@ export function objectsReferencedByPod(pod: Pod): string[] {
   const { namespace = '', name, annotations } = pod.metadata;
   const self = referenceKey('pods', namespace, name);
   // Kubelets create mirror pods themselves, so a mirror pod must not give them access to other objects.
-  if (annotations?.[MIRROR] !== undefined) return [self];
+  if (annotations?.[mirror] !== undefined) return [self];
   const { secrets, configMaps, claims } = namesReferencedByPod(pod);
   const all = [self];
   for (const secret of secrets) all.push(referenceKey('secrets', namespace, secret));

@@ -3,7 +3,7 @@ import { checkCpuTime, limitCpuTime } from '../../../cache/cpu-limit.ts';
 import { holdsGroup, holdsName, holdsPath, holdsResource, holdsVerb, ruleSetsOf, type RuleSets } from './rule-sets.ts';
 
 /** Maximum number of missing permissions in a message. A rule with four long lists has billions of permissions. */
-const MAX_MISSING = 1_000;
+const maxMissing = 1_000;
 
 /**
  * Returns the first permissions in `wanted` that no rule in `held` contains. Each returned rule has one verb and one
@@ -23,7 +23,7 @@ export function missingPermissions(held: readonly PolicyRule[], wanted: readonly
         { values: verbs, isIn: holdsVerb },
         { values: names, isIn: holdsName },
       ];
-      for (const [group, resource, verb, name] of uncovered(owned, ofResources).take(MAX_MISSING - missing.length))
+      for (const [group, resource, verb, name] of uncovered(owned, ofResources).take(maxMissing - missing.length))
         missing.push({
           verbs: [verb!],
           apiGroups: [group!],
@@ -35,7 +35,7 @@ export function missingPermissions(held: readonly PolicyRule[], wanted: readonly
         { values: verbs, isIn: holdsVerb },
         { values: [undefined], isIn: holdsName },
       ];
-      for (const [url, verb] of uncovered(owned, ofPaths).take(MAX_MISSING - missing.length))
+      for (const [url, verb] of uncovered(owned, ofPaths).take(maxMissing - missing.length))
         missing.push({ verbs: [verb!], nonResourceURLs: [url!] });
     }
   });

@@ -11,7 +11,7 @@ import {
 } from './rule-sets.ts';
 
 /** Maximum size of an index. A rule needs an entry for each combination of its groups, resources, verbs and names. */
-const MAX_ENTRIES = 10_000;
+const maxEntries = 10_000;
 
 /**
  * The object names for which a verb is allowed: all names if `any` is set, and the keys of `named`. The strings in
@@ -42,7 +42,7 @@ export class PermissionIndex {
     const entries =
       verbs.length * (apiGroups.length * resources.length * (resourceNames.length || 1) + nonResourceURLs.length);
     const size = entries + apiGroups.length * resources.length;
-    if (this.#size + size > MAX_ENTRIES) return void this.#others.push({ sets: ruleSetsOf(rule), grant });
+    if (this.#size + size > maxEntries) return void this.#others.push({ sets: ruleSetsOf(rule), grant });
     this.#size += size;
     for (const group of apiGroups) {
       for (const resource of resources) {

@@ -8,8 +8,8 @@ import { isAllowedByRbac, type RbacObjects } from './plain-evaluator.test-suppor
 import { RbacAuthorizer } from './rbac-authorizer.ts';
 
 /** Each random set of roles is tested with ten requests. */
-const WORLDS = cases(1_000);
-const QUESTIONS = 10;
+const worlds = cases(1_000);
+const questionCount = 10;
 
 const namespaces = ['a', 'b'];
 const roleNames = ['r0', 'r1', 'r2', 'r3'];
@@ -140,7 +140,7 @@ test('10,000 random decisions equal those of a simple implementation', () => {
   let allowed = 0;
   let asked = 0;
   fc.assert(
-    fc.property(world, fc.array(question, { minLength: QUESTIONS, maxLength: QUESTIONS }), (all, questions) => {
+    fc.property(world, fc.array(question, { minLength: questionCount, maxLength: questionCount }), (all, questions) => {
       const rbac = new RbacAuthorizer();
       fill(rbac, all);
       for (const { user: who, attributes: what } of questions) {
@@ -150,9 +150,9 @@ test('10,000 random decisions equal those of a simple implementation', () => {
         if (expected) allowed++;
       }
     }),
-    { numRuns: WORLDS },
+    { numRuns: worlds },
   );
-  expect(asked).toBeGreaterThanOrEqual(WORLDS * QUESTIONS);
+  expect(asked).toBeGreaterThanOrEqual(worlds * questionCount);
   // The test proves something only if both decisions are common.
   expect(allowed).toBeGreaterThan(asked / 20);
   expect(allowed).toBeLessThan(asked * 0.9);

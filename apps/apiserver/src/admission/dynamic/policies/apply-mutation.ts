@@ -16,7 +16,7 @@ import type { VersionedAttributes } from '../versioned-attributes.ts';
 import type { CompiledMutation } from './compile.ts';
 
 /** A cheap expression can return a list that contains the same large part many times. */
-const MAX_RESULT_VALUES = 300_000;
+const maxResultValues = 300_000;
 
 /**
  * Evaluates a mutation and applies the result to the object of the request. Throws an Error with upstream's message.
@@ -33,7 +33,7 @@ export async function applyMutation(
   // The conversion below can wait for a webhook, so the permit for expensive evaluations is returned before it.
   const result = await evaluation.run(input).finally(() => input[Symbol.dispose]());
   await pauseIfBlocking();
-  if (countValues(result, MAX_RESULT_VALUES) > MAX_RESULT_VALUES)
+  if (countValues(result, maxResultValues) > maxResultValues)
     throw new Error('the result of the expression is too large');
   const isPatch = patchType === 'JSONPatch';
   const made = isPatch

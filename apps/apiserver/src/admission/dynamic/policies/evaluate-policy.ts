@@ -17,8 +17,8 @@ export interface PolicyResult {
 }
 
 const nothing: PolicyResult = { failures: [], annotations: {} };
-const MAX_MESSAGE_BYTES = 5 * 1024;
-const MAX_ANNOTATION_LETTERS = 10 * 1024;
+const maxMessageBytes = 5 * 1024;
+const maxAnnotationLetters = 10 * 1024;
 
 /** Evaluates a policy for one request, binding and parameter object. */
 export async function evaluateValidatingPolicy(
@@ -66,7 +66,7 @@ async function messageOf(expression: StoredExpression | undefined, input: Expres
   try {
     const text = await expression.run(input);
     const usable =
-      typeof text === 'string' && !text.trim().includes('\n') && Buffer.byteLength(text) <= MAX_MESSAGE_BYTES;
+      typeof text === 'string' && !text.trim().includes('\n') && Buffer.byteLength(text) <= maxMessageBytes;
     return usable ? text.trim() : '';
   } catch {
     // As in upstream, `message` replaces a `messageExpression` that fails.
@@ -77,7 +77,7 @@ async function messageOf(expression: StoredExpression | undefined, input: Expres
 async function annotationOf(evaluation: StoredExpression, input: ExpressionInput): Promise<string> {
   const value = await evaluation.run(input);
   if (value === null) return '';
-  if (typeof value === 'string') return value.trim().slice(0, MAX_ANNOTATION_LETTERS);
+  if (typeof value === 'string') return value.trim().slice(0, maxAnnotationLetters);
   const why = 'resulted in unsupported return type. Return type must be either string or null.';
   throw new Error(`valueExpression '${evaluation.text}' ${why}`);
 }

@@ -24,7 +24,7 @@ interface AuditedFailure {
   readonly validationActions: readonly string[];
 }
 
-const VALIDATION_FAILURE = 'validation.policy.admission.k8s.io/validation_failure';
+const validationFailure = 'validation.policy.admission.k8s.io/validation_failure';
 const codes: Readonly<Record<string, number>> = { Forbidden: 403, Unauthorized: 401, RequestEntityTooLarge: 413 };
 
 /** Evaluates all policies, so that no warning or audit annotation is missing. Then throws the first denial. */
@@ -36,7 +36,7 @@ export async function evaluateValidatingPolicies(
   const denials: Denial[] = [];
   const audited: AuditedFailure[] = [];
   for (const compiled of policies) await new PolicyEvaluation(compiled, request, registry, denials, audited).run();
-  if (audited.length > 0) request.context?.audit?.annotate(VALIDATION_FAILURE, JSON.stringify(audited));
+  if (audited.length > 0) request.context?.audit?.annotate(validationFailure, JSON.stringify(audited));
   if (denials[0] !== undefined) throw refusal(request, denials[0]);
 }
 
@@ -93,7 +93,7 @@ class PolicyEvaluation {
     if (validationActions.includes('Audit')) {
       const value = { policy, binding: name, expressionIndex: index, validationActions };
       this.#registry.log.info(
-        { [VALIDATION_FAILURE]: [{ message: loggable(this.#request, message), ...value }] },
+        { [validationFailure]: [{ message: loggable(this.#request, message), ...value }] },
         'audit annotations of a policy',
       );
       const audit = this.#request.context?.audit;

@@ -17,11 +17,11 @@ import type { Registry } from '../../../registry/registry.ts';
 import type { Served } from '../../../registry/served.ts';
 import { structTypeWithFields, newExpressionEnvironment } from '../cel-environment.ts';
 
-const MAX_KINDS = 10;
-const MAX_COMBINATIONS = 1_000;
+const maxKinds = 10;
+const maxCombinations = 1_000;
 /** The warnings are stored in the status, and must fit into the store together with the policy. */
-const MAX_WARNINGS = 20;
-const MAX_WARNING_LENGTH = 8 * 1024;
+const maxWarnings = 20;
+const maxWarningLength = 8 * 1024;
 
 /**
  * Compiles the validations of a policy with the schemas of the kinds that it matches. Returns warnings for the status
@@ -43,8 +43,8 @@ export function* typeCheckPolicy(registry: Registry, { spec }: ValidatingAdmissi
         if (message !== undefined) warnings.push(`${kind}: ${message}\n`);
       }
       if (warnings.length === 0) continue;
-      const warning = shortenText(warnings.join('\n'), MAX_WARNING_LENGTH);
-      if (found.push({ fieldRef: `spec.validations[${i}].${field}`, warning }) === MAX_WARNINGS) return found;
+      const warning = shortenText(warnings.join('\n'), maxWarningLength);
+      if (found.push({ fieldRef: `spec.validations[${i}].${field}`, warning }) === maxWarnings) return found;
     }
   }
   return found;
@@ -96,9 +96,9 @@ function kindsOf(registry: Registry, { matchConstraints }: ValidatingAdmissionPo
   const found = new Map<string, Served>();
   for (const { apiGroups = [], apiVersions = [], resources = [] } of matchConstraints?.resourceRules ?? []) {
     // Of three long lists, only the beginnings are combined.
-    const isLarge = apiGroups.length * apiVersions.length * resources.length > MAX_COMBINATIONS;
+    const isLarge = apiGroups.length * apiVersions.length * resources.length > maxCombinations;
     const [groups, versions, plurals] = [apiGroups, apiVersions, resources].map((list) =>
-      isLarge ? list.slice(0, MAX_KINDS) : list,
+      isLarge ? list.slice(0, maxKinds) : list,
     );
     for (const group of groups!)
       for (const version of versions!)
@@ -108,7 +108,7 @@ function kindsOf(registry: Registry, { matchConstraints }: ValidatingAdmissionPo
         }
   }
   return [...found]
-    .slice(0, MAX_KINDS)
+    .slice(0, maxKinds)
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([, served]) => served);
 }

@@ -12,7 +12,7 @@ export interface WebhookResponse {
   readonly auditAnnotations: Readonly<Record<string, string>>;
 }
 
-const GROUP = 'admission.k8s.io';
+const group = 'admission.k8s.io';
 const known = ['v1', 'v1beta1'];
 
 /** Returns the first version of AdmissionReview in the list of the webhook that the apiserver supports. */
@@ -32,7 +32,7 @@ export function encodeAdmissionReview(
 ): string {
   return JSON.stringify({
     kind: 'AdmissionReview',
-    apiVersion: `${GROUP}/${version}`,
+    apiVersion: `${group}/${version}`,
     request: { uid, ...request, object: object ?? null, oldObject: old ?? null },
   });
 }
@@ -47,7 +47,7 @@ export function parseAdmissionReview(
   const response = isMap(review) ? review['response'] : undefined;
   if (!isMap(review) || !isMap(response)) throw new Error('webhook response was absent');
   const isOld = version === 'v1beta1';
-  if (!isOld) checkReviewResponse(review, response, uid, GROUP, 'AdmissionReview');
+  if (!isOld) checkReviewResponse(review, response, uid, group, 'AdmissionReview');
   const { patch: encoded, patchType, warnings } = response;
   const patch = textOf(encoded);
   if (!mutating && patch !== '') throw new Error('validating webhook may not return response.patch');

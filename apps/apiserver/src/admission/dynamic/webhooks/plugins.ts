@@ -9,8 +9,8 @@ import type { VersionedAttributes } from '../versioned-attributes.ts';
 import { matchWebhook, compileWebhooks, callAdmissionWebhook, type CompiledWebhook } from './call-webhook.ts';
 
 /** Prefixes of audit annotations, as in upstream. */
-const MUTATION = 'mutation.webhook.admission.k8s.io/';
-const VALIDATION = 'validating.webhook.admission.k8s.io/';
+const mutation = 'mutation.webhook.admission.k8s.io/';
+const validation = 'validating.webhook.admission.k8s.io/';
 
 const mutatingWebhooks = new CompiledConfigurationCache(['mutatingwebhookconfigurations'], compileWebhooks);
 
@@ -40,7 +40,7 @@ async function callMutatingWebhooks(
     if (!tracker.mustCall(webhook)) continue;
     const attributes = await matchWebhook(hook, request, registry);
     if (attributes === undefined) continue;
-    const key = `${MUTATION}round_${round}_index_${index}`;
+    const key = `${mutation}round_${round}_index_${index}`;
     let mutated = false;
     try {
       const reviewed = callAdmissionWebhook(hook, request, registry, attributes, true);
@@ -81,7 +81,7 @@ async function callValidatingWebhooks(
   const asked = concerned.map(async ({ hook, attributes }, index) => {
     const verdict = await callAdmissionWebhook(hook, request, registry, attributes, false);
     if (verdict === undefined)
-      request.context?.audit?.annotate(`failed-open.${VALIDATION}round_0_index_${index}`, hook.webhook.name);
+      request.context?.audit?.annotate(`failed-open.${validation}round_0_index_${index}`, hook.webhook.name);
   });
   // Wait for all calls, so that none is still running when the request ends. The first denial in the order of the
   // webhooks is thrown.

@@ -2,7 +2,7 @@ import { deepEqual, formatFieldErrors, isMap, type JsonMap, type KubeObject } fr
 import type { ValidationModule } from '../../../registry/load-validation.ts';
 import { checkReviewResponse } from '../../webhook-client.ts';
 
-const GROUP = 'apiextensions.k8s.io';
+const group = 'apiextensions.k8s.io';
 const known = ['v1', 'v1beta1'];
 
 /**
@@ -22,14 +22,14 @@ export function formatConversionReview(
   objects: readonly KubeObject[],
 ): string {
   const request = { uid, desiredAPIVersion: apiVersion, objects };
-  return JSON.stringify({ kind: 'ConversionReview', apiVersion: `${GROUP}/${version}`, request });
+  return JSON.stringify({ kind: 'ConversionReview', apiVersion: `${group}/${version}`, request });
 }
 
 /** Returns the objects of the response, not yet validated. Throws an Error with the reason if there are none. */
 export function parseConversionReview(version: string, uid: string, review: unknown): readonly unknown[] {
   const response = isMap(review) ? review['response'] : undefined;
   if (!isMap(review) || !isMap(response)) throw new Error('no response provided');
-  if (version !== 'v1beta1') checkReviewResponse(review, response, uid, GROUP, 'ConversionReview');
+  if (version !== 'v1beta1') checkReviewResponse(review, response, uid, group, 'ConversionReview');
   const { result, convertedObjects } = response;
   const { status, message } = isMap(result) ? result : {};
   if (status !== 'Success')

@@ -8,8 +8,8 @@ import type { ConvertObjects } from './webhook-conversion.ts';
  * Maximum number of objects in one ConversionReview. A larger one would block the event loop while it is encoded and
  * parsed.
  */
-const REVIEW_OBJECTS = 100;
-const REVIEW_BYTES = 256 * 1024;
+const reviewObjects = 100;
+const reviewBytes = 256 * 1024;
 
 /** Converts the objects of a definition to one served version, with the conversion webhook. */
 export class VersionConverter implements WebhookConverter {
@@ -85,7 +85,7 @@ function* batchesOf(entries: Iterable<Entry>): Iterable<Entry[]> {
   let batch: Entry[] = [];
   let bytes = 0;
   for (const entry of entries) {
-    if (batch.length === REVIEW_OBJECTS || (batch.length > 0 && bytes + entry.byteLength > REVIEW_BYTES)) {
+    if (batch.length === reviewObjects || (batch.length > 0 && bytes + entry.byteLength > reviewBytes)) {
       yield batch;
       batch = [];
       bytes = 0;

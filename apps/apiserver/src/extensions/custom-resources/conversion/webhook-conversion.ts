@@ -8,7 +8,7 @@ import { convertToVersion } from '../resource.ts';
 import { checkConvertedObject, parseConversionReview, formatConversionReview, chooseReviewVersion } from './review.ts';
 
 /** The same timeout as upstream's, which is not configurable. */
-const TIMEOUT_SECONDS = 30;
+const timeoutSeconds = 30;
 
 /**
  * Converts objects to one version of their definition, in the same order. Throws a StatusError with upstream's message.
@@ -57,7 +57,7 @@ async function exchange(
   const uid = randomUUID();
   const body = formatConversionReview(version, uid, apiVersion, objects);
   // Several clients can wait for this call, so it continues if one of them disconnects.
-  const call = { body, timeoutSeconds: TIMEOUT_SECONDS, signal: undefined };
+  const call = { body, timeoutSeconds: timeoutSeconds, signal: undefined };
   return parseConversionReview(version, uid, await callWebhook(registry, clientConfig, call));
 }
 

@@ -7,19 +7,19 @@ import { EvaluationPause } from './language/state.ts';
  * Maximum cost of one evaluation of an expression, in the cost units of CEL. This limit and the following two are
  * those of upstream.
  */
-export const MAX_EXPRESSION_COST = 1_000_000;
+export const maxExpressionCost = 1_000_000;
 /** Maximum total cost of all evaluations for one object, or for one request to a policy. */
-const MAX_REQUEST_COST = 10_000_000;
+const maxRequestCost = 10_000_000;
 /** Maximum CPU time for all evaluations of a budget. Each of them can take longer than its cost suggests. */
-const MAX_REQUEST_MS = 10_000;
+const maxRequestMs = 10_000;
 /** Maximum total cost of the match conditions of a webhook or policy. */
-export const MAX_MATCH_CONDITIONS_COST = 2_500_000;
+export const maxMatchConditionsCost = 2_500_000;
 
 /**
  * Evaluations can keep about 30 bytes for each unit of their cost, and those of many requests take turns. So only one
  * budget at a time has the permit to spend more than this.
  */
-const COST_WITHOUT_PERMIT = 20_000;
+const costWithoutPermit = 20_000;
 
 /** Resolves when the last budget that has asked for the permit returns it. */
 let permitReturned = Promise.resolve();
@@ -34,7 +34,7 @@ export class CostBudget implements Disposable {
   #spentMs = 0;
   #returnPermit: (() => void) | undefined;
 
-  constructor(total = MAX_REQUEST_COST) {
+  constructor(total = maxRequestCost) {
     this.left = this.#total = total;
   }
 
@@ -47,12 +47,12 @@ export class CostBudget implements Disposable {
     // The time of a variable is part of the time of the expression that uses it.
     const offsetMs = this.#spentMs - cpuTimeMs();
     try {
-      const result = evaluate(hasPermit ? MAX_EXPRESSION_COST : COST_WITHOUT_PERMIT - (this.#total - this.left));
+      const result = evaluate(hasPermit ? maxExpressionCost : costWithoutPermit - (this.#total - this.left));
       if (!hasPermit && result.error instanceof CostLimitError) throw new PermitNeeded();
       return result;
     } finally {
       this.#spentMs = offsetMs + cpuTimeMs();
-      if (this.#spentMs > MAX_REQUEST_MS) this.left = -1;
+      if (this.#spentMs > maxRequestMs) this.left = -1;
     }
   }
 

@@ -136,7 +136,7 @@ async function runRules({ rules, props, isRoot, value, old, path }: Ruled, run: 
     // Without `oldSelf`, an unchanged value is not checked again. With `oldSelf`, there must be an old value.
     if (usesOldSelf ? !hasOld && !rule.optionalOldSelf : isSame) {
       // A rule that is skipped has a cost too, because each item of a list can have thousands of them.
-      if (--budget.left < 0) errors.push(fieldInvalid(fieldAt(path, undefined), jsonType(value), OUT_OF_BUDGET));
+      if (--budget.left < 0) errors.push(fieldInvalid(fieldAt(path, undefined), jsonType(value), outOfBudget));
       continue;
     }
     const field = () => fieldAt(path, rule.fieldPath);
@@ -152,9 +152,9 @@ async function runRules({ rules, props, isRoot, value, old, path }: Ruled, run: 
 }
 
 /** A rule such as `true` costs nothing in upstream, but takes time. */
-const MIN_RULE_COST = 3;
+const minRuleCost = 3;
 
-const OUT_OF_BUDGET = 'validation failed due to running out of cost budget, no further validation rules will be run';
+const outOfBudget = 'validation failed due to running out of cost budget, no further validation rules will be run';
 
 /**
  * Evaluates an expression and subtracts its cost from the budget. If it exceeds its limit, the budget becomes negative.
@@ -166,9 +166,9 @@ async function evaluate(
   budget: CostBudget,
 ): Promise<unknown> {
   const { cost, error, value } = await evaluateInSlices(expression, variables, budget);
-  budget.left -= Math.max(cost, MIN_RULE_COST);
+  budget.left -= Math.max(cost, minRuleCost);
   if (error instanceof CostLimitError) budget.left = -1;
-  else if (budget.left < 0) throw new Error(OUT_OF_BUDGET);
+  else if (budget.left < 0) throw new Error(outOfBudget);
   if (error !== undefined) throw error;
   return value;
 }
@@ -176,7 +176,7 @@ async function evaluate(
 function explain(error: Error, { rule, message }: ValidationRule): string {
   const text = (message || rule).trim();
   const { message: why } = error;
-  if (why === OUT_OF_BUDGET) return why;
+  if (why === outOfBudget) return why;
   if (error instanceof CostLimitError)
     return `'${why}': no further validation rules will be run due to call cost exceeds limit for rule: ${text}`;
   if (why.startsWith('no such overload'))
@@ -184,7 +184,7 @@ function explain(error: Error, { rule, message }: ValidationRule): string {
   return `${why} evaluating rule: ${text}`;
 }
 
-const MAX_MESSAGE_BYTES = 5 * 1024;
+const maxMessageBytes = 5 * 1024;
 
 /**
  * Returns the message of a failed rule. As in upstream, `message` replaces a `messageExpression` that fails or has no
@@ -200,7 +200,7 @@ async function messageOf(
     const { cost, value } = await evaluateInSlices(expression, variables, budget);
     budget.left -= cost;
     const text = typeof value === 'string' ? value.trim() : '';
-    if (text !== '' && !text.includes('\n') && Buffer.byteLength(text) <= MAX_MESSAGE_BYTES) return text;
+    if (text !== '' && !text.includes('\n') && Buffer.byteLength(text) <= maxMessageBytes) return text;
   }
   return rule.message ? rule.message.trim() : `failed rule: ${rule.rule.trim()}`;
 }

@@ -24,11 +24,11 @@ export interface SchemaType {
   readonly minBytes: number;
 }
 
-const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
+const maxRequestBytes = 3 * 1024 * 1024;
 
 /** Returns how many values of a type fit into one request if each has the minimum size. */
 export function maxCardinality({ minBytes }: SchemaType): number {
-  return Math.floor(MAX_REQUEST_BYTES / (minBytes + 1));
+  return Math.floor(maxRequestBytes / (minBytes + 1));
 }
 
 const known = { plain: new WeakMap<JSONSchemaProps, Result>(), root: new WeakMap<JSONSchemaProps, Result>() };
@@ -77,14 +77,14 @@ function inner(props: JSONSchemaProps): SchemaType | undefined {
 function arrayType({ items, maxItems }: JSONSchemaProps): SchemaType | undefined {
   const item = items === undefined || Array.isArray(items) ? undefined : inner(items);
   if (item === undefined) return undefined;
-  const maxElements = limited(maxItems) ?? Math.floor((MAX_REQUEST_BYTES - 2) / (item.minBytes + 1));
+  const maxElements = limited(maxItems) ?? Math.floor((maxRequestBytes - 2) / (item.minBytes + 1));
   return { type: { ...listTypeOf(item.type), maxElements }, minBytes: 2 };
 }
 
 function mapType({ additionalProperties, maxProperties }: JSONSchemaProps): SchemaType | undefined {
   const value = typeof additionalProperties === 'object' ? inner(additionalProperties) : undefined;
   if (value === undefined) return undefined;
-  const maxElements = limited(maxProperties) ?? Math.floor((MAX_REQUEST_BYTES - 2) / (value.minBytes + 6));
+  const maxElements = limited(maxProperties) ?? Math.floor((maxRequestBytes - 2) / (value.minBytes + 6));
   return { type: { ...mapTypeOf(stringType, value.type), maxElements }, minBytes: 2 };
 }
 
@@ -129,14 +129,14 @@ function textType(props: JSONSchemaProps): SchemaType {
   const format = formats[props.format ?? ''];
   if (format !== undefined) return { type: { ...format[0], maxElements: format[2] }, minBytes: format[1] };
   if (props.format === 'byte')
-    return { type: { ...bytesType, maxElements: limited(props.maxLength) ?? MAX_REQUEST_BYTES - 2 }, minBytes: 2 };
+    return { type: { ...bytesType, maxElements: limited(props.maxLength) ?? maxRequestBytes - 2 }, minBytes: 2 };
   return { type: { ...stringType, maxElements: stringLimit(props) }, minBytes: 2 };
 }
 
 /** Returns the maximum size of a string in bytes. A character can have four. */
 function stringLimit({ maxLength, enum: values }: JSONSchemaProps): number {
   if (maxLength !== undefined) return Math.max(0, Number(maxLength)) * 4;
-  if (values === undefined || values.length === 0) return MAX_REQUEST_BYTES - 2;
+  if (values === undefined || values.length === 0) return maxRequestBytes - 2;
   return values.reduce<number>(
     (max, value) => Math.max(max, typeof value === 'string' ? Buffer.byteLength(value) : 0),
     0,

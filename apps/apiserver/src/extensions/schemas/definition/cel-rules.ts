@@ -13,7 +13,7 @@ import type { CelType } from '../cel/language/types.ts';
 import { ruleEnvironment } from '../cel/rule-environment.ts';
 import { maxCardinality, schemaType, type SchemaType } from '../cel/schema-type.ts';
 import { itemSchemaOf } from '../structural-schema.ts';
-import { CostTotal, MAX_RULE_COST, costLimitMessage } from './cost-total.ts';
+import { CostTotal, maxRuleCost, costLimitMessage } from './cost-total.ts';
 import { isFieldPath } from './field-path.ts';
 
 const reasons = ['FieldValueDuplicate', 'FieldValueForbidden', 'FieldValueInvalid', 'FieldValueRequired'];
@@ -119,12 +119,12 @@ function expressionErrors(
   const expression = compile(rule, 'rule', type.type, path, errors);
   if (expression === undefined) return errors;
   const cost = expression.maxCost() * (count ?? maxCardinality(type));
-  if (cost > MAX_RULE_COST) errors.push(fieldForbidden(`${path}.rule`, costLimitMessage('estimated rule cost', cost)));
+  if (cost > maxRuleCost) errors.push(fieldForbidden(`${path}.rule`, costLimitMessage('estimated rule cost', cost)));
   total.add(`${path}.rule`, cost);
   const message = rule.messageExpression ? compile(rule, 'messageExpression', type.type, path, errors) : undefined;
   if (message !== undefined) {
     const own = message.maxCost();
-    if (own > MAX_RULE_COST)
+    if (own > maxRuleCost)
       errors.push(
         fieldForbidden(`${path}.messageExpression`, costLimitMessage('estimated messageExpression cost', own)),
       );

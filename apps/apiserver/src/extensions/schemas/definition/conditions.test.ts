@@ -1,8 +1,8 @@
 import type { CustomResourceDefinition } from '@wherry/api';
-import { expect, it } from 'vitest';
+import { expect, test } from 'vitest';
 import { msUntilEstablished } from './conditions.ts';
 
-it('waits for the other apiservers up to five seconds after the names are accepted, whatever the clocks say', () => {
+test('waits for the other apiservers up to five seconds after the names are accepted, whatever the clocks say', () => {
   const accepted = '2026-01-01T00:00:10Z';
   const definition = {
     status: { conditions: [{ type: 'NamesAccepted', status: 'True', lastTransitionTime: accepted }] },

@@ -14,12 +14,12 @@ export function isConditionTrue(definition: CustomResourceDefinition, type: stri
  * Delay before a definition is established if there are several apiservers, as in upstream. By then, all of them serve
  * the definition.
  */
-const ESTABLISH_AFTER_MS = 5_000;
+const establishAfterMs = 5_000;
 
 /** Returns the time until a definition with accepted names becomes established. */
 export function msUntilEstablished(definition: CustomResourceDefinition, nowMs: number): number {
   const accepted = findCondition(definition, 'NamesAccepted')?.lastTransitionTime;
   const sinceMs = accepted === undefined ? nowMs : Date.parse(accepted);
   // The clocks of hosts can differ, so the wait has a maximum.
-  return Math.min(ESTABLISH_AFTER_MS, Math.max(0, sinceMs + ESTABLISH_AFTER_MS - nowMs));
+  return Math.min(establishAfterMs, Math.max(0, sinceMs + establishAfterMs - nowMs));
 }

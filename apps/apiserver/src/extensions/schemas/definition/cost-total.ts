@@ -1,10 +1,10 @@
 import { fieldForbidden, type FieldError } from '@wherry/apimachinery';
 
 /** Maximum estimated cost of one rule, for all the values in an object that it applies to. */
-export const MAX_RULE_COST = 10_000_000;
+export const maxRuleCost = 10_000_000;
 /** Maximum estimated cost of all rules of a schema. */
-const MAX_SCHEMA_COST = 100_000_000;
-const MAX_SHOWN = 4;
+const maxSchemaCost = 100_000_000;
+const maxShown = 4;
 
 /** The sum of the estimated costs of the rules of a schema. */
 export class CostTotal {
@@ -14,23 +14,23 @@ export class CostTotal {
 
   add(field: string, cost: number): void {
     this.#sum += cost;
-    if (cost < MAX_SCHEMA_COST / 100) return;
-    this.#largest = [...this.#largest, { field, cost }].toSorted((a, b) => b.cost - a.cost).slice(0, MAX_SHOWN);
+    if (cost < maxSchemaCost / 100) return;
+    this.#largest = [...this.#largest, { field, cost }].toSorted((a, b) => b.cost - a.cost).slice(0, maxShown);
   }
 
   errors(path: string): FieldError[] {
-    if (this.#sum <= MAX_SCHEMA_COST) return [];
+    if (this.#sum <= maxSchemaCost) return [];
     const detail = 'contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema';
     const name = 'x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema';
     return [
       ...this.#largest.map(({ field }) => fieldForbidden(field, detail)),
-      fieldForbidden(path, costLimitMessage(name, this.#sum, MAX_SCHEMA_COST)),
+      fieldForbidden(path, costLimitMessage(name, this.#sum, maxSchemaCost)),
     ];
   }
 }
 
 /** Returns upstream's message for a cost that is too large. */
-export function costLimitMessage(name: string, cost: number, limit = MAX_RULE_COST): string {
+export function costLimitMessage(name: string, cost: number, limit = maxRuleCost): string {
   const factor = cost / limit;
   const shown = factor > 100 ? 'more than 100x' : factor < 1.5 ? `${factor.toFixed(6)}x` : `${factor.toFixed(1)}x`;
   const advice =

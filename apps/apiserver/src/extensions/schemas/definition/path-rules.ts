@@ -19,8 +19,8 @@ import { parseJsonPath, parseFieldPath } from '../json-path.ts';
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
-const MAX_SELECTABLE = 8;
-const MAX_PATH_LENGTH = 4096;
+const maxSelectable = 8;
+const maxPathLength = 4096;
 
 export function printerColumnErrors(columns: readonly CustomResourceColumnDefinition[], path: string): FieldError[] {
   return firstFieldErrors(columns.values().flatMap((column, i) => columnError(column, `${path}[${i}]`)));
@@ -41,7 +41,7 @@ function columnError(column: CustomResourceColumnDefinition, path: string): Fiel
 
 function jsonPathErrors(text: string, path: string): FieldError[] {
   if (!text.startsWith('.')) return [fieldInvalid(path, text, 'must be a simple json path starting with .')];
-  if (text.length > MAX_PATH_LENGTH) return [fieldTooLong(path, MAX_PATH_LENGTH)];
+  if (text.length > maxPathLength) return [fieldTooLong(path, maxPathLength)];
   try {
     parseJsonPath(text);
     return [];
@@ -75,7 +75,7 @@ export function selectableFieldErrors(
   path: string,
 ): FieldError[] {
   const errors: FieldError[] = [];
-  if (fields.length > MAX_SELECTABLE) errors.push(fieldTooMany(path, fields.length, MAX_SELECTABLE));
+  if (fields.length > maxSelectable) errors.push(fieldTooMany(path, fields.length, maxSelectable));
   const seen = new Set<string>();
   for (const [i, { jsonPath }] of fields.entries()) {
     if (errors.length > maxFieldErrors) break;

@@ -13,7 +13,7 @@ import {
 import { itemSchemaOf } from '../structural-schema.ts';
 import { patternErrors } from './pattern-rules.ts';
 
-const MAX_SORTED_LENGTH = 16 * 1024;
+const maxSortedLength = 16 * 1024;
 
 type Level = 'root' | 'item' | 'field';
 
@@ -25,7 +25,7 @@ export function* structuralErrors(props: JSONSchemaProps, path: string): Steps<F
   complete(props, props, path, errors);
   const first = firstFieldErrors(errors);
   // Comparing a path copies it, and a path can have megabytes.
-  if (first.some(({ field, detail }) => field.length + detail.length > MAX_SORTED_LENGTH)) return first;
+  if (first.some(({ field, detail }) => field.length + detail.length > maxSortedLength)) return first;
   return first.sort((a, b) => (a.field + a.detail < b.field + b.detail ? -1 : 1));
 }
 

@@ -8,24 +8,24 @@ import { uncountedCost } from './work-cost.ts';
  */
 
 /** The costs of creating a list, a map and a struct. */
-export const LIST_COST = 10;
-export const MAP_COST = 30;
-export const STRUCT_COST = 40;
+export const listCreationCost = 10;
+export const mapCost = 30;
+export const structCost = 40;
 /** The cost of reading one character. */
-export const CHARACTER_COST = 0.1;
+export const characterCost = 0.1;
 /** The cost of one character of a regular expression. It is multiplied by the cost of reading the text. */
-export const PATTERN_CHARACTER_COST = 0.25;
+export const patternCharacterCost = 0.25;
 /** The cost of one authorization check. The limit for an expression, 1,000,000, allows two. */
-export const AUTHORIZER_COST = 350_000;
+export const authorizerCost = 350_000;
 /**
  * The check of a named format, such as `format.dns1123Label()`, costs as much as a match with a regular expression of
  * this length.
  */
-export const FORMAT_PATTERN_SIZE = 128;
+export const formatPatternSize = 128;
 
-const letters = (size: number, times = 1): number => Math.ceil(size * times * CHARACTER_COST);
+const letters = (size: number, times = 1): number => Math.ceil(size * times * characterCost);
 const patternCost = (text: number, pattern: number): number =>
-  letters(text + 1) * Math.ceil(pattern * PATTERN_CHARACTER_COST);
+  letters(text + 1) * Math.ceil(pattern * patternCharacterCost);
 
 /** Returns the cost of a call. It depends only on the arguments, so that it can be charged before the call. */
 export function callCost(name: string, overload: Overload, args: readonly unknown[]): number {
@@ -38,7 +38,7 @@ function upstreamCost(name: string, overload: Overload, args: readonly unknown[]
   const size = (i: number): number => valueSize(args[i]);
   switch (name) {
     case 'check':
-      return AUTHORIZER_COST;
+      return authorizerCost;
     case 'fieldSelector':
     case 'labelSelector':
       return selectorCost(size(1));
@@ -65,7 +65,7 @@ function upstreamCost(name: string, overload: Overload, args: readonly unknown[]
     case 'strings.quote':
       return letters(size(0));
     case 'format':
-      return letters(size(0)) + Math.max(0, countElements(args[1]) - FREE_ELEMENTS);
+      return letters(size(0)) + Math.max(0, countElements(args[1]) - freeElements);
     case 'startsWith':
     case 'endsWith':
       return letters(size(1));
@@ -82,7 +82,7 @@ function upstreamCost(name: string, overload: Overload, args: readonly unknown[]
     case 'matches':
       return patternCost(size(0), size(1));
     case 'validate':
-      return patternCost(size(1), FORMAT_PATTERN_SIZE);
+      return patternCost(size(1), formatPatternSize);
     case 'contains':
       return letters(size(0)) * letters(size(1));
     case '@in':
@@ -102,13 +102,13 @@ function listCost(name: string, args: readonly unknown[]): number | undefined {
     case 'sets.equivalent':
       return 1 + 2 * valueSize(first) * valueSize(second);
     case 'lists.range':
-      return 1 + LIST_COST + Math.max(0, Number(first));
+      return 1 + listCreationCost + Math.max(0, Number(first));
     case 'slice':
-      return 1 + LIST_COST + Math.max(0, Number(args[2]) - Number(second));
+      return 1 + listCreationCost + Math.max(0, Number(args[2]) - Number(second));
     case 'reverse':
-      return typeof first === 'string' ? 1 : 1 + LIST_COST + valueSize(first);
+      return typeof first === 'string' ? 1 : 1 + listCreationCost + valueSize(first);
     case 'flatten':
-      return 1 + LIST_COST + valueSize(first) * Number(second ?? 1);
+      return 1 + listCreationCost + valueSize(first) * Number(second ?? 1);
     case 'distinct':
     case 'sort':
       return comparisonCost(first as readonly unknown[]);
@@ -121,7 +121,7 @@ function listCost(name: string, args: readonly unknown[]): number | undefined {
 
 /** The cost of comparing all elements with each other. */
 function comparisonCost(list: readonly unknown[]): number {
-  return 1 + LIST_COST + Math.floor(list.length ** 2 * (isText(list[0]) ? 2 + CHARACTER_COST : 2));
+  return 1 + listCreationCost + Math.floor(list.length ** 2 * (isText(list[0]) ? 2 + characterCost : 2));
 }
 
 function operatorCost(name: string, { params }: Overload, args: readonly unknown[]): number {
@@ -158,7 +158,7 @@ function isText(value: unknown): boolean {
  * The number of values that `format()` writes without a cost. In upstream, all values are free, but many of them would
  * take too much time.
  */
-const FREE_ELEMENTS = 100;
+const freeElements = 100;
 
 function countElements(value: unknown): number {
   if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + countElements(item), 0);
@@ -183,8 +183,8 @@ function joinedSize([list, separator = '']: readonly unknown[]): number {
 
 /** The cost of reading a whole value. */
 function traversalCost(value: unknown): number {
-  if (typeof value === 'string') return Math.floor(Buffer.byteLength(value) * CHARACTER_COST);
-  if (value instanceof Uint8Array) return Math.floor(value.length * CHARACTER_COST);
+  if (typeof value === 'string') return Math.floor(Buffer.byteLength(value) * characterCost);
+  if (value instanceof Uint8Array) return Math.floor(value.length * characterCost);
   if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + traversalCost(item), 0);
   if (isMapValue(value))
     return mapEntries(value).reduce((sum, [key, item]) => sum + traversalCost(key) + traversalCost(item), 0);

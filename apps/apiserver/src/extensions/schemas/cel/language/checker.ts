@@ -64,10 +64,10 @@ export function checkExpression(text: string, environment: Environment): Checked
  * Limits for the expanded tree. Each `optMap()` in a chain doubles its nodes, and each `map(x, {x: x})` doubles a type.
  * The limits also protect all later steps, which visit the same nodes and types.
  */
-const MIN_NODES = 2_000;
-const NODES_PER_CHARACTER = 2;
-const MAX_DEPTH = 750;
-const MAX_TYPE_SIZE = 300;
+const minNodes = 2_000;
+const nodesPerCharacter = 2;
+const maxDepth = 750;
+const maxTypeSize = 300;
 
 /** Counts the parts of a type, and stops above the limit. */
 function typeSize({ params }: CelType, limit: number): number {
@@ -98,11 +98,11 @@ class Checker {
   }
 
   check(expr: Expr): CelType {
-    if (++this.#nodes > MIN_NODES + NODES_PER_CHARACTER * this.#text.length || ++this.#depth > MAX_DEPTH)
+    if (++this.#nodes > minNodes + nodesPerCharacter * this.#text.length || ++this.#depth > maxDepth)
       throw new CompilationError(this.#text, [{ at: expr.at, message: 'expression is too complex' }]);
     const type = this.#typeOf(expr);
     this.#depth--;
-    if (typeSize(type, MAX_TYPE_SIZE) > MAX_TYPE_SIZE)
+    if (typeSize(type, maxTypeSize) > maxTypeSize)
       throw new CompilationError(this.#text, [{ at: expr.at, message: 'type is too complex' }]);
     this.types.set(expr, type);
     return type;

@@ -5,9 +5,9 @@ export interface CompilationIssue {
   readonly message: string;
 }
 
-const MAX_SHOWN = 100;
+const maxShown = 100;
 /** Each issue repeats its line. After this length, no more issues are shown. */
-const MAX_LENGTH = 64 * 1024;
+const maxLength = 64 * 1024;
 
 /** Thrown for an expression that does not compile. Its message has all issues in upstream's format. */
 export class CompilationError extends Error {
@@ -18,7 +18,7 @@ export class CompilationError extends Error {
     const shown: string[] = [];
     let length = 0;
     for (const issue of sorted) {
-      if (shown.length === MAX_SHOWN || length > MAX_LENGTH) break;
+      if (shown.length === maxShown || length > maxLength) break;
       shown.push(describe(text, issue));
       length += shown.at(-1)!.length;
     }

@@ -1,9 +1,9 @@
 import {
-  AUTHORIZER_COST,
-  FORMAT_PATTERN_SIZE,
-  CHARACTER_COST,
-  LIST_COST,
-  PATTERN_CHARACTER_COST,
+  authorizerCost,
+  formatPatternSize,
+  characterCost,
+  listCreationCost,
+  patternCharacterCost,
   selectorCost,
 } from './call-cost.ts';
 import type { Overload } from './environment.ts';
@@ -34,7 +34,7 @@ export interface CallEstimate {
 const unknown: SizeRange = { min: 0, max: Infinity };
 const sizeOf = (argument: EstimatedArgument | undefined): SizeRange => argument?.size ?? unknown;
 const product = (a: number, b: number): number => (a === 0 || b === 0 ? 0 : a * b);
-const letters = (size: number, factor = 1): number => Math.ceil(size * factor * CHARACTER_COST);
+const letters = (size: number, factor = 1): number => Math.ceil(size * factor * characterCost);
 const add = (a: SizeRange, b: SizeRange): SizeRange => ({ min: a.min + b.min, max: a.max + b.max });
 
 /** Estimates the cost of a call in the same way as upstream. */
@@ -48,7 +48,7 @@ export function estimateCallCost(
   const size = sizeOf(first);
   switch (overload.name) {
     case 'check':
-      return { cost: AUTHORIZER_COST };
+      return { cost: authorizerCost };
     case 'fieldSelector':
     case 'labelSelector':
       return { cost: selectorCost(size.max) };
@@ -92,7 +92,7 @@ export function estimateCallCost(
 }
 
 function patternCost(text: SizeRange, pattern: SizeRange): number {
-  return product(letters(text.max + 1), Math.ceil(pattern.max * PATTERN_CHARACTER_COST));
+  return product(letters(text.max + 1), Math.ceil(pattern.max * patternCharacterCost));
 }
 
 /** Estimates the cost of functions for IP addresses, quantities, versions and named formats. */
@@ -118,11 +118,11 @@ function estimateParser(
     case 'containsIP':
     case 'containsCIDR': {
       const parsing = params[1]?.kind === 'string' ? letters(size.max) : 0;
-      const comparison = letters(ADDRESS_SIZE, 2);
-      return { cost: comparison + parsing + (name === 'containsCIDR' ? letters(ADDRESS_SIZE) + 1 : 0) };
+      const comparison = letters(addressSize, 2);
+      return { cost: comparison + parsing + (name === 'containsCIDR' ? letters(addressSize) + 1 : 0) };
     }
     case 'validate':
-      return { cost: Math.ceil(letters(size.max) * FORMAT_PATTERN_SIZE * PATTERN_CHARACTER_COST) };
+      return { cost: Math.ceil(letters(size.max) * formatPatternSize * patternCharacterCost) };
     case 'format':
       return { cost: letters(own.max) };
     default:
@@ -138,7 +138,7 @@ function estimateList(
 ): CallEstimate | undefined {
   const own = sizeOf(target).max;
   const allocation = (size: number, factor = 1): CallEstimate => ({
-    cost: 1 + LIST_COST + Math.ceil(product(size, factor)),
+    cost: 1 + listCreationCost + Math.ceil(product(size, factor)),
     size: { min: size, max: size },
   });
   const number = (argument: EstimatedArgument | undefined, otherwise: number): number =>
@@ -169,7 +169,7 @@ function estimateList(
 }
 
 /** The size of an IPv6 address in bytes. */
-const ADDRESS_SIZE = 16;
+const addressSize = 16;
 
 function estimateOperator(
   { name, params, result }: Overload,

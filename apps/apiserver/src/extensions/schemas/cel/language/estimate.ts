@@ -1,4 +1,4 @@
-import { LIST_COST, MAP_COST, STRUCT_COST } from './call-cost.ts';
+import { listCreationCost, mapCost, structCost } from './call-cost.ts';
 import type { CheckedExpression } from './checker.ts';
 import type { Environment, Overload } from './environment.ts';
 import { estimateCallCost, type EstimatedArgument, type SizeRange } from './estimate-call.ts';
@@ -82,7 +82,7 @@ class Estimator {
       case 'map':
         return this.#map(expr);
       case 'struct':
-        return expr.fields.reduce((sum, { value }) => sum + this.cost(value), STRUCT_COST);
+        return expr.fields.reduce((sum, { value }) => sum + this.cost(value), structCost);
       case 'fold':
         return isBinding(expr) ? this.#binding(expr) : this.#fold(expr);
     }
@@ -197,7 +197,7 @@ class Estimator {
   }
 
   #list(items: readonly Expr[], expr: Expr): number {
-    let cost = LIST_COST;
+    let cost = listCreationCost;
     let size = items.length === 0 ? fixed(0) : undefined;
     for (const item of items) {
       cost += this.cost(item);
@@ -209,7 +209,7 @@ class Estimator {
   }
 
   #map(expr: MapExpr): number {
-    let cost = MAP_COST;
+    let cost = mapCost;
     let entries: EntrySize | undefined;
     for (const { key, value } of expr.entries) {
       cost += this.cost(key) + this.cost(value);

@@ -1,5 +1,5 @@
 import {
-  ACCUMULATOR,
+  accumulatorName,
   newCall,
   newIdent,
   newList,
@@ -67,15 +67,15 @@ function fold(at: number, range: Expr, variables: readonly Expr[], { init, condi
     range,
     variable: variable!,
     variable2,
-    accumulator: ACCUMULATOR,
+    accumulator: accumulatorName,
     init,
     condition: condition ?? newLiteral(at, true),
     step,
-    result: result ?? newIdent(at, ACCUMULATOR),
+    result: result ?? newIdent(at, accumulatorName),
   };
 }
 
-const accumulator = (at: number): Expr => newIdent(at, ACCUMULATOR);
+const accumulator = (at: number): Expr => newIdent(at, accumulatorName);
 const onlyIf = (at: number, filter: Expr | undefined, step: Expr): Expr =>
   filter === undefined ? step : newCall(at, '_?_:_', filter, step, accumulator(at));
 
@@ -148,11 +148,11 @@ const toMap =
     });
   };
 
-const SORTED = '@sorted';
+const sorted = '@sorted';
 
 const sortBy: Macro = (range, args, at) => {
-  const keys = toList(1, false)(newIdent(at, SORTED), args, at);
-  return expandBinding(at, SORTED, range, newMethodCall(at, newIdent(at, SORTED), '@sortByAssociatedKeys', keys));
+  const keys = toList(1, false)(newIdent(at, sorted), args, at);
+  return expandBinding(at, sorted, range, newMethodCall(at, newIdent(at, sorted), '@sortByAssociatedKeys', keys));
 };
 
 const optionalMap =

@@ -17,13 +17,13 @@ import { tokenize, type Token } from './tokens.ts';
  * @throws {CompilationError} if the text is not a valid expression
  */
 export function parseExpression(text: string): Expr {
-  if (text.length > MAX_LENGTH)
-    throw new CompilationError('', [{ at: 0, message: `expression code point size exceeds limit: ${MAX_LENGTH}` }]);
+  if (text.length > maxLength)
+    throw new CompilationError('', [{ at: 0, message: `expression code point size exceeds limit: ${maxLength}` }]);
   return new Parser(text).parse();
 }
 
-const MAX_LENGTH = 100_000;
-const MAX_DEPTH = 250;
+const maxLength = 100_000;
+const maxDepth = 250;
 
 /** Binary operators by precedence, the weakest first. */
 const levels: readonly (readonly string[])[] = [
@@ -36,7 +36,7 @@ const reserved = new Set(
   'as break const continue else for function if import let loop package namespace return var void while'.split(' '),
 );
 
-const EXPRESSION_STARTS =
+const expressionStarts =
   "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NUM_FLOAT, NUM_INT, NUM_UINT, STRING, BYTES, IDENTIFIER}";
 
 class Parser {
@@ -87,7 +87,7 @@ class Parser {
   }
 
   #expression(): Expr {
-    if (++this.#depth > MAX_DEPTH)
+    if (++this.#depth > maxDepth)
       throw new CompilationError(this.#text, [{ at: this.#token.at, message: 'max recursion depth exceeded' }]);
     const condition = this.#logical('||', () => this.#logical('&&', () => this.#binary(0)));
     const at = this.#take('?');
@@ -128,8 +128,7 @@ class Parser {
     for (;;) {
       const { kind, text, at } = this.#token;
       if (kind !== 'symbol' || !operators.includes(text)) return left;
-      if (++count > MAX_DEPTH)
-        throw new CompilationError(this.#text, [{ at, message: 'max recursion depth exceeded' }]);
+      if (++count > maxDepth) throw new CompilationError(this.#text, [{ at, message: 'max recursion depth exceeded' }]);
       this.#next++;
       left = newCall(at, text === 'in' ? '@in' : `_${text}_`, left, this.#binary(level + 1));
     }
@@ -156,7 +155,7 @@ class Parser {
     let target = start;
     let count = 0;
     for (;;) {
-      if (++count > MAX_DEPTH) this.#fail('max recursion depth exceeded');
+      if (++count > maxDepth) this.#fail('max recursion depth exceeded');
       const dot = this.#take('.');
       if (dot !== undefined) target = this.#selection(target, dot);
       else {
@@ -211,7 +210,7 @@ class Parser {
     if (this.#isAt('[')) return this.#list();
     if (this.#isAt('{')) return this.#map();
     const isAbsolute = this.#take('.') !== undefined;
-    if (this.#token.kind !== 'name') this.#fail(`mismatched input '${text}' expecting ${EXPRESSION_STARTS}`);
+    if (this.#token.kind !== 'name') this.#fail(`mismatched input '${text}' expecting ${expressionStarts}`);
     return this.#identifier(isAbsolute);
   }
 

@@ -1,5 +1,5 @@
 import { CpuLimitError, limitCpuTime } from '../../../../cache/cpu-limit.ts';
-import { callCost, LIST_COST, MAP_COST, STRUCT_COST } from './call-cost.ts';
+import { callCost, listCreationCost, mapCost, structCost } from './call-cost.ts';
 import type { CheckedExpression } from './checker.ts';
 import type { Overload } from './environment.ts';
 import { CostLimitError, EvaluationError } from './errors.ts';
@@ -10,14 +10,14 @@ import {
   EvaluationPause,
   PausableCall,
   runCallOnce,
-  MIN_SLICE_COST,
+  minSliceCost,
   addCost,
   addTimedCost,
   type TimeSlices,
   type EvaluationStep,
 } from './state.ts';
 import {
-  ACCUMULATOR,
+  accumulatorName,
   isBinding,
   type Call,
   type Comprehension,
@@ -97,7 +97,7 @@ class Unbound {
 }
 
 /** In upstream, the cost of a list, map or struct does not depend on its size. Here, that is true up to this size. */
-const FREE_ITEMS = 100;
+const freeItems = 100;
 
 /** Functions that are evaluated during compilation if their arguments are constants. */
 const conversions = new Set(['bool', 'bytes', 'double', 'duration', 'int', 'string', 'timestamp', 'uint']);
@@ -220,7 +220,7 @@ class Compiler {
       case '_?._':
         return this.#index(name, args);
     }
-    if (name === '_+_' && args[0]!.op === 'ident' && args[0]!.name === ACCUMULATOR && args[1]!.op === 'list')
+    if (name === '_+_' && args[0]!.op === 'ident' && args[0]!.name === accumulatorName && args[1]!.op === 'list')
       return this.#append(args[0]!, args[1]!);
     const overloads = this.#checked.overloadsOf(expr);
     const steps = (overloads[0]?.isMethod ? [target!, ...args] : args).map((arg) => this.compile(arg));
@@ -307,7 +307,7 @@ class Compiler {
     const isPlain = items.every(({ isOptional }) => !isOptional);
     const step: EvaluationStep = (state) => {
       const values = steps.map((each) => each(state));
-      addTimedCost(state, LIST_COST + Math.max(0, steps.length - FREE_ITEMS));
+      addTimedCost(state, listCreationCost + Math.max(0, steps.length - freeItems));
       return isPlain ? values : values.flatMap((value, i) => (items[i]!.isOptional ? unwrapped(value, i) : [value]));
     };
     return isPlain ? this.#folded(step, steps) : step;
@@ -327,7 +327,7 @@ class Compiler {
         if (findMapEntry(map, name) !== undefined) throw new EvaluationError(`Failed with repeated key`);
         for (const each of values) setMapEntry(map, name, each);
       }
-      addTimedCost(state, MAP_COST + Math.max(0, steps.length - FREE_ITEMS));
+      addTimedCost(state, mapCost + Math.max(0, steps.length - freeItems));
       return map;
     };
     return this.#folded(
@@ -346,7 +346,7 @@ class Compiler {
       const values: Record<string, unknown> = Object.create(null) as Record<string, unknown>;
       for (const { field, value, isOptional } of steps)
         for (const each of isOptional ? unwrapped(value(state), field) : [value(state)]) values[field] = each;
-      addTimedCost(state, STRUCT_COST + Math.max(0, steps.length - FREE_ITEMS));
+      addTimedCost(state, structCost + Math.max(0, steps.length - freeItems));
       return this.#createStruct(name, values);
     };
   }
@@ -435,7 +435,7 @@ function invocation(overloads: readonly Overload[], name: string, steps: readonl
     const call = overload.handler as (...args: unknown[]) => unknown;
     const cost = callCost(name, overload, values);
     addTimedCost(state, cost);
-    return cost < MIN_SLICE_COST ? complete(call(...values)) : runCallOnce(state, step, () => call(...values));
+    return cost < minSliceCost ? complete(call(...values)) : runCallOnce(state, step, () => call(...values));
   };
   return step;
 }

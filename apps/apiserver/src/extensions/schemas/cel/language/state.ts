@@ -90,19 +90,19 @@ export class TimeSlices {
   }
 }
 
-const MEASURED_COST = 20_000;
-const MEASURED_MS = 10;
+const measuredCost = 20_000;
+const measuredMs = 10;
 /** The time of shorter evaluations has no cost. */
-const FREE_MS = 50;
+const freeMs = 50;
 /** The minimum cost that is charged for a millisecond of CPU time. The regular cost of most expressions is higher. */
-const COST_PER_MS = 3_000;
+const costPerMs = 3_000;
 /**
  * Minimum cost of the work in a time slice, so that every slice makes progress. This work takes about a millisecond at
  * most.
  */
-export const MIN_SLICE_COST = COST_PER_MS;
+export const minSliceCost = costPerMs;
 /** Steps with at least this cost are not repeated by the next time slice. */
-const KEPT_COST = 100;
+const minKeptCost = 100;
 
 export function newEvaluationState(
   variables: Readonly<Record<string, unknown>>,
@@ -114,11 +114,11 @@ export function newEvaluationState(
     locals: [],
     limit,
     cost: 0,
-    measureAt: MEASURED_COST,
-    measureAtMs: performance.now() + MEASURED_MS,
+    measureAt: measuredCost,
+    measureAtMs: performance.now() + measuredMs,
     startedAtMs: cpuTimeMs() - (slices?.spentMs ?? 0),
     slices,
-    pauseAt: slices === undefined ? Infinity : MIN_SLICE_COST,
+    pauseAt: slices === undefined ? Infinity : minSliceCost,
     progress: slices?.progress,
   };
 }
@@ -148,9 +148,9 @@ export function addTimedCost(state: EvaluationState, cost: number): void {
  */
 function chargeTime(state: EvaluationState): void {
   const spentMs = cpuTimeMs() - state.startedAtMs;
-  if (spentMs >= FREE_MS) state.cost = Math.max(state.cost, Math.floor(spentMs * COST_PER_MS));
-  state.measureAt = state.cost + MEASURED_COST;
-  state.measureAtMs = performance.now() + MEASURED_MS;
+  if (spentMs >= freeMs) state.cost = Math.max(state.cost, Math.floor(spentMs * costPerMs));
+  state.measureAt = state.cost + measuredCost;
+  state.measureAtMs = performance.now() + measuredMs;
 }
 
 /** Saves the results that the next time slice needs. */
@@ -164,7 +164,7 @@ export function endTimeSlice(state: EvaluationState): void {
 /** Whether a loop must pause. Called between two iterations, where no step is incomplete. */
 export function mustPauseLoop(state: EvaluationState): boolean {
   if (state.cost < state.pauseAt) return false;
-  state.pauseAt = state.cost + MIN_SLICE_COST;
+  state.pauseAt = state.cost + minSliceCost;
   return state.slices!.isOver();
 }
 
@@ -177,8 +177,8 @@ export function resumeLoop(state: EvaluationState, { cost, locals, progress }: L
 
 function continueAt(state: EvaluationState, cost: number): void {
   state.cost = cost;
-  state.measureAt = cost + MEASURED_COST;
-  state.pauseAt = cost + MIN_SLICE_COST;
+  state.measureAt = cost + measuredCost;
+  state.pauseAt = cost + minSliceCost;
 }
 
 /**
@@ -189,7 +189,7 @@ export function runStepOnce(
   state: EvaluationState,
   step: EvaluationStep,
   run: () => unknown,
-  keptCost = KEPT_COST,
+  keptCost = minKeptCost,
 ): unknown {
   if (state.slices === undefined) return run();
   const known = state.progress?.get(step);

@@ -66,7 +66,7 @@ export interface Comprehension extends Located {
 }
 
 /** The name of the accumulator in macros. It is not a valid identifier, so expressions cannot use it. */
-export const ACCUMULATOR = '@result';
+export const accumulatorName = '@result';
 
 /**
  * Whether a comprehension has no loop and only defines a variable, as `cel.bind()`, `optMap()` and `optFlatMap()` do.

@@ -62,7 +62,7 @@ function read(source: string, at: number, match: (pattern: RegExp) => string | u
   return fail(`Syntax error: token recognition error at: '${source.slice(at, at + 1)}'`);
 }
 
-const MAX_INT = 2n ** 63n;
+const maxInt = 2n ** 63n;
 
 /** Parses a number. Integers may exceed the maximum by one, because the parser may apply a minus sign later. */
 function parseNumber(digits: string, fail: (message: string) => never): unknown {
@@ -70,7 +70,7 @@ function parseNumber(digits: string, fail: (message: string) => never): unknown 
     const isUnsigned = /[uU]$/.test(digits);
     const value = BigInt(digits.replace(/[uU]$/, ''));
     if (isUnsigned) return value < 2n ** 64n ? new UnsignedInt(value) : fail('invalid uint literal');
-    return value <= MAX_INT ? value : fail('invalid int literal');
+    return value <= maxInt ? value : fail('invalid int literal');
   }
   const value = Number(digits);
   return Number.isFinite(value) ? value : fail('invalid double literal');

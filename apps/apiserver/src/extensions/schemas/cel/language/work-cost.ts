@@ -8,18 +8,18 @@ import { isMapValue, itemIdentityOf, mapEntries, Optional } from './values.ts';
  */
 
 /** Reading values is faster than creating them, and needs no memory. */
-const READ_VALUES_PER_COST = 10;
-const CHARACTERS_PER_VALUE = 10;
+const readValuesPerCost = 10;
+const charactersPerValue = 10;
 /** The work of one call that is free, in cost units. */
-const FREE_COST = 1_000;
+const freeCost = 1_000;
 /** No call may read more values, because it cannot pause. The largest objects have fewer. */
-const MAX_READ_VALUES = 2_000_000;
+const maxReadValues = 2_000_000;
 /** Writing a value as text, to find it in a set or to print it, takes as long as reading this many. */
-const TEXT_FACTOR = 4;
+const textFactor = 4;
 
 /** Returns the cost of the work in a call that upstream does not charge. It is Infinity if the call must not run. */
 export function uncountedCost(name: string, args: readonly unknown[]): number {
-  return Math.max(0, Math.floor(workOf(name, args)) - FREE_COST);
+  return Math.max(0, Math.floor(workOf(name, args)) - freeCost);
 }
 
 function workOf(name: string, args: readonly unknown[]): number {
@@ -27,7 +27,7 @@ function workOf(name: string, args: readonly unknown[]): number {
   switch (name) {
     case '_+_':
       if (!Array.isArray(first) || !Array.isArray(second)) return 0;
-      return first.length + second.length + (itemIdentityOf(first) ? readCost(args, TEXT_FACTOR) : 0);
+      return first.length + second.length + (itemIdentityOf(first) ? readCost(args, textFactor) : 0);
     case '_==_':
     case '_!=_':
       return isContainer(first) && isContainer(second) ? readCost(first) : 0;
@@ -43,7 +43,7 @@ function workOf(name: string, args: readonly unknown[]): number {
     case 'join':
       return readCost(first);
     case 'flatten':
-      return readCost(first) * READ_VALUES_PER_COST;
+      return readCost(first) * readValuesPerCost;
     case 'sets.contains':
     case 'sets.intersects':
     case 'sets.equivalent':
@@ -51,9 +51,9 @@ function workOf(name: string, args: readonly unknown[]): number {
     case 'format':
     case 'sort':
     case '@sortByAssociatedKeys':
-      return readCost(args, TEXT_FACTOR);
+      return readCost(args, textFactor);
     case 'replace':
-      return replacedLength(first as string, second as string, third as string, args[3]) / CHARACTERS_PER_VALUE;
+      return replacedLength(first as string, second as string, third as string, args[3]) / charactersPerValue;
     case 'optional.unwrap':
     case 'unwrapOpt':
       return (first as unknown[]).length;
@@ -69,12 +69,12 @@ function isContainer(value: unknown): boolean {
 }
 
 function readCost(value: unknown, factor = 1): number {
-  return (countValues(value, MAX_READ_VALUES / factor) * factor) / READ_VALUES_PER_COST;
+  return (countValues(value, maxReadValues / factor) * factor) / readValuesPerCost;
 }
 
 /** A comparison reads no more of an item than the item has, and no more than the wanted value has. */
 function searchCost(wanted: unknown, list: readonly unknown[]): number {
-  return isContainer(wanted) ? readCost(list) : list.length / READ_VALUES_PER_COST;
+  return isContainer(wanted) ? readCost(list) : list.length / readValuesPerCost;
 }
 
 /** A search for a part of a text can compare all of the part at each position. */
@@ -100,7 +100,7 @@ export function countValues(root: unknown, limit: number): number {
   const pending = [root];
   const add = (value: unknown): void => {
     count++;
-    if (typeof value === 'string' || value instanceof Uint8Array) count += value.length / CHARACTERS_PER_VALUE;
+    if (typeof value === 'string' || value instanceof Uint8Array) count += value.length / charactersPerValue;
     else if (isContainer(value)) pending.push(value);
   };
   add(pending.pop());
@@ -111,7 +111,7 @@ export function countValues(root: unknown, limit: number): number {
     else if (value instanceof Map) for (const entry of value) entry.forEach(add);
     else {
       for (const key in value) {
-        count += FIELD_VALUES + key.length / CHARACTERS_PER_VALUE;
+        count += fieldValues + key.length / charactersPerValue;
         add(value[key as keyof object]);
       }
     }
@@ -120,4 +120,4 @@ export function countValues(root: unknown, limit: number): number {
 }
 
 /** Reading a field of a large map takes as long as reading this many items of a list. */
-const FIELD_VALUES = 2;
+const fieldValues = 2;

@@ -80,7 +80,7 @@ const units: Readonly<Record<string, bigint>> = {
   ns: 1n,
 };
 
-const MAX_DIGITS = 30;
+const maxDigits = 30;
 
 /** Parses a duration as Go writes it: `1h2m3.5s`. */
 export function parseDuration(text: string): Duration {
@@ -94,7 +94,7 @@ export function parseDuration(text: string): Duration {
     checkCpuTime();
     end += part.length;
     // More digits overflow, or are below a nanosecond. Calculations with them would take long.
-    const [whole, fraction] = [digits.replace(/^0+/, '').slice(0, MAX_DIGITS), decimals.slice(0, MAX_DIGITS)];
+    const [whole, fraction] = [digits.replace(/^0+/, '').slice(0, maxDigits), decimals.slice(0, maxDigits)];
     const unit = units[name]!;
     nanos += BigInt(whole) * unit + (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length);
   }

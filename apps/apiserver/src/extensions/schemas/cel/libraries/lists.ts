@@ -47,7 +47,7 @@ export function registerLists(environment: Environment): void {
       return list.flat(Number(depth));
     })
     .function('lists.range(int): list(int)', (size: bigint) => {
-      if (size > MAX_RANGE) throw new EvaluationError(`range is longer than ${MAX_RANGE}`);
+      if (size > maxRange) throw new EvaluationError(`range is longer than ${maxRange}`);
       return Array.from({ length: Number(size) }, (_, i) => BigInt(i));
     })
     .function('sets.contains(list(A), list(A)): bool', (list: unknown[], part: unknown[]) => isPart(part, list))
@@ -58,7 +58,7 @@ export function registerLists(environment: Environment): void {
     });
 }
 
-const MAX_RANGE = 1_000_000n;
+const maxRange = 1_000_000n;
 
 function isPart(part: unknown[], whole: unknown[]): boolean {
   return part.every(membership(whole));

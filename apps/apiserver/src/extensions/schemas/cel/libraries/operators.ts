@@ -70,10 +70,10 @@ function registerComparisons(environment: Environment): void {
   }
 }
 
-const MAX_INT = 2n ** 63n - 1n;
+const maxInt = 2n ** 63n - 1n;
 
 export function checkInt64(value: bigint): bigint {
-  if (value > MAX_INT || value < -MAX_INT - 1n) throw new EvaluationError('integer overflow');
+  if (value > maxInt || value < -maxInt - 1n) throw new EvaluationError('integer overflow');
   return value;
 }
 

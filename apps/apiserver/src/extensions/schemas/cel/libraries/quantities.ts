@@ -21,12 +21,12 @@ export class QuantityValue {
   }
 }
 
-const NANO = 1_000_000_000n;
-const MAX_INT = 2n ** 63n - 1n;
+const nanosPerUnit = 1_000_000_000n;
+const maxInt = 2n ** 63n - 1n;
 
 function isInteger({ quantity: { nano } }: QuantityValue): boolean {
-  const value = nano / NANO;
-  return nano % NANO === 0n && value <= MAX_INT && value >= -MAX_INT - 1n;
+  const value = nano / nanosPerUnit;
+  return nano % nanosPerUnit === 0n && value <= maxInt && value >= -maxInt - 1n;
 }
 
 function sign({ quantity: { nano } }: QuantityValue): bigint {
@@ -50,7 +50,7 @@ export function registerQuantities(environment: Environment): void {
     .function(`${type}.isInteger(): bool`, isInteger)
     .function(`${type}.asInteger(): int`, (amount: QuantityValue) => {
       if (!isInteger(amount)) throw new Error('cannot convert value to integer');
-      return amount.quantity.nano / NANO;
+      return amount.quantity.nano / nanosPerUnit;
     })
     .function(`${type}.asApproximateFloat(): double`, ({ quantity: { nano } }: QuantityValue) => Number(nano) / 1e9)
     .function(`${type}.add(${type}): ${type}`, (a: QuantityValue, b: QuantityValue) => {

@@ -55,7 +55,7 @@ function find(text: string, pattern: string): string {
 }
 
 /** Number of matches of a regular expression after which the evaluation may pause. */
-const MATCHES_AT_ONCE = 500;
+const matchesAtOnce = 500;
 
 function findAll(text: string, pattern: string, limit = -1n): string[] | PausableCall {
   if (limit === 0n || !matchesPattern(pattern, text)) return [];
@@ -65,7 +65,7 @@ function findAll(text: string, pattern: string, limit = -1n): string[] | Pausabl
 function* findParts(text: string, pattern: string, limit: number): Generator<void, string[]> {
   const found: string[] = [];
   for (let from = 0; found.length < limit && from <= text.length; ) {
-    const count = Math.min(MATCHES_AT_ONCE, limit - found.length);
+    const count = Math.min(matchesAtOnce, limit - found.length);
     const { parts, next } = withPattern(pattern, text, (compiled) =>
       findFrom(compiled.matcher(text), text, from, count),
     );

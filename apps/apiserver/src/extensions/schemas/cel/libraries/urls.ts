@@ -4,7 +4,7 @@ import type { Environment } from '../language/environment.ts';
  * Texts that are only a path are parsed relative to a URL with this scheme, because the class URL accepts only absolute
  * URLs.
  */
-const NOWHERE = 'path://';
+const nowhere = 'path://';
 
 class Url {
   readonly #url: URL;
@@ -27,7 +27,7 @@ class Url {
 
   /** Returns a part of the URL, which is empty if the URL is only a path. */
   part(read: (url: URL) => string): string {
-    return this.#url.href.startsWith(NOWHERE) ? '' : read(this.#url);
+    return this.#url.href.startsWith(nowhere) ? '' : read(this.#url);
   }
 
   get query(): Map<string, string[]> {
@@ -38,7 +38,7 @@ class Url {
 }
 
 function toAbsoluteUrl(text: string): string {
-  return text.startsWith('/') ? `${NOWHERE}x${text}` : text;
+  return text.startsWith('/') ? `${nowhere}x${text}` : text;
 }
 
 const parts: Readonly<Record<string, (url: URL) => string>> = {

@@ -4,7 +4,7 @@ const pattern =
   /^(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)(?:-((?:0|[1-9]\d*|\d*[A-Za-z-][\dA-Za-z-]*)(?:\.(?:0|[1-9]\d*|\d*[A-Za-z-][\dA-Za-z-]*))*))?(?:\+[\dA-Za-z-]+(?:\.[\dA-Za-z-]+)*)?$/;
 
 /** Longer texts are not versions. Their numbers would take long to parse and to compare. */
-const MAX_LENGTH = 1024;
+const maxLength = 1024;
 
 export class SemanticVersion {
   readonly numbers: readonly bigint[];
@@ -12,7 +12,7 @@ export class SemanticVersion {
 
   /** @throws Error if the text is no semantic version */
   constructor(text: string) {
-    const found = text.length > MAX_LENGTH ? null : pattern.exec(text);
+    const found = text.length > maxLength ? null : pattern.exec(text);
     if (found === null) throw new Error(`invalid semantic version ${JSON.stringify(text)}`);
     this.numbers = found.slice(1, 4).map(BigInt);
     this.suffix = found[4] === undefined ? [] : found[4].split('.');
@@ -57,7 +57,7 @@ function normalized(text: string): string {
 }
 
 function isVersion(text: string): boolean {
-  return text.length <= MAX_LENGTH && pattern.test(text);
+  return text.length <= maxLength && pattern.test(text);
 }
 
 /** Declares the functions for semantic versions. */

@@ -4,7 +4,7 @@ import https from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ApiserverProcess } from '../bench/apiserver-process.ts';
+import { ApiserverProcess } from '../bench/processes/apiserver-process.ts';
 import type { Work } from './work-counter.ts';
 
 export interface Request {

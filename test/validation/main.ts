@@ -8,8 +8,8 @@ import { Recorder } from '../../apps/apiserver/src/testing/comparison/record.ts'
 import { formatDifference, replay, type Difference } from '../../apps/apiserver/src/testing/comparison/replay.ts';
 import { scenarios } from '../../apps/apiserver/src/testing/comparison/scenarios.ts';
 import { Random } from '../../apps/apiserver/src/testing/random.ts';
-import { ApiserverProcess, type Identity } from '../bench/apiserver-process.ts';
-import { UpstreamProcess } from '../bench/upstream-process.ts';
+import { ApiserverProcess, type Identity } from '../bench/processes/apiserver-process.ts';
+import { UpstreamProcess } from '../bench/processes/upstream-process.ts';
 import { condaProgram } from '../e2e/conda-program.ts';
 
 /** Features that 1.34 has and leaves off, and that Wherry has like 1.36. */

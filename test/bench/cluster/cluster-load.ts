@@ -1,0 +1,167 @@
+import { type ChildProcess, fork } from 'node:child_process';
+import { once } from 'node:events';
+import { openSync } from 'node:fs';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import { configMaps, deployments } from '@wherry/api';
+import { RestClient, type ClientConfig } from '@wherry/client';
+import { kubeconfigOf } from '../../../apps/standalone/src/cluster/kubeconfig.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { ApiserverProcess, residentBytes } from '../processes/apiserver-process.ts';
+import { cpuSeconds } from '../processes/cpu-time.ts';
+import { mebibytes, milliseconds, quantile, table } from '../report.ts';
+
+const nodes = 1_000;
+const pods = 10_000;
+const podsOfOne = 1_000;
+const timeoutMs = 600_000;
+const pollMs = 100;
+const probeMs = 50;
+const namespace = 'default';
+
+/**
+ * Measures how fast the pods of Deployments start to run, and the latency of other writes in the meantime. The control
+ * plane runs in its usual processes, over TLS and with a store that syncs. The simulated nodes are one more process.
+ */
+export async function clusterLoad(): Promise<string> {
+  const folder = await mkdtemp('/var/tmp/wherry-bench-cluster-');
+  await using apiserver = await ApiserverProcess.prepare();
+  await using daemons = new Daemons(folder);
+  await apiserver.start();
+  const { ca, cert, key, port } = apiserver.identity;
+  const config: ClientConfig = { servers: [`https://localhost:${port}`], ca, cert, key };
+  const kubeconfig = join(folder, 'admin.kubeconfig');
+  await writeFile(kubeconfig, JSON.stringify(kubeconfigOf(config)), { mode: 0o600 });
+  daemons.start('controller-manager', [`--kubeconfig=${kubeconfig}`, '--secure-port=0', '--cluster-cidr=10.0.0.0/8']);
+  daemons.start('scheduler', [`--kubeconfig=${kubeconfig}`, '--secure-port=0']);
+
+  const startedNodes = performance.now();
+  await daemons.startNodes(kubeconfig, nodes);
+  const nodesMs = performance.now() - startedNodes;
+
+  await using client = new RestClient(config);
+  await client.resource(configMaps).create({ metadata: { name: 'probe', namespace }, data: {} });
+  const names = Array.from({ length: pods / podsOfOne }, (_, index) => `web-${index}`);
+  const started = performance.now();
+  const probe = new WriteProbe(client);
+  for (const name of names) await client.resource(deployments).create(deployment(name));
+  await allAvailable(client, started);
+  const podsMs = performance.now() - started;
+  const writes = await probe.stop();
+
+  const processes: [name: string, pid: number][] = [['apiserver', apiserver.pid!], ...daemons.pids()];
+  const each = async (show: (pid: number) => Promise<string>): Promise<string> =>
+    (await Promise.all(processes.map(async ([name, pid]) => `${name} ${await show(pid)}`))).join(', ');
+  const rate = (count: number, ms: number): string => `${Math.round((count / ms) * 1000)}/s`;
+  return table(
+    ['separate processes, TLS, store on disk', '', 'aim'],
+    [
+      [`${nodes} simulated nodes registered`, rate(nodes, nodesMs), ''],
+      [`${pods} pods of ${names.length} Deployments to Running and available`, rate(pods, podsMs), '300/s'],
+      [
+        `somebody else's writes meanwhile, p50 / p99 of ${writes.length}`,
+        `${milliseconds(quantile(writes, 0.5))} / ${milliseconds(quantile(writes, 0.99))}`,
+        '',
+      ],
+      ['RSS with all pods', await each(async (pid) => mebibytes(await residentBytes(pid))), ''],
+      ['CPU time of all that', await each(async (pid) => `${(await cpuSeconds(pid)).toFixed(1)} s`), ''],
+    ],
+  );
+}
+
+/** Writes at a regular interval, and records the latency of each write in ms. */
+class WriteProbe {
+  readonly #client: RestClient;
+  readonly #latenciesMs: number[] = [];
+  readonly #running: Promise<void>;
+  #stopped = false;
+
+  constructor(client: RestClient) {
+    this.#client = client;
+    this.#running = this.#run();
+  }
+
+  async #run(): Promise<void> {
+    for (let n = 0; !this.#stopped; n++) {
+      const sent = performance.now();
+      const data = { n: String(n) };
+      await this.#client.resource(configMaps).patch('probe', { data }, { type: 'merge', namespace });
+      this.#latenciesMs.push(performance.now() - sent);
+      await sleep(probeMs);
+    }
+  }
+
+  async stop(): Promise<number[]> {
+    this.#stopped = true;
+    await this.#running;
+    return this.#latenciesMs;
+  }
+}
+
+async function allAvailable(client: RestClient, started: number): Promise<void> {
+  for (;;) {
+    const { items } = await client.resource(deployments).list({ namespace });
+    const available = items.reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0);
+    if (available === pods) return;
+    if (performance.now() - started > timeoutMs) throw new Error(`${available} of ${pods} pods are available`);
+    await sleep(pollMs);
+  }
+}
+
+/** Processes besides the apiserver. They are stopped when this object is disposed. */
+class Daemons implements AsyncDisposable {
+  readonly #folder: string;
+  readonly #children = new Map<string, ChildProcess>();
+
+  constructor(folder: string) {
+    this.#folder = folder;
+  }
+
+  start(app: string, args: string[]): void {
+    this.#fork(app, fileURLToPath(new URL(`../../../apps/${app}/src/main.ts`, import.meta.url)), args);
+  }
+
+  async startNodes(kubeconfig: string, count: number): Promise<void> {
+    const main = fileURLToPath(new URL('./hollow-nodes.ts', import.meta.url));
+    const child = this.#fork('nodes', main, [kubeconfig, String(count)]);
+    await new Promise((resolve, reject) => {
+      child.once('message', resolve);
+      child.once('exit', (code) => reject(new Error(`the nodes ended with ${code}: see ${this.#folder}`)));
+    });
+  }
+
+  #fork(name: string, main: string, args: string[]): ChildProcess {
+    const log = openSync(join(this.#folder, `${name}.log`), 'a');
+    const env = { ...process.env, ...daemonEnvironment([process.execPath, main]) };
+    const child = fork(main, args, { env, stdio: ['ignore', log, log, 'ipc'] });
+    this.#children.set(name, child);
+    return child;
+  }
+
+  pids(): [name: string, pid: number][] {
+    return [...this.#children].map(([name, { pid }]) => [name, pid!]);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const end = async (child: ChildProcess): Promise<void> => {
+      const exited = once(child, 'exit');
+      if (child.kill('SIGTERM')) await exited;
+    };
+    await Promise.all([...this.#children.values()].map(end));
+    await rm(this.#folder, { recursive: true, force: true });
+  }
+}
+
+function deployment(name: string) {
+  const labels = { app: name };
+  return {
+    metadata: { name, namespace },
+    spec: {
+      replicas: podsOfOne,
+      selector: { matchLabels: labels },
+      template: { metadata: { name: '', labels }, spec: { containers: [{ name: 'c', image: 'app:1' }] } },
+    },
+  };
+}

@@ -1,0 +1,70 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Deployment, deployments } from '@wherry/api';
+import { daemons, testImage, cluster, cpuSecondsOf, rssOf } from './cluster.ts';
+import { mebibytes, table } from '../report.ts';
+
+const pods = Number(process.env['BENCH_PODS'] ?? 50);
+const settleMs = 20_000;
+const cpuIntervalMs = 30_000;
+const timeoutMs = 300_000;
+
+/** Measures the resident memory of each daemon, without pods and with idle ones, and its CPU time with idle pods. */
+export async function memory(): Promise<string> {
+  await using client = await cluster();
+  const rss = async (): Promise<number[]> => {
+    await sleep(settleMs);
+    return Promise.all(daemons.map(rssOf));
+  };
+  const idle = await rss();
+  const resource = client.resource(deployments);
+  await resource.create(deployment());
+  const deadline = Date.now() + timeoutMs;
+  while (((await resource.get('bench-memory', { namespace: 'default' })).status?.readyReplicas ?? 0) < pods) {
+    if (Date.now() > deadline) throw new Error(`${pods} pods are not ready after ${timeoutMs / 1000} s`);
+    await sleep(500);
+  }
+  const loaded = await rss();
+  const cpu = await cpuPerCent();
+  await resource.delete('bench-memory', { namespace: 'default', propagationPolicy: 'Foreground' });
+  return table(
+    ['RSS', 'without pods', `with ${pods} idle pods`, 'aim', 'CPU with these pods', 'aim'],
+    daemons.map((name, i) => [
+      name,
+      mebibytes(idle[i]!),
+      mebibytes(loaded[i]!),
+      name === 'kubelet' ? 'under 95 MiB (100 MB)' : 'under 90 MB',
+      `${cpu[i]!.toFixed(1)} % of a core`,
+      name === 'kubelet' ? 'under 1 %' : '',
+    ]),
+  );
+}
+
+/** Returns the share of a core that each daemon uses, including the programs that it runs. */
+async function cpuPerCent(): Promise<number[]> {
+  const before = await Promise.all(daemons.map(cpuSecondsOf));
+  const startedMs = performance.now();
+  await sleep(cpuIntervalMs);
+  const after = await Promise.all(daemons.map(cpuSecondsOf));
+  const seconds = (performance.now() - startedMs) / 1_000;
+  return after.map((used, i) => (100 * (used - before[i]!)) / seconds);
+}
+
+function deployment(): Deployment {
+  const labels = { app: 'bench-memory' };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: { name: 'bench-memory', namespace: 'default' },
+    spec: {
+      replicas: pods,
+      selector: { matchLabels: labels },
+      template: {
+        metadata: { name: '', labels },
+        spec: {
+          terminationGracePeriodSeconds: 0,
+          containers: [{ name: 'c', image: testImage, imagePullPolicy: 'Never', command: ['sleep', '3600'] }],
+        },
+      },
+    },
+  };
+}

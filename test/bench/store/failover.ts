@@ -1,0 +1,50 @@
+import { findEtcd } from '@wherry/store/etcd-process';
+import { faults, type Fault } from '../../ha/faults.ts';
+import { Load } from '../../ha/load.ts';
+import { StoreCluster } from '../../ha/store-cluster.ts';
+import { milliseconds, quantile, table } from '../report.ts';
+
+const rounds = 10;
+const clients = 8;
+const aimMs = 2_000;
+
+/**
+ * Measures the time from a fault of the leader of three members to the first acknowledged write that started after it.
+ * Eight clients write, read and swap values. A real etcd is measured too, if it is installed. Each member runs in its
+ * own network namespace, which needs root.
+ */
+export async function failover(): Promise<string> {
+  const etcd = findEtcd();
+  const rows: (string | number)[][] = [];
+  for (const [name, fault] of Object.entries(faults)) {
+    const ours = await measure(fault, undefined);
+    const theirs = etcd === undefined ? undefined : await measure(fault, etcd);
+    rows.push([name, shown(ours), `${aimMs / 1000} s`, theirs === undefined ? '' : shown(theirs)]);
+  }
+  return table(['writes go on after', 'Wherry, median / worst', 'aim (median)', 'etcd, median / worst'], rows);
+}
+
+async function measure(fault: Fault, etcd: string | undefined): Promise<number[]> {
+  await using cluster = await StoreCluster.create({ hosts: 3, etcd });
+  await cluster.start();
+  const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
+  const resumed: number[] = [];
+  for (let round = 0; round < rounds; round++) {
+    const load = new Load({ addresses, tls: cluster.tls, clients: clients, keys: 4, prefix: `/bench/${round}/` });
+    load.start();
+    await cluster.eventually('all clients write', async () => load.writes.length > 40);
+    const leader = await cluster.leader();
+    await fault.strike(cluster, leader);
+    const struckMs = performance.now();
+    await cluster.eventually('clients write again', async () => load.writes.since(struckMs) > 0);
+    resumed.push(load.writes.resumedAfterMs(struckMs));
+    await fault.mend(cluster, leader);
+    await cluster.answers(leader);
+    await load.stop();
+  }
+  return resumed;
+}
+
+function shown(samples: number[]): string {
+  return `${milliseconds(quantile(samples, 0.5))} / ${milliseconds(Math.max(...samples))}`;
+}

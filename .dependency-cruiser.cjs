@@ -22,9 +22,9 @@ const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')
  */
 const apiserverLayers = [
   'pipeline',
-  'extensions/custom-resources',
+  'custom-resources',
   'controllers',
-  'extensions/aggregation',
+  'aggregation',
   'streaming',
   'discovery',
   'verbs',
@@ -34,12 +34,12 @@ const apiserverLayers = [
   'writes',
   'admission',
   'access',
-  'extensions/schemas',
-  'extensions/webhook-client',
+  'schemas',
   'registry',
   'request',
   'cache',
   'storage',
+  'event-loop',
 ];
 const apiserver = '^apps/apiserver/src/';
 

@@ -8,8 +8,8 @@ import { selectAdmissionPlugins } from './admission/plugins.ts';
 import { createStorageEncoding } from './cache/entry.ts';
 import { CacheHub } from './cache/hub.ts';
 import { WatchCache, type CacheIndex } from './cache/watch-cache.ts';
-import { WriteTimes, type WriteTimesOptions } from './cache/write-times/write-times.ts';
-import { definitionRules } from './extensions/schemas/definition/rules.ts';
+import { RevisionTimestamps, type RevisionTimestampsOptions } from './cache/revision-timestamps/revision-timestamps.ts';
+import { definitionRules } from './schemas/definition/rules.ts';
 import { completeAuthenticationOptions, type ApiserverOptions } from './options.ts';
 import { EventLeases } from './registry/event-leases.ts';
 import type { Conversion } from './registry/served.ts';
@@ -62,7 +62,7 @@ function parsePortRange(text: string): PortRange {
 interface RegistryOptions {
   storage: Storage;
   capacity: CapacityOptions | undefined;
-  history: Pick<WriteTimesOptions, 'retentionMs' | 'recentMs'>;
+  history: Pick<RevisionTimestampsOptions, 'retentionMs' | 'recentMs'>;
   serviceIps: IpRange;
   nodePorts: PortRange;
   eventTtlSeconds: number;
@@ -93,8 +93,8 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
   const hub = new CacheHub(options.storage, options.onError);
   const { now: nowMs = Date.now } = options;
   const now = (): Date => new Date(nowMs());
-  const writeTimes = new WriteTimes({ hub, now: nowMs, ...options.history });
-  hub.observe(writeTimes);
+  const revisionTimestamps = new RevisionTimestamps({ hub, now: nowMs, ...options.history });
+  hub.observe(revisionTimestamps);
   const caches = new Map<string, WatchCache>();
   const addresses = new ClusterIps(cacheOf(ipAddresses as Resource, hub, caches), now);
   const ranges = clusterIpRanges(options.serviceIps, cacheOf(serviceCidrs as Resource, hub, caches));
@@ -119,7 +119,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     admission: selectAdmissionPlugins(options),
     eventLeases,
     capacity: options.capacity && new Capacity(options.capacity, options.storage, () => hub.memoryBytes, options.log),
-    writeTimes,
+    revisionTimestamps,
     authenticator,
     ...authorization,
     log: options.log,

@@ -17,14 +17,14 @@ const checkMs = 1_000;
 /** Starts the periodic tasks that record, limit and erase the history of the store, and that measure its size. */
 export function maintainStore(
   options: ApiserverOptions,
-  { writeTimes, capacity }: Registry,
+  { revisionTimestamps, capacity }: Registry,
   eraser: HistoryEraser,
   stopping: AbortSignal,
 ): void {
   const { storage, log, compactionIntervalMs, compactionRetentionMs, compactionRetentionBytes } = options;
-  runPeriodically(recordTimesMs, 'write-times', log, stopping, () => writeTimes.record());
+  runPeriodically(recordTimesMs, 'write-times', log, stopping, () => revisionTimestamps.record());
   if (compactionIntervalMs > 0) {
-    const oldestNeeded = () => writeTimes.oldestNeeded(compactionRetentionMs, compactionRetentionBytes);
+    const oldestNeeded = () => revisionTimestamps.oldestNeeded(compactionRetentionMs, compactionRetentionBytes);
     runPeriodically(compactionIntervalMs, 'compaction', log, stopping, createCompactor(storage, oldestNeeded));
   }
   if (capacity === undefined) return;
@@ -35,7 +35,7 @@ export function maintainStore(
   // This also runs if compaction is disabled, because nothing else limits the history of essential writes.
   runPeriodically(checkMs, 'early-compaction', log, stopping, async () => {
     const limits = capacity.historyLimits;
-    const revision = limits === undefined ? 0 : await writeTimes.oldestNeeded(limits.durationMs, limits.bytes);
+    const revision = limits === undefined ? 0 : await revisionTimestamps.oldestNeeded(limits.durationMs, limits.bytes);
     if (revision <= compacted) return;
     await compactTo(storage, revision);
     compacted = revision;

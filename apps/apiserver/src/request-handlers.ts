@@ -3,7 +3,7 @@ import { InFlightLimiter } from './access/flow-control/in-flight-limiter.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
 import { Discovery, createOpenApiLoader } from './discovery/discovery.ts';
 import { GroupVersions } from './discovery/group-versions.ts';
-import { Aggregator } from './extensions/aggregation/aggregator.ts';
+import { Aggregator } from './aggregation/aggregator.ts';
 import { acceptedClientCas, type ApiserverOptions } from './options.ts';
 import { auditIdOf, Dispatcher } from './pipeline/dispatch.ts';
 import { listen, type Listener } from './pipeline/listen.ts';
@@ -80,7 +80,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
       advertised,
       serviceAccounts: options.authentication?.serviceAccounts,
       tracer,
-      writeTimes: registry.writeTimes,
+      revisionTimestamps: registry.revisionTimestamps,
       eraser,
     },
     auditor: options.auditor,

@@ -6,8 +6,8 @@ import { updatePolicyTypeChecks } from './controllers/admission-policy-status.ts
 import { createMissingIpAddresses } from './controllers/cluster-ips.ts';
 import { LiveApiservers } from './controllers/live-apiservers.ts';
 import { addStartupChecks, SystemObjects } from './controllers/system-objects.ts';
-import { addApiServiceMetrics } from './extensions/aggregation/availability-metrics.ts';
-import { CustomResourceController } from './extensions/custom-resources/controller.ts';
+import { addApiServiceMetrics } from './aggregation/availability-metrics.ts';
+import { CustomResourceController } from './custom-resources/controller.ts';
 import { maintainStore } from './maintain-store.ts';
 import type { ApiserverOptions } from './options.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
@@ -44,7 +44,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const modes = parseAuthorizationModes(options.authorizationMode);
   const rbac = modes.includes('RBAC');
   const registry = registryFromOptions(options, serviceIps, modes);
-  const { writeTimes, capacity } = registry;
+  const { revisionTimestamps, capacity } = registry;
   const eraser = new HistoryEraser(storage, options.capacity?.member);
   const shutdown = new AbortController();
   const stopping = shutdown.signal;
@@ -109,7 +109,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
       shutdown.abort();
       await systemObjects.leave();
       await dispatcher.idle(options.shutdownGraceMs);
-      const recorded = writeTimes
+      const recorded = revisionTimestamps
         .record()
         .catch((error: unknown) => log.warn({ err: error }, 'the times of the last writes were not recorded'));
       await Promise.race([recorded, sleep(lastRecordMs, undefined, { ref: false })]);

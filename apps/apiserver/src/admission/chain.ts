@@ -1,4 +1,4 @@
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import type { Served } from '../registry/served.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin.ts';
 

@@ -2,7 +2,7 @@ import { expired } from '@wherry/apimachinery';
 import { StorageError, type WatchBatch, type WatchEvent } from '@wherry/store';
 import { entryFromKeyValue } from './entry.ts';
 import type { CacheHub } from './hub.ts';
-import { isTurnOver, nextTurn } from './turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { WatchCache } from './watch-cache.ts';
 import type { CacheEvent } from './watcher.ts';
 
@@ -85,7 +85,7 @@ class Replays {
   async #run(): Promise<void> {
     this.#running = true;
     while (this.#waiting.length > 0) {
-      await nextTurn();
+      await nextTimeSlice();
       const readers = this.#waiting;
       this.#waiting = [];
       const error = await replay(this.#hub, readers);
@@ -137,7 +137,7 @@ async function deliver(
     for (const reader of readers) {
       if (modRevision > reader.from && key.startsWith(reader.prefix)) take(reader, event, seen);
     }
-    if (isTurnOver()) await nextTurn();
+    if (isTimeSliceOver()) await nextTimeSlice();
   }
 }
 

@@ -1,7 +1,7 @@
 import { timeout as timeoutError } from '@wherry/apimachinery';
 import { StorageError, type KeyValue, type Storage, type Watch, type WatchBatch, type WatchEvent } from '@wherry/store';
 import { entryFromStorage } from './entry.ts';
-import { isTurnOver, nextTurn } from './turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { WatchCache } from './watch-cache.ts';
 
 const checkoutRoot = '/registry/';
@@ -221,7 +221,7 @@ export class CacheHub {
       });
       for (const kv of page.items) {
         each(kv);
-        if (isTurnOver()) await nextTurn();
+        if (isTimeSliceOver()) await nextTimeSlice();
       }
       const last = page.items.at(-1);
       if (!page.more || last === undefined) return;

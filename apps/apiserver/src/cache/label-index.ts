@@ -1,6 +1,6 @@
 import { getOwn } from '@wherry/apimachinery';
 import type { Entry } from './entry.ts';
-import { isTurnOver, nextTurn } from './turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 
 /** Minimum number of objects for an index. With fewer objects, comparing the labels of all of them is as fast. */
 const worthEntries = 1_000;
@@ -67,11 +67,11 @@ export class LabelIndexes {
 
   async #fill(label: string, index: Index, all: readonly Entry[]): Promise<void> {
     // The current request does not wait for the new index.
-    await nextTurn();
+    await nextTimeSlice();
     for (let i = 0; i < all.length; i++) {
       const entry = all[i]!;
       if (!index.changed?.has(entry.key)) put(index.values, label, entry);
-      if (i % stepEntries === 0 && isTurnOver()) await nextTurn();
+      if (i % stepEntries === 0 && isTimeSliceOver()) await nextTimeSlice();
     }
     index.changed = undefined;
   }

@@ -2,7 +2,7 @@ import { validatingAdmissionPolicies, type ValidatingAdmissionPolicy } from '@wh
 import { clone, isNotFound } from '@wherry/apimachinery';
 import { apiserverUser } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
-import { runInTurns } from '../cache/turns.ts';
+import { runWithPauses } from '../event-loop/time-slices.ts';
 import type { WatchCache } from '../cache/watch-cache.ts';
 import { findServed } from '../registry/registry.ts';
 import { updateObject } from '../writes/update.ts';
@@ -36,7 +36,7 @@ export async function updatePolicyTypeChecks(registry: ServerRegistry, now: Date
     try {
       await updateObject(registry, served, key, key, options, async (old) => {
         const policy = clone(old) as ValidatingAdmissionPolicy;
-        const expressionWarnings = await runInTurns(typeCheckPolicy(registry, policy));
+        const expressionWarnings = await runWithPauses(typeCheckPolicy(registry, policy));
         const typeChecking = expressionWarnings.length === 0 ? {} : { expressionWarnings };
         policy.status = { ...policy.status, observedGeneration: policy.metadata.generation, typeChecking };
         return policy;

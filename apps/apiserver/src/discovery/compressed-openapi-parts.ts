@@ -1,6 +1,6 @@
 import type { Resource } from '@wherry/api';
 import { openApiV2, openApiV3 } from '@wherry/api/openapi';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { compressText, type CompressedText } from './compressed-text.ts';
 import type { OpenApiPart } from './openapi-part.ts';
 import { encodeOpenApiDefinition, encodeOpenApiPath } from './openapi-protobuf.ts';
@@ -27,7 +27,7 @@ export class CustomResourceParts {
 
   /**
    * Returns the parts of the resources. Missing parts are created one after the other. In parallel, they would fill the
-   * queue of nextTurn() and delay other requests.
+   * queue of nextTimeSlice() and delay other requests.
    */
   async of(form: OpenApiFormat, resources: readonly Resource[]): Promise<CompressedOpenApiPart[]> {
     const parts: CompressedOpenApiPart[] = [];
@@ -54,11 +54,11 @@ export class CustomResourceParts {
  * ObjectMeta. Each document contains them once.
  */
 async function makeCustomPart(form: OpenApiFormat, resource: Resource): Promise<CompressedOpenApiPart> {
-  if (isTurnOver()) await nextTurn();
+  if (isTimeSliceOver()) await nextTimeSlice();
   const { paths, definitions } = createOpenApiPart(form, resource.group, resource.version, [resource]);
   const { id } = resource.schema;
   const own = Object.entries(definitions).filter(([name]) => name === id || name === `${id}List`);
-  if (isTurnOver()) await nextTurn();
+  if (isTimeSliceOver()) await nextTimeSlice();
   return compressOpenApiPart(form, Object.entries(paths), own);
 }
 
@@ -79,11 +79,11 @@ export async function createBuiltInParts(
 ): Promise<CompressedOpenApiPart[]> {
   const parts: CompressedOpenApiPart[] = [];
   for (let at = 0; at < Math.max(1, resources.length); at += step) {
-    await nextTurn();
+    await nextTimeSlice();
     const { paths, definitions } = createOpenApiPart(form, group, version, resources.slice(at, at + step));
     const added = Object.entries(definitions).filter(([id]) => !known.has(id));
     for (const [id, definition] of added) known.set(id, JSON.stringify(definition));
-    await nextTurn();
+    await nextTimeSlice();
     parts.push(await compressOpenApiPart(form, Object.entries(paths), added));
   }
   return parts;

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { Served } from '../registry/served.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import type { SubresourceTable } from '../verbs/handler.ts';
@@ -116,7 +116,7 @@ export class Discovery {
     const hash = createHash('sha512');
     for (const part of body) {
       hash.update(part);
-      if (isTurnOver()) await nextTurn();
+      if (isTimeSliceOver()) await nextTimeSlice();
     }
     return { body, length: lengthOf(body), etag: JSON.stringify(hash.digest('hex').toUpperCase()) };
   }
@@ -185,7 +185,7 @@ async function partsOf(
     if (part === undefined) {
       part = Buffer.from(make(group));
       known.set(group, part);
-      if (isTurnOver()) await nextTurn();
+      if (isTimeSliceOver()) await nextTimeSlice();
     }
     parts.push(part);
   }

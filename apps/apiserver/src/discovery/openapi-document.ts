@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { compressText, joinAsGzip, decompressText, type CompressedText } from './compressed-text.ts';
 
 /** An OpenAPI document with a hash of its content, for ETags and URLs. */
@@ -28,7 +28,7 @@ export async function createCompressedDocument(texts: readonly CompressedText[])
   for (const text of texts) {
     hash.update(text.hash);
     length += text.length;
-    if (isTurnOver()) await nextTurn();
+    if (isTimeSliceOver()) await nextTimeSlice();
   }
   const body = {
     *[Symbol.iterator]() {

@@ -1,6 +1,6 @@
 import { apiVersionOf, type Resource } from '@wherry/api';
 import { parseExactJson } from '@wherry/apimachinery';
-import { nextTurn } from '../cache/turns.ts';
+import { nextTimeSlice } from '../event-loop/time-slices.ts';
 import { compressText, type CompressedText } from './compressed-text.ts';
 import { createCompressedDocument, joinWithCommas, type CompressedOpenApiDocument } from './openapi-document.ts';
 import type { GroupVersion } from './group-versions.ts';
@@ -97,7 +97,7 @@ export class OpenApiV2Builder {
     };
     const parts: CompressedOpenApiPart[] = [];
     for (const remote of remotes) {
-      await nextTurn();
+      await nextTimeSlice();
       const part = renameConflictingDefinitions(remote, known);
       const definitions = Object.entries(part.definitions).filter(([id]) => known(id) === undefined);
       for (const [id, definition] of definitions) added.set(id, definition);

@@ -8,7 +8,7 @@ import {
   type ObjectSchema,
   type Schema,
 } from '@wherry/apimachinery';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import type { RequestContext } from '../request/context.ts';
 import { chargeFields } from '../request/field-budget.ts';
 import { jsonSyntaxError } from './json-error.ts';

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseExactJson } from '@wherry/apimachinery';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import type { Answer } from '../request/context.ts';
 import {
   jsonMediaType,

@@ -1,11 +1,11 @@
 import type { Steps } from '@wherry/apimachinery';
 import { yamlToData, type YamlData } from '@wherry/client/yaml-data';
-import { runInTurns } from '../cache/turns.ts';
+import { runWithPauses } from '../event-loop/time-slices.ts';
 import { parseYamlDocument, unreadableYaml } from './yaml-document.ts';
 
 /** Parses the first YAML document of a text. Gives other tasks a turn in between. Throws 400 for invalid YAML. */
 export function readYaml(text: string): Promise<YamlData> {
-  return runInTurns(readInSteps(text));
+  return runWithPauses(readInSteps(text));
 }
 
 function* readInSteps(text: string): Steps<YamlData> {

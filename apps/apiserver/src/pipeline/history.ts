@@ -1,7 +1,7 @@
 import { badRequest, expired, methodNotAllowed } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/daemon';
-import type { WriteMoment } from '../cache/write-times/timeline.ts';
-import type { WriteTimes } from '../cache/write-times/write-times.ts';
+import type { WriteMoment } from '../cache/revision-timestamps/timeline.ts';
+import type { RevisionTimestamps } from '../cache/revision-timestamps/revision-timestamps.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
 import type { HistoryEraser } from '../storage/history-eraser.ts';
 
@@ -16,7 +16,7 @@ const eraseWaitMs = 25_000;
  */
 export async function answerHistory(
   { method, query, now, signal }: RequestContext,
-  times: WriteTimes,
+  times: RevisionTimestamps,
   eraser: HistoryEraser,
 ): Promise<Answer> {
   if (method === 'DELETE') {

@@ -1,6 +1,6 @@
 import { Gauge, registerHistograms, type PlainHistogram, type Registry } from '@wherry/daemon/metrics';
 import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { ServedResources } from '../registry/served-resources.ts';
 import { formatLabels, metricHeader } from './metric-text.ts';
 import { RequestSeries } from './request-series.ts';
@@ -71,7 +71,7 @@ export class ApiserverMetrics {
     const parts = [await this.#registry.metrics()];
     for (const line of this.#lines()) {
       parts.push(line);
-      if (isTurnOver()) await nextTurn();
+      if (isTimeSliceOver()) await nextTimeSlice();
     }
     return parts.join('');
   }

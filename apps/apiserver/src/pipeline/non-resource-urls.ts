@@ -2,7 +2,7 @@ import { methodNotAllowed, noSuchPath } from '@wherry/apimachinery';
 import { readVersionInfo, type Health } from '@wherry/daemon';
 import { toJwk } from '@wherry/pki/jwt';
 import type { ServiceAccountKeys } from '../access/authentication/service-account-keys.ts';
-import type { WriteTimes } from '../cache/write-times/write-times.ts';
+import type { RevisionTimestamps } from '../cache/revision-timestamps/revision-timestamps.ts';
 import type { Discovery } from '../discovery/discovery.ts';
 import type { OpenApiEndpoints } from '../discovery/openapi.ts';
 import type { HistoryEraser } from '../storage/history-eraser.ts';
@@ -21,7 +21,7 @@ export interface NonResourceUrlOptions {
   advertised(): string;
   serviceAccounts: ServiceAccountKeys | undefined;
   tracer: Tracer;
-  writeTimes: WriteTimes;
+  revisionTimestamps: RevisionTimestamps;
   eraser: HistoryEraser;
 }
 
@@ -45,7 +45,7 @@ export async function answerNonResourceUrl(context: RequestContext, options: Non
   }
   if (path === '/metrics/slis') return options.health.metrics();
   if (path === tracePath) return options.tracer.answer(context);
-  if (path === historyPath) return answerHistory(context, options.writeTimes, options.eraser);
+  if (path === historyPath) return answerHistory(context, options.revisionTimestamps, options.eraser);
   if (path.startsWith('/api')) {
     const answer = await options.discovery.answer(context, options.advertised());
     if (answer) return toRead(context, answer);

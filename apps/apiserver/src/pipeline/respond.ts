@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { encodeAnswer, type EncodableAnswer } from '../encoding/encode-answer.ts';
 import { waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, Response } from '../request/context.ts';
@@ -124,7 +124,7 @@ async function* chunksOf(pieces: Iterable<BodyPiece>): AsyncGenerator<Buffer, un
       pending = [];
       size = 0;
     }
-    if ((++count % stepPieces === 0 || size === 0) && isTurnOver()) await nextTurn();
+    if ((++count % stepPieces === 0 || size === 0) && isTimeSliceOver()) await nextTimeSlice();
   }
   if (size > 0) yield joinBodyPieces(pending);
   return undefined;

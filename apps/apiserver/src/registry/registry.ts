@@ -1,7 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Logger } from '@wherry/daemon';
 import type { CacheHub } from '../cache/hub.ts';
-import type { WriteTimes } from '../cache/write-times/write-times.ts';
+import type { RevisionTimestamps } from '../cache/revision-timestamps/revision-timestamps.ts';
 import type { Capacity } from '../storage/capacity/capacity.ts';
 import type { EventLeases } from './event-leases.ts';
 import type { Served } from './served.ts';
@@ -15,7 +15,7 @@ export interface Registry {
   readonly eventLeases: EventLeases;
   /** Undefined if only the store's own quota limits its size. */
   readonly capacity: Capacity | undefined;
-  readonly writeTimes: WriteTimes;
+  readonly revisionTimestamps: RevisionTimestamps;
   readonly log: Logger;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { countFields, maxFields, tooManyFields, tooManyRequests, type Schema } from '@wherry/apimachinery';
 import type { Entry } from '../cache/entry.ts';
-import { pause } from '../cache/turns.ts';
+import { pause } from '../event-loop/time-slices.ts';
 import type { RequestContext } from './context.ts';
 
 /*

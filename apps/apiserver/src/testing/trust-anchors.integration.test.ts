@@ -5,7 +5,7 @@ import { RestClient } from '@wherry/client';
 import { createCa, issue, type IssueOptions, type KeyPair } from '@wherry/pki';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { fetchJson } from '../access/authentication/authenticate-oidc.ts';
-import { callWebhook } from '../extensions/webhook-client.ts';
+import { callWebhook } from '../admission/dynamic/webhooks/webhook-client.ts';
 import type { Registry } from '../registry/registry.ts';
 import { BackendConnector } from '../streaming/connector.ts';
 

@@ -15,7 +15,7 @@ import {
 import { authorizeAdditionalVerb } from '../access/authorization/authorizer.ts';
 import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
-import { pauseIfBlocking, runInTurns } from '../cache/turns.ts';
+import { pauseIfBlocking, runWithPauses } from '../event-loop/time-slices.ts';
 import { acceptBody, parseYamlBody } from '../encoding/body.ts';
 import { selectView } from '../encoding/views/select-view.ts';
 import { groupResource } from '../registry/object-meta.ts';
@@ -83,7 +83,7 @@ function applied(
   options: ApplyOptions,
 ): Promise<AppliedObject> {
   const work = (convertNow?: ConvertSync) =>
-    runInTurns(applyObject(registry, served, live, config, options, convertNow));
+    runWithPauses(applyObject(registry, served, live, config, options, convertNow));
   return served.converter ? withWebhookConversions(work) : work();
 }
 

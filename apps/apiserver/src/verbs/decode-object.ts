@@ -11,7 +11,7 @@ import {
   type KubeObject,
   type ObjectSchema,
 } from '@wherry/apimachinery';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import { acceptBody, parseUncountedBody, requestMediaType } from '../encoding/body.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';

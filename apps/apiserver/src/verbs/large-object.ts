@@ -10,7 +10,7 @@ import {
   StatusError,
   type KubeObject,
 } from '@wherry/apimachinery';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import type { Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';

@@ -2,7 +2,7 @@ import { badRequest, statusError, type ListMeta, type StatusError } from '@wherr
 import { StorageError, type KeyValue, type ListResult, type Storage } from '@wherry/store';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
 import type { Served } from '../registry/served.ts';
 import type { Answer, RequestContext } from '../request/context.ts';
@@ -66,7 +66,8 @@ async function readPage(
   if (token !== '') {
     const next = decodeContinue(token);
     if (next.revision >= 0) {
-      if ((next.listedAt ?? next.revision) < (await registry.writeTimes.oldestRecent())) throw expiredList(next);
+      if ((next.listedAt ?? next.revision) < (await registry.revisionTimestamps.oldestRecent()))
+        throw expiredList(next);
       await checkReadable(context, registry, next);
     }
     return continued(registry, served, selection, limit, next);
@@ -155,7 +156,7 @@ async function atRevision(
     total ??= page.count;
     const converted = await served.converter?.convertEntries(page.items.map((kv) => pastEntry(served, kv)));
     for (const [i, kv] of page.items.entries()) {
-      if (isTurnOver()) await nextTurn();
+      if (isTimeSliceOver()) await nextTimeSlice();
       const key = kv.key.slice(encoding.keyPrefix.length);
       const entry = converted?.[i] ?? pastEntry(served, kv);
       if (selection.matches && !selection.matches(entry)) continue;

@@ -17,7 +17,7 @@ const readHistory = { ...resourceAttributes({ verb: 'get', resource: '' }), isRe
  */
 export async function oldestReadable({ user, info }: RequestContext, registry: ServerRegistry): Promise<number> {
   if (registry.authorizer.authorize(user, readHistory).allowed) return 0;
-  return Math.max(await registry.writeTimes.oldestRecent(), await createdAt(registry, info.namespace));
+  return Math.max(await registry.revisionTimestamps.oldestRecent(), await createdAt(registry, info.namespace));
 }
 
 /** Returns the error for an old value that no key can decrypt. After a 410, clients read the present instead. */

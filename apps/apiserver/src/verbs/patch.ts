@@ -14,7 +14,7 @@ import {
   type KubeObject,
 } from '@wherry/apimachinery';
 import type { ServerRegistry } from '../admission/plugin.ts';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import { acceptBody, requestMediaType, parseJsonBody } from '../encoding/body.ts';
 import { selectView } from '../encoding/views/select-view.ts';
 import { cacheKey, type Served } from '../registry/served.ts';

@@ -9,7 +9,7 @@ import {
   type LabelRequirement,
 } from '@wherry/apimachinery';
 import type { Entry } from '../cache/entry.ts';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { indexBucket, namespaceBucket } from '../cache/watch-cache.ts';
 import { cacheKey, servedObject, type Served } from '../registry/served.ts';
 import type { RequestContext } from '../request/context.ts';
@@ -78,7 +78,7 @@ export async function selectEntries(served: Served, selection: Selection): Promi
   for (let i = 0; i < all.length; i++) {
     const entry = all[i]!;
     if (matches(entry)) selected.push(entry);
-    if (i % stepEntries === stepEntries - 1 && isTurnOver()) await nextTurn();
+    if (i % stepEntries === stepEntries - 1 && isTimeSliceOver()) await nextTimeSlice();
   }
   return selected;
 }

@@ -3,7 +3,7 @@ import type { ServerRegistry } from '../admission/plugin.ts';
 import { ConvertingWatcher, convertEvents, type ConvertEntries } from '../cache/converting-watcher.ts';
 import { UnreadableObjectError, type Entry } from '../cache/entry.ts';
 import { readEventHistory } from '../cache/event-history.ts';
-import { isTurnOver, nextTurn } from '../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { CacheWatcher, type CacheEvent, type WatchEventSink } from '../cache/watcher.ts';
 import type { ObjectView } from '../encoding/views/json-view.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
@@ -150,7 +150,7 @@ class WatchRun {
       const events = this.#convert ? await convertEvents(history.events, this.#convert) : history.events;
       for (let at = 0; at < events.length; at += stepEntries) {
         this.#offer(watcher, events.slice(at, at + stepEntries));
-        if (isTurnOver()) await nextTurn();
+        if (isTimeSliceOver()) await nextTimeSlice();
       }
       watcher.flush();
       reached = history.revision;
@@ -265,7 +265,7 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     const frame = view.frame('ADDED', entry);
     pending.push(frame);
     size += frame.length;
-    const late = ++count % stepEntries === 0 && isTurnOver();
+    const late = ++count % stepEntries === 0 && isTimeSliceOver();
     if (size < writeBytes && !late) continue;
     if (isResponseClosed(response)) return;
     const more = response.write(Buffer.concat(pending, size));
@@ -273,7 +273,7 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     size = 0;
     if (!more) await waitForDrain(response);
     // The client may accept all data at once, so waiting for it is not enough to let the event loop run.
-    if (isTurnOver()) await nextTurn();
+    if (isTimeSliceOver()) await nextTimeSlice();
   }
   if (size > 0 && !isResponseClosed(response)) response.write(Buffer.concat(pending, size));
 }

@@ -12,7 +12,7 @@ import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { entryFromKeyValue, type Entry } from '../cache/entry.ts';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import { commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import {

@@ -3,7 +3,7 @@ import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
 import type { ServerRegistry, SubresourceShape } from '../admission/plugin.ts';
 import type { Entry } from '../cache/entry.ts';
-import { pauseIfBlocking } from '../cache/turns.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import { commitDelete, commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import { groupResource, keepSystemMetadata, removeRepeatedOwners } from '../registry/object-meta.ts';

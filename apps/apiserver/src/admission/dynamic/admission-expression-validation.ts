@@ -1,5 +1,5 @@
 import { invalid } from '@wherry/apimachinery';
-import { runInTurns } from '../../cache/turns.ts';
+import { runWithPauses } from '../../event-loop/time-slices.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 import type { AdmissionConfiguration } from './expression-errors.ts';
 
@@ -21,7 +21,7 @@ export const admissionExpressionValidation: AdmissionPlugin = {
       served.resource.group === 'resource.k8s.io'
         ? (await import('./device-selectors.ts')).deviceSelectorErrors
         : (await import('./expression-errors.ts')).admissionExpressionErrors;
-    const errors = await runInTurns(errorsOf(object, old));
+    const errors = await runWithPauses(errorsOf(object, old));
     if (errors.length > 0) throw invalid(served.resource, object.metadata.name, errors);
   },
 };

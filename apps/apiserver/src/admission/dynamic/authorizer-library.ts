@@ -5,7 +5,7 @@ import {
   type Authorizer,
   type AuthorizationDecision,
 } from '../../access/authorization/authorizer.ts';
-import type { Environment } from '../../extensions/schemas/cel/language/environment.ts';
+import type { Environment } from '../../schemas/cel/language/environment.ts';
 import type { User } from '../../request/context.ts';
 
 /** The CEL variable `authorizer`. It checks the permissions of a user, by default the user who sent the request. */

@@ -1,5 +1,5 @@
 import { registerAuthorizerLibrary } from './authorizer-library.ts';
-import type { Environment } from '../../extensions/schemas/cel/language/environment.ts';
+import type { Environment } from '../../schemas/cel/language/environment.ts';
 import {
   boolType,
   dynType,
@@ -8,8 +8,8 @@ import {
   stringType,
   structType,
   type CelType,
-} from '../../extensions/schemas/cel/language/types.ts';
-import { kubernetesEnvironment } from '../../extensions/schemas/cel/libraries/index.ts';
+} from '../../schemas/cel/language/types.ts';
+import { kubernetesEnvironment } from '../../schemas/cel/libraries/index.ts';
 import { registerMutationLibrary } from './mutation-library.ts';
 
 type Fields = Readonly<Record<string, CelType>>;

@@ -8,9 +8,9 @@ import {
   type KubeObject,
   type Steps,
 } from '@wherry/apimachinery';
-import { maxExpressionCost } from '../../extensions/schemas/cel/cost-budget.ts';
-import { compileExpression } from '../../extensions/schemas/cel/expression.ts';
-import { CompilationError } from '../../extensions/schemas/cel/language/errors.ts';
+import { maxExpressionCost } from '../../schemas/cel/cost-budget.ts';
+import { compileExpression } from '../../schemas/cel/expression.ts';
+import { CompilationError } from '../../schemas/cel/language/errors.ts';
 import {
   anyType,
   boolType,
@@ -18,8 +18,8 @@ import {
   mapTypeOf,
   stringType,
   type CelType,
-} from '../../extensions/schemas/cel/language/types.ts';
-import { kubernetesEnvironment } from '../../extensions/schemas/cel/libraries/index.ts';
+} from '../../schemas/cel/language/types.ts';
+import { kubernetesEnvironment } from '../../schemas/cel/libraries/index.ts';
 import { structTypeWithFields } from './cel-environment.ts';
 
 const maxLength = 10 * 1024;

@@ -1,18 +1,18 @@
 import type { MatchCondition, Variable } from '@wherry/api';
 import { shortenText, type KubeObject } from '@wherry/apimachinery';
 import { aggregateErrors } from '../../access/authorization/rbac/describe.ts';
-import { pauseIfBlocking } from '../../cache/turns.ts';
-import { maxMatchConditionsCost, PermitNeeded, CostBudget } from '../../extensions/schemas/cel/cost-budget.ts';
+import { pauseIfBlocking } from '../../event-loop/time-slices.ts';
+import { maxMatchConditionsCost, PermitNeeded, CostBudget } from '../../schemas/cel/cost-budget.ts';
 import {
   compileStoredExpression,
   evaluateInSlices,
   newTimeSlices,
   type Expression,
-} from '../../extensions/schemas/cel/expression.ts';
-import type { EvaluationResult } from '../../extensions/schemas/cel/language/program.ts';
-import { EvaluationPause, type TimeSlices } from '../../extensions/schemas/cel/language/state.ts';
-import { LruCache } from '../../extensions/schemas/lru-cache.ts';
-import { toCelValue } from '../../extensions/schemas/cel/value.ts';
+} from '../../schemas/cel/expression.ts';
+import type { EvaluationResult } from '../../schemas/cel/language/program.ts';
+import { EvaluationPause, type TimeSlices } from '../../schemas/cel/language/state.ts';
+import { LruCache } from '../../schemas/lru-cache.ts';
+import { toCelValue } from '../../schemas/cel/value.ts';
 import type { AdmissionRequest, ServerRegistry } from '../plugin.ts';
 import { CelAuthorizer } from './authorizer-library.ts';
 import { storedExpressionEnvironment, storedMutationExpressionEnvironment } from './cel-environment.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { compileExpression } from '../../extensions/schemas/cel/expression.ts';
+import { compileExpression } from '../../schemas/cel/expression.ts';
 import { storedMutationExpressionEnvironment } from './cel-environment.ts';
 import { toApplyConfiguration, toJsonPatch } from './mutation-library.ts';
 

@@ -1,12 +1,7 @@
 import { jsonInteger, setOwn, type JsonMap, type JsonPatchOperation } from '@wherry/apimachinery';
-import type { Environment, StructDefinition } from '../../extensions/schemas/cel/language/environment.ts';
-import { dynType, stringType, structType } from '../../extensions/schemas/cel/language/types.ts';
-import {
-  mapEntries,
-  isMapValue,
-  registerValueClass,
-  UnsignedInt,
-} from '../../extensions/schemas/cel/language/values.ts';
+import type { Environment, StructDefinition } from '../../schemas/cel/language/environment.ts';
+import { dynType, stringType, structType } from '../../schemas/cel/language/types.ts';
+import { mapEntries, isMapValue, registerValueClass, UnsignedInt } from '../../schemas/cel/language/values.ts';
 
 /**
  * The value of the CEL expression `Object{...}`, or `Object.spec{...}` for a part of the object. Its properties are the

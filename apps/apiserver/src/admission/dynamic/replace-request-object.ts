@@ -11,7 +11,7 @@ import {
   type ObjectMeta,
   type ObjectSchema,
 } from '@wherry/apimachinery';
-import { pauseIfBlocking } from '../../cache/turns.ts';
+import { pauseIfBlocking } from '../../event-loop/time-slices.ts';
 import type { AdmissionRequest } from '../plugin.ts';
 import { convertToVersion, type VersionedAttributes } from './versioned-attributes.ts';
 

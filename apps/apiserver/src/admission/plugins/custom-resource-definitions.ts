@@ -1,4 +1,4 @@
-import { prepareDefinitionValidation } from '../../extensions/schemas/definition/rules.ts';
+import { prepareDefinitionValidation } from '../../schemas/definition/rules.ts';
 import type { AdmissionPlugin } from '../plugin.ts';
 
 /**

@@ -8,7 +8,7 @@ import {
   type PodTemplate,
 } from '@wherry/api';
 import { deepEqual, forbidden, formatFieldErrors, invalid, type ObjectMeta } from '@wherry/apimachinery';
-import { isTurnOver, nextTurn } from '../../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../../event-loop/time-slices.ts';
 import { groupResource } from '../../registry/object-meta.ts';
 import { findServed, findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
@@ -69,7 +69,7 @@ async function existingViolations(registry: Registry, namespace: string, level: 
   const byFault = new Map<string, string[]>();
   const found = findServed(registry, pods.group, pods.version, pods.plural)?.cache.list(namespace) ?? [];
   for (const entry of found.slice(0, maxPods)) {
-    if (isTurnOver()) await nextTurn();
+    if (isTimeSliceOver()) await nextTimeSlice();
     const pod = entry.object as Pod;
     const faults = evaluatePodSecurity(level, pod.metadata, pod.spec);
     if (faults.length === 0) continue;

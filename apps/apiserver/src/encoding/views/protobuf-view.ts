@@ -2,7 +2,7 @@ import { apiVersionOf } from '@wherry/api';
 import type { ListMeta, ObjectSchema, Status } from '@wherry/apimachinery';
 import type { Entry } from '../../cache/entry.ts';
 import { MemoryLimit, type ReleasableObject } from '../../cache/memory-limit.ts';
-import { isTurnOver, nextTurn } from '../../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../../event-loop/time-slices.ts';
 import type { WatchEventType } from '../../cache/watcher.ts';
 import { servedObject, type Served } from '../../registry/served.ts';
 import {
@@ -64,7 +64,7 @@ function createView(
       const messages: Buffer[] = [];
       for (const entry of entries) {
         messages.push(messageOf(entry));
-        if (messages.length % stepEntries === 0 && isTurnOver()) await nextTurn();
+        if (messages.length % stepEntries === 0 && isTimeSliceOver()) await nextTimeSlice();
       }
       return listOf(listKind, apiVersion, messages, meta);
     },

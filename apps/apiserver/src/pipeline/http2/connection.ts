@@ -1,5 +1,5 @@
 import type { TLSSocket } from 'node:tls';
-import { afterRequestBurst, isRequestTimeUsedUp } from '../../cache/turns.ts';
+import { afterRequestBurst, isRequestTimeUsedUp } from '../../event-loop/time-slices.ts';
 import { CompressionError, HeaderDecoder, type HeaderLimits } from './decode-headers.ts';
 import { encodeHeaders } from './encode-headers.ts';
 import { FrameReader } from './frame-reader.ts';

@@ -6,8 +6,8 @@ import {
   mergeConfiguration,
   appliedConfigurationErrors,
 } from '@wherry/apimachinery/managed-fields';
-import { pauseIfBlocking } from '../../../cache/turns.ts';
-import { countValues } from '../../../extensions/schemas/cel/language/work-cost.ts';
+import { pauseIfBlocking } from '../../../event-loop/time-slices.ts';
+import { countValues } from '../../../schemas/cel/language/work-cost.ts';
 import type { AdmissionRequest } from '../../plugin.ts';
 import { replaceRequestObject, reviewedObjectSchema } from '../replace-request-object.ts';
 import type { ExpressionInput } from '../expressions.ts';

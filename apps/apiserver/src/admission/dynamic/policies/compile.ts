@@ -6,7 +6,7 @@ import type {
   ValidatingAdmissionPolicyBinding,
   Validation,
 } from '@wherry/api';
-import { isTurnOver, nextTurn } from '../../../cache/turns.ts';
+import { isTimeSliceOver, nextTimeSlice } from '../../../event-loop/time-slices.ts';
 import { compileMatchConditions, StoredExpression, compileVariables } from '../expressions.ts';
 
 export type AdmissionPolicy = ValidatingAdmissionPolicy | MutatingAdmissionPolicy;
@@ -95,7 +95,7 @@ async function compileBound<P extends AdmissionPolicy, B extends AdmissionPolicy
     const { matchConditions, variables } = policy.spec;
     const [conditions, named] = [compileMatchConditions(matchConditions), compileVariables(variables)];
     compiled.push(compile({ policy, bindings: own, conditions, variables: named }));
-    if (isTurnOver()) await nextTurn();
+    if (isTimeSliceOver()) await nextTimeSlice();
   }
   return compiled;
 }

@@ -1,6 +1,6 @@
 import type { MatchResources } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { pauseIfBlocking } from '../../../cache/turns.ts';
+import { pauseIfBlocking } from '../../../event-loop/time-slices.ts';
 import type { Served } from '../../../registry/served.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import { ExpressionInput } from '../expressions.ts';

@@ -1,7 +1,7 @@
 import { apiVersionOf, type ExpressionWarning, type ValidatingAdmissionPolicy } from '@wherry/api';
 import { shortenText, type ObjectSchema, type Schema, type Steps } from '@wherry/apimachinery';
-import { compileExpression } from '../../../extensions/schemas/cel/expression.ts';
-import type { Environment } from '../../../extensions/schemas/cel/language/environment.ts';
+import { compileExpression } from '../../../schemas/cel/expression.ts';
+import type { Environment } from '../../../schemas/cel/language/environment.ts';
 import {
   boolType,
   doubleType,
@@ -12,7 +12,7 @@ import {
   stringType,
   structType,
   type CelType,
-} from '../../../extensions/schemas/cel/language/types.ts';
+} from '../../../schemas/cel/language/types.ts';
 import type { Registry } from '../../../registry/registry.ts';
 import type { Served } from '../../../registry/served.ts';
 import { structTypeWithFields, newExpressionEnvironment } from '../cel-environment.ts';

@@ -1,5 +1,5 @@
 import { isMap, parseExactJson, StatusError, type JsonMap, type StatusDetails } from '@wherry/apimachinery';
-import { checkReviewResponse } from '../../../extensions/webhook-client.ts';
+import { checkReviewResponse } from './webhook-client.ts';
 import type { VersionedAttributes } from '../versioned-attributes.ts';
 
 /** The validated response of a webhook. */

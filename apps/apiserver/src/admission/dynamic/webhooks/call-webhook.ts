@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import type { MutatingWebhook, MutatingWebhookConfiguration, ValidatingWebhookConfiguration } from '@wherry/api';
 import { forbidden, internalError, timeout } from '@wherry/apimachinery';
-import { callWebhook } from '../../../extensions/webhook-client.ts';
-import { pauseIfBlocking } from '../../../cache/turns.ts';
+import { callWebhook } from './webhook-client.ts';
+import { pauseIfBlocking } from '../../../event-loop/time-slices.ts';
 import { groupResource } from '../../../registry/object-meta.ts';
 import type { AdmissionRequest, ServerRegistry } from '../../plugin.ts';
 import type { StoredExpression } from '../expressions.ts';

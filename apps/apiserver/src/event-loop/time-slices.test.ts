@@ -1,0 +1,108 @@
+import type { Steps } from '@wherry/apimachinery';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import {
+  afterRequestBurst,
+  isRequestTimeUsedUp,
+  isTimeSliceOver,
+  joinRequestGroup,
+  nextTimeSlice,
+  runWithPauses,
+} from './time-slices.ts';
+
+/** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
+let nowMs = 0;
+beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs));
+afterEach(() => void vi.restoreAllMocks());
+
+test('long tasks get one time slice in each turn of the event loop, in order', async () => {
+  const seen: string[] = [];
+  const work = async (name: string): Promise<void> => {
+    for (let n = 0; n < 2; n++) {
+      await nextTimeSlice();
+      seen.push(name);
+      expect(isTimeSliceOver()).toBe(false);
+      while (!isTimeSliceOver());
+    }
+  };
+  let turns = 0;
+  let done = false;
+  const count = (): void => {
+    turns++;
+    seen.push('|');
+    if (!done) setImmediate(count);
+  };
+  setImmediate(count);
+  await Promise.all([work('a'), work('b'), work('c')]);
+  done = true;
+  expect(seen.filter((name) => name !== '|')).toEqual(['a', 'b', 'c', 'a', 'b', 'c']);
+  expect(turns).toBeGreaterThanOrEqual(6);
+  expect(seen.join('')).not.toMatch(/[abc]{2}/);
+});
+
+test('a task that starts when no other is waiting gets a turn too', async () => {
+  await nextTimeSlice();
+  nowMs += 10;
+  expect(isTimeSliceOver()).toBe(true);
+  await nextTimeSlice();
+  expect(isTimeSliceOver()).toBe(false);
+});
+
+test('requests that arrive in a long turn continue in the next turns, in order, and do not wait for long tasks', async () => {
+  const seen: string[] = [];
+  expect(isRequestTimeUsedUp()).toBe(false);
+  const startMs = performance.now();
+  while (performance.now() - startMs < 9);
+  expect(isRequestTimeUsedUp()).toBe(true);
+  const long = async (): Promise<void> => {
+    for (let n = 0; n < 5; n++) {
+      await nextTimeSlice();
+      seen.push('long');
+    }
+  };
+  const request = async (n: number): Promise<void> => {
+    await afterRequestBurst();
+    seen.push(`request ${n}`);
+  };
+  const numbers = Array.from({ length: 100 }, (_, n) => n);
+  await Promise.all([long(), long(), ...numbers.map(request)]);
+  expect(seen.filter((name) => name !== 'long')).toEqual(numbers.map((n) => `request ${n}`));
+  expect(seen.slice(0, 2)).toEqual(['long', 'request 0']);
+  expect(isRequestTimeUsedUp()).toBe(false);
+});
+
+test('requests of one turn run each step together, in groups of at most 16', async () => {
+  const seen: string[] = [];
+  const request = async (n: number): Promise<void> => {
+    await joinRequestGroup();
+    seen.push(`decode ${n}`);
+    await Promise.resolve();
+    seen.push(`store ${n}`);
+  };
+  const numbers = Array.from({ length: 20 }, (_, n) => n);
+  await Promise.all(numbers.map(request));
+  const steps = (group: number[]) => ['decode', 'store'].flatMap((step) => group.map((n) => `${step} ${n}`));
+  expect(seen).toEqual([...steps(numbers.slice(0, 16)), ...steps(numbers.slice(16))]);
+});
+
+test('a request does not join a group that has started already', async () => {
+  const first = joinRequestGroup();
+  await first;
+  const second = joinRequestGroup();
+  expect(second).not.toBe(first);
+  await second;
+});
+
+test('the event loop runs between the long steps of several tasks, and all of them finish', async () => {
+  const events: string[] = [];
+  function* steps(name: string): Steps<string> {
+    for (let i = 0; i < 2; i++) {
+      events.push('step');
+      setImmediate(() => events.push('other'));
+      nowMs += 60;
+      yield;
+    }
+    return name;
+  }
+  expect(await Promise.all([runWithPauses(steps('a')), runWithPauses(steps('b'))])).toEqual(['a', 'b']);
+  expect(events.join(' ')).toBe('step other '.repeat(4).trim());
+});

@@ -33,7 +33,7 @@ const groups = {
 
 let cluster: TestCluster;
 let metrics: Server;
-/** Of every pod. */
+/** The cpu usage of every pod. */
 let cpu = '90m';
 const asked = new Set<string>();
 
@@ -67,7 +67,7 @@ afterAll(async () => {
   metrics?.close();
 });
 
-/** All three APIs, as small as an autoscaler can do with. */
+/** A minimal server for the three metrics APIs. */
 async function answer({ pathname, search }: URL): Promise<object | undefined> {
   const [, , group = '', version, ...rest] = pathname.split('/');
   if (rest.length === 0) return { kind: 'APIResourceList', groupVersion: `${group}/${version}`, resources: [] };
@@ -108,7 +108,7 @@ async function createWorkload(name: string, metricSpecs: MetricSpec[]): Promise<
     .create({ metadata, spec: { scaleTargetRef, maxReplicas: 3, metrics: metricSpecs } });
 }
 
-/** What a kubelet would say of them. */
+/** Reports all pods as ready, as a kubelet would. */
 async function makeReady(): Promise<void> {
   const at = formatTime(Date.now() - 60_000);
   const status = {
@@ -133,7 +133,7 @@ function statusWith(
   });
 }
 
-test('a deployment grows and shrinks with the cpu that its pods use, as soon as somebody measures it', async () => {
+test('a Deployment is scaled up and down by cpu usage once the metrics API is available', async () => {
   const target = { type: 'Utilization', averageUtilization: 50 };
   await createWorkload('web', [{ type: 'Resource', resource: { name: 'cpu', target } }]);
   await until(async () => expect(await listItems(cluster, pods, namespace)).toHaveLength(1));
@@ -172,7 +172,7 @@ test('a deployment grows and shrinks with the cpu that its pods use, as soon as 
   });
 });
 
-test('metrics of pods, of objects and from outside are asked for where their adapters serve them', async () => {
+test('pod, object and external metrics are requested at the paths of their APIs', async () => {
   const metric = { name: 'rate', selector: { matchLabels: { verb: 'GET' } } };
   const averageValue = { type: 'AverageValue', averageValue: '7' };
   const describedObject = { apiVersion: 'networking.k8s.io/v1', kind: 'Ingress', name: 'web' };
@@ -201,7 +201,7 @@ test('metrics of pods, of objects and from outside are asked for where their ada
   );
 });
 
-test('any kind with a size can be a target, and one that refuses its new size is said to', async () => {
+test('a custom resource can be a target, and a rejected scale is reported in a condition and an event', async () => {
   const group = 'example.com';
   const names = { plural: 'fleets', kind: 'Fleet' };
   const size = { type: 'integer', maximum: 2 };
@@ -218,7 +218,7 @@ test('any kind with a size can be a target, and one that refuses its new size is
   );
   const metadata = { name: 'fleet', namespace };
   await until(() => fleets.create({ metadata, spec: { size: 1 } }));
-  // Of a version that is not served any more: the group has another.
+  // The reference names a version that is not served, so the controller must use another version of the group.
   const scaleTargetRef = { apiVersion: `${group}/v1alpha1`, kind: 'Fleet', name: 'fleet' };
   const autoscalers = cluster.client.resource(horizontalPodAutoscalers);
   await autoscalers.create({ metadata, spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 5 } });

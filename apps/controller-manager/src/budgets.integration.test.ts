@@ -43,7 +43,7 @@ async function createBudget(spec: Partial<PodDisruptionBudgetSpec>): Promise<voi
   await cluster.client.resource(podDisruptionBudgets).create({ metadata, spec: { selector, ...spec } });
 }
 
-/** The budget's status, once it has these parts. */
+/** Waits until the status of the budget has these fields. */
 function budgetWith(wanted: PodDisruptionBudgetStatus): Promise<PodDisruptionBudgetStatus> {
   return eventually(async () => {
     const { status } = await cluster.client.resource(podDisruptionBudgets).get('web', { namespace });
@@ -52,7 +52,7 @@ function budgetWith(wanted: PodDisruptionBudgetStatus): Promise<PodDisruptionBud
   });
 }
 
-/** @returns the code of the answer */
+/** @returns the HTTP status code */
 async function evict({ metadata: { name } }: Pod): Promise<number> {
   const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
   try {
@@ -64,7 +64,7 @@ async function evict({ metadata: { name } }: Pod): Promise<number> {
   }
 }
 
-test('a deployment loses one pod under its budget, and the next when another has taken its place', async () => {
+test('a budget allows one eviction, and the next one when the replacement is ready', async () => {
   await cluster.start([deploymentController(2), replicaSetController(2), disruptionController()]);
   const template = { metadata: { labels } as unknown as ObjectMeta, spec: podSpec };
   const spec = { replicas: 3, selector, template };
@@ -92,7 +92,7 @@ test('a deployment loses one pod under its budget, and the next when another has
   await budgetWith({ expectedPods: 10, desiredHealthy: 7 });
 });
 
-test('pods of other controllers count by their scale, and those of one without allow nothing', async () => {
+test('a budget uses the scale subresource of custom controllers, and fails for a controller without one', async () => {
   const group = 'example.com';
   const fleets = customResource<KubeObject & { spec: { size: number } }>({
     group,

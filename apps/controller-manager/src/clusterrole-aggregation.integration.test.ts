@@ -12,12 +12,12 @@ afterEach(() => cluster.close());
 const rulesOf = async (name: string): Promise<PolicyRule[]> =>
   (await cluster.client.resource(clusterRoles).get(name)).rules ?? [];
 
-test('admin, edit and view are gathered from their parts, and from what others add to them', async () => {
+test('the roles admin, edit and view aggregate the rules of default and added ClusterRoles', async () => {
   expect(await rulesOf('admin')).toEqual([]);
   await cluster.start([clusterRoleAggregationController(2)]);
   const mentions = (rules: readonly PolicyRule[], resource: string, verb: string) =>
     rules.some((rule) => rule.resources?.includes(resource) && rule.verbs.includes(verb));
-  // What is in view is in edit, and what is in edit is in admin.
+  // The rules of view are aggregated into edit, and those of edit into admin.
   await eventually(async () => mentions(await rulesOf('admin'), 'pods/log', 'get'));
   const admin = await rulesOf('admin');
   expect(mentions(admin, 'roles', 'create')).toBe(true);

@@ -8,7 +8,7 @@ const defaults = Object.fromEntries(Object.entries(flags).map(([key, flag]) => [
 const all = createControllers({ ...defaults, clusterCidr: ['10.244.0.0/16'] }, { rootCa: 'PEM' });
 const namesOf = (wanted: readonly string[]): string[] => selectControllers(all, wanted).map(({ name }) => name);
 
-test('the star is all, a name one, a name with a minus all but one', () => {
+test('--controllers accepts * for all, a name to enable one, and -name to disable one', () => {
   expect(namesOf(['*'])).toHaveLength(all.length);
   expect(namesOf(['deployment-controller'])).toEqual(['deployment-controller']);
   expect(namesOf(['*', '-deployment-controller'])).toEqual(
@@ -16,7 +16,7 @@ test('the star is all, a name one, a name with a minus all but one', () => {
   );
 });
 
-test('every controller can be named, and nothing else can', () => {
+test('every controller can be selected by name, and unknown names are rejected', () => {
   for (const { name } of all) expect(namesOf([name])).toEqual([name]);
   expect(() => namesOf(['deployment'])).toThrow('"deployment" is not in the list of known controllers');
 });
@@ -29,7 +29,7 @@ test('every resource that a controller writes exists', () => {
   }
 });
 
-test('ranges that cannot be divided among nodes are refused', () => {
+test('a cluster CIDR that cannot be divided among nodes is rejected', () => {
   const withCidr = (clusterCidr: string[]) => () => createControllers({ ...defaults, clusterCidr }, {});
   expect(withCidr(['10.244.0.0/25'])).toThrow('--cluster-cidr 10.244.0.0/25');
   expect(withCidr(['10.244.0.0'])).toThrow('invalid CIDR address: 10.244.0.0');

@@ -45,7 +45,7 @@ async function define(): Promise<void> {
   await eventually(() => get(pathOf('default')));
 }
 
-test('a namespace takes its custom objects along', async () => {
+test('deleting a namespace deletes its custom resources', async () => {
   await cluster.start([namespaceController(2)]);
   await define();
   await cluster.client.resource(namespaces).create({ metadata: { name: 'doomed' } } as never);
@@ -55,7 +55,7 @@ test('a namespace takes its custom objects along', async () => {
   expect(((await get(pathOf('doomed'))) as { items?: unknown[] }).items).toEqual([]);
 });
 
-test('what a custom object owns goes with it, and a custom object with its owner', async () => {
+test('custom resources take part in garbage collection as owners and as dependents', async () => {
   await define();
   await cluster.start([garbageCollector(5)]);
   const owner = await widget('default', 'owner');
@@ -72,7 +72,7 @@ test('what a custom object owns goes with it, and a custom object with its owner
   await eventually(() => gone(pathOf('default', 'grandchild')));
 });
 
-test('a kind that is defined while the collector runs is watched soon', async () => {
+test('the garbage collector watches a kind that is defined after it started', async () => {
   await cluster.start([garbageCollector(5)]);
   await define();
   const owner = await widget('default', 'owner');

@@ -47,7 +47,7 @@ const exists = async (name: string): Promise<boolean> => {
 const remove = (name: string, propagationPolicy: 'Background' | 'Foreground' | 'Orphan') =>
   cluster.client.resource(configMaps).delete(name, { namespace, propagationPolicy });
 
-test('what is owned goes after its owner in the background, down to the last generation', async () => {
+test('background deletion removes dependents and their dependents', async () => {
   await cluster.start(collectors());
   const owner = await configMap('owner');
   const child = await configMap('child', [owner]);
@@ -58,7 +58,7 @@ test('what is owned goes after its owner in the background, down to the last gen
   expect(await exists('bystander')).toBe(true);
 });
 
-test('an owner deleted in the foreground goes after all that block it', async () => {
+test('foreground deletion keeps the owner until its blocking dependents are deleted', async () => {
   const owner = await configMap('owner');
   await configMap('child', [owner], { finalizers: ['test.example/held'] });
   await cluster.start(collectors());
@@ -74,7 +74,7 @@ test('an owner deleted in the foreground goes after all that block it', async ()
   await eventually(async () => !(await exists('child')) && !(await exists('owner')));
 });
 
-test('orphans stay, without their owner', async () => {
+test('orphan deletion keeps the dependents and removes their owner reference', async () => {
   await cluster.start(collectors());
   const owner = await configMap('owner');
   await configMap('child', [owner]);
@@ -85,7 +85,7 @@ test('orphans stay, without their owner', async () => {
   expect(child.metadata.ownerReferences ?? []).toEqual([]);
 });
 
-test('an object with two owners stays while one of them does, and forgets the other', async () => {
+test('an object with two owners is deleted only after both of them', async () => {
   await cluster.start(collectors());
   const [one, two] = [await configMap('one'), await configMap('two')];
   await configMap('child', [one, two]);
@@ -98,7 +98,7 @@ test('an object with two owners stays while one of them does, and forgets the ot
   await eventually(async () => !(await exists('child')));
 });
 
-test('what was orphaned while nobody collected is found at the start; another object of the owner’s name does not count', async () => {
+test('dependents of an owner deleted before the start are collected, even if a new object has the owner’s name', async () => {
   const owner = await configMap('owner');
   await configMap('child', [owner]);
   await remove('owner', 'Background');
@@ -108,7 +108,7 @@ test('what was orphaned while nobody collected is found at the start; another ob
   expect(await exists('owner')).toBe(true);
 });
 
-test('a deleted replica set takes its pods along, or leaves them when asked to', async () => {
+test('deleting a ReplicaSet deletes or orphans its pods, according to the propagation policy', async () => {
   await cluster.start(collectors());
   const make = (name: string) =>
     cluster.client.resource(replicaSets).create({
@@ -134,7 +134,7 @@ test('a deleted replica set takes its pods along, or leaves them when asked to',
   expect(left.flatMap((pod) => pod.metadata.ownerReferences ?? [])).toEqual([]);
 });
 
-test('a namespace is emptied, tells what holds it up, and goes', async () => {
+test('a terminating namespace reports remaining finalizers, and is removed when it is empty', async () => {
   await cluster.start(collectors());
   const name = 'doomed';
   await cluster.client.resource(namespaces).create({ metadata: { name }, spec: {} } as Namespace);

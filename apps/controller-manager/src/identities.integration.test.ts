@@ -70,7 +70,7 @@ const signed = (name: string) =>
     return status?.certificate ?? status?.conditions?.find(({ type }) => type === 'Failed')?.message;
   });
 
-test('a node that may renew its certificate gets a new one with nobody looking', async () => {
+test('a node’s request to renew its certificate is approved and signed automatically', async () => {
   const metadata = { name: 'renew' };
   const roleRef = {
     apiGroup: 'rbac.authorization.k8s.io',
@@ -97,7 +97,7 @@ test('a node that may renew its certificate gets a new one with nobody looking',
   node.close();
 });
 
-test('what is approved by hand is signed if it fits its signer, and fails if not', async () => {
+test('a manually approved request is signed if it is valid for its signer, and fails otherwise', async () => {
   const jane = base64((await createCertificateRequest({ commonName: 'jane' })).request);
   await ask('jane', { signerName: 'kubernetes.io/kube-apiserver-client', usages: ['client auth'], request: jane });
   await ask('server', { signerName: 'kubernetes.io/kube-apiserver-client', usages: ['server auth'], request: jane });
@@ -112,7 +112,7 @@ test('what is approved by hand is signed if it fits its signer, and fails if not
   expect(await signed('serving')).toBe('subject organization is not system:nodes');
 });
 
-test('requests that are over are removed: decided an hour ago, or waiting for a day', () => {
+test('requests are deleted an hour after their decision, or after a day without one', () => {
   const now = Date.parse('2026-01-10T12:00:00Z');
   const csr = (name: string, created: string, conditions?: { type: string; lastUpdateTime: string }[]) =>
     ({
@@ -134,7 +134,7 @@ test('requests that are over are removed: decided an hour ago, or waiting for a 
   ]);
 });
 
-test('a Secret made for a token gets one, and goes with its account', async () => {
+test('a service account token Secret is filled in, and is deleted with its account', async () => {
   const account = await cluster.client
     .resource(serviceAccounts)
     .create({ metadata: { name: 'robot', namespace: 'default' } });
@@ -176,7 +176,7 @@ const bootstrap = (id: string, data: Record<string, string>): Secret => ({
   ),
 });
 
-test('a bootstrap token goes when its time is over', async () => {
+test('an expired bootstrap token is deleted', async () => {
   const now = Date.parse('2026-01-01T00:00:00Z');
   const plan = (expiration: string) => reconcileTokenCleaner({ secret: bootstrap('aaaaaa', { expiration }) }, now);
   expect(plan('2026-01-01T00:10:00Z')).toEqual({ requeueAfterMs: 600_000 });
@@ -189,7 +189,7 @@ test('a bootstrap token goes when its time is over', async () => {
   });
 });
 
-test('cluster-info is signed with every token that may sign', async () => {
+test('cluster-info is signed with every token that has the signing usage', async () => {
   const known = (await cluster.client.resource(namespaces).list()).items.map(({ metadata }) => metadata.name);
   if (!known.includes('kube-public'))
     await cluster.client.resource(namespaces).create({ metadata: { name: 'kube-public' }, spec: {} });
@@ -201,7 +201,7 @@ test('cluster-info is signed with every token that may sign', async () => {
     const info = await cluster.client.resource(configMaps).get('cluster-info', { namespace: 'kube-public' });
     return info.data?.['jws-kubeconfig-cccccc'] === undefined ? undefined : info.data;
   });
-  // What `openssl dgst -sha256 -hmac 0123456789abcdef` says of header and content.
+  // The signature is an HMAC with SHA-256 of header and content, which has 43 characters in base64.
   expect(data).toEqual({
     kubeconfig: 'apiVersion: v1\n',
     'jws-kubeconfig-cccccc': expect.stringMatching(/^eyJhbGciOiJIUzI1NiIsImtpZCI6ImNjY2NjYyJ9\.\.[\w-]{43}$/) as string,

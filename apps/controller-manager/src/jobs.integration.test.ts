@@ -34,12 +34,12 @@ const saysOf = async (kind: string): Promise<(string | undefined)[]> =>
     .filter(({ involvedObject }) => involvedObject.kind === kind)
     .map(({ reason }) => reason);
 
-/** What a kubelet would report. */
+/** Sets the status of a pod, as a kubelet would. */
 async function report({ metadata: { name } }: Pod, status: PodStatus): Promise<void> {
   await cluster.client.resource(pods).patch(name, { status }, { type: 'merge', subresource: 'status', namespace });
 }
 
-test('controllers that die and start again while pods end count each of them once', async () => {
+test('each finished pod is counted once although the controller restarts', async () => {
   await create({ completions: 24, parallelism: 6 });
   let stop = await cluster.start(controllers());
   const ended = new Set<string>();
@@ -62,7 +62,7 @@ test('controllers that die and start again while pods end count each of them onc
   expect(made.flatMap(({ metadata }) => metadata.finalizers ?? [])).toEqual([]);
 });
 
-test('a job whose pod fails too often has failed, and says why', async () => {
+test('a Job fails with BackoffLimitExceeded when its pods fail too often', async () => {
   await cluster.start(controllers());
   await create({ backoffLimit: 0, completions: 2, parallelism: 2 });
   const [first] = await eventually(async () => {
@@ -101,7 +101,7 @@ test('a suspended job has no pods until it is resumed', async () => {
   expect(status).not.toHaveProperty('startTime');
 });
 
-test('pods of a job that has gone are not held back by it', async () => {
+test('the pods of a deleted Job lose their finalizer', async () => {
   await cluster.start(controllers());
   await create({ parallelism: 3, completions: 3 });
   await eventually(async () => (await listItems(cluster, pods, namespace)).length === 3);
@@ -112,7 +112,7 @@ test('pods of a job that has gone are not held back by it', async () => {
   });
 });
 
-test('a cron job makes a job in time, lists it while it runs, and lets it go when it is over', async () => {
+test('a CronJob creates a Job on schedule and lists it as active until it finishes', async () => {
   await cluster.start(controllers());
   const cronJob: CronJob = {
     metadata: { name: 'tick', namespace },
@@ -126,7 +126,7 @@ test('a cron job makes a job in time, lists it while it runs, and lets it go whe
   });
   expect(reference?.name).toMatch(/^tick-\d{8}$/);
   await eventually(async () => (await listItems(cluster, pods, namespace)).length > 0);
-  // Its next job may have another minute's name.
+  // Suspending keeps the CronJob from creating another Job in the next minute.
   await cluster.client.resource(cronJobs).patch('tick', { spec: { suspend: true } }, { type: 'merge', namespace });
   const finished = await eventually(async () => {
     for (const pod of await listItems(cluster, pods, namespace)) await report(pod, { phase: 'Succeeded' });

@@ -87,7 +87,7 @@ describe('with 2^31-1 replicas', () => {
     );
   });
 
-  test('a plan holds only few copies of a large template', () => {
+  test('a plan contains only a few copies of a large template', () => {
     const large = { template: templateOf('x'.repeat(2 ** 20)) };
     const plans = [
       planStatefulSet({ ...parallel, ...large }),
@@ -147,7 +147,7 @@ describe('revisions', () => {
     expect(stringifyRoundedJson(newest)).toContain('"revision":9007199254740994');
   });
 
-  test('a long revision history is cut without joining it for each entry', () => {
+  test('a long revision history is truncated without joining it for each entry', () => {
     const historyKey = 'deployment.kubernetes.io/revision-history';
     const old = { [revisionKey]: '22', [historyKey]: `${'1,'.repeat(5_000)}1` };
     const join = vi.spyOn(Array.prototype, 'join');
@@ -186,7 +186,7 @@ test('the ports of a Service are resolved once, not once for each pod', () => {
   expect(readsWith(100)).toBe(readsWith(10));
 });
 
-test('a namespace whose contents do not go away is checked less and less often', () => {
+test('a namespace whose contents are not deleted is checked at growing intervals', () => {
   const contents = [{ resource: 'things', collection: true, items: [{ metadata: { name: 'stuck' } }] }];
   const delays = [1, 240, 86_400].map((seconds) => {
     const namespace: Namespace = {

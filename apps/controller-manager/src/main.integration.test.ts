@@ -82,7 +82,7 @@ function get(port: number, path: string, identity: object = {}): Promise<{ statu
   });
 }
 
-test('the daemon leads, works, tells how it is over HTTPS, and stops when asked', async () => {
+test('the daemon becomes leader, runs controllers, serves health and metrics over HTTPS, and exits on SIGTERM', async () => {
   const port = await freePort();
   const { child, log } = start(port);
   await eventually(async () =>
@@ -97,7 +97,7 @@ test('the daemon leads, works, tells how it is over HTTPS, and stops when asked'
   const { status, body: refusal } = await get(port, '/metrics', { cert: node.cert, key: node.key });
   expect(status).toBe(403);
   expect(refusal).toContain('User \\"system:node:n\\" cannot get path');
-  // Known to the apiserver's default roles, as a Prometheus may be.
+  // The default roles allow this group to read metrics.
   const monitor = await api.configFor('monitor', ['system:monitoring']);
   const { body } = await get(port, '/metrics', { cert: monitor.cert, key: monitor.key });
   expect(body).toMatch(/^workqueue_depth\{name="deployment-controller"\} 0$/m);
@@ -108,7 +108,7 @@ test('the daemon leads, works, tells how it is over HTTPS, and stops when asked'
   expect(code, log()).toBe(0);
 });
 
-test('killed at any moment and started again it makes nothing twice', async () => {
+test('a daemon that is killed and restarted creates no duplicates', async () => {
   const spec: unknown = {
     replicas: 60,
     selector: { matchLabels: { app: 'web' } },
@@ -133,7 +133,7 @@ test('killed at any moment and started again it makes nothing twice', async () =
   expect((await listItems(api, events, 'default')).filter(({ reason }) => reason === 'SuccessfulDelete')).toEqual([]);
 });
 
-test('a leader whose Lease another has taken stops working, and works again when the Lease is free', async () => {
+test('a leader that loses its Lease stops its controllers, and restarts them when it regains the Lease', async () => {
   const { child, log } = start(0);
   const lease = api.client.resource(leases);
   const at = { namespace: 'kube-system' };
@@ -142,7 +142,7 @@ test('a leader whose Lease another has taken stops working, and works again when
   await lease.patch('kube-controller-manager', thief, { type: 'merge', ...at });
   await eventually(async () => log().includes('leadership lost'));
   await api.client.resource(configMaps).delete('kube-root-ca.crt', { namespace: 'default' });
-  // Made again only by somebody who leads; the thief's lease runs out after two seconds.
+  // Only a leader creates the ConfigMap again. The Lease of the other holder expires after two seconds.
   await eventually(async () =>
     (await listItems(api, configMaps, 'default')).some(({ metadata }) => metadata.name === 'kube-root-ca.crt'),
   );

@@ -54,7 +54,7 @@ const slicesOf = async (name: string) =>
     (slice) => slice.metadata.labels?.['kubernetes.io/service-name'] === name,
   );
 
-test('a service’s slices and endpoints follow its pods, ready, not ready and on their way out', async () => {
+test('the EndpointSlices and Endpoints of a Service track its ready, unready and terminating pods', async () => {
   await cluster.start([endpointSliceController(2, 100), endpointsController(2)]);
   await service('web');
   const one = await pod('one', '10.0.0.1', true);
@@ -103,7 +103,7 @@ test('a service’s slices and endpoints follow its pods, ready, not ready and o
   await eventually(async () => (await slicesOf('web'))[0]?.endpoints?.length === 1);
 });
 
-test('many endpoints fill slices of bounded size, and a change touches one of them', async () => {
+test('endpoints are split into slices of limited size, and a change updates only one slice', async () => {
   await cluster.start([endpointSliceController(2, 3)]);
   for (let i = 1; i <= 8; i++) await pod(`p${i}`, `10.0.0.${i}`, true);
   await service('web');
@@ -120,7 +120,7 @@ test('many endpoints fill slices of bounded size, and a change touches one of th
   expect(after.filter(({ metadata }) => versions.get(metadata.name) !== metadata.resourceVersion)).toHaveLength(1);
 });
 
-test('a service that publishes not-ready addresses shows them as ready, one without pods an empty slice', async () => {
+test('publishNotReadyAddresses marks unready pods as ready, and a Service without pods gets an empty slice', async () => {
   await cluster.start([endpointSliceController(2, 100), endpointsController(2)]);
   await pod('one', '10.0.0.1', false);
   await service('eager', { publishNotReadyAddresses: true, clusterIP: 'None' });
@@ -138,7 +138,7 @@ test('a service that publishes not-ready addresses shows them as ready, one with
   expect(empty?.endpoints ?? []).toEqual([]);
 });
 
-test('the endpoints of a service without selector are left to their author', async () => {
+test('the Endpoints of a Service without a selector are not changed', async () => {
   await service('mine', { selector: undefined });
   const subsets = [{ addresses: [{ ip: '192.0.2.7' }], ports: [{ port: 1 }] }];
   const mine = await cluster.client.resource(endpoints).create({ metadata: { name: 'mine', namespace }, subsets });
@@ -155,7 +155,7 @@ test('the endpoints of a service without selector are left to their author', asy
   );
 });
 
-test('endpoints kept by hand for a service without selector are mirrored, and their slices go with them', async () => {
+test('the Endpoints of a Service without a selector are mirrored to slices until they are deleted', async () => {
   await cluster.start([
     endpointSliceMirroringController(2, 3),
     endpointSliceController(2, 100),
@@ -205,7 +205,7 @@ test('endpoints kept by hand for a service without selector are mirrored, and th
   await eventually(async () => (await slicesOf('db')).length === 0);
 });
 
-test('endpoints of a service with selector, locks, and those that say so are not mirrored, others once', () => {
+test('Endpoints are mirrored once, unless the Service has a selector or they are a lock or have the skip-mirror label', () => {
   const mirror = (metadata: Partial<Endpoints['metadata']>, selector?: Service['spec']['selector']) => {
     const subsets = [{ addresses: [{ ip: '192.0.2.1' }], ports: [{ port: 1 }] }];
     const object: Endpoints = { metadata: { name: 's', ...metadata }, subsets };

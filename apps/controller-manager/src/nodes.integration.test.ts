@@ -75,7 +75,7 @@ async function boundPod(name: string, nodeName: string, seconds: number | undefi
     .patch(name, { status: { phase: 'Running', conditions } }, { namespace, type: 'merge', subresource: 'status' });
 }
 
-test('a new node takes no pods until it is seen ready, as TaintNodesByCondition has it', async () => {
+test('a new node has the not-ready taint until it becomes ready', async () => {
   const guarded = await startTestCluster({ disableAdmissionPlugins: ['ServiceAccount'] });
   onTestFinished(() => guarded.close());
   const client = guarded.client.resource(nodes);
@@ -86,7 +86,7 @@ test('a new node takes no pods until it is seen ready, as TaintNodesByCondition 
   await eventually(async () => effects(await client.get('new')).length === 0);
 });
 
-test('a node that falls silent becomes unknown and tainted, its pods not ready and in time evicted; back again it is clean', async () => {
+test('a node without heartbeats becomes Unknown and is tainted, its pods are evicted, and it recovers on its return', async () => {
   await Promise.all([readyNode('alive'), readyNode('dead')]);
   await cluster.start([lifecycle(1_000), taintEvictionController(2)]);
   await boundPod('short', 'dead', 1);
@@ -133,7 +133,7 @@ test('a node that falls silent becomes unknown and tainted, its pods not ready a
   }
 });
 
-test('when no node at all is heard of, no pod is evicted: more likely it is we who cannot hear', async () => {
+test('no pod is evicted when all nodes are unreachable', async () => {
   await readyNode('only');
   await cluster.start([lifecycle(300), taintEvictionController(2)]);
   await boundPod('pod', 'only', undefined);
@@ -150,7 +150,7 @@ test('a cordoned node is tainted until it is uncordoned', async () => {
   await eventually(async () => effects(await getNode('node')).length === 0);
 });
 
-test('every node gets a range of its own, also after a restart', async () => {
+test('every node gets its own pod CIDR, also after a restart of the controller', async () => {
   const ipam = () => nodeIpamController(['10.244.0.0/16'], { 4: 24, 6: 64 });
   await Promise.all(['a', 'b', 'c', 'd'].map(readyNode));
   const ranges = async (count: number) => {
@@ -175,7 +175,7 @@ test('every node gets a range of its own, also after a restart', async () => {
   expect(new Set(all).size).toBe(5);
 });
 
-test('too many pods that have ended are thinned out, the oldest first', async () => {
+test('terminated pods above the threshold are deleted, the oldest first', async () => {
   for (const name of ['a', 'b', 'c']) {
     await cluster.client
       .resource(pods)
@@ -189,7 +189,7 @@ test('too many pods that have ended are thinned out, the oldest first', async ()
   expect((await listItems(cluster, pods, namespace))[0]?.metadata.name).toBe('c');
 });
 
-test('every namespace has its service account and the root certificate, also when they were taken away', async () => {
+test('the default service account and the root certificate are created and restored in every namespace', async () => {
   await cluster.start([serviceAccountController(2), rootCaController('PEM')]);
   await cluster.client.resource(namespaces).create({ metadata: { name: 'fresh' }, spec: {} } as Namespace);
   const present = async () => {

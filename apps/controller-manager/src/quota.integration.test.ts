@@ -45,7 +45,7 @@ async function refused(what: Promise<unknown>): Promise<string> {
   throw new Error('it was allowed');
 }
 
-test('a quota is charged with what is created, and gets back what has gone', async () => {
+test('the usage of a quota rises when pods are created and falls when they are deleted', async () => {
   await cluster.start([resourceQuotaController(2)]);
   await quota('some', { hard: { pods: '2', 'requests.cpu': '1', 'limits.memory': '1Gi' } });
   await usedIs('some', { pods: '0', 'requests.cpu': '0', 'limits.memory': '0' });
@@ -68,7 +68,7 @@ test('a quota is charged with what is created, and gets back what has gone', asy
   await usedIs('some', { pods: '1', 'requests.cpu': '400m', 'limits.memory': '256Mi' });
 });
 
-test('as many as the quota allows get in, however many try at once', async () => {
+test('concurrent creates cannot exceed a quota', async () => {
   await cluster.start([resourceQuotaController(1)]);
   await quota('maps', { hard: { 'count/configmaps': '5' } });
   await usedIs('maps', { 'count/configmaps': '0' });
@@ -80,7 +80,7 @@ test('as many as the quota allows get in, however many try at once', async () =>
   expect(await used('maps')).toEqual({ 'count/configmaps': '5' });
 });
 
-test('a quota whose status nobody has written yet lets nothing through, and dry runs take nothing', async () => {
+test('a quota without a status rejects creates, and a dry run is not charged', async () => {
   await quota('fresh', { hard: { pods: '1' } });
   expect(await refused(cluster.client.resource(pods).create(pod('early')))).toBe(
     'pods "early" is forbidden: status unknown for quota: fresh, resources: pods',
@@ -91,7 +91,7 @@ test('a quota whose status nobody has written yet lets nothing through, and dry 
   expect(await used('fresh')).toEqual({ pods: '0' });
 });
 
-test('scopes say which pods a quota is about', async () => {
+test('a quota with scopes applies only to matching pods', async () => {
   await cluster.start([resourceQuotaController(1)]);
   await quota('best-effort', { hard: { pods: '0' }, scopes: ['BestEffort'] });
   await usedIs('best-effort', { pods: '0' });
@@ -123,7 +123,7 @@ test('an update that moves a pod into the scope of a quota is charged with the w
   await usedIs('lasting', { pods: '1', cpu: '0' });
 });
 
-test('a resize is charged although the one before it was infeasible', async () => {
+test('a resize is charged even if the previous resize was infeasible', async () => {
   await cluster.start([resourceQuotaController(2)]);
   const resources = { requests: { cpu: '1' } };
   await cluster.client.resource(pods).create(pod('p', resources));
@@ -136,7 +136,7 @@ test('a resize is charged although the one before it was infeasible', async () =
   expect(await refused(merge('pods/p/resize', { spec: { containers } }))).toContain('requested: cpu=2, used: cpu=1');
 });
 
-test('a claim is charged when it changes its VolumeAttributesClass, and for the size that it has reached', async () => {
+test('a claim is charged for a new VolumeAttributesClass and for its allocated size', async () => {
   await cluster.start([resourceQuotaController(2)]);
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   for (const name of ['one', 'two']) {
@@ -153,7 +153,7 @@ test('a claim is charged when it changes its VolumeAttributesClass, and for the 
   await usedIs('gold', { 'requests.storage': '2Gi' });
 });
 
-test('node ports and storage are counted, and an update is charged with what it adds', async () => {
+test('node ports and storage are counted, and an update is charged with the difference', async () => {
   await cluster.start([resourceQuotaController(1)]);
   await quota('mixed', { hard: { 'services.nodeports': '1', 'requests.storage': '5Gi' } });
   await usedIs('mixed', { 'services.nodeports': '0', 'requests.storage': '0' });
@@ -180,7 +180,7 @@ test('node ports and storage are counted, and an update is charged with what it 
   expect(await refused(claim('too-much', '2Gi'))).toContain('requests.storage=2Gi, used: requests.storage=4Gi');
 });
 
-test('a LimitRange fills in what containers leave out, says so, and refuses what is out of bounds', async () => {
+test('a LimitRange sets defaults, records them in an annotation, and rejects values above its maximum', async () => {
   await cluster.client.resource(limitRanges).create({
     metadata: { name: 'bounds', namespace },
     spec: {
@@ -206,7 +206,7 @@ test('a LimitRange fills in what containers leave out, says so, and refuses what
   });
 });
 
-test('a claim in use outlives its deletion until the pod has gone', async () => {
+test('a deleted claim is kept until the pod that uses it is deleted', async () => {
   await cluster.start([claimProtectionController()]);
   const claims = cluster.client.resource(persistentVolumeClaims);
   await claims.create({

@@ -3,7 +3,7 @@ import { deployments, events, getCondition, pods, replicaSets } from '@wherry/ap
 import { startCluster, type Cluster } from '../../../test/fixture/simulated-cluster.ts';
 import { eventually, listItems, webDeployment } from './testing.ts';
 
-/** What needs pods that run, and go when they are told: the controllers beside scheduler and simulated nodes. */
+/** These tests need pods that start and terminate, so they run with a scheduler and simulated nodes. */
 let cluster: Cluster;
 beforeEach(async () => {
   cluster = await startCluster({
@@ -17,7 +17,7 @@ const namespace = 'default';
 
 const getWeb = () => cluster.client.resource(deployments).get('web', { namespace });
 
-test('a deployment gets its replicas, once, and says that it has progressed', async () => {
+test('a Deployment creates its replicas once and reports its progress', async () => {
   await cluster.client.resource(deployments).create(webDeployment(5));
   const done = await eventually(async () => {
     const found = await getWeb();
@@ -48,7 +48,7 @@ test('a deployment gets its replicas, once, and says that it has progressed', as
   );
 });
 
-test('a new template rolls out without falling below the replicas, and undoing it takes the old set again', async () => {
+test('a rolling update keeps all replicas available, and a rollback reuses the old ReplicaSet', async () => {
   const rolling = { strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
   await cluster.client.resource(deployments).create(webDeployment(3, rolling));
   await eventually(async () => (await getWeb()).status?.availableReplicas === 3);
@@ -91,7 +91,7 @@ test('a new template rolls out without falling below the replicas, and undoing i
   });
 });
 
-test('a recreated deployment waits for its old pods, and a paused one rolls nothing out until resumed', async () => {
+test('a paused Deployment does not roll out until it is resumed, and Recreate waits for the old pods', async () => {
   await cluster.client.resource(deployments).create(webDeployment(2, { strategy: { type: 'Recreate' } }));
   await eventually(async () => (await getWeb()).status?.availableReplicas === 2);
   const patch = (spec: unknown) =>

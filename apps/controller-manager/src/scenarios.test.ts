@@ -28,7 +28,7 @@ import { replicationControllerController } from './replication-controller/contro
 import type { Plan } from './runner/plan.ts';
 import { reconcileTaintEviction } from './taint-eviction/reconcile.ts';
 
-/** Golden files: what each core wants done in a situation. `vitest run -u` rewrites them; read the difference. */
+/** The golden files hold the plan for each scenario. `vitest run -u` rewrites them; review the diff. */
 const now = Date.parse('2026-01-01T12:00:00Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
 
@@ -67,7 +67,7 @@ const running = (ip: string, ready: boolean, forSeconds = 500): Pod['status'] =>
   conditions: [{ type: 'Ready', status: ready ? 'True' : 'False', lastTransitionTime: at(forSeconds) }],
 });
 
-test('ReplicaSet', async () => {
+test('the plans for ReplicaSets match the golden file', async () => {
   const set = (replicas: number, more: Partial<ReplicaSet> = {}): ReplicaSet => ({
     metadata: { name: 'web', namespace: 'ns', uid: 'set', generation: 3 },
     spec: { replicas, selector, template: template('one'), minReadySeconds: 60 },
@@ -101,27 +101,27 @@ test('ReplicaSet', async () => {
     message: 'exceeded quota',
   } as const;
   await golden('replica-set', {
-    'too few: creates what is missing': run({ set: set(6), pods }),
-    'too many: deletes the least valuable first': run({ set: set(1), pods }),
-    'an orphan that matches is adopted, one of ours that does not match is let go': run({
+    'too few pods: creates the missing ones': run({ set: set(6), pods }),
+    'too many pods: deletes the lowest-ranked first': run({ set: set(1), pods }),
+    'a matching orphan is adopted, and an owned pod that does not match is released': run({
       set: set(2),
       pods: [pod('orphan'), pod('changed', { meta: { ...owned.meta, labels: { app: 'other' } } })],
     }),
-    'being deleted: only looks on': run({
+    'being deleted: only updates the status': run({
       set: set(9, { metadata: { ...set(9).metadata, deletionTimestamp: at(1) } }),
       pods,
     }),
-    'a replication controller: the same, but for what its status can say': replicationControllerController(1).reconcile(
+    'a ReplicationController has the same plan, with fewer status fields': replicationControllerController(1).reconcile(
       { resource: replicationControllers, set: set(1), pods: [], related: [], failure: undefined },
       now,
     ),
-    'a failed creation is told': {
+    'a failed creation is reported': {
       status: reconcileReplicaSet({ resource: replicaSets, set: set(6), pods, related: [], failure }, now).status,
     },
   });
 });
 
-test('Deployment', async () => {
+test('the plans for Deployments match the golden file', async () => {
   const deployment = (spec: Partial<Deployment['spec']> = {}, status?: Deployment['status']): Deployment => ({
     metadata: { name: 'web', namespace: 'ns', uid: 'dep', generation: 2, annotations: { team: 'blue' } },
     spec: {
@@ -180,19 +180,19 @@ test('Deployment', async () => {
     );
   const old = set('web-old', 'one', 4, 1);
   await golden('deployment', {
-    'a new template: a new set within the surge, and the old one shrinks as far as it may': run({
+    'a new template: creates a ReplicaSet within maxSurge and scales down the old one within maxUnavailable': run({
       deployment: deployment(),
       sets: [old],
     }),
-    'the new set is available: the old one shrinks on': run({
+    'the new ReplicaSet is available: scales down the old one further': run({
       deployment: deployment({}, progressing('NewReplicaSetCreated', 5)),
       sets: [set('web-old', 'one', 3, 1), set('web-new', 'two', 2, 2)],
     }),
-    'unhealthy old pods go first': run({
+    'unhealthy old pods are removed first': run({
       deployment: deployment({}, progressing('ReplicaSetUpdated', 5)),
       sets: [set('web-old', 'one', 3, 1, 1), set('web-new', 'two', 2, 2)],
     }),
-    'complete: sets beyond the history go': run({
+    'complete: deletes ReplicaSets above the history limit': run({
       deployment: deployment(
         {},
         {
@@ -205,11 +205,11 @@ test('Deployment', async () => {
       ),
       sets: [set('web-1', 'zero', 0, 1), set('web-2', 'one', 0, 2), set('web-3', 'two', 4, 3)],
     }),
-    'a rollback takes the old set again, with the newest revision': run({
+    'a rollback reuses the old ReplicaSet with the newest revision': run({
       deployment: deployment({ template: template('one') }),
       sets: [set('web-1', 'one', 0, 1), set('web-2', 'two', 4, 2)],
     }),
-    'nothing moves for longer than the deadline': run({
+    'no progress within the deadline': run({
       deployment: deployment(
         {},
         {
@@ -222,31 +222,37 @@ test('Deployment', async () => {
       ),
       sets: [set('web-old', 'one', 3, 1, 3), set('web-new', 'two', 2, 2, 0)],
     }),
-    'paused: scales in proportion, rolls nothing out': run({
+    'paused: scales proportionally and does not roll out': run({
       deployment: deployment({ paused: true, replicas: 8 }),
       sets: [set('web-old', 'one', 3, 1), set('web-new', 'other', 2, 2)],
     }),
-    'scaled in the midst of a rollout: shared in proportion': run({
+    'scaled during a rollout: scales proportionally': run({
       deployment: deployment({ replicas: 12 }),
       sets: [set('web-old', 'one', 3, 1), set('web-new', 'two', 2, 2)],
     }),
-    'recreate: first all old pods go': run({ deployment: deployment({ strategy: { type: 'Recreate' } }), sets: [old] }),
-    'recreate: waits for the last of them': run({
+    'Recreate: scales down the old ReplicaSet first': run({
+      deployment: deployment({ strategy: { type: 'Recreate' } }),
+      sets: [old],
+    }),
+    'Recreate: waits for the last old pod': run({
       deployment: deployment({ strategy: { type: 'Recreate' } }),
       sets: [set('web-old', 'one', 0, 1)],
       pods: [pod('last', { status: { phase: 'Running' } })],
     }),
-    'recreate: then the new set comes': run({
+    'Recreate: creates the new ReplicaSet when the old pods are gone': run({
       deployment: deployment({ strategy: { type: 'Recreate' } }),
       sets: [set('web-old', 'one', 0, 1)],
     }),
-    'a selector that takes everything is refused': run({ deployment: deployment({ selector: {} }), sets: [] }),
-    'the name of the new set is taken by a stranger: another hash': failed('AlreadyExists', set('web-x', 'two', 1, 1)),
-    'the new set cannot be created': failed('Forbidden'),
+    'an empty selector is refused': run({ deployment: deployment({ selector: {} }), sets: [] }),
+    'an unrelated ReplicaSet has the new name: raises the collision count': failed(
+      'AlreadyExists',
+      set('web-x', 'two', 1, 1),
+    ),
+    'the new ReplicaSet cannot be created': failed('Forbidden'),
   });
 });
 
-test('Endpoints and EndpointSlices', async () => {
+test('the plans for Endpoints and EndpointSlices match the golden files', async () => {
   const service = (more: Partial<Service['spec']> = {}): Service => ({
     metadata: { name: 'web', namespace: 'ns', uid: 'svc', labels: { team: 'blue' } },
     spec: {
@@ -291,22 +297,22 @@ test('Endpoints and EndpointSlices', async () => {
     reconcileEndpointSlices({ service: of, pods: which, nodes, slices: have, maxEndpointsPerSlice: max }, now);
   const subdomain = pod('named', { spec: { hostname: 'db-0', subdomain: 'web' }, status: running('10.0.0.9', false) });
   await golden('endpoint-slices', {
-    'one slice for each set of ports; leaving pods serve and are not ready': slices(service()),
-    'headless without ports, not-ready addresses published, a pod with a name': slices(
+    'one slice for each set of ports; terminating pods are serving but not ready': slices(service()),
+    'headless without ports, with publishNotReadyAddresses and a pod with a hostname': slices(
       service({ clusterIP: 'None', ports: [], publishNotReadyAddresses: true }),
       [],
       100,
       [subdomain],
     ),
-    'no pods: what is there becomes one empty slice': slices(
+    'no pods: the existing slices become one empty slice': slices(
       service(),
       [slice('old-1', ['10.9.9.9']), slice('old-2', ['10.9.9.8'])],
       100,
       [],
     ),
-    'another address family goes': slices(service(), [slice('six', [], 'IPv6')], 100, []),
+    'a slice of another address family is deleted': slices(service(), [slice('six', [], 'IPv6')], 100, []),
     'a full slice is left alone and the rest go to a new one': slices(service(), [], 1, pods.slice(0, 2)),
-    'a service of no selector is not ours': slices(service({ selector: undefined })),
+    'a Service without a selector is ignored': slices(service({ selector: undefined })),
   });
   const run = (of: Service | undefined, current?: Endpoints, which = pods): Plan =>
     reconcileEndpoints({ service: of, pods: which, current }, now);
@@ -331,13 +337,13 @@ test('Endpoints and EndpointSlices', async () => {
       undefined,
       [subdomain],
     ),
-    'the service is gone': run(undefined, ours),
-    'the service is gone, and the endpoints are a user’s': run(undefined, { metadata: { name: 'web' } }),
+    'the Service was deleted': run(undefined, ours),
+    'the Service was deleted, and a user created the Endpoints': run(undefined, { metadata: { name: 'web' } }),
     'no selector': run(service({ selector: undefined })),
   });
 });
 
-test('nodes', async () => {
+test('the plans for nodes, evictions and pod garbage collection match the golden files', async () => {
   const node = (name: string, ready: string | undefined, more: { spec?: Node['spec']; beat?: number } = {}): Node => ({
     metadata: { name, uid: `uid-${name}`, resourceVersion: '7', creationTimestamp: at(100) },
     spec: more.spec ?? {},
@@ -381,35 +387,35 @@ test('nodes', async () => {
     },
   };
   await golden('node-lifecycle', {
-    'silent for too long': look({
+    'no heartbeat within the grace period': look({
       nodes: [node('alive', 'True'), node('dead', 'True', { beat: 51 })],
       memory: { health: { dead: heard(51, 51), alive: heard(1, 2) }, limits: {}, lookedAt: now - 5000 },
       podsOf: (name) => (name === 'dead' ? [podOfDead] : []),
     }),
-    'a lease renewed is a sign of life': look({
+    'a renewed Lease counts as a heartbeat': look({
       nodes: [node('slow', 'True', { beat: 51 })],
       memory: { health: { slow: heard(51, 51) }, limits: {}, lookedAt: now - 5000 },
       leases: new Map([['slow', { metadata: { name: 'slow' }, spec: { renewTime: '2026-01-01T11:59:59.000000Z' } }]]),
     }),
-    'the apiserver was away, so nobody could be heard': look({
+    'missing heartbeats do not count while the apiserver is unreachable': look({
       nodes: [node('dead', 'True', { beat: 51 })],
       memory: { health: { dead: heard(51, 51) }, limits: {}, lookedAt: now - 5000 },
       listening: false,
     }),
-    'this machine slept for an hour': look({
+    'the machine of the controller was suspended for an hour': look({
       nodes: [node('dead', 'True', { beat: 3610 })],
       memory: { health: { dead: heard(3610, 3610) }, limits: {}, lookedAt: now - 3_600_000 },
     }),
-    'just started: everybody is heard of from now on': look({ nodes: [node('dead', 'True', { beat: 5000 })] }),
-    'from not ready to unknown: the taint changes, without another grant': look({
+    'after a start, the grace period begins for all nodes': look({ nodes: [node('dead', 'True', { beat: 5000 })] }),
+    'from not ready to unknown: the taint changes regardless of the rate limit': look({
       nodes: [node('alive', 'True'), node('ill', 'Unknown', ill)],
       memory: { health: {}, limits: { '': now + 10_000 }, lookedAt: now - 5000 },
     }),
-    'two fall ill at once: one is tainted now, the other when the rate allows': look({
+    'two nodes fail at once: one is tainted now, the other when the rate limit allows': look({
       nodes: [node('alive', 'True'), node('ill-1', 'False'), node('ill-2', 'False')],
     }),
-    'all are ill: nobody is evicted, and taints for that are taken back': look({ nodes: [node('ill', 'False', ill)] }),
-    'cordoned, under pressure': look({
+    'all nodes are unhealthy: NoExecute taints are removed': look({ nodes: [node('ill', 'False', ill)] }),
+    'a cordoned node with disk pressure': look({
       nodes: [
         {
           ...node('tight', 'True', { spec: { unschedulable: true } }),
@@ -429,16 +435,16 @@ test('nodes', async () => {
   const has = (name: string, podCIDRs: string[]): Node =>
     node(name, 'True', { spec: { podCIDR: podCIDRs[0], podCIDRs } });
   await golden('node-ipam', {
-    'the first that is free': reconcileNodeIpam({
+    'assigns the first free CIDR': reconcileNodeIpam({
       nodes: [has('a', ['10.244.0.0/24']), node('b', 'True')],
       ranges: [range],
     }),
-    'one of each family': reconcileNodeIpam({
+    'assigns one CIDR of each family': reconcileNodeIpam({
       nodes: [has('a', ['10.244.0.0/24', 'fd00:1::/64']), node('b', 'True')],
       ranges: [range, six],
     }),
-    'none is left': reconcileNodeIpam({ nodes: [has('a', ['10.244.0.0/23']), node('b', 'True')], ranges: [range] }),
-    'two wait: they get different ones': reconcileNodeIpam({
+    'no CIDR is free': reconcileNodeIpam({ nodes: [has('a', ['10.244.0.0/23']), node('b', 'True')], ranges: [range] }),
+    'two nodes get different CIDRs': reconcileNodeIpam({
       nodes: [node('a', 'True'), node('b', 'True')],
       ranges: [range],
     }),
@@ -455,11 +461,11 @@ test('nodes', async () => {
     );
   await golden('taint-eviction', {
     'not tolerated': evict(pod('web', { spec: { nodeName: 'n' } }), at(0)),
-    'tolerated for ever': evict(tolerating(undefined), at(9999)),
-    'tolerated for a while': evict(tolerating(300), at(100)),
-    'tolerated for a while, which is over': evict(tolerating(300), at(300)),
-    'the taint does not say since when': evict(tolerating(300), undefined),
-    'the taint does not say since when, and we have seen it long ago': evict(tolerating(300), undefined, now - 301_000),
+    'tolerated forever': evict(tolerating(undefined), at(9999)),
+    'tolerated for a limited time': evict(tolerating(300), at(100)),
+    'the toleration has expired': evict(tolerating(300), at(300)),
+    'the taint has no timeAdded': evict(tolerating(300), undefined),
+    'the taint has no timeAdded, and was first seen long ago': evict(tolerating(300), undefined, now - 301_000),
   });
 
   const bound = pod('lost', { spec: { nodeName: 'gone' }, status: running('10.0.0.1', true) });
@@ -468,11 +474,15 @@ test('nodes', async () => {
   const collect = (pods: Pod[], memory?: Record<string, number>, nodes: Node[] = []): Plan =>
     reconcilePodGc({ pods, nodes, terminatedThreshold: 1, memory: memory && { missingSince: memory } }, now);
   await golden('pod-gc', {
-    'a node has just gone: waits': collect([bound]),
-    'a node has been gone for long': collect([bound], { gone: now - 40_000 }),
+    'a node was just deleted: waits': collect([bound]),
+    'a node was deleted 40 seconds ago': collect([bound], { gone: now - 40_000 }),
     'never scheduled and being deleted': collect([pod('stuck', { meta: { deletionTimestamp: at(1) } })]),
-    'too many have ended: the oldest go': collect([ended('new', 1), ended('old', 100), ended('older', 200)]),
-    'a node taken out of service: what is being deleted there goes at once': collect(
+    'too many terminated pods: the oldest are deleted': collect([
+      ended('new', 1),
+      ended('old', 100),
+      ended('older', 200),
+    ]),
+    'terminating pods of an out-of-service node are deleted immediately': collect(
       [pod('leaving', { meta: { deletionTimestamp: at(1) }, spec: { nodeName: 'n' } })],
       undefined,
       [node('n', 'Unknown', { spec: { taints: [{ key: 'node.kubernetes.io/out-of-service', effect: 'NoExecute' }] } })],
@@ -480,7 +490,7 @@ test('nodes', async () => {
   });
 });
 
-test('garbage collector and namespaces', async () => {
+test('the plans for garbage collection and namespaces match the golden files', async () => {
   const thing = (name: string, more: Partial<ObjectMeta> = {}) => ({
     resource: 'configmaps',
     object: { metadata: { name, namespace: 'ns', uid: `uid-${name}`, resourceVersion: '5', ...more } } as KubeObject,
@@ -503,21 +513,25 @@ test('garbage collector and namespaces', async () => {
     });
   const leaving = (finalizer: string) => ({ deletionTimestamp: at(1), finalizers: ['other', finalizer] });
   await golden('garbage-collector', {
-    'its owner is there': run([owner('a', 'solid')]),
-    'its owner is gone': run([owner('a', 'absent')]),
-    'its owner is gone, and its own children are to be orphaned': run([owner('a', 'absent')], {
+    'the owner exists': run([owner('a', 'solid')]),
+    'the owner was deleted': run([owner('a', 'absent')]),
+    'the owner was deleted, and the object has the orphan finalizer': run([owner('a', 'absent')], {
       finalizers: ['orphan'],
     }),
-    'its owner waits for it, and it has children itself': run([owner('a', 'waiting')], {}, [child('c', true)]),
-    'its owner waits for it in a circle': run([owner('a', 'waiting')], {}, [
+    'the owner is deleted in the foreground, and the object has dependents': run([owner('a', 'waiting')], {}, [
+      child('c', true),
+    ]),
+    'foreground deletion in a cycle of owners': run([owner('a', 'waiting')], {}, [
       child('c', true, leaving('foregroundDeletion')),
     ]),
-    'one of two owners is gone': run([owner('a', 'absent'), owner('b', 'solid')]),
-    'an owner of a kind that nobody serves': run([owner('a', 'unknown')]),
-    'an owner in no namespace it could have': run([owner('a', 'misplaced')]),
-    'deleted in the foreground, blocked by a child': run([], leaving('foregroundDeletion'), [child('c', true)]),
-    'deleted in the foreground, the child does not block': run([], leaving('foregroundDeletion'), [child('c', false)]),
-    'deleted and its children orphaned': run([], leaving('orphan'), [child('c', true), child('d', false)]),
+    'one of two owners was deleted': run([owner('a', 'absent'), owner('b', 'solid')]),
+    'the kind of the owner is not served': run([owner('a', 'unknown')]),
+    'the owner is namespaced but the object is not': run([owner('a', 'misplaced')]),
+    'foreground deletion with a blocking dependent': run([], leaving('foregroundDeletion'), [child('c', true)]),
+    'foreground deletion with a dependent that does not block': run([], leaving('foregroundDeletion'), [
+      child('c', false),
+    ]),
+    'orphan deletion': run([], leaving('orphan'), [child('c', true), child('d', false)]),
   });
 
   const namespace: Namespace = {
@@ -528,16 +542,16 @@ test('garbage collector and namespaces', async () => {
     reconcileNamespace({ namespace, contents, discoveryFailures: [], listFailures }, now);
   const content = (resource: string, items: KubeObject[], collection = true) => ({ resource, collection, items });
   await golden('namespace', {
-    'pods go first': empty([content('pods', [thing('p').object]), content('secrets', [thing('s').object])]),
-    'then all else': empty([
+    'pods are deleted first': empty([content('pods', [thing('p').object]), content('secrets', [thing('s').object])]),
+    'other resources are deleted after the pods': empty([
       content('pods', []),
       content('secrets', [thing('s').object]),
       content('things.example.com', [thing('t').object], false),
     ]),
-    'something is held by a finalizer': empty([content('secrets', [thing('s', leaving('example.com/hold')).object])]),
-    'something cannot be listed': empty([], ['things.example.com']),
+    'an object has a finalizer': empty([content('secrets', [thing('s', leaving('example.com/hold')).object])]),
+    'a resource cannot be listed': empty([], ['things.example.com']),
     'nothing is left': empty([]),
-    'it is not being deleted': reconcileNamespace(
+    'the namespace is not being deleted': reconcileNamespace(
       { namespace: { metadata: { name: 'ns' }, spec: {} }, contents: [], discoveryFailures: [], listFailures: [] },
       now,
     ),

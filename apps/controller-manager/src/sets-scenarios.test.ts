@@ -17,7 +17,7 @@ import { printPlan } from './print-plan.ts';
 import type { Plan } from './runner/plan.ts';
 import { reconcileStatefulSet } from './stateful-set/reconcile.ts';
 
-/** Golden files, as in scenarios.test.ts: what the sets that keep a history want done in a situation. */
+/** Golden files for StatefulSets and DaemonSets, as in scenarios.test.ts. */
 const now = Date.parse('2026-01-01T12:00:00Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
 
@@ -32,7 +32,7 @@ const template = (image: string) => ({
   spec: { containers: [{ name: 'c', image }] },
 });
 
-/** The revisions that a set has had, one for each image, as the controller makes them. */
+/** Returns the revisions of a set, one for each image, as the controller creates them. */
 function keptOf<T extends DaemonSet | StatefulSet>(
   set: T,
   resource: Resource,
@@ -56,7 +56,7 @@ interface Told {
   readonly revision?: string;
   readonly node?: string;
   readonly phase?: string;
-  /** Since when it is ready; never unless told. */
+  /** The number of seconds for which the pod has been ready. By default, the pod is not ready. */
   readonly readyFor?: number | undefined;
   readonly leaving?: boolean;
   readonly labels?: Record<string, string>;
@@ -82,7 +82,7 @@ function pod(owner: 'StatefulSet' | 'DaemonSet', name: string, told: Told = {}):
   };
 }
 
-test('StatefulSet', async () => {
+test('the plans for StatefulSets match the golden file', async () => {
   const set = (spec: Partial<StatefulSet['spec']> = {}, status?: StatefulSet['status']): StatefulSet => ({
     metadata: { name: 'db', namespace: 'ns', uid: 'set', generation: 2 },
     spec: { replicas: 3, selector, serviceName: 'db', template: template('two'), ...spec },
@@ -120,17 +120,17 @@ test('StatefulSet', async () => {
     ],
   });
   await golden('stateful-set', {
-    'new: its first revision, and the first pod': run(set({ ordinals: { start: 5 } }), [], [], []),
-    'the next pod waits until the one before is available': run(set({ minReadySeconds: 60 }), [
+    'new: creates the first revision and the first pod': run(set({ ordinals: { start: 5 } }), [], [], []),
+    'the next pod waits until the previous one is available': run(set({ minReadySeconds: 60 }), [
       member(0, { readyFor: 20 }),
     ]),
-    'Parallel: all that are missing': run(set(parallel), [member(1, { phase: 'Pending' })]),
+    'Parallel: creates all missing pods': run(set(parallel), [member(1, { phase: 'Pending' })]),
     'a pod waits for its claims': run(set({ ...withData, ...deleting }), []),
-    'its claims are there': run(set(withData), [], [claim(0)]),
-    'the claim goes with an earlier pod: waits': run(set(withData), [], [claim(0, owner('Pod', 'db-0', 'earlier'))]),
-    'the claim is being deleted: says so': run(set(withData), [], [claim(0, { deletionTimestamp: at(1) })]),
-    'a pod that has ended goes first, then comes again': run(set(), [member(0), member(1, { phase: 'Failed' })]),
-    'scaled down: the highest goes, with its claim if told so': run(
+    'a pod is created when its claims exist': run(set(withData), [], [claim(0)]),
+    'an earlier pod owns the claim: waits': run(set(withData), [], [claim(0, owner('Pod', 'db-0', 'earlier'))]),
+    'the claim is being deleted: reports it': run(set(withData), [], [claim(0, { deletionTimestamp: at(1) })]),
+    'a failed pod is deleted before it is created again': run(set(), [member(0), member(1, { phase: 'Failed' })]),
+    'scaled down: deletes the highest ordinal, and its claim according to the retention policy': run(
       set({ replicas: 1, ...withData, ...deleting }),
       [member(0), member(1), member(2)],
       [0, 1, 2].map((ordinal) => claim(ordinal, owner('StatefulSet', 'db', 'set'))),
@@ -139,50 +139,55 @@ test('StatefulSet', async () => {
       set({ replicas: 1, ...parallel }),
       [0, 1, 2].map((n) => member(n)),
     ),
-    'scaled down, another pod is ill: halts': run(set({ replicas: 0 }), [
+    'scaled down, another pod is unhealthy: waits': run(set({ replicas: 0 }), [
       member(0, { readyFor: undefined }),
       member(1),
       member(2, { readyFor: undefined }),
     ]),
-    'a new template: from the highest on': run(set({}, changing), [member(0, old), member(1, old), member(2, old)]),
-    'a new template, two may be missing, the first stays': run(
+    'a new template: starts with the highest ordinal': run(set({}, changing), [
+      member(0, old),
+      member(1, old),
+      member(2, old),
+    ]),
+    'a new template with maxUnavailable 2 and partition 1': run(
       set(rolling({ partition: 1, maxUnavailable: 2 }), changing),
       [0, 1, 2].map((n) => member(n, old)),
     ),
-    'below the partition a missing pod comes as it was': run(set(rolling({ partition: 1 }), changing), [
-      member(1, old),
-      member(2),
-    ]),
-    'Parallel: what does not serve makes way at once, and nothing else while it is missing': run(
-      set(parallel, changing),
-      [member(0, { ...old, readyFor: undefined }), member(1, old), member(2, old)],
+    'a missing pod below the partition is created from the old revision': run(
+      set(rolling({ partition: 1 }), changing),
+      [member(1, old), member(2)],
     ),
+    'Parallel: an unavailable old pod is replaced first, and the others wait': run(set(parallel, changing), [
+      member(0, { ...old, readyFor: undefined }),
+      member(1, old),
+      member(2, old),
+    ]),
     'OnDelete: nothing is replaced': run(
       set({ updateStrategy: { type: 'OnDelete' } }, changing),
       [0, 1, 2].map((n) => member(n, old)),
     ),
-    'all are of the new template: the change is complete': run(
+    'all pods have the new template: the update is complete': run(
       set({}, changing),
       [0, 1, 2].map((n) => member(n)),
     ),
-    'revisions beyond the history go, but not one that a pod still has': run(
+    'revisions above the history limit are deleted, unless a pod uses them': run(
       set({ replicas: 1, revisionHistoryLimit: 1 }, { replicas: 1, currentRevision: 'db-two' }),
       [member(0, old)],
       [],
       ['zero', 'one', 'minus', 'two'],
     ),
-    'an earlier template again: its revision becomes the newest': run(
+    'a rollback makes the earlier revision the newest': run(
       set({ template: template('one') }, { replicas: 3, currentRevision: 'db-two' }),
       [0, 1, 2].map((n) => member(n)),
     ),
-    'an orphan of its name is adopted, one of another is not': run(
+    'an orphan is adopted only if its name belongs to the set': run(
       set({ replicas: 1 }),
       ['db-0', 'other-1'].map((name) => ({
         ...member(0),
         metadata: { name, namespace: 'ns', uid: name, labels: { app: 'db' } },
       })),
     ),
-    'being deleted: only looks on': run(
+    'being deleted: only updates the status': run(
       { ...set(), metadata: { ...set().metadata, deletionTimestamp: at(1) } },
       [member(0)],
       [],
@@ -191,7 +196,7 @@ test('StatefulSet', async () => {
   });
 });
 
-test('DaemonSet', async () => {
+test('the plans for DaemonSets match the golden file', async () => {
   const set = (spec: Partial<DaemonSet['spec']> = {}): DaemonSet => ({
     metadata: { name: 'db', namespace: 'ns', uid: 'set', generation: 2 },
     spec: { selector, template: template('two'), ...rolling({ maxUnavailable: 1 }), ...spec },
@@ -219,18 +224,18 @@ test('DaemonSet', async () => {
     ['n1', 'n2', 'n3'].map((name) => daemon(`on-${name}`, { ...told, node: name }));
   const failed = [daemon('on-n1', { node: 'n1', phase: 'Failed', readyFor: undefined })];
   await golden('daemon-set', {
-    'a pod for each node that it tolerates, cordoned ones among them': run(set(), [], {
+    'creates a pod on each node whose taints are tolerated, including cordoned nodes': run(set(), [], {
       nodes: [
         node('cordoned', ['node.kubernetes.io/unschedulable', 'NoSchedule']),
         node('reserved', ['mine', 'NoSchedule']),
       ],
     }),
-    'nodes that do not fit any more lose it; a taint that only keeps pods away does not drive it off': run(
+    'pods are deleted from nodes that no longer match or have a NoExecute taint, but not for NoSchedule': run(
       set({ template: { ...template('two'), spec: { ...template('two').spec, nodeSelector: { disk: 'hdd' } } } }),
       everywhere({}),
       { nodes: [node('n1'), node('n2', ['mine', 'NoSchedule']), node('n3', ['mine', 'NoExecute'])] },
     ),
-    'its node is gone before it was bound': run(
+    'the node of an unscheduled pod was deleted': run(
       set(),
       [
         {
@@ -250,27 +255,31 @@ test('DaemonSet', async () => {
       { nodes: [] },
     ),
     'a failed pod is replaced': run(set(), failed, { nodes: [node('n1')] }),
-    'and the next one later': run(set(), failed, {
+    'a pod that fails again is replaced after a delay': run(set(), failed, {
       nodes: [node('n1')],
       memory: { generation: 2, backOffs: { n1: { sinceMs: now - 500, delayMs: 2000 } } },
     }),
-    'two on one node: the older stays': run(set(), [daemon('b', { node: 'n1' }), daemon('a', { node: 'n1' })], {
-      nodes: [node('n1')],
-    }),
-    'a new template: one after another': run(set(), everywhere({ revision: 'one' })),
-    'a new template: one is missing already, another does not serve': run(set(), [
+    'two pods on one node: the older one is kept': run(
+      set(),
+      [daemon('b', { node: 'n1' }), daemon('a', { node: 'n1' })],
+      {
+        nodes: [node('n1')],
+      },
+    ),
+    'a new template: replaces one pod at a time': run(set(), everywhere({ revision: 'one' })),
+    'a new template: a new pod and an old pod are unavailable': run(set(), [
       daemon('new', { node: 'n1', readyFor: undefined }),
       daemon('ill', { node: 'n2', revision: 'one', readyFor: undefined }),
       daemon('old', { node: 'n3', revision: 'one' }),
     ]),
-    'with surge: the new one comes first': run(
+    'with surge: creates the new pod first': run(
       set(rolling({ maxSurge: '30%', maxUnavailable: 0 })),
       everywhere({ revision: 'one' }),
     ),
-    'with surge: then the old one goes': run(set(rolling({ maxSurge: 1, maxUnavailable: 0 })), [
-      ...everywhere({ revision: 'one' }),
-      daemon('new', { node: 'n1' }),
-    ]),
+    'with surge: deletes the old pod when the new one is available': run(
+      set(rolling({ maxSurge: 1, maxUnavailable: 0 })),
+      [...everywhere({ revision: 'one' }), daemon('new', { node: 'n1' })],
+    ),
     'OnDelete: nothing is replaced': run(
       set({ updateStrategy: { type: 'OnDelete' } }),
       everywhere({ revision: 'one' }),
@@ -278,7 +287,7 @@ test('DaemonSet', async () => {
   });
 });
 
-test('a name that another’s revision has counts as a collision; our own, not cached yet, does not', () => {
+test('a revision name is a collision if the existing revision has another owner or other data', () => {
   const set: StatefulSet = {
     metadata: { name: 'db', uid: 'set' },
     spec: { selector, template: template('one') },

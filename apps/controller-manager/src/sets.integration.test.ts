@@ -19,7 +19,7 @@ import { statefulSetController } from './stateful-set/controller.ts';
 import { claimProtectionController } from './storage-protection/controllers.ts';
 import { eventually, listItems, startTestCluster, type TestCluster } from './testing.ts';
 
-/** StatefulSets and DaemonSets: with pods that run on simulated nodes, and with controllers that are killed. */
+/** Tests StatefulSets and DaemonSets with pods on simulated nodes, and with controllers that are killed. */
 let cluster: Cluster | undefined;
 let api: TestCluster | undefined;
 afterEach(async () => {
@@ -52,7 +52,7 @@ const data = {
   spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
 };
 
-test('a StatefulSet has pods with names of their own, and changes them one after another', async () => {
+test('a StatefulSet creates pods with stable names, updates them, rolls back and scales down', async () => {
   const { client, waitFor } = (cluster = await startCluster({
     nodes: 2,
     controllers: { names: ['statefulset-controller', 'node-lifecycle-controller'] },
@@ -96,7 +96,7 @@ test('a StatefulSet has pods with names of their own, and changes them one after
   expect(said).toContain('Create Pod db-1 in StatefulSet db successful');
 });
 
-test('a DaemonSet has a pod on every node that fits, and takes a new template there', async () => {
+test('a DaemonSet runs a pod on every matching node and rolls out a new template', async () => {
   const { client, waitFor } = (cluster = await startCluster({
     nodes: 3,
     controllers: { names: ['daemonset-controller', 'node-lifecycle-controller'] },
@@ -139,7 +139,7 @@ test('a DaemonSet has a pod on every node that fits, and takes a new template th
   expect(await places()).toEqual(new Set(['node-1', 'node-2']));
 });
 
-test('controllers that die while they work, on caches that lag, make nothing twice; claims go with their pods if told so', async () => {
+test('restarted controllers with lagging caches create no duplicates, and scaling down deletes claims by policy', async () => {
   api = await startTestCluster();
   const { client } = api;
   const count = 30;

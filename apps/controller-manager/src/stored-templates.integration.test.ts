@@ -48,7 +48,7 @@ const workloads: readonly (readonly [name: string, Resource, spec: object])[] = 
   ],
 ];
 
-/** Adds what both released versions accepted in templates and pods, and what is invalid now. */
+/** Adds fields that both released versions accepted and that are invalid now. */
 function addOldMistakes(spec: PodSpec): void {
   const volumeClaimTemplate = { metadata: { name: 'ignored' }, spec: { ...claim, volumeMode: 'Filesystem' } };
   spec.volumes = [{ name: 'scratch', ephemeral: { volumeClaimTemplate } }];
@@ -122,7 +122,7 @@ test('a StatefulSet with a corrected template replaces pods below its partition 
   expect((await claimNamed('data-statefulset-0')).spec).toMatchObject(claim);
 });
 
-test('users cannot create such a pod, and controllers cannot without its owner', async () => {
+test('a pod from an invalid template is accepted only from a controller and with its owner', async () => {
   const { metadata, spec } = await firstPodOf('replicaset');
   const copy = { metadata: { name: 'copy', namespace, ownerReferences: metadata.ownerReferences }, spec };
   await expect(cluster.client.resource(pods).create(copy)).rejects.toThrow('`hostUsers` must be false');

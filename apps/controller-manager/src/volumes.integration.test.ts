@@ -70,7 +70,7 @@ const said = (name: string, reason: string) =>
     return all.find((event) => event.involvedObject.name === name && event.reason === reason)?.message;
   });
 
-test('claims find the smallest volumes that fit; what is written tells who did it', async () => {
+test('a claim is bound to the smallest volume that fits, and is annotated as bound by the controller', async () => {
   await create(volume('large', '10Gi'), volume('small', '2Gi'), volume('tiny', '1Gi'));
   await cluster.start(binding());
   await create(claim('a', '2Gi'));
@@ -93,7 +93,7 @@ test('claims find the smallest volumes that fit; what is written tells who did i
   expect((await claimIs('b', 'Bound')).spec.volumeName).toBe('huge');
 });
 
-test('many claims at once get a volume each, also when the binder dies and starts again while it works', async () => {
+test('concurrent claims get different volumes although the binder restarts', async () => {
   const names = Array.from({ length: 12 }, (_, i) => `n${i}`);
   await create(...names.map((name) => volume(name, '1Gi')));
   let stop = await cluster.start(binding());
@@ -113,7 +113,7 @@ test('many claims at once get a volume each, also when the binder dies and start
   }
 });
 
-test('a binding that was cut off after its first write is finished with the same volume', async () => {
+test('a binding that was interrupted after its first write is completed with the same volume', async () => {
   const [made] = await create(claim('a', '1Gi'), volume('closer', '1Gi'));
   const claimRef = { namespace, name: 'a', uid: made?.metadata.uid };
   await create(volume('begun', '5Gi', { claimRef }));
@@ -122,7 +122,7 @@ test('a binding that was cut off after its first write is finished with the same
   expect((await volumeIs('closer', 'Available')).spec.claimRef).toBeUndefined();
 });
 
-test('a released volume is retained, left to who provisioned it, or failed; a volume that goes leaves its claim lost', async () => {
+test('a released volume follows its reclaim policy, and a claim whose volume is deleted becomes Lost', async () => {
   const { provisionedBy } = volumeAnnotations;
   const provisioned = volume('made', '1Gi', { persistentVolumeReclaimPolicy: 'Delete' });
   provisioned.metadata.annotations = { [provisionedBy]: 'example.com/disks' };
@@ -157,7 +157,7 @@ test('a released volume is retained, left to who provisioned it, or failed; a vo
   );
 });
 
-test('a class that waits for its first consumer binds what the scheduler reserves, or has it provisioned', async () => {
+test('with WaitForFirstConsumer, a claim is bound or provisioned only after the scheduler has chosen', async () => {
   await cluster.start(binding());
   const waits = { volumeBindingMode: 'WaitForFirstConsumer' };
   const classes = cluster.client.resource(storageClasses);
@@ -185,7 +185,7 @@ test('a class that waits for its first consumer binds what the scheduler reserve
   expect((await getClaim('b')).metadata.annotations?.[volumeAnnotations.provisioner]).toBe('example.com/disks');
 });
 
-test('a claim that came before the default class gets it; a class that is not there is told of', async () => {
+test('an existing claim gets a new default class, and a missing class causes an event', async () => {
   await cluster.start(binding());
   await create(
     claim('early', '1Gi', { storageClassName: undefined }),
@@ -200,7 +200,7 @@ test('a claim that came before the default class gets it; a class that is not th
   expect((await getClaim('early')).spec.storageClassName).toBe('usual');
 });
 
-test('an ephemeral volume has a claim of its pod’s, and never somebody else’s', async () => {
+test('an ephemeral volume gets a claim that its pod owns, and does not adopt an existing claim', async () => {
   await cluster.start(binding());
   await create(claim('p-taken', '1Gi'));
   const { spec } = claim('', '1Gi');
@@ -218,7 +218,7 @@ test('an ephemeral volume has a claim of its pod’s, and never somebody else’
   );
 });
 
-test('a local path comes with the claim’s first pod, on its node, and its node removes it after the claim', async () => {
+test('a local path volume is provisioned on the selected node, and removed by that node after its claim is deleted', async () => {
   await cluster.start([...binding(), localPathProvisioner()]);
   const node = cluster.client.resource(nodes);
   await node.create({ metadata: { name: 'n1', labels: { 'kubernetes.io/hostname': 'host1' } }, spec: {} });
@@ -275,7 +275,7 @@ test('a pod protects its claim only when it has a node', async () => {
   expect(await names()).toEqual(['scheduled']);
 });
 
-test('a provisioned volume is marked as used when a pod has started, and one of an earlier version at once', async () => {
+test('a provisioned volume is marked as used when a pod starts, and a volume of an earlier version immediately', async () => {
   const provisioned = (name: string, more: Record<string, string> = {}): PersistentVolume => ({
     ...volume(name, '1Gi', { claimRef: { namespace, name } }),
     metadata: { name, annotations: { [volumeAnnotations.provisionedBy]: localPath.provisioner, ...more } },

@@ -18,7 +18,7 @@ const namespace = 'default';
 
 const getWeb = () => cluster.client.resource(deployments).get('web', { namespace });
 
-test('controllers that die and start again while they work make nothing twice', async () => {
+test('restarted controllers create no duplicates', async () => {
   await cluster.client.resource(deployments).create(webDeployment(40));
   for (let round = 0; round < 4; round++) {
     const stop = await cluster.start(workloads());
@@ -33,7 +33,7 @@ test('controllers that die and start again while they work make nothing twice', 
   expect(gone).toEqual([]);
 });
 
-test('a replica set adopts what matches and lets go of what no longer does', async () => {
+test('a ReplicaSet adopts matching pods and releases pods that no longer match', async () => {
   await cluster.start(workloads());
   const { metadata, spec } = webDeployment(1).spec.template;
   const orphan = await cluster.client
@@ -59,7 +59,7 @@ test('a replica set adopts what matches and lets go of what no longer does', asy
   expect(released.metadata.ownerReferences ?? []).toEqual([]);
 });
 
-test('a replication controller keeps its pods as a replica set does, and tells what it cannot do', async () => {
+test('a ReplicationController scales its pods and reports failed creations', async () => {
   await cluster.start([replicationControllerController(5)]);
   const rcs = cluster.client.resource(replicationControllers);
   const { template } = webDeployment(1).spec;
@@ -87,7 +87,7 @@ test('a replication controller keeps its pods as a replica set does, and tells w
   expect(failed).toMatchObject({ status: 'True', reason: 'FailedCreate' });
 });
 
-test('a pod that cannot be created is told in the conditions of the set and of its deployment', async () => {
+test('a failed pod creation is reported in the conditions of the Deployment', async () => {
   await cluster.start(workloads());
   const template = webDeployment(1).spec.template;
   await cluster.client
@@ -100,10 +100,10 @@ test('a pod that cannot be created is told in the conditions of the set and of i
   expect(failed.message).toContain('no PriorityClass with name unheard-of was found');
 });
 
-test('caches that lag make no controller do its work twice', async () => {
+test('controllers with lagging caches create no duplicates', async () => {
   await cluster.start(workloads(), { lagMs: 150 });
   await cluster.client.resource(deployments).create(webDeployment(8));
-  // Every change of a pod wakes its set, which then sees what was long ago.
+  // Each change of a pod makes the controller reconcile the ReplicaSet with an outdated cache.
   const awake = setInterval(() => {
     const annotations = { beat: String(Date.now()) };
     const beat = ({ metadata: { name } }: Pod) =>
@@ -121,7 +121,7 @@ test('caches that lag make no controller do its work twice', async () => {
   expect(said.filter(({ reason }) => reason === 'SuccessfulDelete')).toEqual([]);
 });
 
-test('a deployment that makes no progress within its deadline says so', async () => {
+test('a Deployment without progress reports ProgressDeadlineExceeded', async () => {
   await cluster.start(workloads());
   await cluster.client.resource(deployments).create(webDeployment(1, { progressDeadlineSeconds: 1 }));
   const stuck = await eventually(async () => {
@@ -132,7 +132,7 @@ test('a deployment that makes no progress within its deadline says so', async ()
   expect(stuck.message).toMatch(/^ReplicaSet "web-[a-z0-9]+" has timed out progressing\.$/);
 });
 
-test('a replica set of the wanted name that is another’s raises the collision count', async () => {
+test('the collision count rises when an unrelated ReplicaSet has the name of the new one', async () => {
   const other = await cluster.client
     .resource(deployments)
     .create({ ...webDeployment(1), metadata: { name: 'other', namespace } });
@@ -161,7 +161,7 @@ test('pods of Deployments and ReplicationControllers are available only after mi
   const old = cluster.client.resource(replicationControllers);
   await old.create({ metadata: { name: 'old', namespace }, spec: { replicas: 2, minReadySeconds: 3_600, template } });
   await eventually(async () => (await listItems(cluster, pods, namespace)).length === 4);
-  // The list is sorted by name, so each workload gets one pod that is ready since now, and one since long ago.
+  // The list is sorted by name, so each workload gets one pod that has just become ready, and one that did long ago.
   for (const [i, { metadata }] of (await listItems(cluster, pods, namespace)).entries()) {
     const lastTransitionTime = new Date(i % 2 === 0 ? Date.now() : 0).toISOString();
     const status = { conditions: [{ type: 'Ready', status: 'True', lastTransitionTime }] };

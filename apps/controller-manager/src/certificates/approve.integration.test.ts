@@ -68,7 +68,7 @@ const proxy = (given: Partial<Asked> = {}): Asked => ({
   ...given,
 });
 
-test('who has a bootstrap token has kube-proxy’s certificate approved', async () => {
+test('a certificate for kube-proxy is approved for a user with a bootstrap token', async () => {
   expect(await approved(await ask(proxy()))).toMatchObject({
     reason: 'AutoApproved',
     message: 'Auto approving kube-proxy client certificate after SubjectAccessReview.',
@@ -77,7 +77,7 @@ test('who has a bootstrap token has kube-proxy’s certificate approved', async 
   await approved(await ask(proxy({ expirationSeconds: 3_600 })));
 });
 
-test('with that permission nothing else is approved', async () => {
+test('the permission for kube-proxy’s certificate gets no other request approved', async () => {
   const asked = [
     proxy({ subject: { commonName: 'system:kube-scheduler' } }),
     proxy({ subject: { commonName: 'kubernetes-admin', organizations: ['admins'] } }),
@@ -122,7 +122,7 @@ const serving = (name: string, ipAddresses: string[], dnsNames: string[] = [name
   usages: ['digital signature', 'server auth'],
 });
 
-test('a node has its serving certificate approved, for its own addresses, and with the rights of the daemon alone', async () => {
+test('a node’s serving certificate is approved only for its own name and addresses', async () => {
   await register('s1', '192.0.2.11');
   await register('s2', '192.0.2.12');
   expect((await approved(await ask(serving('s1', ['192.0.2.11'])))).message).toBe(
@@ -144,14 +144,14 @@ test('a node has its serving certificate approved, for its own addresses, and wi
   );
 });
 
-test('a node that asks before its addresses are known is approved when they are', async () => {
+test('a serving certificate is approved as soon as the node reports its addresses', async () => {
   const early = await ask(serving('s3', ['192.0.2.13']));
   await notApproved([early]);
   await register('s3', '192.0.2.13');
   await approved(early);
 });
 
-test('an apiserver’s address, by whatever it is known, is only a marked control plane’s', async () => {
+test('a certificate for an apiserver’s address is approved only for a node with the control plane label', async () => {
   const { client } = cluster;
   const known = (await client.resource(namespaces).list()).items.map(({ metadata }) => metadata.name);
   if (!known.includes('kube-public'))

@@ -49,7 +49,7 @@ function refusal(given: Given = {}): string | undefined {
   return kubeletServingRefusal(facts);
 }
 
-test('a node may serve under its own name and addresses', () => {
+test('a request for the node’s own name and addresses is accepted', () => {
   expect(refusal()).toBeUndefined();
   expect(refusal({ request: { ipAddresses: ['192.0.2.1', '2001:DB8:0:0::1'], dnsNames: [] } })).toBeUndefined();
   expect(refusal({ spec: { usages: ['key encipherment', 'digital signature', 'server auth'] } })).toBeUndefined();
@@ -60,7 +60,7 @@ test('a node may serve under its own name and addresses', () => {
   ).toBeUndefined();
 });
 
-test('nothing is signed if the requesting user is not the named node', () => {
+test('a request is refused if the requesting user is not the named node', () => {
   expect(refusal({ request: { commonName: 'system:node:n2' } })).toContain(
     'is not the requesting user, system:node:n1',
   );
@@ -74,7 +74,7 @@ test('nothing is signed if the requesting user is not the named node', () => {
   expect(refusal({ node: undefined })).toBe('node "n1" is not registered');
 });
 
-test('nothing is signed for other uses, other kinds of names, or for longer than a year', () => {
+test('a request is refused for other usages, for emails and URIs, and for more than a year', () => {
   const usages: string[][] = [
     ['digital signature', 'client auth'],
     ['digital signature', 'server auth', 'client auth'],
@@ -93,7 +93,7 @@ test('nothing is signed for other uses, other kinds of names, or for longer than
   expect(refusal({ spec: { expirationSeconds: 367 * 86_400 } })).toBe('expirationSeconds is more than a year');
 });
 
-test('nothing is signed for what is not in the node’s status, or that another node says is its own', () => {
+test('a request is refused for an address that is not in the node’s status, or that another node has', () => {
   expect(refusal({ request: { ipAddresses: ['192.0.2.2'] } })).toBe(
     'subjectAltName "192.0.2.2" is not among the addresses of node "n1"',
   );
@@ -112,7 +112,7 @@ test('nothing is signed for what is not in the node’s status, or that another 
   expect(refusal({ node: { metadata: { name: 'n1' }, spec: {} }, request: { dnsNames: [] } })).toContain('not among');
 });
 
-test('a worker cannot come by a certificate that passes for the apiserver’s', () => {
+test('a worker cannot get a certificate for a name or address of the apiserver', () => {
   const liar = (...addresses: string[]): Node => node('n1', addresses);
   for (const address of ['10.96.0.1', '192.0.2.9'])
     expect(refusal({ node: liar(address), request: { dnsNames: [], ipAddresses: [address] } })).toContain(
@@ -153,14 +153,14 @@ test('a worker cannot come by a certificate that passes for the apiserver’s', 
   }
 });
 
-test('a control plane’s kubelet shares its address with the apiserver: the label says so, which no kubelet can set', () => {
+test('only a node with the control plane label may share its address with the apiserver', () => {
   const labels = { 'node-role.kubernetes.io/control-plane': '' };
   const request = { ipAddresses: ['192.0.2.9'] };
   expect(refusal({ node: node('n1', ['192.0.2.9'], labels), request })).toBeUndefined();
   expect(refusal({ node: node('n1', ['192.0.2.9']), request })).toContain('is an address of the apiserver');
 });
 
-test('a name in a node’s status that is not under its own name is nobody’s to certify', () => {
+test('a DNS name in a node’s status is refused unless it starts with the node’s name', () => {
   const own = node('n1', ['www.example.test', 'n10.example.test']);
   for (const name of ['www.example.test', 'n10.example.test'])
     expect(refusal({ node: own, request: { dnsNames: [name], ipAddresses: [] } })).toBe(

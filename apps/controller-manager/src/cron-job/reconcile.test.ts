@@ -36,43 +36,43 @@ const run = (cronJob: CronJob, ...jobs: Job[]): Plan =>
   reconcileCronJob({ cronJob, jobs, memory: undefined, failure: undefined }, now);
 const lists = (name: string) => ({ apiVersion: 'batch/v1', kind: 'Job', name, namespace: 'ns', uid: name });
 
-test('CronJob', async () => {
+test('the plans for CronJobs match the golden file', async () => {
   const done = { lastScheduleTime: at(30) };
   const due = { lastScheduleTime: at(330) };
   const running = { ...due, active: [lists('old')] };
   const manual = job('by-hand');
   manual.metadata.annotations = {};
   const plans = {
-    'its time has come': run(cron({}, due)),
-    'its time has come, in its zone': run(cron({ schedule: '0 13 * * *', timeZone: 'Europe/Berlin' })),
+    'a run is due': run(cron({}, due)),
+    'a run is due in the time zone of the CronJob': run(cron({ schedule: '0 13 * * *', timeZone: 'Europe/Berlin' })),
     'nothing is due': run(cron({}, done)),
-    'its schedule is another than a moment ago: what it would have missed is not made': reconcileCronJob(
+    'the schedule has changed: no Job for times before the change': reconcileCronJob(
       { cronJob: cron({}, due), jobs: [], memory: { schedule: ' @daily', since: -Infinity }, failure: undefined },
       now,
     ),
-    'suspended: makes none': run(cron({ suspend: true }, due)),
-    'too late for the last one, by its deadline': run(cron({ startingDeadlineSeconds: 20 }, due)),
-    'away for long: the last one is made, with a warning': run(
+    'suspended: creates no Job': run(cron({ suspend: true }, due)),
+    'the starting deadline has passed': run(cron({ startingDeadlineSeconds: 20 }, due)),
+    'many missed runs: creates the last one, with a warning': run(
       cron({ schedule: '* * * * *' }, { lastScheduleTime: at(86_400) }),
     ),
-    'a job that was made and is not listed yet': run(cron({}, done), job('new')),
-    'Allow: beside the last one': run(cron({ concurrencyPolicy: 'Allow' }, running), job('old')),
-    'Forbid: not while the last one runs': run(cron({ concurrencyPolicy: 'Forbid' }, running), job('old')),
-    'Replace: the last one goes first': run(cron({ concurrencyPolicy: 'Replace' }, running), job('old')),
-    'over, gone, or made by somebody else': run(
+    'a created Job that is not in the status yet': run(cron({}, done), job('new')),
+    'Allow: runs beside the active Job': run(cron({ concurrencyPolicy: 'Allow' }, running), job('old')),
+    'Forbid: waits for the active Job': run(cron({ concurrencyPolicy: 'Forbid' }, running), job('old')),
+    'Replace: deletes the active Job first': run(cron({ concurrencyPolicy: 'Replace' }, running), job('old')),
+    'finished, missing and manually created Jobs': run(
       cron({}, { ...done, active: [lists('over'), lists('gone')] }),
       job('over', 'Complete'),
       manual,
     ),
-    'more are finished than are to be kept': run(
+    'finished Jobs above the history limits are deleted': run(
       cron({ successfulJobsHistoryLimit: 1, failedJobsHistoryLimit: 0 }, done),
       job('a', 'Complete', 600),
       job('b', 'Complete', 900),
       job('c', 'Failed'),
     ),
-    'a schedule with its own zone, from before they were refused': run(cron({ schedule: 'TZ=UTC 0 0 * * *' }, done)),
-    'a day that never comes': run(cron({ schedule: '0 0 30 2 *' })),
-    'every so often, counted from the last time': run(cron({ schedule: '@every 7m' }, { lastScheduleTime: at(1_000) })),
+    'a stored schedule with TZ, which is invalid now': run(cron({ schedule: 'TZ=UTC 0 0 * * *' }, done)),
+    'a date that does not exist': run(cron({ schedule: '0 0 30 2 *' })),
+    '@every counts from the last scheduled time': run(cron({ schedule: '@every 7m' }, { lastScheduleTime: at(1_000) })),
   };
   const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
   await expect(text.join('\n')).toMatchFileSnapshot('../testdata/cron-job.txt');

@@ -183,7 +183,7 @@ function settle(world: World, check: () => void): void {
   }
 }
 
-test('whatever the order of events, a rolling update keeps its bounds and ends with the new template', () => {
+test('in any order of events, a rolling update stays within its bounds and ends with the new template', () => {
   for (let seed = 1; seed <= cases(40); seed++) {
     const rollingUpdate = [
       { maxSurge: 1, maxUnavailable: 0 },
@@ -219,7 +219,7 @@ test('whatever the order of events, a rolling update keeps its bounds and ends w
   }
 });
 
-test('whatever the order of events, scaling in the midst of a rollout and broken pods end with the wanted replicas', () => {
+test('in any order of events, a rollout with scaling and failing pods ends with the desired replicas', () => {
   for (let seed = 1; seed <= cases(150); seed++) {
     const world = new World(
       deployment({ strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: '25%', maxUnavailable: '25%' } } }),
@@ -239,7 +239,7 @@ test('whatever the order of events, scaling in the midst of a rollout and broken
   }
 });
 
-test('a recreated deployment never runs two templates at a time', () => {
+test('the Recreate strategy never runs two templates at a time', () => {
   for (let seed = 1; seed <= cases(50); seed++) {
     const world = new World(deployment({ strategy: { type: 'Recreate' } }), seed);
     settle(world, () => undefined);

@@ -38,24 +38,24 @@ function plan(
   return printPlan(reconcileDisruption({ budget, pods, expected: { count: 5, unmanaged: false }, ...more }, now));
 }
 
-test('what a budget allows', async () => {
+test('the plans for PodDisruptionBudgets match the golden file', async () => {
   const disrupted = { disruptedPods: { a: at(20), 'e-leaving': at(20), gone: at(20) } };
   const overdue = { disruptedPods: { a: at(120), constructor: at(20) } };
   const scenarios = {
-    'a number that must be there': plan({ minAvailable: 2 }),
-    'a percentage that must be there is rounded up': plan({ minAvailable: '41%' }),
-    'a number that may be missing': plan({ maxUnavailable: 3 }),
-    'a percentage that may be missing is rounded up': plan({ maxUnavailable: '41%' }),
-    'more may be missing than there are': plan({ maxUnavailable: 9 }),
-    'a pod whose eviction was allowed counts as gone, and is forgotten when it goes': plan(
+    'minAvailable as a number': plan({ minAvailable: 2 }),
+    'minAvailable as a percentage is rounded up': plan({ minAvailable: '41%' }),
+    'maxUnavailable as a number': plan({ maxUnavailable: 3 }),
+    'maxUnavailable as a percentage is rounded up': plan({ maxUnavailable: '41%' }),
+    'maxUnavailable is above the number of pods': plan({ maxUnavailable: 9 }),
+    'an evicted pod is not healthy, and leaves disruptedPods when it is deleted': plan(
       { minAvailable: 1 },
       {},
       disrupted,
     ),
-    'a pod that has not gone in time counts again': plan({ minAvailable: 1 }, {}, overdue),
+    'an evicted pod that is not deleted in time counts again': plan({ minAvailable: 1 }, {}, overdue),
     'no pods: nothing is allowed': plan({ minAvailable: 0 }, { pods: [], expected: { count: 0, unmanaged: false } }),
     'pods without a controller': plan({ maxUnavailable: 1 }, { expected: { count: 0, unmanaged: true } }),
-    'a size that is not known: nothing is allowed any more': plan(
+    'an unknown scale allows no disruptions': plan(
       { maxUnavailable: 1 },
       { expected: { error: 'jobs.batch does not implement the scale subresource' } },
       { currentHealthy: 5, desiredHealthy: 4, expectedPods: 5, disruptionsAllowed: 1, observedGeneration: 2 },
@@ -65,7 +65,7 @@ test('what a budget allows', async () => {
   await expect(text.join('\n')).toMatchFileSnapshot('../testdata/disruption.txt');
 });
 
-test('a status that is right already is not written again', () => {
+test('an unchanged status is not written again', () => {
   const first = reconcileDisruption(
     { budget: { metadata: { name: 'web' }, spec: { minAvailable: 1 } }, pods, expected: { count: 5, unmanaged: true } },
     now,
@@ -74,7 +74,7 @@ test('a status that is right already is not written again', () => {
   expect(reconcileDisruption({ budget, pods, expected: { count: 5, unmanaged: true } }, now + 60_000)).toEqual({});
 });
 
-test('a pod that was to be disrupted and stays is no target any more after two minutes', () => {
+test('the DisruptionTarget condition is reset if the pod is not deleted within two minutes', () => {
   const target = (secondsAgo: number, reason = 'EvictionByEvictionAPI'): Pod => {
     const condition = { type: 'DisruptionTarget', status: 'True', reason, lastTransitionTime: at(secondsAgo) };
     return { ...pod('a', true), status: { phase: 'Running', conditions: [condition] } };

@@ -26,7 +26,7 @@ function sources(isWatching: boolean): ViewSources<unknown> {
   return { cache, live, memory: undefined, failure: undefined } as unknown as ViewSources<unknown>;
 }
 
-test('an owner that the apiserver has is looked at again when its kind is not watched yet', async () => {
+test('an existing owner is checked again later if its kind is not watched yet', async () => {
   const collector = garbageCollector(1);
   const verbs = ['list', 'watch', 'delete'];
   collector.inputsOf?.({ resources: [configMaps, secrets].map((resource) => ({ resource, verbs })), failures: [] });
@@ -39,7 +39,7 @@ test('an owner that the apiserver has is looked at again when its kind is not wa
   expect((await plan(false)).delete).toBeUndefined();
 });
 
-test('an owner in another namespace counts as absent, and an event says so', async () => {
+test('an owner in another namespace counts as absent and causes an event', async () => {
   const collector = garbageCollector(1);
   const verbs = ['list', 'watch', 'delete'];
   collector.inputsOf?.({ resources: [configMaps, secrets].map((resource) => ({ resource, verbs })), failures: [] });

@@ -106,18 +106,18 @@ const failed: MetricResult = {
     'unable to fetch metrics from resource metrics API: the server could not find the requested resource (get pods.metrics.k8s.io)',
 };
 
-test('what each kind of metric asks for', async () => {
+test('the plans for each type of metric match the golden file', async () => {
   const container = { name: 'cpu', container: 'app', target: { type: 'Utilization', averageUtilization: 50 } };
   const average = (averageValue: string) => ({ type: 'AverageValue', averageValue });
   await golden('autoscaler-metrics', {
     'cpu above target: more pods': { metrics: [used(90, 90)], ...old },
     'cpu below target: fewer pods': { metrics: [used(10, 10, 10, 10)], replicas: 4, ...old },
     'within the tolerance: nothing': { metrics: [used(54, 54)] },
-    'a behavior with a tolerance of its own': {
+    'a custom tolerance': {
       spec: { behavior: { scaleUp: { tolerance: '50m', policies: [{ type: 'Pods', value: 4, periodSeconds: 15 }] } } },
       metrics: [used(54, 54)],
     },
-    'memory on average': {
+    'average memory usage': {
       spec: { metrics: [{ type: 'Resource', resource: { name: 'memory', target: average('64Mi') } }] },
       metrics: [used(128 * 2 ** 20 * 1000, 128 * 2 ** 20 * 1000)],
     },
@@ -129,7 +129,7 @@ test('what each kind of metric asks for', async () => {
       spec: { metrics: [{ type: 'Pods', pods: { metric: { name: 'requests' }, target: average('10') } }] },
       metrics: [used(30_000, 10_000)],
     },
-    'a metric of another object': {
+    'an object metric': {
       spec: {
         metrics: [
           {
@@ -140,7 +140,7 @@ test('what each kind of metric asks for', async () => {
       },
       metrics: [{ amount: 150_000 }],
     },
-    'a metric of another object, shared by the pods': {
+    'an object metric, averaged over the pods': {
       spec: {
         metrics: [
           { type: 'Object', object: { describedObject: ingress, metric: { name: 'rps' }, target: average('50') } },
@@ -148,44 +148,44 @@ test('what each kind of metric asks for', async () => {
       },
       metrics: [{ amount: 150_000 }],
     },
-    'a metric from outside the cluster': {
+    'an external metric': {
       spec: { metrics: [{ type: 'External', external: { metric: queue, target: { type: 'Value', value: '30' } } }] },
       metrics: [{ amount: 60_000 }],
     },
-    'a metric from outside the cluster, shared by the pods': {
+    'an external metric, averaged over the pods': {
       spec: { metrics: [{ type: 'External', external: { metric: queue, target: average('30') } }] },
       metrics: [{ amount: 100_000 }],
     },
-    'of several metrics the highest counts': {
+    'the highest of several metrics is used': {
       spec: { metrics: [utilization(50), utilization(50, 'memory')] },
       metrics: [used(60, 60), used(2 ** 20 * 100_000, 2 ** 20 * 100_000)],
     },
   });
 });
 
-test('pods that say nothing, or nothing yet', async () => {
+test('the plans for unready pods and missing metrics match the golden file', async () => {
   const starting = { started: 60, changed: 5 };
   await golden('autoscaler-pods', {
-    'a missing pod dampens growth: it is taken to use nothing': { replicas: 3, metrics: [used(100, 100)] },
-    'a missing pod dampens shrinking: it is taken to use all it asks for': {
+    'when scaling up, a pod without metrics counts as using nothing': { replicas: 3, metrics: [used(100, 100)] },
+    'when scaling down, a pod without metrics counts as using its request': {
       replicas: 4,
       metrics: [used(10, 10, 10)],
       ...old,
     },
-    'where growth would turn into shrinking nothing happens': { replicas: 4, metrics: [used(60)] },
+    'no scaling if missing metrics would reverse the direction': { replicas: 4, metrics: [used(60)] },
     'cpu of a pod that has just become ready does not count': {
       pods: [pod('p0'), pod('p1', starting)],
       metrics: [used(80, 500)],
     },
-    'nor that of one that was never ready': {
+    'cpu of a pod that was never ready does not count': {
       pods: [pod('p0'), pod('p1', { ready: false, started: 3600, changed: 3580 })],
       metrics: [used(80, 500)],
     },
-    'that of one that is no longer ready does': {
+    'cpu of a pod that is no longer ready counts': {
       pods: [pod('p0'), pod('p1', { ready: false, started: 3600, changed: 60 })],
       metrics: [used(80, 500)],
     },
-    'pending pods count when it grows, those that leave or have failed never': {
+    'pending pods count when scaling up, terminating and failed pods never do': {
       replicas: 2,
       pods: [
         pod('p0'),
@@ -201,14 +201,14 @@ test('pods that say nothing, or nothing yet', async () => {
       pods: pods(2, { spec: { containers: [{ name: 'app', image: 'i' }] } }),
       metrics: [used(10, 10)],
     },
-    'a pod with a request of its own': {
+    'a pod with pod-level requests': {
       pods: pods(2, { spec: { containers: [{ name: 'app', image: 'i' }], resources: { requests: { cpu: '1' } } } }),
       metrics: [used(900, 900)],
     },
   });
 });
 
-test('how fast, and how far', async () => {
+test('the plans for replica limits and scaling policies match the golden file', async () => {
   const policy = (type: string, value: number, periodSeconds: number) => ({ type, value, periodSeconds });
   const behavior = {
     scaleUp: { stabilizationWindowSeconds: 0, selectPolicy: 'Max', policies: [policy('Pods', 2, 60)] },
@@ -218,28 +218,36 @@ test('how fast, and how far', async () => {
     history: { recommendations: [{ replicas, atMs: secondsAgo(seconds) }] },
   });
   await golden('autoscaler-limits', {
-    'not more than twice the pods at a time': {
+    'scales up by at most a factor of two': {
       spec: { maxReplicas: 20 },
       replicas: 5,
       metrics: [used(500, 500, 500, 500, 500)],
     },
-    'not more than the most': { metrics: [used(500, 500)], spec: { maxReplicas: 3 } },
-    'not fewer than the fewest': { metrics: [used(0, 0, 0, 0)], replicas: 4, spec: { minReplicas: 3 }, ...old },
-    'more than the most are there: no metrics needed': { replicas: 12, more: { usage: undefined } },
-    'fewer than the fewest are there': { replicas: 1, spec: { minReplicas: 3 }, more: { usage: undefined } },
-    'switched off': { replicas: 0, more: { usage: undefined } },
-    'a higher recommendation of late keeps the pods': {
+    'limited by maxReplicas': { metrics: [used(500, 500)], spec: { maxReplicas: 3 } },
+    'limited by minReplicas': { metrics: [used(0, 0, 0, 0)], replicas: 4, spec: { minReplicas: 3 }, ...old },
+    'above maxReplicas: scales down without metrics': { replicas: 12, more: { usage: undefined } },
+    'below minReplicas: scales up without metrics': {
+      replicas: 1,
+      spec: { minReplicas: 3 },
+      more: { usage: undefined },
+    },
+    'zero replicas disable autoscaling': { replicas: 0, more: { usage: undefined } },
+    'a higher recommendation within the window prevents scaling down': {
       metrics: [used(10, 10, 10, 10)],
       replicas: 4,
       ...recommended(4, 200),
     },
-    'an old one does not': { metrics: [used(10, 10, 10, 10)], replicas: 4, ...recommended(4, 301) },
-    'after a start the size that is found is the first recommendation': {
+    'a recommendation before the window is ignored': {
+      metrics: [used(10, 10, 10, 10)],
+      replicas: 4,
+      ...recommended(4, 301),
+    },
+    'after a start, the current size is the first recommendation': {
       metrics: [used(10, 10, 10, 10)],
       replicas: 4,
     },
     'a policy: two pods a minute': { spec: { behavior }, metrics: [used(500, 500)] },
-    'a policy: what was added within its period counts': {
+    'a policy: pods added within its period count': {
       spec: { behavior },
       replicas: 4,
       metrics: [used(500, 500, 500, 500)],
@@ -263,7 +271,7 @@ test('how fast, and how far', async () => {
       metrics: [used(5, 5, 5, 5)],
       ...old,
     },
-    'a window also for growing': {
+    'a stabilization window for scaling up': {
       spec: { behavior: { ...behavior, scaleUp: { ...behavior.scaleUp, stabilizationWindowSeconds: 120 } } },
       metrics: [used(90, 90)],
       ...recommended(2, 60),
@@ -271,7 +279,7 @@ test('how fast, and how far', async () => {
   });
 });
 
-test('what cannot be done is said', async () => {
+test('the plans for failures match the golden file', async () => {
   const selecting = (usage: TargetSelectorError): Given => ({ more: { usage } });
   const fault = (text: string): TargetSelectorError => {
     const found = parseTargetSelector(text);
@@ -294,23 +302,23 @@ test('what cannot be done is said', async () => {
   await golden('autoscaler-failures', {
     'no target': { more: { target: { error: 'deployments.apps "web" not found' } } },
     'no metrics': { metrics: [failed] },
-    'one metric of two is not known: it still grows': {
+    'one of two metrics is missing: scales up': {
       spec: { metrics: [utilization(50), external] },
       metrics: [used(90, 90), { error: 'unable to fetch metrics from external metrics API: gone' }],
     },
-    'but it does not shrink': {
+    'one of two metrics is missing: does not scale down': {
       spec: { metrics: [object, utilization(50)] },
       metrics: [{ error: 'unable to fetch metrics from custom metrics API: gone' }, used(10, 10)],
       ...old,
     },
     'a target without selector': selecting(fault('')),
-    'a selector that is none': selecting(fault('a in b')),
+    'an invalid selector': selecting(fault('a in b')),
     'two autoscalers for the same pods': selecting(ambiguousSelector('app=web', ['ns/other', 'ns/web'])),
     'the target could not be scaled': { metrics: [used(90, 90)], more: { failure } },
   });
 });
 
-test('what is remembered does not outlive the windows that look at it', () => {
+test('history older than the stabilization window or the policy period is dropped', () => {
   const behavior = { scaleDown: { policies: [{ type: 'Pods', value: 1, periodSeconds: 60 }] } };
   const history: ScalingHistory = {
     recommendations: [301, 299].map((seconds) => ({ replicas: 2, atMs: secondsAgo(seconds) })),

@@ -108,25 +108,28 @@ class World {
   }
 }
 
-test.each(['NonIndexed', 'Indexed'])('%s: whenever the controller dies, each end counts once', (completionMode) => {
-  fc.assert(
-    fc.property(fc.infiniteStream(fc.nat()), (tape) => {
-      const chance = (below: number): number => (tape.next().value as number) % below;
-      const world = new World({ completionMode, completions: 6, parallelism: 3 }, chance);
-      for (let turns = 0; finishedCondition(world.job) === undefined; turns++) {
-        if (turns > 5_000) throw new Error('it does not come to its end');
-        if (chance(2) === 0) world.happen();
-        else world.look();
-        if (turns < 100 && chance(10) === 0) {
-          const { suspend, parallelism } = { suspend: chance(4) === 0, parallelism: 1 + chance(4) };
-          world.job = { ...world.job, spec: { ...world.job.spec, suspend, parallelism } };
-        } else if (turns === 100) world.job = { ...world.job, spec: { ...world.job.spec, suspend: false } };
-      }
-      const { Succeeded, Failed } = world.ended;
-      expect(world.job.status).toMatchObject({ succeeded: completionMode === 'Indexed' ? 6 : Succeeded.size });
-      expect(world.job.status?.failed ?? 0).toBe(Failed.size);
-      expect(world.pods.filter(hasTrackingFinalizer)).toEqual([]);
-    }),
-    { numRuns: cases(200) },
-  );
-});
+test.each(['NonIndexed', 'Indexed'])(
+  '%s: each finished pod is counted once, whenever the controller crashes',
+  (completionMode) => {
+    fc.assert(
+      fc.property(fc.infiniteStream(fc.nat()), (tape) => {
+        const chance = (below: number): number => (tape.next().value as number) % below;
+        const world = new World({ completionMode, completions: 6, parallelism: 3 }, chance);
+        for (let turns = 0; finishedCondition(world.job) === undefined; turns++) {
+          if (turns > 5_000) throw new Error('it does not come to its end');
+          if (chance(2) === 0) world.happen();
+          else world.look();
+          if (turns < 100 && chance(10) === 0) {
+            const { suspend, parallelism } = { suspend: chance(4) === 0, parallelism: 1 + chance(4) };
+            world.job = { ...world.job, spec: { ...world.job.spec, suspend, parallelism } };
+          } else if (turns === 100) world.job = { ...world.job, spec: { ...world.job.spec, suspend: false } };
+        }
+        const { Succeeded, Failed } = world.ended;
+        expect(world.job.status).toMatchObject({ succeeded: completionMode === 'Indexed' ? 6 : Succeeded.size });
+        expect(world.job.status?.failed ?? 0).toBe(Failed.size);
+        expect(world.pods.filter(hasTrackingFinalizer)).toEqual([]);
+      }),
+      { numRuns: cases(200) },
+    );
+  },
+);

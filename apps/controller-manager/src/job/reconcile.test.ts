@@ -63,7 +63,7 @@ const run = (of: Job, pods: readonly Pod[], memory?: JobMemory): Plan =>
   reconcileJob({ job: of, pods, memory, failure: undefined }, now);
 const condition = (type: string, reason: string): JobCondition => ({ type, status: 'True', reason, message: 'why' });
 
-test('how pods are counted', async () => {
+test('the plans for counting pods match the golden file', async () => {
   const work = { completions: 3, parallelism: 2 };
   const known = { uncountedTerminatedPods: { succeeded: ['a'], failed: ['b'] } };
   const pods = [pod('a', 'Succeeded'), pod('b', 'Failed', { status: ended(1) })];
@@ -76,39 +76,39 @@ test('how pods are counted', async () => {
     message: 'exceeded quota',
   } as const;
   await golden('job-count', {
-    'new: begins': run(job(work, {}), []),
-    'pods have ended: says which, before anything else may forget them': run(job(work), pods),
-    'they are written down: lets them go, then counts them': run(job(work, { ...started, ...known }), pods),
-    'died after letting them go: counts them': run(job(work, { ...started, ...known }), [
+    'a new Job starts': run(job(work, {}), []),
+    'finished pods are recorded as uncounted first': run(job(work), pods),
+    'recorded pods lose their finalizer and are then counted': run(job(work, { ...started, ...known }), pods),
+    'after a crash, recorded pods without a finalizer are counted': run(job(work, { ...started, ...known }), [
       pod('a', 'Succeeded', { counted: true }),
     ]),
-    'a pod could not be created: counts nothing that has not been let go': {
+    'a pod could not be created: pods that still have their finalizer are not counted': {
       status: reconcileJob({ job: job(work, { ...started, ...known }), pods, memory: undefined, failure }, now).status,
     },
-    'all have succeeded: says so first': run(job({ completions: 1 }), [pod('a', 'Succeeded')]),
-    'and is complete when they are counted': run(
+    'all pods have succeeded: sets SuccessCriteriaMet first': run(job({ completions: 1 }), [pod('a', 'Succeeded')]),
+    'all succeeded pods are counted: sets Complete': run(
       job(
         { completions: 1 },
         { ...started, ...known, conditions: [condition('SuccessCriteriaMet', 'CompletionsReached')] },
       ),
       [pod('a', 'Succeeded')],
     ),
-    'a work queue goes on with what runs after the first success': run(job({ parallelism: 3 }), [
+    'a work queue creates no pods after the first success': run(job({ parallelism: 3 }), [
       pod('a', 'Succeeded'),
       pod('b', 'Running'),
     ]),
-    'being deleted: holds no pod back, and deletes none': run(job(work, started, true), [
+    'being deleted: removes finalizers and deletes no pods': run(job(work, started, true), [
       pod('a', 'Running'),
       pod('b', 'Succeeded'),
     ]),
-    'an orphan that matches is adopted, one of ours that does not match is let go': run(job(work), [
+    'a matching orphan is adopted, and an owned pod that does not match is released': run(job(work), [
       { ...pod('orphan', 'Running'), metadata: { ...pod('orphan', '').metadata, ownerReferences: undefined } },
       { ...pod('changed', 'Running'), metadata: { ...pod('changed', '').metadata, labels: {} } },
     ]),
   });
 });
 
-test('how jobs fail, and when pods are replaced', async () => {
+test('the plans for failed Jobs and replaced pods match the golden file', async () => {
   const failed = (exitCode: number, secondsAgo?: number): Pod =>
     pod('a', 'Failed', { status: ended(exitCode, secondsAgo) });
   const rule = (action: string): JobSpec['podFailurePolicy'] => ({
@@ -117,17 +117,17 @@ test('how jobs fail, and when pods are replaced', async () => {
   const evicted = { conditions: [{ type: 'DisruptionTarget', status: 'True' }] };
   const target = { ...started, conditions: [condition('FailureTarget', 'DeadlineExceeded')] };
   await golden('job-failure', {
-    'a failed pod is replaced after a pause': run(job({ completions: 1 }), [failed(1, 4)]),
-    'the pause doubles with every failure in a row': run(job({ completions: 1 }), [failed(1, 4)], {
+    'a failed pod is replaced after a delay': run(job({ completions: 1 }), [failed(1, 4)]),
+    'the delay doubles with each consecutive failure': run(job({ completions: 1 }), [failed(1, 4)], {
       job: 'job',
       lastSuccess: now - 30_000,
       failures: { x: now - 40_000, y: now - 20_000 },
     }),
-    'too many failures: the rest is stopped': run(job({ completions: 3, parallelism: 2, backoffLimit: 0 }), [
+    'too many failures: the remaining pods are deleted': run(job({ completions: 3, parallelism: 2, backoffLimit: 0 }), [
       failed(1),
       pod('b', 'Running'),
     ]),
-    'restarts within pods count as well': run(
+    'container restarts count as failures': run(
       job({ completions: 1, backoffLimit: 3, template: { spec: { ...template.spec, restartPolicy: 'OnFailure' } } }),
       [
         pod('a', 'Running', {
@@ -135,46 +135,49 @@ test('how jobs fail, and when pods are replaced', async () => {
         }),
       ],
     ),
-    'active for too long': run(job({ completions: 1, activeDeadlineSeconds: 100 }), [pod('a', 'Running')]),
-    'not yet active for too long': run(job({ completions: 1, activeDeadlineSeconds: 130 }), [pod('a', 'Running')]),
-    'has failed when nothing runs any more': run(job({ completions: 1 }, { ...target, failed: 1 }), []),
-    'but not while a pod is on its way out': run(job({ completions: 1 }, { ...target, failed: 1 }), [
+    'the active deadline has passed': run(job({ completions: 1, activeDeadlineSeconds: 100 }), [pod('a', 'Running')]),
+    'the active deadline has not passed yet': run(job({ completions: 1, activeDeadlineSeconds: 130 }), [
+      pod('a', 'Running'),
+    ]),
+    'sets Failed when no pod is running': run(job({ completions: 1 }, { ...target, failed: 1 }), []),
+    'does not set Failed while a pod is terminating': run(job({ completions: 1 }, { ...target, failed: 1 }), [
       pod('a', 'Running', { leaving: true, counted: true }),
     ]),
-    'an exit code that fails the job': run(job({ completions: 1, podFailurePolicy: rule('FailJob') }), [failed(42)]),
-    'an exit code that does not count': run(job({ completions: 1, podFailurePolicy: rule('Ignore') }), [failed(42)]),
-    'a condition that does not count': run(
+    'an exit code that fails the Job': run(job({ completions: 1, podFailurePolicy: rule('FailJob') }), [failed(42)]),
+    'an exit code that is ignored': run(job({ completions: 1, podFailurePolicy: rule('Ignore') }), [failed(42)]),
+    'a condition that is ignored': run(
       job({
         completions: 1,
         podFailurePolicy: { rules: [{ action: 'Ignore', onPodConditions: [{ type: 'DisruptionTarget' }] }] },
       } as Partial<JobSpec>),
       [pod('a', 'Failed', { status: evicted })],
     ),
-    'a pod on its way out counts as failed': run(job({ completions: 1 }), [pod('a', 'Running', { leaving: true })]),
-    'or is waited for': run(job({ completions: 1, podReplacementPolicy: 'Failed' }), [
-      pod('a', 'Running', { leaving: true }),
-    ]),
+    'a terminating pod counts as failed': run(job({ completions: 1 }), [pod('a', 'Running', { leaving: true })]),
+    'podReplacementPolicy Failed: waits for a terminating pod': run(
+      job({ completions: 1, podReplacementPolicy: 'Failed' }),
+      [pod('a', 'Running', { leaving: true })],
+    ),
   });
 });
 
-test('suspended, resumed and scaled', async () => {
+test('the plans for suspended, resumed and scaled Jobs match the golden file', async () => {
   const suspended: JobStatus = { conditions: [condition('Suspended', 'JobSuspended')] };
   const two = [pod('a', 'Running'), pod('b', 'Pending')];
   await golden('job-scale', {
-    'suspended: its pods go and do not count as failed': run(
+    'suspended: pods are deleted and do not count as failed': run(
       job({ completions: 2, parallelism: 2, suspend: true }),
       two,
     ),
-    'resumed: begins anew': run(job({ completions: 2, parallelism: 2 }, suspended), []),
-    'less parallelism: the least valuable goes': run(job({ completions: 5, parallelism: 1 }), two),
-    'died between letting a pod go and deleting it: deletes it': run(job({ completions: 2, parallelism: 2 }), [
+    'resumed: starts again': run(job({ completions: 2, parallelism: 2 }, suspended), []),
+    'lower parallelism: deletes the lowest-ranked pod': run(job({ completions: 5, parallelism: 1 }), two),
+    'after a crash, a running pod without a finalizer is deleted': run(job({ completions: 2, parallelism: 2 }), [
       pod('a', 'Running', { counted: true }),
       pod('b', 'Running'),
     ]),
   });
 });
 
-test('Indexed', async () => {
+test('the plans for Indexed Jobs match the golden file', async () => {
   const indexed: Partial<JobSpec> = { completionMode: 'Indexed', completions: 6, parallelism: 3 };
   const perIndex: Partial<JobSpec> = { ...indexed, backoffLimitPerIndex: 1, parallelism: 6, completions: 3 };
   const completed = { ...started, completedIndexes: '0,2-4', succeeded: 4 };
@@ -182,26 +185,26 @@ test('Indexed', async () => {
     pod(`p${index}`, 'Failed', { index, failures, status: ended(code) });
   const failIndex = { rules: [{ action: 'FailIndex', onExitCodes: { operator: 'In', values: [42] } }] };
   await golden('job-indexed', {
-    'makes the first indexes that are missing': run(job(indexed), [pod('a', 'Running', { index: 1 })]),
-    'an index that has succeeded is written down at once': run(job(indexed, completed), [
+    'creates pods for the lowest missing indexes': run(job(indexed), [pod('a', 'Running', { index: 1 })]),
+    'a succeeded index is recorded immediately': run(job(indexed, completed), [
       pod('a', 'Succeeded', { index: 1 }),
       pod('b', 'Running', { index: 5 }),
     ]),
-    'of pods with the same index one stays, of pods with none none': run(job(indexed), [
+    'pods with a duplicate or invalid index are deleted': run(job(indexed), [
       pod('a', 'Running', { index: 0 }),
       pod('b', 'Pending', { index: 0 }),
       pod('c', 'Running'),
       pod('d', 'Running', { index: 6 }),
     ]),
-    'made smaller: what is beyond does not count': run(
+    'scaled down: indexes above completions do not count': run(
       job({ ...indexed, completions: 3, parallelism: 3 }, completed),
       [],
     ),
-    'enough for its success policy': run(
+    'the success policy is met': run(
       job({ ...indexed, successPolicy: { rules: [{ succeededIndexes: '0,5' }, { succeededCount: 4 }] } }, completed),
       [pod('a', 'Running', { index: 1 })],
     ),
-    'each index has its limit, and its count lives on in the next pod': run(job(perIndex), [
+    'each index has its own limit, and the next pod inherits its failure count': run(job(perIndex), [
       failedAt(0, 0),
       failedAt(1, 1),
       pod('c', 'Running', { index: 2 }),
@@ -216,7 +219,7 @@ test('Indexed', async () => {
       pod('b', 'Running', { index: 1 }),
       pod('c', 'Running', { index: 2 }),
     ]),
-    'all have come to an end, not all to a good one': run(job(perIndex, { ...started, completedIndexes: '0,1' }), [
+    'all indexes have finished, and one has failed': run(job(perIndex, { ...started, completedIndexes: '0,1' }), [
       failedAt(2, 1),
     ]),
   });

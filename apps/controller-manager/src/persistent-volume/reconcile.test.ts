@@ -35,7 +35,7 @@ const volume = (name: string, spec: Partial<PersistentVolume['spec']> = {}, ...m
 const ours = { namespace: 'ns', name: 'data', uid: 'uid-data' };
 const theirs = { namespace: 'ns', name: 'other', uid: 'uid-other' };
 
-test('claims', async () => {
+test('the plans for claims match the golden file', async () => {
   const run = (of: PersistentVolumeClaim, volumes: PersistentVolume[] = [], more: Partial<ClaimView> = {}): Plan =>
     reconcileClaim({ claim: of, volumes, waitingPods: [], ...more });
   const waits = {
@@ -44,7 +44,7 @@ test('claims', async () => {
     volumeBindingMode: 'WaitForFirstConsumer',
   } as StorageClass;
   await golden('persistent-volume-claims', {
-    'of those that fit, the one with the fewest further access modes, then the smallest': run(claim(), [
+    'prefers the volume with the fewest extra access modes, then the smallest': run(claim(), [
       volume('small', { capacity: { storage: '1Gi' } }),
       volume('shared', { accessModes: ['ReadWriteOnce', 'ReadWriteMany'] }),
       volume('large', { capacity: { storage: '9Gi' } }),
@@ -53,40 +53,46 @@ test('claims', async () => {
       volume('raw', { volumeMode: 'Block' }),
       volume('classy', { storageClassName: 'fast' }),
     ]),
-    'only what the selector selects': run(claim({ selector: { matchLabels: { disk: 'ssd' } } }), [volume('v')]),
-    'a volume kept for the claim comes before a closer one': run(claim(), [
+    'only volumes that match the selector are bound': run(claim({ selector: { matchLabels: { disk: 'ssd' } } }), [
+      volume('v'),
+    ]),
+    'a volume reserved for the claim is preferred to a smaller one': run(claim(), [
       volume('close'),
       volume('kept', { capacity: { storage: '9Gi' }, claimRef: { namespace: 'ns', name: 'data' } }),
     ]),
-    'the class waits for a pod: free volumes are left to the scheduler': run(
+    'WaitForFirstConsumer: free volumes are left to the scheduler': run(
       claim({ storageClassName: 'c' }),
       [volume('v', { storageClassName: 'c' })],
       { storageClass: waits, waitingPods: ['a', 'b'] },
     ),
-    'the volume that is asked for does not fit': run(claim({ volumeName: 'v' }), [
+    'the requested volume does not fit': run(claim({ volumeName: 'v' }), [
       volume('v', { accessModes: ['ReadOnlyMany'] }),
     ]),
-    'the volume that is asked for is another’s': run(claim({ volumeName: 'v' }), [volume('v', { claimRef: theirs })]),
-    'all is well': run(claim({ volumeName: 'v' }, bindCompleted), [volume('v', { claimRef: ours })]),
-    'the volume has forgotten its claim': run(claim({ volumeName: 'v' }, bindCompleted), [volume('v')]),
+    'the requested volume is bound to another claim': run(claim({ volumeName: 'v' }), [
+      volume('v', { claimRef: theirs }),
+    ]),
+    'claim and volume are bound to each other': run(claim({ volumeName: 'v' }, bindCompleted), [
+      volume('v', { claimRef: ours }),
+    ]),
+    'the volume has lost its claimRef': run(claim({ volumeName: 'v' }, bindCompleted), [volume('v')]),
     'the volume has another claim': run(claim({ volumeName: 'v' }, bindCompleted), [volume('v', { claimRef: theirs })]),
-    'the claim has forgotten its volume': run(claim({}, bindCompleted)),
+    'the claim has lost its volumeName': run(claim({}, bindCompleted)),
   });
 });
 
-test('volumes', async () => {
+test('the plans for volumes match the golden file', async () => {
   const elsewhere = claim({ volumeName: 'w' }, bindCompleted);
   await golden('persistent-volumes', {
-    'bound, as the claim says too': reconcileVolume({
+    'volume and claim are bound to each other': reconcileVolume({
       volume: volume('v', { claimRef: ours }),
       claim: claim({ volumeName: 'v' }, bindCompleted),
     }),
-    'the claim is gone': reconcileVolume({ volume: volume('v', { claimRef: ours }), claim: undefined }),
-    'bound by us, but the claim has another volume by now: free again': reconcileVolume({
+    'the claim was deleted': reconcileVolume({ volume: volume('v', { claimRef: ours }), claim: undefined }),
+    'bound by the controller, but the claim has another volume: becomes available': reconcileVolume({
       volume: volume('v', { claimRef: ours }, boundByController),
       claim: elsewhere,
     }),
-    'kept for the claim by a user, but the claim has another volume: still kept': reconcileVolume({
+    'reserved by a user, but the claim has another volume: stays reserved': reconcileVolume({
       volume: volume('v', { claimRef: ours }),
       claim: elsewhere,
     }),
@@ -94,7 +100,7 @@ test('volumes', async () => {
       volume: volume('v', { claimRef: ours, persistentVolumeReclaimPolicy: 'Delete' }, volumeAnnotations.provisionedBy),
       claim: elsewhere,
     }),
-    'kept for a claim of another mode': reconcileVolume({
+    'reserved for a claim with another volume mode': reconcileVolume({
       volume: volume('v', { claimRef: ours, volumeMode: 'Block' }),
       claim: claim(),
     }),

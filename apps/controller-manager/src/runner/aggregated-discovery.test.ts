@@ -28,7 +28,7 @@ function clientOf(state: { groups: object[]; tag: string }) {
   return { asked, client: { raw } as unknown as RestClient };
 }
 
-test('all groups are discovered in two requests, and only what has changed is sent again', async () => {
+test('all groups are discovered in two requests, and unchanged documents are not sent again', async () => {
   const state = { groups: Array.from({ length: 500 }, (_, n) => group(`group-${n}.example.com`)), tag: '"1"' };
   const { asked, client } = clientOf(state);
   const discovery = new AggregatedDiscovery(client);
@@ -51,7 +51,7 @@ test('all groups are discovered in two requests, and only what has changed is se
   expect(asked).toEqual(['/api 200', '/apis 200', '/api 304', '/apis 304', '/api 200', '/apis 200']);
 });
 
-test('what a server that does not answer once said of its group counts as a failure', async () => {
+test('a stale group version counts as a discovery failure', async () => {
   const { client } = clientOf({ groups: [group('a.example.com'), group('b.example.com', 'Stale')], tag: '"1"' });
   const { resources, failures } = await new AggregatedDiscovery(client).discover();
   expect(resources.map(({ resource }) => resource.group)).toEqual(['a.example.com']);

@@ -8,7 +8,7 @@ const reduced = (resource: unknown, name: string, type?: string) => {
   return reductionOf(resource as Resource)?.(object) ?? object;
 };
 
-test('the data of users is not cached', () => {
+test('the data of Secrets, ConfigMaps and custom resources is not cached', () => {
   for (const resource of [secrets, configMaps, widgets])
     expect(reduced(resource, 'release', 'Opaque')).toEqual({ metadata: { name: 'release', finalizers: ['a'] } });
 });

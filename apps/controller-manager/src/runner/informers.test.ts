@@ -13,7 +13,7 @@ const widgets: Resource = {
   schema: object('', {}),
 };
 
-test('a kind that is no longer served is not asked for until it is back', async () => {
+test('the informer of a kind stops while the kind is not served', async () => {
   const lists: { plural: string; signal: AbortSignal | undefined }[] = [];
   const client = {
     resource: ({ plural }: Resource) => ({

@@ -6,7 +6,7 @@ import { Informers } from './informers.ts';
 import { createLiveReader } from './live.ts';
 import { ControllerRunner } from './runner.ts';
 
-test('a key whose plans never stop creating objects has to wait between them', async () => {
+test('a key whose plans keep creating objects is throttled', async () => {
   const client = new RestClient({ servers: ['https://127.0.0.1:1'] });
   const stop = new AbortController();
   const delays: number[] = [];

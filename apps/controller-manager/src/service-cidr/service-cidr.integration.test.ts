@@ -50,7 +50,7 @@ test('an unused ServiceCIDR stays for ten seconds after its deletion', () => {
   expect(reconcileServiceCidr(view, 4_000)).toEqual({ requeueAfterMs: 6_000 });
 });
 
-test('ServiceCIDRs of any size leave the allocation of cluster IPs working', async () => {
+test('cluster IPs can be allocated when there are very small and very large ServiceCIDRs', async () => {
   for (const [name, cidr] of Object.entries({ tiny: '10.202.0.1/32', huge: '16.0.0.0/4' })) {
     await create(name, cidr);
     await withReady(name, 'True');

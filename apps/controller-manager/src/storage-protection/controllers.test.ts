@@ -23,7 +23,7 @@ test('a VolumeAttributesClass gets its finalizer once', async () => {
   expect(await finalizersOf({ finalizers: [finalizer] })).toBeUndefined();
 });
 
-test('a deleted VolumeAttributesClass is kept until no claim asks for it, has it or changes to it', async () => {
+test('a deleted VolumeAttributesClass is kept while the spec or status of a claim refers to it', async () => {
   expect(await finalizersOf(deleted)).toEqual(['example.com/mine']);
   const claims: Pick<PersistentVolumeClaim, 'spec' | 'status'>[] = [
     { spec: { volumeAttributesClassName: 'fast' } },

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { pods, type Pod } from '@wherry/api';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { inject } from 'vitest';
-import { ensureNodeImage } from '../../apps/wherry/src/up/node-image.ts';
+import { ensureNodeImage } from '../../apps/wherry/src/addons/node-image.ts';
 import { eventually } from '../e2e/run.ts';
 import type { Engine } from './engine.ts';
 import type { Host } from './host.ts';

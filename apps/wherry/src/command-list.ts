@@ -88,7 +88,7 @@ export const clusterCommands: readonly CommandEntry[] = [
     name: 'supervise',
     group,
     summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
-    load: async () => (await import('./services/supervise-command.ts')).superviseCommand,
+    load: async () => (await import('./supervisor/supervise-command.ts')).superviseCommand,
   },
   {
     name: 'doctor',
@@ -118,13 +118,13 @@ export const clusterCommands: readonly CommandEntry[] = [
     name: 'stop',
     group,
     summary: 'Stop the daemons of this host',
-    load: async () => (await import('./services/stop-command.ts')).stopCommand,
+    load: async () => (await import('./daemon-managers/stop-command.ts')).stopCommand,
   },
   {
     name: 'restart',
     group,
     summary: 'Restart the daemons of this host, for example after an upgrade',
-    load: async () => (await import('./services/restart-command.ts')).restartCommand,
+    load: async () => (await import('./daemon-managers/restart-command.ts')).restartCommand,
   },
 ];
 

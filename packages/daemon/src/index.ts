@@ -11,12 +11,12 @@ export {
   type FlagTable,
   type FlagValues,
 } from './flags.ts';
-export type { HealthResponse } from './health-response.ts';
-export { Health, type HealthCheck } from './health.ts';
+export type { HealthResponse } from './health/health-response.ts';
+export { Health, type HealthCheck } from './health/health.ts';
 export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
 export { commonFlags, flagDefaultText, FlagError, parseFlags } from './parse-flags.ts';
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';
-export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './serve-health.ts';
-export { keepAliveMs, secureTls } from './server-settings.ts';
+export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './health/serve-health.ts';
+export { keepAliveMs, secureTls } from './health/server-settings.ts';
 export { readVersionInfo, versionInfo, type VersionInfo, wherryVersion } from './version.ts';
-export { ZPages } from './z-pages.ts';
+export { ZPages } from './health/z-pages.ts';

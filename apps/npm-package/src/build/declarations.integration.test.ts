@@ -14,7 +14,7 @@ test('the package has declarations for its modules and for all that they import'
     await writeDeclarations({ root, modules, folder });
     const index = await readFile(join(folder, 'apps/npm-package/src/index.d.ts'), 'utf8');
     expect(index).toContain("export * from '../../standalone/src/index.js'");
-    expect(existsSync(join(folder, 'packages/daemon/src/metrics.d.ts'))).toBe(true);
+    expect(existsSync(join(folder, 'packages/daemon/src/metrics/metrics.d.ts'))).toBe(true);
   } finally {
     await rm(folder, { recursive: true });
   }

@@ -11,9 +11,9 @@ import {
 } from '@wherry/command-line';
 import { adminClient, homeFlag } from '../bootstrap/admin-client.ts';
 import { generateCertificateKey, uploadCertificates } from '../bootstrap/certificates-secret.ts';
-import { waitUntilServiceHealthy } from '../daemons/health.ts';
+import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { chooseServiceManager } from '../services/choose-service-manager.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
 import { formatExpirationTable } from './expiration-table.ts';
 import { findCertificates, type FoundCertificate } from './find-certificates.ts';
 import { knownCertificates } from './known-certificates.ts';

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { daemonEnvironment } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { buildAppImages } from '../up/app-images.ts';
+import { buildAppImages } from '../addons/app-images.ts';
 import { buildDemoImage } from '../up/demo.ts';
 import { prepareNodeContainer } from './prepare-container.ts';
 import { runWithRestarts, type RestartableProgram } from './restart-program.ts';

@@ -9,7 +9,7 @@ import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { initInstructions } from '../bootstrap/join-instructions.ts';
 import { singleHostComponents } from './components.ts';
 import { hostDaemons } from './host-daemons.ts';
-import { apiserverUrlsForHost, joinEndpoint } from './start-control-plane.ts';
+import { apiserverUrlsForHost, joinEndpoint } from '../life-cycle/start-control-plane.ts';
 
 const paths = clusterPaths('/nowhere');
 const cluster = defaultClusterConfiguration();

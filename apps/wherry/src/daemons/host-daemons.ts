@@ -3,7 +3,7 @@ import { controlPlaneLabel, hostControlPlane, type Host } from '../host/host.ts'
 import type { ClusterPaths } from '../host/paths.ts';
 import { dnsServiceIp } from '../init/cluster-configuration.ts';
 import { extraArgsOf } from '../settings/settings.ts';
-import { resolvConfForPods } from '../up/cluster-dns.ts';
+import { resolvConfForPods } from './resolv-conf.ts';
 import {
   addExtraArgs,
   apiserverComponent,

@@ -26,7 +26,7 @@ test('sources that a daemon imports dynamically are found too', () => {
   const main = fileURLToPath(new URL('../../../apiserver/src/main.ts', import.meta.url));
   const found = [...findReachableSources(main)].map((path) => path.replace(/^.*\/(apps|packages)\//, '$1/'));
   expect(found).toContain('apps/apiserver/src/encoding/views/protobuf-view.ts');
-  expect(found).toContain('packages/daemon/src/metrics.ts');
+  expect(found).toContain('packages/daemon/src/metrics/metrics.ts');
   expect(found).not.toContain('apps/apiserver/src/main.ts');
   expect(found.filter((path) => path.includes('.test.'))).toEqual([]);
 });

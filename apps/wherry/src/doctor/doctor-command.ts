@@ -1,5 +1,5 @@
 import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
-import { daemonList } from '../services/up-daemons.ts';
+import { daemonList } from '../daemon-managers/up-daemons.ts';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { checkBackups } from '../status/check-backups.ts';
 import { outputFlags, printTable } from '../etcd/output.ts';

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
-import { isOnPath } from '../up/docker-engine.ts';
+import { isOnPath } from '../host/docker-engine.ts';
 import { requiredPrograms } from './evaluate-host.ts';
 import { gatherDockerEngine } from './gather-engine.ts';
 import { gatherIptables, gatherKernelModules } from './gather-kernel.ts';

@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { promisify } from 'node:util';
 import { readFileIfExists } from '../host/proc.ts';
-import { isOnPath } from '../up/docker-engine.ts';
+import { isOnPath } from '../host/docker-engine.ts';
 import type { HostFacts, IptablesFacts } from './host-facts.ts';
 
 const execFileAsync = promisify(execFile);

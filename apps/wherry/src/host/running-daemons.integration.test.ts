@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { stopRunningDaemons } from '../daemons/processes.ts';
 import { removeFiles } from '../reset/remove-files.ts';
-import { daemonList } from '../services/up-daemons.ts';
+import { daemonList } from '../daemon-managers/up-daemons.ts';
 import { type ClusterPaths, clusterPaths } from './paths.ts';
 
 let folder: string;

@@ -22,18 +22,18 @@ import {
   joinEndpoint,
   startControllers,
   leftoverStoreMessage,
-} from '../daemons/start-control-plane.ts';
-import { prepareHostFolders, startDaemon, type SetupContext } from '../daemons/start-daemons.ts';
-import { startNode } from '../daemons/start-node.ts';
+} from '../life-cycle/start-control-plane.ts';
+import { prepareHostFolders, startDaemon, type SetupContext } from '../life-cycle/start-daemons.ts';
+import { startNode } from '../life-cycle/start-node.ts';
 import { evaluateHost } from '../doctor/evaluate-host.ts';
 import { gatherHost } from '../doctor/gather-host.ts';
 import { hasAddress, hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, requiredPorts, readHost, writeHost } from '../host/host.ts';
 import { Progress } from '../host/progress.ts';
-import { chooseServiceManager } from '../services/choose-service-manager.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
 import { extraArgsOf } from '../settings/settings.ts';
-import { buildAppImages } from '../up/app-images.ts';
-import { dockerClient } from '../up/docker-engine.ts';
+import { buildAppImages } from '../addons/app-images.ts';
+import { dockerClient } from '../host/docker-engine.ts';
 import { rangeConflicts, dnsServiceIp, apiserverUrls } from './cluster-configuration.ts';
 import type { InitOptions } from './init-options.ts';
 import { initInstructions } from '../bootstrap/join-instructions.ts';

@@ -3,15 +3,15 @@ import type { RestClient } from '@wherry/client';
 import { readFileIfPresent } from '@wherry/pki';
 import { CliError } from '@wherry/command-line';
 import { downloadCertificates } from '../bootstrap/certificates-secret.ts';
-import { waitUntilServiceHealthy } from '../daemons/health.ts';
+import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import {
   hostAdminClient,
   hasStoreData,
   labelControlPlane,
   prepareControlPlane,
   startControllers,
-} from '../daemons/start-control-plane.ts';
-import { hostDaemon, type SetupContext } from '../daemons/start-daemons.ts';
+} from '../life-cycle/start-control-plane.ts';
+import { hostDaemon, type SetupContext } from '../life-cycle/start-daemons.ts';
 import { formatMemberId } from '../etcd/output.ts';
 import { hostControlPlane, type Host, storeClientPort, writeHost } from '../host/host.ts';
 import { apiPort } from '../init/cluster-configuration.ts';

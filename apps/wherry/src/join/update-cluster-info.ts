@@ -1,7 +1,7 @@
 import { endpointSlices } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
-import { readCaCertificate } from '../daemons/start-control-plane.ts';
+import { readCaCertificate } from '../life-cycle/start-control-plane.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { apiPort, apiserverUrls } from '../init/cluster-configuration.ts';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { clusterPaths } from '../host/paths.ts';
-import { buildContainerPrefix } from '../up/node-image.ts';
+import { buildContainerPrefix } from '../addons/node-image.ts';
 import { removeContainers, removeImages } from './clean-host.ts';
 
 const containers = [

@@ -7,8 +7,8 @@ import { promisify } from 'node:util';
 import { diff, Iptables } from '@wherry/node-iptables';
 import { programPath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { isOnPath } from '../up/docker-engine.ts';
-import { buildContainer, buildContainerPrefix } from '../up/node-image.ts';
+import { isOnPath } from '../host/docker-engine.ts';
+import { buildContainer, buildContainerPrefix } from '../addons/node-image.ts';
 import { mountPoints } from './mounts.ts';
 import { removeIfEmpty } from './remove-folder.ts';
 

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { hasStoreData } from '../daemons/start-control-plane.ts';
+import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { removeContainers } from './clean-host.ts';
 import { formatLeftovers } from './volume-data.ts';

@@ -4,7 +4,7 @@ import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { toSocketUrl } from '../init/init-options.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { defaultDockerEndpoint } from '../up/docker-engine.ts';
+import { defaultDockerEndpoint } from '../host/docker-engine.ts';
 import { reset } from './reset.ts';
 
 export const resetCommand: CommandSpec = defineCommand({

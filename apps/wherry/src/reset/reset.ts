@@ -1,14 +1,14 @@
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { stopRunningDaemons } from '../daemons/processes.ts';
-import { restoreSysctls } from '../daemons/sysctls.ts';
+import { restoreSysctls } from '../life-cycle/sysctls.ts';
 import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
-import { chooseServiceManager } from '../services/choose-service-manager.ts';
-import { isEngineRunning, dockerClient } from '../up/docker-engine.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
+import { isEngineRunning, dockerClient } from '../host/docker-engine.ts';
 import { removeContainers, removeImages, removePodNetworkInterfaces, removeIptablesRules } from './clean-host.ts';
 import { leaveStore, removeApiserverRecord } from './leave-store.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';

@@ -2,14 +2,14 @@ import { configMaps, nodes } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../bootstrap/bootstrap-objects.ts';
-import { waitUntilServiceHealthy } from '../daemons/health.ts';
+import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
 import { controlPlaneLabel, type Host, writeHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../init/configuration-file.ts';
-import { chooseServiceManager } from '../services/choose-service-manager.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
 import { isSameSettings } from './change-settings.ts';
 import type { SettingsTarget } from './target.ts';
 

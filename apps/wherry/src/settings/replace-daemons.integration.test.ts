@@ -6,11 +6,11 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { findFlagProblems } from '../daemons/check-flags.ts';
 import type { Component } from '../daemons/components.ts';
-import { waitUntilServiceHealthy } from '../daemons/health.ts';
+import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import { writeKubeconfig } from '../host/kubeconfigs.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from '../services/service-manager.ts';
-import { supervisorManager } from '../services/supervisor-manager.ts';
+import type { ServiceManager } from '../daemon-managers/service-manager.ts';
+import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { replaceDaemons } from './replace-daemons.ts';
 
 let cluster: TestApiserver;

@@ -1,6 +1,6 @@
 import { singleHostComponents } from '../daemons/components.ts';
 import { countControlPlanes } from '../daemons/control-plane.ts';
-import { waitUntilHealthy } from '../daemons/health.ts';
+import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readUpSettings, singleHostSettings, writeUpSettings } from '../up/cluster-settings.ts';
 import { ensureDaemonRunning } from '../up/ensure-running.ts';

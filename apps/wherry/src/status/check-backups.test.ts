@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ServiceState } from '../services/service-manager.ts';
+import type { ServiceState } from '../daemon-managers/service-manager.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
 const hour = 3_600_000;

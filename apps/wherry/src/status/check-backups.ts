@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { parseDuration } from '@wherry/command-line';
 import { backupErrorFileName, findBackupsOfMember } from '@wherry/store/backup-files';
 import { readFileIfExists } from '../host/proc.ts';
-import type { ServiceManager, ServiceState } from '../services/service-manager.ts';
+import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { requestEndpoint } from '../services/endpoint.ts';
-import type { ServiceManager, ServiceState } from '../services/service-manager.ts';
+import { requestEndpoint } from '../daemon-managers/endpoint.ts';
+import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
 
 const run = promisify(execFile);
 const timeoutMs = 4_000;

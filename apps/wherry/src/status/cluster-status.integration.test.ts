@@ -9,7 +9,7 @@ import { startTestApiserver, type TestApiserver } from '../../../../test/fixture
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { gatherClocks } from '../doctor/gather-clocks.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import type { ServiceManager, ServiceState } from '../services/service-manager.ts';
+import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
 import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import { type ClusterStatus, clusterStatus, statusProblems } from './cluster-status.ts';

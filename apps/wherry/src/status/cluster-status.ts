@@ -4,7 +4,7 @@ import { RestClient } from '@wherry/client';
 import { etcdClientUrls } from '../daemons/control-plane.ts';
 import { readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from '../services/service-manager.ts';
+import type { ServiceManager } from '../daemon-managers/service-manager.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';

@@ -2,7 +2,7 @@ import { buildInfo, describeBuild } from '@wherry/build-info';
 import { CliError, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
 import { outputFlags } from '../etcd/output.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { daemonList } from '../services/up-daemons.ts';
+import { daemonList } from '../daemon-managers/up-daemons.ts';
 import { clusterStatus, statusProblems } from './cluster-status.ts';
 import { formatClusterStatus } from './status-text.ts';
 

@@ -6,8 +6,8 @@ import { hostAddress } from '../host/host-address.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { extraArgsOf, type Settings } from '../settings/settings.ts';
-import { resolvConfForPods } from './cluster-dns.ts';
-import { defaultDockerEndpoint } from './docker-engine.ts';
+import { resolvConfForPods } from '../daemons/resolv-conf.ts';
+import { defaultDockerEndpoint } from '../host/docker-engine.ts';
 
 export function singleHostSettings(paths: ClusterPaths, controlPlanes: number, settings: Settings): ClusterSettings {
   return {

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deployFilePath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { ensureNodeImage } from './node-image.ts';
+import { ensureNodeImage } from '../addons/node-image.ts';
 import { runWherry } from './run-wherry.ts';
 
 export const demoImage = 'wherry/demo:1';

@@ -1,5 +1,5 @@
 import { stopRunningDaemons } from '../daemons/processes.ts';
-import { restoreSysctls } from '../daemons/sysctls.ts';
+import { restoreSysctls } from '../life-cycle/sysctls.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -14,7 +14,7 @@ import {
 import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
 import { unmountPods } from '../reset/mounts.ts';
 import { removeFiles, removeRunFiles } from '../reset/remove-files.ts';
-import { isEngineRunning, dockerClient, stopEngine } from './docker-engine.ts';
+import { isEngineRunning, dockerClient, stopEngine } from '../host/docker-engine.ts';
 import { requireRootOnLinux } from './requirements.ts';
 
 export interface DownOptions {

@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import type { RestClient } from '@wherry/client';
 import { keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
-import { hostAdminClient } from '../daemons/start-control-plane.ts';
+import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { Progress } from '../host/progress.ts';
 import { dnsServiceIp } from '../init/cluster-configuration.ts';
-import { type AppImages, buildAppImages } from '../up/app-images.ts';
-import { dockerClient } from '../up/docker-engine.ts';
-import { contentHashOfImage } from '../up/node-image.ts';
+import { type AppImages, buildAppImages } from '../addons/app-images.ts';
+import { dockerClient } from '../host/docker-engine.ts';
+import { contentHashOfImage } from '../addons/node-image.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
 /** Starts to build the images of the add-ons in the background. The image names are the same on all hosts. */

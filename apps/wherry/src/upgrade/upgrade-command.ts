@@ -1,7 +1,7 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
-import { hostAdminClient } from '../daemons/start-control-plane.ts';
+import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';

@@ -1,6 +1,6 @@
 import { nodes } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import type { ServiceState } from '../services/service-manager.ts';
+import type { ServiceState } from '../daemon-managers/service-manager.ts';
 
 /** Annotation of a Node with the version of Wherry that its kubelet runs. */
 export const versionAnnotation = 'wherry.io/version';

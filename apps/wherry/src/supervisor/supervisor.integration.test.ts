@@ -9,9 +9,9 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { programPath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf } from '../host/proc.ts';
-import { removeServiceFile } from './service-files.ts';
-import type { ServiceManager, ServiceState } from './service-manager.ts';
-import { supervisorManager } from './supervisor-manager.ts';
+import { removeServiceFile } from '../daemon-managers/service-files.ts';
+import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
+import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { runningSupervisor } from './supervisor-state.ts';
 
 /**

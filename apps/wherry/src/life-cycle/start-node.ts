@@ -5,8 +5,8 @@ import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
 import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
-import { kubeconfigPath } from './components.ts';
-import { bootstrapKubeconfigPath } from './host-daemons.ts';
+import { kubeconfigPath } from '../daemons/components.ts';
+import { bootstrapKubeconfigPath } from '../daemons/host-daemons.ts';
 import { startDaemon, type SetupContext } from './start-daemons.ts';
 
 const readyTimeoutMs = 120_000;

@@ -10,7 +10,7 @@ import {
 } from './daemon-process.ts';
 import { rotateLog } from './rotate-log.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
-import { readServiceFiles, type ServiceFile } from './service-files.ts';
+import { readServiceFiles, type ServiceFile } from '../daemon-managers/service-files.ts';
 import { type SupervisorAction, type ServiceHistories, planServices, type ServiceProcess } from './supervise-plan.ts';
 import {
   readSupervisorState,

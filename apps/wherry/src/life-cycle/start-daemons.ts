@@ -2,10 +2,10 @@ import { mkdirSync } from 'node:fs';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { Progress } from '../host/progress.ts';
-import type { ServiceManager } from '../services/service-manager.ts';
-import type { Component } from './components.ts';
-import { waitUntilServiceHealthy } from './health.ts';
-import { hostDaemons } from './host-daemons.ts';
+import type { ServiceManager } from '../daemon-managers/service-manager.ts';
+import type { Component } from '../daemons/components.ts';
+import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
+import { hostDaemons } from '../daemons/host-daemons.ts';
 import { saveSysctls } from './sysctls.ts';
 
 /** Context that the steps of `init` and `join` share. */

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { dnsServiceIp } from '../daemons/components.ts';
-import { resolvConfForPods } from './cluster-dns.ts';
+import { dnsServiceIp } from './components.ts';
+import { resolvConfForPods } from './resolv-conf.ts';
 
 test('uses the upstream servers of systemd-resolved, or else /etc/resolv.conf', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-resolv-'));

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterPaths } from '../host/paths.ts';
-import { requestEndpoint } from '../services/endpoint.ts';
-import type { ServiceManager } from '../services/service-manager.ts';
-import type { Component } from './components.ts';
-import { logFilePath, readLogTail, findRunningDaemon } from './processes.ts';
+import { requestEndpoint } from './endpoint.ts';
+import type { ServiceManager } from './service-manager.ts';
+import type { Component } from '../daemons/components.ts';
+import { logFilePath, readLogTail, findRunningDaemon } from '../daemons/processes.ts';
 
 /** Time limit for a start on a slow host. If the daemon exits, the wait ends immediately. */
 const readyTimeoutMs = 180_000;

@@ -1,5 +1,5 @@
 import { isStoppedInDebugger } from '../host/proc.ts';
-import { requestEndpoint } from './endpoint.ts';
+import { requestEndpoint } from '../daemon-managers/endpoint.ts';
 
 /** Time without an answer after which a daemon counts as hanging. With the restart, this stays below three minutes. */
 export const livenessTimeoutMs = 120_000;

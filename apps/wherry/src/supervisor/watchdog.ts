@@ -3,7 +3,7 @@ import { findRunningProcess, startProcess, stopProcess, watchdogProcess } from '
 import { programPath } from '../daemons/program-path.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
-import { daemonList } from './up-daemons.ts';
+import { daemonList } from '../daemon-managers/up-daemons.ts';
 
 const intervalMs = 4_000;
 

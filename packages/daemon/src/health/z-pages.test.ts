@@ -1,6 +1,6 @@
 import { Socket } from 'node:net';
 import { afterEach, expect, test, vi } from 'vitest';
-import { durationFlag, listFlag, mapFlag, stringFlag } from './flags.ts';
+import { durationFlag, listFlag, mapFlag, stringFlag } from '../flags.ts';
 import { Health } from './health.ts';
 import { serveHealth } from './serve-health.ts';
 import { ZPages } from './z-pages.ts';

@@ -4,7 +4,7 @@ import { daemonCommandLine, stopProcess, readLogTail } from '../daemons/processe
 import { programPath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf, signalProcess } from '../host/proc.ts';
-import { findSupervisedDaemon, removeDaemonPidFile, startDetached } from './daemon-process.ts';
+import { findSupervisedDaemon, removeDaemonPidFile, startDetached } from '../supervisor/daemon-process.ts';
 import {
   readServiceFile,
   readServiceFiles,
@@ -13,8 +13,8 @@ import {
   writeServiceFile,
 } from './service-files.ts';
 import type { ServiceManager, ServiceState } from './service-manager.ts';
-import type { ServiceHistory, ServiceProcess } from './supervise-plan.ts';
-import { runningSupervisor } from './supervisor-state.ts';
+import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
+import { runningSupervisor } from '../supervisor/supervisor-state.ts';
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
 const timeoutMs = 45_000;

@@ -1,6 +1,6 @@
 import { Counter, Gauge, Histogram, Registry } from './metric-types.ts';
 import { collectProcessMetrics } from './process-metrics.ts';
-import { versionInfo } from './version.ts';
+import { versionInfo } from '../version.ts';
 
 export { Counter, Gauge, Histogram, Registry };
 export { PlainHistogram, registerHistograms } from './plain-histogram.ts';

@@ -1,6 +1,6 @@
-import { flagName, type FlagTable } from './flags.ts';
+import { flagName, type FlagTable } from '../flags.ts';
 import type { HealthResponse } from './health-response.ts';
-import { versionInfo } from './version.ts';
+import { versionInfo } from '../version.ts';
 
 export interface ZPageRequest {
   readonly path: string;

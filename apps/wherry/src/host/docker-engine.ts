@@ -4,8 +4,8 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
-import type { ClusterPaths } from '../host/paths.ts';
-import { installError } from './requirements.ts';
+import type { ClusterPaths } from './paths.ts';
+import { installError } from '../up/requirements.ts';
 
 const execFileAsync = promisify(execFile);
 const socket = '/var/run/docker.sock';

@@ -4,6 +4,7 @@ const ladder = {
   'build-info': [],
   apimachinery: [],
   api: ['apimachinery'],
+  cel: ['apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming'],

@@ -1,2 +1,3 @@
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
 export { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
+export { LruCache } from './lru-cache.ts';

@@ -1,7 +1,7 @@
 import { badRequest, type StatusError, type Steps } from '@wherry/apimachinery';
+import { interruptAfterCpuTime } from '@wherry/cel/cpu-limit';
 import { exactYamlOptions } from '@wherry/client/yaml-options';
 import { Composer, CST, isCollection, isPair, Lexer, LineCounter, Parser } from 'yaml';
-import { interruptAfterCpuTime } from '../event-loop/cpu-limit.ts';
 
 /** Limits for the memory of the parser. A line with a key and a value has eight tokens. */
 const maxTokens = 1_200_000;

@@ -16,9 +16,9 @@ import {
   type JsonMap,
   type UnequalParts,
 } from '@wherry/apimachinery';
-import { checkCpuTime, limitCpuTime } from '../event-loop/cpu-limit.ts';
+import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
+import { matchesPattern } from '@wherry/cel/pattern';
 import { stringFormat } from './formats.ts';
-import { matchesPattern } from './pattern.ts';
 import { itemSchemaOf } from './structural-schema.ts';
 
 /** The old value of a field that did not exist before the update. */

@@ -1,11 +1,11 @@
 import { isDns1123Label, isDns1123Subdomain } from '@wherry/apimachinery';
+import type { Environment } from '@wherry/cel';
 import {
   resourceAttributes,
   type AuthorizationAttributes,
   type Authorizer,
   type AuthorizationDecision,
 } from '../../access/authorization/authorizer.ts';
-import type { Environment } from '../../schemas/cel/language/environment.ts';
 import type { User } from '../../request/context.ts';
 
 /** The CEL variable `authorizer`. It checks the permissions of a user, by default the user who sent the request. */

@@ -1,15 +1,15 @@
-import { registerAuthorizerLibrary } from './authorizer-library.ts';
-import type { Environment } from '../../schemas/cel/language/environment.ts';
 import {
   boolType,
   dynType,
+  kubernetesEnvironment,
   listTypeOf,
   mapTypeOf,
   stringType,
   structType,
   type CelType,
-} from '../../schemas/cel/language/types.ts';
-import { kubernetesEnvironment } from '../../schemas/cel/libraries/index.ts';
+  type Environment,
+} from '@wherry/cel';
+import { registerAuthorizerLibrary } from './authorizer-library.ts';
 import { registerMutationLibrary } from './mutation-library.ts';
 
 type Fields = Readonly<Record<string, CelType>>;

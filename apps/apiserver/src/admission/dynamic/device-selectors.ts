@@ -8,18 +8,18 @@ import {
   type KubeObject,
   type Steps,
 } from '@wherry/apimachinery';
-import { maxExpressionCost } from '../../schemas/cel/cost-budget.ts';
-import { compileExpression } from '../../schemas/cel/expression.ts';
-import { CompilationError } from '../../schemas/cel/language/errors.ts';
 import {
   anyType,
   boolType,
+  CompilationError,
+  compileExpression,
   formatType,
+  kubernetesEnvironment,
   mapTypeOf,
   stringType,
   type CelType,
-} from '../../schemas/cel/language/types.ts';
-import { kubernetesEnvironment } from '../../schemas/cel/libraries/index.ts';
+} from '@wherry/cel';
+import { maxExpressionCost } from '../../schemas/cel/cost-budget.ts';
 import { structTypeWithFields } from './cel-environment.ts';
 
 const maxLength = 10 * 1024;

@@ -6,10 +6,7 @@ import type {
   ValidatingWebhookConfiguration,
 } from '@wherry/api';
 import { fieldInvalid, maxFieldErrors, type FieldError, type KubeObject, type Steps } from '@wherry/apimachinery';
-import { compileExpression } from '../../schemas/cel/expression.ts';
-import type { Environment } from '../../schemas/cel/language/environment.ts';
-import { CompilationError } from '../../schemas/cel/language/errors.ts';
-import { dynType, formatType, type CelType } from '../../schemas/cel/language/types.ts';
+import { CompilationError, compileExpression, dynType, formatType, type CelType, type Environment } from '@wherry/cel';
 import { structTypeWithFields, newExpressionEnvironment } from './cel-environment.ts';
 import { registerMutationLibrary } from './mutation-library.ts';
 

@@ -1,22 +1,22 @@
 import type { MatchCondition, Variable } from '@wherry/api';
 import { shortenText, type KubeObject } from '@wherry/apimachinery';
+import { LruCache } from '@wherry/basics';
+import {
+  compileStoredExpression,
+  EvaluationPause,
+  type EvaluationResult,
+  type Expression,
+  type TimeSlices,
+} from '@wherry/cel';
 import { aggregateErrors } from '../../access/authorization/rbac/describe.ts';
 import { pauseIfBlocking } from '../../event-loop/time-slices.ts';
 import { maxMatchConditionsCost, PermitNeeded, CostBudget } from '../../schemas/cel/cost-budget.ts';
-import {
-  compileStoredExpression,
-  evaluateInSlices,
-  newTimeSlices,
-  type Expression,
-} from '../../schemas/cel/expression.ts';
-import type { EvaluationResult } from '../../schemas/cel/language/program.ts';
-import { EvaluationPause, type TimeSlices } from '../../schemas/cel/language/state.ts';
-import { LruCache } from '../../schemas/lru-cache.ts';
 import { toCelValue } from '../../schemas/cel/value.ts';
 import type { AdmissionRequest, ServerRegistry } from '../plugin.ts';
 import { CelAuthorizer } from './authorizer-library.ts';
 import { storedExpressionEnvironment, storedMutationExpressionEnvironment } from './cel-environment.ts';
 import { admissionReviewRequest, type VersionedAttributes } from './versioned-attributes.ts';
+import { evaluateInSlices, newTimeSlices } from '../../schemas/cel/evaluate.ts';
 
 /**
  * A cache of compiled expressions by their text. A change of one policy compiles all policies again, although most

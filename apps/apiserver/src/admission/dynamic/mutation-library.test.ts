@@ -1,5 +1,5 @@
+import { compileExpression } from '@wherry/cel';
 import { expect, test } from 'vitest';
-import { compileExpression } from '../../schemas/cel/expression.ts';
 import { storedMutationExpressionEnvironment } from './cel-environment.ts';
 import { toApplyConfiguration, toJsonPatch } from './mutation-library.ts';
 

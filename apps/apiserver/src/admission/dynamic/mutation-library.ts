@@ -1,7 +1,15 @@
 import { jsonInteger, setOwn, type JsonMap, type JsonPatchOperation } from '@wherry/apimachinery';
-import type { Environment, StructDefinition } from '../../schemas/cel/language/environment.ts';
-import { dynType, stringType, structType } from '../../schemas/cel/language/types.ts';
-import { mapEntries, isMapValue, registerValueClass, UnsignedInt } from '../../schemas/cel/language/values.ts';
+import {
+  dynType,
+  isMapValue,
+  mapEntries,
+  registerValueClass,
+  stringType,
+  structType,
+  UnsignedInt,
+  type Environment,
+  type StructDefinition,
+} from '@wherry/cel';
 
 /**
  * The value of the CEL expression `Object{...}`, or `Object.spec{...}` for a part of the object. Its properties are the

@@ -12,7 +12,7 @@ import {
   quantityMilliValue,
   type Quantity,
 } from '@wherry/apimachinery';
-import { checkCpuTime, limitCpuTime } from '../../event-loop/cpu-limit.ts';
+import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
 import { groupResource } from '../../registry/object-meta.ts';
 import { findServed, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';

@@ -1,7 +1,7 @@
+import { compileExpression, kubernetesEnvironment } from '@wherry/cel';
 import { expect, test } from 'vitest';
 import { CostBudget } from './cost-budget.ts';
-import { compileExpression, evaluateInSlices } from './expression.ts';
-import { kubernetesEnvironment } from './libraries/index.ts';
+import { evaluateInSlices } from './evaluate.ts';
 
 const evaluate = (text: string, budget: CostBudget) =>
   evaluateInSlices(compileExpression(text, kubernetesEnvironment), {}, budget);

@@ -1,7 +1,5 @@
-import { cpuTimeMs } from '../../event-loop/cpu-limit.ts';
-import { CostLimitError } from './language/errors.ts';
-import type { EvaluationResult } from './language/program.ts';
-import { EvaluationPause } from './language/state.ts';
+import { CostLimitError, EvaluationPause, type EvaluationResult } from '@wherry/cel';
+import { cpuTimeMs } from '@wherry/cel/cpu-limit';
 
 /**
  * Maximum cost of one evaluation of an expression, in the cost units of CEL. This limit and the following two are

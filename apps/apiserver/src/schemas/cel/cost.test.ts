@@ -1,8 +1,8 @@
 import type { JSONSchemaProps } from '@wherry/api';
 import type { FieldError } from '@wherry/apimachinery';
+import { compileExpression } from '@wherry/cel';
 import { expect, test } from 'vitest';
 import { absent } from '../validator.ts';
-import { compileExpression } from './expression.ts';
 import { ruleEnvironment } from './rule-environment.ts';
 import { evaluateValidationRules, compileValidationRules } from './rules.ts';
 import { schemaType } from './schema-type.ts';

@@ -1,7 +1,5 @@
 import type { ValidationRule } from '@wherry/api';
-import type { Environment } from './language/environment.ts';
-import { dynType, optionalTypeOf, type CelType } from './language/types.ts';
-import { kubernetesEnvironment } from './libraries/index.ts';
+import { dynType, kubernetesEnvironment, optionalTypeOf, type CelType, type Environment } from '@wherry/cel';
 
 /**
  * Returns the environment for the x-kubernetes-validations of a schema. `self` and `oldSelf` have the type of the

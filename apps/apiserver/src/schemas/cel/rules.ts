@@ -8,18 +8,16 @@ import {
   type FieldError,
   type UnequalParts,
 } from '@wherry/apimachinery';
+import { compileStoredExpression, CostLimitError, Optional, type CelType, type Expression } from '@wherry/cel';
+import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
 import { pauseIfBlocking } from '../../event-loop/time-slices.ts';
-import { checkCpuTime, limitCpuTime } from '../../event-loop/cpu-limit.ts';
 import { itemSchemaOf } from '../structural-schema.ts';
 import { absent, jsonType, listMapKeyOf } from '../validator.ts';
 import { CostBudget } from './cost-budget.ts';
-import { compileStoredExpression, evaluateInSlices, type Expression } from './expression.ts';
-import { CostLimitError } from './language/errors.ts';
-import type { CelType } from './language/types.ts';
-import { Optional } from './language/values.ts';
 import { ruleEnvironment, untypedRuleEnvironment } from './rule-environment.ts';
 import { schemaType } from './schema-type.ts';
 import { toCelValue, type ConvertedParts } from './value.ts';
+import { evaluateInSlices } from './evaluate.ts';
 
 /**
  * Collects the values in an object that have rules.

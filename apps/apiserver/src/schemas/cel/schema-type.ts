@@ -12,7 +12,7 @@ import {
   structType,
   timestampType,
   type CelType,
-} from './language/types.ts';
+} from '@wherry/cel';
 
 /**
  * The type of the values of a schema, with limits for cost estimates. As in upstream, the limits follow from maxLength,

@@ -1,9 +1,8 @@
 import type { JSONSchemaProps } from '@wherry/api';
 import { getOwn, isMap, setOwn, type JsonMap } from '@wherry/apimachinery';
+import { identityText, markUnordered, parseDuration } from '@wherry/cel';
 import { itemSchemaOf } from '../structural-schema.ts';
 import { listMapKeyOf } from '../validator.ts';
-import { identityText, markUnordered } from './language/values.ts';
-import { parseDuration } from './libraries/conversions.ts';
 import { celIdentifiersOf, withObjectProperties } from './schema-type.ts';
 
 /** The converted lists and maps of an object that have rules of their own, and are therefore needed again. */

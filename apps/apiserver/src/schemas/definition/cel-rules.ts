@@ -7,9 +7,7 @@ import {
   maxFieldErrors,
   type FieldError,
 } from '@wherry/apimachinery';
-import { compileExpression, type Expression } from '../cel/expression.ts';
-import { CompilationError } from '../cel/language/errors.ts';
-import type { CelType } from '../cel/language/types.ts';
+import { CompilationError, compileExpression, type CelType, type Expression } from '@wherry/cel';
 import { ruleEnvironment } from '../cel/rule-environment.ts';
 import { maxCardinality, schemaType, type SchemaType } from '../cel/schema-type.ts';
 import { itemSchemaOf } from '../structural-schema.ts';

@@ -1,6 +1,6 @@
 import type { JSONSchemaProps } from '@wherry/api';
 import { fieldInvalid, maxFieldErrors, type FieldError, type Steps } from '@wherry/apimachinery';
-import { compilePattern } from '../pattern.ts';
+import { compilePattern } from '@wherry/cel/pattern';
 import { itemSchemaOf } from '../structural-schema.ts';
 
 /** Compiles the patterns of a schema, one in each step, and returns their errors. */

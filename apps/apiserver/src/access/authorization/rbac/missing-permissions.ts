@@ -1,5 +1,5 @@
 import type { PolicyRule } from '@wherry/api';
-import { checkCpuTime, limitCpuTime } from '../../../event-loop/cpu-limit.ts';
+import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
 import { holdsGroup, holdsName, holdsPath, holdsResource, holdsVerb, ruleSetsOf, type RuleSets } from './rule-sets.ts';
 
 /** Maximum number of missing permissions in a message. A rule with four long lists has billions of permissions. */

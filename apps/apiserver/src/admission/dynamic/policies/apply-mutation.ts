@@ -6,8 +6,8 @@ import {
   mergeConfiguration,
   appliedConfigurationErrors,
 } from '@wherry/apimachinery/managed-fields';
+import { countValues } from '@wherry/cel';
 import { pauseIfBlocking } from '../../../event-loop/time-slices.ts';
-import { countValues } from '../../../schemas/cel/language/work-cost.ts';
 import type { AdmissionRequest } from '../../plugin.ts';
 import { replaceRequestObject, reviewedObjectSchema } from '../replace-request-object.ts';
 import type { ExpressionInput } from '../expressions.ts';

@@ -1,9 +1,8 @@
 import { apiVersionOf, type ExpressionWarning, type ValidatingAdmissionPolicy } from '@wherry/api';
 import { shortenText, type ObjectSchema, type Schema, type Steps } from '@wherry/apimachinery';
-import { compileExpression } from '../../../schemas/cel/expression.ts';
-import type { Environment } from '../../../schemas/cel/language/environment.ts';
 import {
   boolType,
+  compileExpression,
   doubleType,
   dynType,
   intType,
@@ -12,7 +11,8 @@ import {
   stringType,
   structType,
   type CelType,
-} from '../../../schemas/cel/language/types.ts';
+  type Environment,
+} from '@wherry/cel';
 import type { Registry } from '../../../registry/registry.ts';
 import type { Served } from '../../../registry/served.ts';
 import { structTypeWithFields, newExpressionEnvironment } from '../cel-environment.ts';

@@ -1,4 +1,4 @@
-import { checkCpuTime } from '../../../event-loop/cpu-limit.ts';
+import { checkCpuTime } from '../limits/cpu-limit.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import { Duration, typeNameOf, TypeValue, UnsignedInt } from '../language/values.ts';

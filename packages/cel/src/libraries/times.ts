@@ -1,4 +1,4 @@
-import { LruCache } from '../../lru-cache.ts';
+import { LruCache } from '@wherry/basics';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import type { Duration } from '../language/values.ts';

@@ -1,12 +1,9 @@
-import { isTimeSliceOver, nextTimeSlice, pauseIfBlocking } from '../../event-loop/time-slices.ts';
-import { CpuLimitError, limitCpuTime } from '../../event-loop/cpu-limit.ts';
-import { PermitNeeded, type CostBudget } from './cost-budget.ts';
+import { CpuLimitError, limitCpuTime } from './limits/cpu-limit.ts';
 import { CompilationError } from './language/errors.ts';
 import { checkExpression } from './language/checker.ts';
 import type { Environment } from './language/environment.ts';
 import { estimateCost } from './language/estimate.ts';
-import { createProgram, type Program, type EvaluationResult } from './language/program.ts';
-import { EvaluationPause, TimeSlices } from './language/state.ts';
+import { createProgram, type Program } from './language/program.ts';
 import type { CelType } from './language/types.ts';
 import { checkLiterals } from './literals.ts';
 
@@ -61,30 +58,4 @@ function withinTime<T>(text: string, compile: () => T): T {
     if (!(error instanceof CpuLimitError)) throw error;
     throw new CompilationError(text, [{ at: 0, message: 'expression is too complex' }]);
   }
-}
-
-/**
- * Evaluates an expression in time slices, so that other requests do not wait for it. The caller subtracts the cost from
- * the budget.
- */
-export async function evaluateInSlices(
-  { run }: Pick<Expression, 'run'>,
-  variables: Readonly<Record<string, unknown>>,
-  budget: CostBudget,
-): Promise<EvaluationResult> {
-  let slices = newTimeSlices();
-  for (;;) {
-    try {
-      return budget.run((limit) => run(variables, limit, slices));
-    } catch (error) {
-      if (!(error instanceof EvaluationPause)) throw error;
-      if (error instanceof PermitNeeded) slices = newTimeSlices();
-      await (error instanceof PermitNeeded ? budget.takePermit() : nextTimeSlice());
-      await pauseIfBlocking();
-    }
-  }
-}
-
-export function newTimeSlices(): TimeSlices {
-  return new TimeSlices(isTimeSliceOver);
 }

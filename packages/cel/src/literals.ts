@@ -1,5 +1,5 @@
-import { checkCpuTime } from '../../event-loop/cpu-limit.ts';
-import { compilePattern } from '../pattern.ts';
+import { checkCpuTime } from './limits/cpu-limit.ts';
+import { compilePattern } from './limits/pattern.ts';
 import type { CheckedExpression } from './language/checker.ts';
 import { CompilationError, type CompilationIssue } from './language/errors.ts';
 import type { Call, Expr } from './language/syntax.ts';

@@ -1,4 +1,4 @@
-import { checkCpuTime } from '../../../event-loop/cpu-limit.ts';
+import { checkCpuTime } from '../limits/cpu-limit.ts';
 import { dynType, isDynType, isSameType, type CelType } from './types.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { checkCpuTime } from '../../../event-loop/cpu-limit.ts';
+import { checkCpuTime } from '../limits/cpu-limit.ts';
 import type { CelType } from './types.ts';
 import { EvaluationError } from './errors.ts';
 

@@ -1,5 +1,5 @@
 import { RE2JS } from 're2js';
-import { interruptAfterCpuTime } from '../event-loop/cpu-limit.ts';
+import { interruptAfterCpuTime } from './cpu-limit.ts';
 
 /**
  * Matching needs at most the length of the text times the size of the compiled pattern in steps. Up to this number, it

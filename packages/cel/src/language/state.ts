@@ -1,4 +1,4 @@
-import { cpuTimeMs } from '../../../event-loop/cpu-limit.ts';
+import { cpuTimeMs } from '../limits/cpu-limit.ts';
 import { CostLimitError } from './errors.ts';
 import type { CelMap } from './values.ts';
 

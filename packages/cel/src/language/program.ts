@@ -1,4 +1,4 @@
-import { CpuLimitError, limitCpuTime } from '../../../event-loop/cpu-limit.ts';
+import { CpuLimitError, limitCpuTime } from '../limits/cpu-limit.ts';
 import { callCost, listCreationCost, mapCost, structCost } from './call-cost.ts';
 import type { CheckedExpression } from './checker.ts';
 import type { Overload } from './environment.ts';

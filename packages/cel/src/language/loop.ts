@@ -1,4 +1,4 @@
-import { CpuLimitError } from '../../../event-loop/cpu-limit.ts';
+import { CpuLimitError } from '../limits/cpu-limit.ts';
 import { CostLimitError, EvaluationError } from './errors.ts';
 import {
   addTimedCost,

@@ -1,6 +1,6 @@
 import type { Matcher } from 're2js';
-import { checkCpuTime } from '../../../event-loop/cpu-limit.ts';
-import { matchesPattern, withPattern } from '../../pattern.ts';
+import { checkCpuTime } from '../limits/cpu-limit.ts';
+import { matchesPattern, withPattern } from '../limits/pattern.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
 import { PausableCall } from '../language/state.ts';

@@ -7,7 +7,7 @@ import { mutate } from './chain.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin.ts';
 import { selectAdmissionPlugins } from './plugins.ts';
 
-test('what a plugin is said to concern is something that is served', () => {
+test('every resource that a plugin declares is served', () => {
   const served = new Set(resources.map(({ group, plural }) => `${group}/${plural}`));
   const plugins = selectAdmissionPlugins({
     enableAdmissionPlugins: ['DenyServiceExternalIPs'],
@@ -18,7 +18,7 @@ test('what a plugin is said to concern is something that is served', () => {
   expect(plugins.some(({ concerns }) => concerns?.includes('/services'))).toBe(true);
 });
 
-test('plugins are asked in order, each after those before it, and only about what concerns them', async () => {
+test('plugins run one after another, and only for the resources that they declare', async () => {
   const asked: string[] = [];
   const plugin = (name: string, concerns: string[] | undefined, waits = false): AdmissionPlugin => ({
     name,

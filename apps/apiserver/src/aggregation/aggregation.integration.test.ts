@@ -216,7 +216,7 @@ async function upgrade(path: string, until: string): Promise<string> {
   return said;
 }
 
-test('after an upgrade, bytes are forwarded in both directions, and without it none are', async () => {
+test('bytes are forwarded in both directions after a successful upgrade, and not after a failed one', async () => {
   expect(await upgrade(`${base}/namespaces/a/widgets/x/echo`, 'smuggled')).toMatch(
     /^HTTP\/1.1 101 .*\r\n\r\nsmuggled$/s,
   );

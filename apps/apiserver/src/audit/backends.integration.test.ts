@@ -21,7 +21,7 @@ import type { AuditPolicy } from './policy.ts';
 const policy: AuditPolicy = { rules: [{ level: 'Metadata' }], omitStages: ['RequestReceived'] };
 const strict: AuditPolicy = { rules: [{ level: 'Metadata' }] };
 const mib = 1024 * 1024;
-/** Takes no byte, as a disk that is full. */
+/** This device rejects every write, like a full disk. */
 const full = '/dev/full';
 
 let folder: string;
@@ -42,7 +42,7 @@ const openFile = (more: Partial<LogFileOptions> = {}): Promise<LogFile> =>
   });
 const filesIn = async (path: string): Promise<string[]> => (await readdir(path)).sort();
 
-test('a log is rotated before it is too large, without dividing a line, and only the newest files are kept', async () => {
+test('a log is rotated between lines before it exceeds its size, and only the newest files are kept', async () => {
   const file = await openFile();
   const line = (n: number): string => `${String(n).padEnd(300_000, '.')}\n`;
   for (let n = 0; n < 14; n++) await file.write(Buffer.from(line(n)));
@@ -76,7 +76,7 @@ test('an existing log is continued with its permissions, and old files are compr
   expect((await stat(path)).mode & 0o777).toBe(0o640);
 });
 
-test('a busy apiserver compresses only the files above ten, and all others later', async () => {
+test('a busy apiserver postpones compression, but keeps at most ten uncompressed old files', async () => {
   const path = join(folder, 'audit.log');
   const day = 24 * 3_600_000;
   for (let age = 1; age <= 10; age++) await writeFile(join(folder, rotatedFileName('audit.log', age * day)), 'old\n');
@@ -101,7 +101,7 @@ test('a busy apiserver compresses only the files above ten, and all others later
   await file.close();
 });
 
-test('a log that is deleted starts again with the next rotation', async () => {
+test('a deleted log file is created again at the next rotation', async () => {
   const path = join(folder, 'audit.log');
   const file = await openFile({ path });
   await file.write(Buffer.from('x'.repeat(mib)));
@@ -112,7 +112,7 @@ test('a log that is deleted starts again with the next rotation', async () => {
   expect(await readFile(path, 'utf8')).toBe('new\n');
 });
 
-test('a line that a full disk takes only in part is removed, so that later lines can be read', async () => {
+test('a partly written line is removed when the disk is full, so that later lines can be read', async () => {
   const path = join(folder, 'audit.log');
   const module = new URL('./log-file.ts', import.meta.url).href;
   const options = JSON.stringify({ path, maxBytes: 0, maxBackups: 0, maxAgeDays: 0, compress: false });
@@ -129,7 +129,7 @@ test('a line that a full disk takes only in part is removed, so that later lines
   expect(await readFile(path, 'utf8')).toBe(`${'a'.repeat(40_000)}\nc\n`);
 });
 
-test.runIf(existsSync(full))('a full disk stops no request, and lost events are counted', async () => {
+test.runIf(existsSync(full))('a full disk does not fail requests, and lost events are counted', async () => {
   await using log = await AuditLog.open(policy, { auditLogPath: full, auditLogMaxsize: 0 });
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
@@ -138,7 +138,7 @@ test.runIf(existsSync(full))('a full disk stops no request, and lost events are 
   await close();
 });
 
-test.runIf(existsSync(full))('in the mode blocking-strict, a full disk stops requests', async () => {
+test.runIf(existsSync(full))('in the mode blocking-strict, a full disk fails requests', async () => {
   const flags = { auditLogPath: full, auditLogMaxsize: 0, auditLogMode: 'blocking-strict' };
   await using log = await AuditLog.open(strict, flags);
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
@@ -185,7 +185,7 @@ test('a webhook receives events as an EventList', async () => {
   server.close();
 });
 
-test('a dead webhook stops no request, and lost events are counted', async () => {
+test('an unreachable webhook does not fail requests, and lost events are counted', async () => {
   const { server, kubeconfig } = await startReceiver();
   server.on('connection', (socket) => socket.destroy());
   const flags = { auditWebhookConfigFile: kubeconfig, auditWebhookMode: 'blocking', auditWebhookInitialBackoff: 1 };
@@ -198,7 +198,7 @@ test('a dead webhook stops no request, and lost events are counted', async () =>
   server.close();
 });
 
-test.each([{ auditPolicyFile: '' }, { auditLogPath: '' }])('an empty flag switches the log off: %j', async (flags) => {
+test.each([{ auditPolicyFile: '' }, { auditLogPath: '' }])('an empty flag disables the log: %j', async (flags) => {
   await using log = await AuditLog.open(policy, flags);
   expect(log.auditor).toBeUndefined();
 });
@@ -207,11 +207,11 @@ test.each([
   ['policy.json', 'loading audit policy file: failed to read file path', { auditPolicyFile: '/nowhere/policy.json' }],
   ['log', 'ensureLogFile: ', { auditLogPath: '/dev/null/audit.log' }],
   ['kubeconfig', 'initializing audit webhook: ', { auditWebhookConfigFile: '/nowhere/kubeconfig' }],
-])('an invalid %s stops the start', async (_, message, flags) => {
+])('an invalid %s fails the start', async (_, message, flags) => {
   await expect(AuditLog.open(policy, flags)).rejects.toThrow(message);
 });
 
-test('an invalid policy stops the start, with its file in the message', async () => {
+test('an invalid policy fails the start with a message that names its file', async () => {
   const path = join(folder, 'policy.yaml');
   const open = async (text: string) => {
     await writeFile(path, text);

@@ -4,7 +4,7 @@ import { AuditEventQueue, type AuditEventQueueOptions } from './event-queue.ts';
 let stored: string[];
 let attempts: number;
 let lost: number;
-/** How the next calls of the backend end. */
+/** Whether the next calls of the backend succeed. */
 let isWorking: boolean;
 
 beforeEach(() => {
@@ -34,11 +34,11 @@ function queue(more: Partial<AuditEventQueueOptions> = {}): AuditEventQueue {
   });
 }
 
-/** Adds an event for each letter at once, and waits as requests do. */
+/** Adds an event for each letter at once, and waits for the results as requests do. */
 const add = (to: AuditEventQueue, letters: string): Promise<(boolean | undefined)[]> =>
   Promise.all(letters.split('').map(async (letter) => to.add(letter)));
 
-test('a batch is stored when it is full, or when its time is up', async () => {
+test('a batch is stored when it is full, or after the maximum wait', async () => {
   const events = queue();
   expect(await add(events, 'abcd')).toEqual(Array(4).fill(undefined));
   await vi.advanceTimersByTimeAsync(0);
@@ -49,7 +49,7 @@ test('a batch is stored when it is full, or when its time is up', async () => {
   expect(stored).toEqual(['abc', 'd']);
 });
 
-test('a large event has a batch of its own, and the order stays', async () => {
+test('a large event gets its own batch, and the order is kept', async () => {
   const large = 'ü'.repeat(1_000_000);
   const events = queue({ maxBatchSize: 100 });
   await add(events, 'ab');
@@ -58,7 +58,7 @@ test('a large event has a batch of its own, and the order stays', async () => {
   expect(stored).toEqual(['ab', large, 'c']);
 });
 
-test('the remaining events are stored at the end', async () => {
+test('closing the queue stores the remaining events', async () => {
   const events = queue();
   await add(events, 'abcde');
   await events.close();
@@ -94,13 +94,13 @@ test('events are dropped and counted while the buffer is full', async () => {
   expect(stored).toEqual(['abc', 'def', 'gh']);
 });
 
-test('blocking waits until events are stored; those that arrive meanwhile share the next write', async () => {
+test('the mode blocking waits until events are stored, and writes those that arrive meanwhile together', async () => {
   const events = queue({ mode: 'blocking' });
   expect(await add(events, 'abcde')).toEqual(Array(5).fill(true));
   expect(stored).toEqual(['a', 'bcde']);
 });
 
-test('blocking rejects no request, and does not wait for a backend that is known to fail', async () => {
+test('the mode blocking rejects no request, and does not wait for a failing backend', async () => {
   isWorking = false;
   const events = queue({ mode: 'blocking' });
   expect(await events.add('a')).toBe(true);
@@ -110,7 +110,7 @@ test('blocking rejects no request, and does not wait for a backend that is known
   expect(stored).toEqual(['a', 'b']);
 });
 
-test('blocking-strict rejects requests until the backend works again', async () => {
+test('the mode blocking-strict rejects requests until the backend works again', async () => {
   isWorking = false;
   const events = queue({ mode: 'blocking-strict' });
   expect(await events.add('a')).toBe(false);
@@ -121,7 +121,7 @@ test('blocking-strict rejects requests until the backend works again', async () 
   expect(stored).toEqual(['a', 'b', 'c']);
 });
 
-test('clients without rights can fill only half of the buffer', async () => {
+test('clients without permissions can fill only half of the buffer', async () => {
   const events = queue({ bufferSize: 4, maxBatchSize: 10 });
   for (const letter of 'xxxx') void events.add(letter, 'outsider');
   await add(events, 'ab');

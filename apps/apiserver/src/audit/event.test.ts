@@ -10,7 +10,7 @@ function referenceOf(uri: string): unknown {
   return (JSON.parse(`{"a":1${text}}`) as { objectRef: unknown }).objectRef;
 }
 
-test('references are valid JSON, whatever the client has in its path and field selector', () => {
+test('object references are valid JSON for any path and field selector', () => {
   const pods = { resource: 'pods', apiVersion: 'v1' };
   expect(referenceOf('/api/v1/namespaces/a/pods/b/log')).toEqual({
     ...pods,

@@ -39,7 +39,7 @@ afterAll(async () => {
   await log[Symbol.asyncDispose]();
 });
 
-/** The events of a request. They are stored before its answer is sent, because the mode is `blocking`. */
+/** Returns the events of a request. The mode `blocking` stores them before the response is sent. */
 async function eventsOf(auditId: string): Promise<AuditEvent[]> {
   return (await log.events()).filter(({ auditID }) => auditID === auditId);
 }
@@ -60,7 +60,7 @@ async function send(
 const stagesOf = (events: readonly AuditEvent[]): string[] => events.map(({ stage }) => stage);
 const normal = ['RequestReceived', 'ResponseComplete'];
 
-test('an event has the fields of upstream, in its order', async () => {
+test('an event has the same fields as in upstream, in the same order', async () => {
   const { answer, events } = await send(admin, 'POST', `${maps}?fieldManager=me`, {
     body: configMap('first', { a: 'b' }),
     headers: { 'user-agent': 'tester/1' },
@@ -101,7 +101,7 @@ test('an event has the fields of upstream, in its order', async () => {
   for (const field of ['responseStatus', 'requestObject', 'annotations']) expect(received).not.toHaveProperty(field);
 });
 
-test('each request has its events once and in order', async () => {
+test('the events of each request are recorded once and in order', async () => {
   const before = (await log.events()).length;
   const client = cluster.client.resource(configMaps);
   await client.create(configMap('ordered'));
@@ -174,7 +174,7 @@ test('objects that are sent and received as protobuf or YAML are recorded as JSO
   }
 });
 
-test('a list keeps its answer when its objects are recorded', async () => {
+test('auditing a list does not change its response', async () => {
   const path = '/api/v1/namespaces/default/serviceaccounts';
   await using all = await AuditLog.open({ rules: [{ level: 'RequestResponse' }] });
   const other = await startTestApiserver({ auditor: all.auditor });
@@ -192,7 +192,7 @@ test('a list keeps its answer when its objects are recorded', async () => {
   await other.close();
 });
 
-test('impersonation shows both users, and a refused one the user who tried', async () => {
+test('an impersonated request records both users, and a rejected impersonation only the real one', async () => {
   const headers = { 'impersonate-user': 'alice', 'impersonate-group': 'dev' };
   const allowed = await send(admin, 'GET', `${maps}/none`, { headers });
   expect(allowed.answer.status).toBe(403);
@@ -209,7 +209,7 @@ test('impersonation shows both users, and a refused one the user who tried', asy
   expect(refused.events[1]).not.toHaveProperty('impersonatedUser');
 });
 
-test('rejected requests are recorded with the Status of their answer', async () => {
+test('rejected requests are recorded with the Status of their response', async () => {
   const forbidden = await send(nobody, 'GET', `${maps}/x`);
   const message =
     'configmaps "x" is forbidden: User "nobody" cannot get resource "configmaps" in API group "" in the namespace "default"';
@@ -223,7 +223,7 @@ test('rejected requests are recorded with the Status of their answer', async () 
   expect(bad.events[1]).not.toHaveProperty('requestObject');
 });
 
-test('invalid credentials have one event, without a user', async () => {
+test('a request with invalid credentials has one event, without a user', async () => {
   const { cert: _cert, key: _key, ...anonymous } = cluster.config;
   const client = new RawClient(anonymous);
   const { events } = await send(client, 'GET', maps, { headers: { authorization: 'Bearer wrong' } });
@@ -249,7 +249,7 @@ test('a watch has an event when it starts and when it ends, without objects', as
   expect(last).not.toHaveProperty('responseObject');
 });
 
-test('an upgrade that fails, and a log without a container, have events without objects', async () => {
+test('a failed exec and a log request have the stages of a stream, without objects', async () => {
   await cluster.client.resource(pods).create(pod('waiting'));
   const path = '/api/v1/namespaces/default/pods/waiting';
   const headers = { connection: 'Upgrade', upgrade: 'SPDY/3.1' };
@@ -303,7 +303,7 @@ test('admission webhooks add their annotations, also for exec', async () => {
   expect(exec.events.at(-1)?.['annotations']).toEqual(annotations);
 });
 
-test('a defect of the apiserver is recorded as a panic', async () => {
+test('an unexpected exception is recorded with the stage Panic', async () => {
   await using all = await AuditLog.open({ rules: [{ level: 'Metadata' }] });
   const faults = {
     isArmed: true,

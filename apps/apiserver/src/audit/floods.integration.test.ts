@@ -30,7 +30,7 @@ afterEach(async () => {
   await log[Symbol.asyncDispose]();
 });
 
-test('long texts of a client are truncated', async () => {
+test('long strings from a client are truncated', async () => {
   const addresses = Array.from({ length: 5_000 }, () => '192.0.2.1').join();
   const requests: [string, Record<string, string>?][] = [
     [`/api/v1/pods?x=${long}`],
@@ -56,7 +56,7 @@ test.for([
   ['guest', 'GET', '/api/v1/pods', {}, 403],
   ['guest', 'POST', '/apis/authentication.k8s.io/v1/selfsubjectreviews', { 'content-type': 'application/json' }, 201],
 ] as const)(
-  'many requests of %s (%s %s %j) do not erase the record of others',
+  'a flood of requests from %s (%s %s %j) does not push the events of others out of the log',
   async ([name, method, path, headers, code]) => {
     await cluster.client.resource(configMaps).create(configMap('before'));
     const options = { headers, body: method === 'POST' ? '{}' : undefined };

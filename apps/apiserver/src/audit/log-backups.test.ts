@@ -27,7 +27,7 @@ test('files above the age limit expire, whatever their number', () => {
   });
 });
 
-test('files of other logs are left alone', () => {
+test('files of other logs are ignored', () => {
   const files = [daysAgo(9, 'audit-2.log'), 'audit-old.log', 'audit-2026-13-44T99-99-99.999.log', daysAgo(9, 'x.log')];
   expect(selectExpiredBackups('audit.log', files, now, { maxBackups: 1, maxAgeDays: 1 })).toEqual({
     expired: [],

@@ -11,7 +11,7 @@ beforeEach(async () => {
 });
 afterEach(() => rm(folder, { recursive: true }));
 
-test('if a compressed file cannot be created, the error says why, and the plain file is kept', async () => {
+test('if a compressed file cannot be created, the error is reported and the plain file is kept', async () => {
   const backup = rotatedFileName('audit.log', Date.now());
   await writeFile(join(folder, backup), 'old\n');
   // A folder has the name of the compressed file.

@@ -71,7 +71,7 @@ test('a rule for users or groups does not match a request with invalid credentia
   expect(compileAuditPolicy(policyOf({}))(info, undefined)).toEqual(without);
 });
 
-test('stages are omitted if the policy or the rule says so; managed fields as the rule says, or else the policy', () => {
+test('omitStages of policy and rule are combined, and omitManagedFields of a rule overrides the policy', () => {
   const policy: AuditPolicy = {
     omitStages: ['RequestReceived'],
     omitManagedFields: true,

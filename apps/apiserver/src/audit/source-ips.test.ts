@@ -2,7 +2,7 @@ import type { IncomingMessage } from 'node:http';
 import { expect, test } from 'vitest';
 import { remoteAddress, sourceIps } from './source-ips.ts';
 
-test('proxies come first, and the address of the connection last', () => {
+test('forwarded addresses come first, and the address of the connection last', () => {
   expect(sourceIps({}, '192.0.2.1')).toEqual(['192.0.2.1']);
   expect(sourceIps({ 'x-forwarded-for': '192.0.2.9, nonsense,2001:db8::1' }, '192.0.2.1')).toEqual([
     '192.0.2.9',
@@ -13,7 +13,7 @@ test('proxies come first, and the address of the connection last', () => {
   expect(sourceIps({ 'x-real-ip': '192.0.2.8' }, '192.0.2.1')).toEqual(['192.0.2.8', '192.0.2.1']);
 });
 
-test('an IPv4 address has its usual form, also on a socket for both versions', () => {
+test('an IPv4-mapped address is recorded as IPv4', () => {
   const requestFrom = (address: string) => ({ socket: { remoteAddress: address } }) as IncomingMessage;
   expect(remoteAddress(requestFrom('::ffff:192.0.2.1'))).toBe('192.0.2.1');
   expect(remoteAddress(requestFrom('2001:db8::1'))).toBe('2001:db8::1');

@@ -27,7 +27,7 @@ function watch(convert: ConvertEntries) {
   return { watcher, written, end, fail, apply };
 }
 
-test('events are sent in order after their conversion, and bookmarks never pass unsent events', async () => {
+test('events are sent in order after their conversion, and bookmarks never overtake unsent events', async () => {
   const { promise, resolve } = Promise.withResolvers<void>();
   const { watcher, written, apply } = watch(async (entries) => {
     await promise;

@@ -28,7 +28,7 @@ async function shown(cluster: TestApiserver): Promise<{ subsets: string[]; slice
   };
 }
 
-test('lists all live apiservers in default/kubernetes, and removes one that has stopped', async () => {
+test('the Service default/kubernetes lists all live apiservers, and drops one that has stopped', async () => {
   const storage = await openMemoryStore();
   const start = (advertiseAddress: string) => startTestApiserver({ storage, advertiseAddress });
   const first = await start('192.0.2.1');
@@ -49,7 +49,7 @@ test('lists all live apiservers in default/kubernetes, and removes one that has 
   await storage[Symbol.asyncDispose]();
 });
 
-test('can start several at the same time on an empty store', async () => {
+test('several apiservers can start at the same time on an empty store', async () => {
   const storage = await openMemoryStore();
   const addresses = ['192.0.2.1', '192.0.2.2', '192.0.2.3'];
   const all = await Promise.all(addresses.map((advertiseAddress) => startTestApiserver({ storage, advertiseAddress })));
@@ -64,7 +64,7 @@ test('can start several at the same time on an empty store', async () => {
   await storage[Symbol.asyncDispose]();
 });
 
-test('ends its watches while its store has no leader, so that clients continue at another apiserver', async () => {
+test('an apiserver ends its watches while its store has no leader, so that clients continue at another one', async () => {
   const storage = await openMemoryStore();
   let tell: (reachable: boolean) => void = () => undefined;
   const first = await startTestApiserver({ storage, storeReachable: (listener) => (tell = listener) });
@@ -90,7 +90,7 @@ test('ends its watches while its store has no leader, so that clients continue a
   await storage[Symbol.asyncDispose]();
 });
 
-test('creates one slice for apiservers with the same port, and none for loopback addresses', () => {
+test('apiservers with the same port share one slice, and loopback addresses get none', () => {
   const at = (...ips: string[]) =>
     kubernetesServiceObjects({ serviceIps, apiservers: ips.map((ip) => ({ ip, port: 6443 })) });
   const { slices, addresses } = at('192.0.2.1', '192.0.2.2');
@@ -103,7 +103,7 @@ test('creates one slice for apiservers with the same port, and none for loopback
   expect(alone.service.spec.ports).toMatchObject([{ targetPort: 6443 }]);
 });
 
-test('removes an apiserver when its lease has expired, and adds it again when it returns', async () => {
+test('an apiserver is removed when its lease expires, and added again when it returns', async () => {
   const storage = await openMemoryStore();
   const [a, b] = [
     { ip: '192.0.2.1', port: 6443 },
@@ -125,7 +125,7 @@ test('removes an apiserver when its lease has expired, and adds it again when it
   await storage[Symbol.asyncDispose]();
 });
 
-test('compacts once in each interval with any number of apiservers, also after one of them has stopped', async () => {
+test('the store is compacted once per interval by any number of apiservers, also after one has stopped', async () => {
   const storage = await openMemoryStore();
   const compact = vi.spyOn(storage, 'compact');
   const write = (s: Storage) => s.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.from('x') }] });

@@ -11,7 +11,7 @@ afterAll(() => cluster.close());
 const get = async (path: string, client = cluster.client) =>
   (await client.raw({ method: 'GET', path, accept: '*/*' })).body.toString();
 
-test.each(['healthz', 'livez', 'readyz'])("/%s has upstream's checks and the earlier ones", async (probe) => {
+test.each(['healthz', 'livez', 'readyz'])('/%s has upstream’s checks and those of earlier releases', async (probe) => {
   const lines = (await get(`/${probe}?verbose`)).split('\n');
   const hooks = ['crd-informer-synced', 'bootstrap-controller', 'rbac/bootstrap-roles'].map(
     (name) => `poststarthook/${name}`,

@@ -391,7 +391,7 @@ test('the apiserver is the field manager of the status of a definition', async (
   );
 });
 
-test('a definition gets a name of another definition after that one is deleted', async () => {
+test('a definition with conflicting names is established after the other definition is deleted', async () => {
   const names = { plural: 'firsts', singular: 'first', kind: 'Same', shortNames: ['sm'] };
   await establish(definition('firsts', { names }));
   await definitions().create(
@@ -483,7 +483,7 @@ test('a definition cannot replace a built-in kind', async () => {
   expect((await ask('GET', `${leases}/l`)).spec).toEqual({ holderIdentity: 'me' });
 });
 
-test('many objects are deleted with their definition', async () => {
+test('deleting a definition deletes all of its 150 objects', async () => {
   await establish(definition('manies'));
   await Promise.all(Array.from({ length: 150 }, (_, i) => ask('POST', path('manies'), object(`m-${i}`))));
   await definitions().delete(nameOf('manies'));
@@ -495,7 +495,7 @@ test('many objects are deleted with their definition', async () => {
           () => false,
           () => true,
         ),
-    { timeout: 10_000 },
+    patiently,
   );
   expect((await cluster.storage.list('/registry/manies.stable.example.com/')).items).toEqual([]);
 });

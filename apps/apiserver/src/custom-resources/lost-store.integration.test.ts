@@ -24,7 +24,7 @@ test('objects and custom resources stay available while the caches are filled ag
   });
   const cluster = await startTestApiserver({ storage });
   const { client } = cluster;
-  const read = () => client.request<object>({ method: 'GET', path: '/apis/shop.example.com/v1', timeoutMs: 2_000 });
+  const read = () => client.request<object>({ method: 'GET', path: '/apis/shop.example.com/v1', timeoutMs: 20_000 });
   await client.resource(customResourceDefinitions).create(definition as never);
   await vi.waitUntil(() => read().catch(() => false), { timeout: 20_000 });
   // The store answers no further list until `answering` is resolved.

@@ -108,7 +108,7 @@ test('a changed definition updates only its own part of OpenAPI', async () => {
   expect([...lookedInto].sort()).toEqual([nameOf(7), `v1.${groupOf(7)}`]);
 });
 
-test('a deleted definition only wakes those that wait for its names', async () => {
+test('deleting a definition reconciles only the definitions that wait for its names', async () => {
   const { client } = cluster;
   const rival = definition(900);
   rival.spec.group = groupOf(8);

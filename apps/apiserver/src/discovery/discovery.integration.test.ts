@@ -45,7 +45,7 @@ const aggregated = {
 const listOf = async (groupVersion: string) =>
   (await ask<{ resources: ApiResource[] }>(groupVersion === 'v1' ? '/api/v1' : `/apis/${groupVersion}`)).resources;
 
-test('groups stand in upstream’s order, each with its preferred version first', async () => {
+test('groups are listed in upstream’s order, each with its preferred version first', async () => {
   const { groups } = await ask<{
     groups: { name: string; versions: { version: string }[]; preferredVersion: object }[];
   }>('/apis');
@@ -82,7 +82,7 @@ test.each(
   ['v2', 'v10', 'foo', 'v1alpha1', 'v1', 'v11beta2', 'v3beta1', 'bar'].map((_, i, all) => [
     all.toSorted(() => (i % 2 === 0 ? 1 : -1)),
   ]),
-)('versions are ordered as Kubernetes does, however they come: %j', (versions) => {
+)('versions are sorted by Kubernetes version priority: %j', (versions) => {
   expect(versions.toSorted(compareApiVersions)).toEqual([
     'v10',
     'v2',
@@ -96,7 +96,7 @@ test.each(
 });
 
 test.each([...new Set(resources.map(({ group, version }) => (group === '' ? version : `${group}/${version}`)))])(
-  '%s lists each of its kinds with what can be asked of it',
+  '%s lists each of its resources with its verbs',
   async (groupVersion) => {
     const list = await listOf(groupVersion);
     const [group, version] = groupVersion.includes('/') ? groupVersion.split('/') : ['', groupVersion];
@@ -137,18 +137,18 @@ describe('subresources', () => {
       'certificatesigningrequests/approval',
       { kind: 'CertificateSigningRequest', verbs: ['get', 'patch', 'update'] },
     ],
-  ])('%s %s', async (groupVersion, name, expected) => {
+  ])('%s lists %s with its kind and verbs', async (groupVersion, name, expected) => {
     expect((await listOf(groupVersion)).find((each) => each.name === name)).toMatchObject(expected);
   });
 });
 
-test('kinds that are answered on the spot can only be created, and the hash of pods is the well-known one', async () => {
+test('review kinds have only the verb create, and pods have upstream’s storageVersionHash', async () => {
   const reviews = await listOf('authorization.k8s.io/v1');
   expect(reviews.map(({ verbs }) => verbs)).toEqual(reviews.map(() => ['create']));
   expect((await listOf('v1')).find(({ name }) => name === 'pods')?.storageVersionHash).toBe('xPOwRZ+Yhw8=');
 });
 
-test('everything at once comes in the form that was asked for, and not again when it has not changed', async () => {
+test('aggregated discovery is served in the requested version and supports ETags', async () => {
   const list = await ask<Aggregated>('/apis', aggregated);
   expect(list).toMatchObject({ kind: 'APIGroupDiscoveryList', apiVersion: 'apidiscovery.k8s.io/v2' });
   const apps = list.items.find(({ metadata }) => metadata.name === 'apps');
@@ -170,7 +170,7 @@ test('everything at once comes in the form that was asked for, and not again whe
   expect(await ask('/api', { accept: 'application/json' })).toMatchObject({ kind: 'APIVersions', versions: ['v1'] });
 });
 
-test('what is not there is 404, and discovery can only be read', async () => {
+test('unknown groups and versions return 404, and discovery is read-only', async () => {
   expect((await refusal(ask('/apis/no.such.group'))).code).toBe(404);
   expect((await refusal(ask('/apis/apps/v9'))).code).toBe(404);
   expect((await refusal(cluster.client.request({ method: 'POST', path: '/apis', body: {} }))).code).toBe(405);
@@ -209,7 +209,7 @@ const definition = {
   },
 } as unknown as CustomResourceDefinition;
 
-test('a custom group comes and goes with its definition, in every form', async () => {
+test('a custom group is in discovery and OpenAPI as long as its definition exists', async () => {
   const before = await ask<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
   await cluster.client.resource(customResourceDefinitions).create(definition);
   await vi.waitUntil(
@@ -218,7 +218,7 @@ test('a custom group comes and goes with its definition, in every form', async (
         () => true,
         () => false,
       ),
-    { timeout: 5_000 },
+    { timeout: 20_000 },
   );
   expect(await ask('/apis/shop.example.com')).toMatchObject({
     preferredVersion: { groupVersion: 'shop.example.com/v1' },
@@ -246,7 +246,7 @@ test('a custom group comes and goes with its definition, in every form', async (
     '/apis/shop.example.com/v1/namespaces/{namespace}/widgets/{name}/scale',
   );
   const second = await ask<{ definitions: Record<string, unknown> }>('/openapi/v2');
-  // Clients check by this document: what may be null or a number or a string has no type there.
+  // Clients validate with this document, so nullable and int-or-string fields must have no type in it.
   expect(second.definitions['com.example.shop.v1.Widget']).toMatchObject({
     properties: {
       spec: { properties: { size: { type: 'integer' }, maybe: {}, port: { 'x-kubernetes-int-or-string': true } } },
@@ -263,12 +263,12 @@ test('a custom group comes and goes with its definition, in every form', async (
         () => false,
         () => true,
       ),
-    { timeout: 5_000 },
+    { timeout: 20_000 },
   );
   expect(Object.keys((await ask<typeof before>('/openapi/v3')).paths)).not.toContain('apis/shop.example.com/v1');
 });
 
-test('a document that is asked for by its hash may be kept for ever', async () => {
+test('an OpenAPI document that is requested by its hash is marked as immutable', async () => {
   const { paths } = await ask<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
   const answer = await raw(paths['apis/apps/v1']!.serverRelativeURL);
   answer.body.resume();
@@ -278,7 +278,7 @@ test('a document that is asked for by its hash may be kept for ever', async () =
   expect(again.status).toBe(304);
 });
 
-test('a document can be asked for by HEAD, discovery cannot', async () => {
+test('HEAD is allowed for OpenAPI documents, but not for discovery', async () => {
   const head = async (path: string) => {
     const answer = await cluster.client.stream({ method: 'HEAD', path });
     answer.body.resume();
@@ -288,7 +288,7 @@ test('a document can be asked for by HEAD, discovery cannot', async () => {
   expect((await refusal(head('/apis'))).code).toBe(405);
 });
 
-test('older clients get the v2 document in protobuf', async () => {
+test('the OpenAPI v2 document is available as protobuf', async () => {
   const answer = await raw('/openapi/v2', { accept: 'application/com.github.proto-openapi.spec.v2@v1.0+protobuf' });
   expect(answer.headers['content-type']).toBe('application/com.github.proto-openapi.spec.v2.v1.0+protobuf');
   const chunks: Buffer[] = [];

@@ -15,7 +15,7 @@ const document = {
   },
 };
 
-test('of a document the paths of one group-version are taken, with all that they need', () => {
+test('the paths of one group-version are extracted with the definitions and parameters that they use', () => {
   const { Thing, Meta } = document.definitions;
   expect(extractOpenApiPart(document, '/apis/a/v1/')).toEqual({
     paths: {
@@ -25,7 +25,7 @@ test('of a document the paths of one group-version are taken, with all that they
   });
 });
 
-test('a definition whose name means something else already gets a free one, wherever it is referred to', () => {
+test('a definition with a conflicting name is renamed, also in all references', () => {
   const part = extractOpenApiPart(document, '/apis/a/v1/');
   const same = { type: 'object', 'x-kubernetes-group-version-kind': [{ kind: 'Pod' }] };
   expect(renameConflictingDefinitions(part, (name) => (name === 'Meta' ? same : undefined))).toBe(part);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { parseYamlBody } from './body.ts';
 
-test('JSON that is sent as YAML is not limited by the slow YAML reader', async () => {
+test('JSON that is sent as YAML is not subject to the limits of the YAML parser', async () => {
   const numbers = Array.from({ length: 100_000 }, (_, index) => index);
   for (const value of [numbers, { numbers }]) {
     expect(await parseYamlBody(Buffer.from(JSON.stringify(value)))).toEqual({ value, duplicates: [] });

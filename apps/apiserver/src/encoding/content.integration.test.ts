@@ -28,7 +28,7 @@ interface Reply {
   body: Buffer;
 }
 
-/** Bare, so that no client's own idea of content gets between. `enough` ends the reading of a stream. */
+/** Sends a plain HTTPS request, without a client's content handling. `enough` ends the reading of a stream. */
 function ask(
   path: string,
   headers: Record<string, string> = {},
@@ -71,7 +71,7 @@ function decoded(body: Buffer): { kind: string; apiVersion: string; object: Reco
   return { kind, apiVersion, object: decodeProtobufMessage(findProtobufSchema(apiVersion, kind)!, raw) };
 }
 
-/** metadata is field 1, items are field 2 of every list. */
+/** Decodes a protobuf list, whose items are field 2. */
 function listed(body: Buffer, schema: ObjectSchema) {
   const { kind, apiVersion, raw } = decodeProtobufEnvelope(body);
   const reader = new ProtobufReader(raw);
@@ -80,7 +80,7 @@ function listed(body: Buffer, schema: ObjectSchema) {
   return { kind, apiVersion, items };
 }
 
-test('an object and a list can be had as protobuf, with the same in them as in JSON', async () => {
+test('objects and lists have the same content in protobuf as in JSON', async () => {
   const [json, one] = await Promise.all([ask(`${maps}/a`), ask(`${maps}/a`, { accept: protobuf })]);
   expect(one.headers['content-type']).toBe(protobuf);
   const { kind, apiVersion, ...rest } = JSON.parse(json.body.toString()) as Record<string, unknown>;
@@ -127,7 +127,7 @@ test('a watch in protobuf is a sequence of frames, each with its length', async 
   ]);
 });
 
-test('what is sent as protobuf is answered as protobuf, errors too', async () => {
+test('a protobuf request gets a protobuf response, also for errors', async () => {
   const send = (object: object) =>
     ask(
       '/api/v1/namespaces/default/pods',
@@ -160,7 +160,7 @@ test('what is sent as protobuf is answered as protobuf, errors too', async () =>
   expect(await cluster.client.resource(pods).list({ namespace: 'default' })).toMatchObject({ items: [] });
 });
 
-test('metadata alone can be had as protobuf; a table is JSON, or what the client can take instead', async () => {
+test('PartialObjectMetadata is available as protobuf, but a Table is not', async () => {
   const partial = `${protobuf};as=PartialObjectMetadataList;g=meta.k8s.io;v=v1`;
   const { items, kind } = listed(
     (await ask(maps, { accept: partial })).body,
@@ -201,12 +201,12 @@ test.each([
   expect([message, reason]).toEqual([`only the following media types are accepted: ${accepted}`, 'NotAcceptable']);
 });
 
-test('CBOR is no body', async () => {
+test('a CBOR body is rejected with 415', async () => {
   const reply = await ask(maps, { 'content-type': 'application/cbor' }, { method: 'POST', body: Buffer.from([0xa0]) });
   expect(reply.status).toBe(415);
 });
 
-test('YAML has in it what JSON has', async () => {
+test('responses have the same content in YAML as in JSON', async () => {
   await cluster.client.resource(configMaps).create(
     configMap('strange', {
       empty: '',
@@ -244,7 +244,7 @@ test.each([
   ).not.toContain('\n  ');
 });
 
-test('only what is large is compressed', async () => {
+test('only large responses are compressed', async () => {
   const small = await ask(maps, { 'accept-encoding': 'gzip' });
   expect(small.headers['content-encoding']).toBeUndefined();
   await cluster.client.resource(configMaps).create(configMap('large', { text: 'x'.repeat(200_000) }));
@@ -256,7 +256,7 @@ test('only what is large is compressed', async () => {
   }
 });
 
-test('over HTTP/2 large answers are compressed as well, and come whole', async () => {
+test('large responses are compressed over HTTP/2 too', async () => {
   const { ca, cert, key } = cluster.config;
   const session = connect2(cluster.server.url, { ca: ca!, cert: cert!, key: key! });
   const stream = session.request({ ':path': maps, 'accept-encoding': 'gzip' });
@@ -268,7 +268,7 @@ test('over HTTP/2 large answers are compressed as well, and come whole', async (
   expect(gunzipSync(Buffer.concat(chunks)).equals((await ask(maps)).body)).toBe(true);
 });
 
-test('discovery speaks protobuf too; what is no object of the API stays JSON', async () => {
+test('discovery is available as protobuf, but /version is always JSON', async () => {
   const reply = await ask('/apis/apps/v1', { accept: `${protobuf},application/json` });
   expect(decoded(reply.body)).toMatchObject({ kind: 'APIResourceList', object: { groupVersion: 'apps/v1' } });
   const { resources } = decoded(reply.body).object as { resources: { name: string; verbs: string[] }[] };
@@ -276,7 +276,7 @@ test('discovery speaks protobuf too; what is no object of the API stays JSON', a
   expect((await ask('/version', { accept: protobuf })).headers['content-type']).toBe('application/json');
 });
 
-test('custom resources have no protobuf, but their metadata has', async () => {
+test('custom resources are not available as protobuf, but their metadata is', async () => {
   const definition = {
     apiVersion: 'apiextensions.k8s.io/v1',
     kind: 'CustomResourceDefinition',
@@ -308,7 +308,7 @@ test('custom resources have no protobuf, but their metadata has', async () => {
   expect(decoded(partial.body)).toMatchObject({ kind: 'PartialObjectMetadata', object: { metadata: { name: 'a' } } });
   const sent = await ask(path, { 'content-type': protobuf }, { method: 'POST', body: Buffer.from('k8s\0') });
   expect(sent.status).toBe(415);
-  // The definition itself is as built in as any kind, its schema a message within messages.
+  // The definition itself is a built-in kind, so it is available as protobuf, including its schema.
   const read = await ask('/apis/apiextensions.k8s.io/v1/customresourcedefinitions/things.example.org', {
     accept: protobuf,
   });
@@ -323,7 +323,7 @@ test.each([
   ['authorization.k8s.io', 'subjectaccessreviews', 'SubjectAccessReview', { user: 'a', resourceAttributes: {} }],
   ['authentication.k8s.io', 'tokenreviews', 'TokenReview', { token: 'a' }],
   ['authentication.k8s.io', 'selfsubjectreviews', 'SelfSubjectReview', undefined],
-])('%s %s have no table, but metadata', async (group, plural, kind, spec) => {
+])('%s %s can be returned as metadata, but not as a Table', async (group, plural, kind, spec) => {
   const body = JSON.stringify({ apiVersion: `${group}/v1`, kind, spec });
   const create = (accept: string) =>
     ask(`/apis/${group}/v1/${plural}`, { accept, 'content-type': 'application/json' }, { method: 'POST', body });
@@ -339,7 +339,7 @@ test.each([
   });
 });
 
-test('an eviction that can only be answered as a table does not happen', async () => {
+test('an eviction that accepts only a Table is rejected and does not evict the pod', async () => {
   await cluster.client.resource(pods).create(pod('stays'));
   const path = '/api/v1/namespaces/default/pods/stays/eviction';
   const body = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'stays' } });

@@ -56,7 +56,7 @@ test.for([
   expect(item).not.toHaveProperty('apiVersion');
 });
 
-test('items are complete otherwise, also in YAML', async () => {
+test('the items of a list have all other fields, also in YAML', async () => {
   const { kind: _, apiVersion: __, ...rest } = JSON.parse(await text(`${maps}/first`));
   expect(JSON.parse(await text(maps)).items[0]).toEqual(rest);
   expect((await text(maps, 'application/yaml')).match(/kind: \w+/g)).toEqual(['kind: ConfigMapList']);

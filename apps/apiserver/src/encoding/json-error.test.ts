@@ -27,12 +27,12 @@ test.each([
   ['1e+x', "invalid character 'x' in exponent of numeric literal"],
   ['01', "invalid character '1' after top-level value"],
   ['ü', "invalid character 'Ã' looking for beginning of value"],
-])('%j: %s', (text, message) => {
+])('the error for %j is: %s', (text, message) => {
   expect(() => JSON.parse(text) as unknown).toThrow();
   expect(jsonSyntaxError(text)).toBe(message);
 });
 
-test('every text that JSON.parse refuses has its words, and every other passes', () => {
+test('every text that JSON.parse rejects gets a Go-style error, and valid JSON has no invalid character', () => {
   const characters = fc.constantFrom(...'{}[]",:\\truefalsn0123.eE+- \n\tu\u0001ü'.split(''));
   fc.assert(
     fc.property(fc.string({ unit: characters, maxLength: 12 }), (text) => {
@@ -43,13 +43,13 @@ test('every text that JSON.parse refuses has its words, and every other passes',
         valid = false;
       }
       const words = jsonSyntaxError(text);
-      // What is well formed gets to its end.
+      // Valid JSON is scanned to its end.
       expect(words).toMatch(valid ? /^unexpected end/ : /^(unexpected end|invalid character)/);
     }),
     { numRuns: cases(5_000) },
   );
 });
 
-test('depth costs nothing but its length', () => {
+test('deeply nested input does not overflow the stack', () => {
   expect(jsonSyntaxError('['.repeat(1_000_000))).toBe('unexpected end of JSON input');
 });

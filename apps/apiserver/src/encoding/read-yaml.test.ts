@@ -5,7 +5,7 @@ import { stringify } from 'yaml';
 import { cases } from '../../../../test/fixture/cases.ts';
 import { readYaml } from './read-yaml.ts';
 
-test('one document is read by the rules of YAML 1.1, and JSON is YAML too', async () => {
+test('a document is read as YAML 1.1, which includes JSON', async () => {
   expect(await readYaml('a: yes\nb: [1, "x", 0755, 12:30, 2001-01-01]\n<<: { c: d }\n')).toEqual({
     value: { a: true, b: [1, 'x', 493, '12:30', '2001-01-01'], c: 'd' },
     duplicates: [],
@@ -14,14 +14,14 @@ test('one document is read by the rules of YAML 1.1, and JSON is YAML too', asyn
   expect(await readYaml('')).toEqual({ value: null, duplicates: [] });
 });
 
-test('keys that stand twice are found', async () => {
+test('duplicate keys are reported', async () => {
   expect(await readYaml('data:\n  a: x\n  a: z\n')).toEqual({
     value: { data: { a: 'z' } },
     duplicates: ['line 3: key "a" already set in map'],
   });
 });
 
-test('no key touches a prototype', async () => {
+test('keys such as __proto__ do not change a prototype', async () => {
   const { value } = await readYaml('__proto__: {polluted: true}\nconstructor: x\n');
   expect(Object.keys(value as object)).toEqual(['__proto__', 'constructor']);
   expect(({} as { polluted?: unknown }).polluted).toBeUndefined();
@@ -51,7 +51,7 @@ test.each([
   ],
   ['a missing comma late in a long list', `[${'a, '.repeat(1_000)}"b" "c"]`, /Missing , or :/],
   ['a list as a key', '? [a]\n: b', /invalid map key/],
-])('%s are refused', async (_what, text, message) => {
+])('a document with %s is rejected', async (_what, text, message) => {
   await expect(readYaml(text)).rejects.toMatchObject({ code: 400, message: expect.stringMatching(message) });
 });
 

@@ -11,7 +11,7 @@ const serve = (group: string, version: string, cache: WatchCache): Served => {
   return { resource, cache, strategy: {}, conversion: undefined };
 };
 
-test('observers are told which group-version has changed, and find what it serves', () => {
+test('observers are notified of each changed group-version', () => {
   const all = new ServedResources();
   const changed: string[] = [];
   all.observe((groupVersion) => changed.push(groupVersion));

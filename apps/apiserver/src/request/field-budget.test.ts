@@ -40,7 +40,7 @@ async function finish(writes: ReturnType<typeof startWrite>[]): Promise<void> {
   await Promise.all(writes.map(({ done }) => done));
 }
 
-test('a large write waits until another one ends, and a small one passes it', async () => {
+test('a large write waits until another one ends, and a small one does not wait', async () => {
   const { running, waiting } = fill(largeBody);
   const small = startWrite(Buffer.alloc(1_000));
   expect(small.isRunning).toBe(true);
@@ -49,7 +49,7 @@ test('a large write waits until another one ends, and a small one passes it', as
   await finish([...running, waiting, small]);
 });
 
-test('a large body with few fields makes room as soon as it is parsed', async () => {
+test('a large body with few fields releases its reservation as soon as it is parsed', async () => {
   const { running, waiting } = fill(largeBody);
   for (const { context } of running) chargeFields(context, any, { text: 'long' });
   await waiting.started;
@@ -57,7 +57,7 @@ test('a large body with few fields makes room as soon as it is parsed', async ()
   await finish([...running, waiting]);
 });
 
-test('a small body that becomes a large object is refused while there is no room', async () => {
+test('a small body that becomes a large object is rejected while the budget is used up', async () => {
   const { running, waiting } = fill(largeBody);
   const small = startWrite(Buffer.alloc(10));
   const object = Object.fromEntries(Array.from({ length: maxFields }, (_, i) => [i, 0]));

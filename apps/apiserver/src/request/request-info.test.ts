@@ -34,7 +34,7 @@ test.each([
   ['GET', '/apis/apps/v1', 'get||||||'],
   ['GET', '/healthz', 'get||||||'],
   ['GET', '/api/v1/namespaces/a/configmaps/x%2Fy', 'get||v1|a|configmaps||x/y'],
-])('%s %s', (method, url, expected) => {
+])('%s %s is parsed', (method, url, expected) => {
   expect(parse(method, url)).toBe(expected);
 });
 

@@ -142,11 +142,11 @@ test.each<[JSONSchemaProps, unknown, string[]]>([
     ],
   ],
   [{ type: 'string', enum: ['a', 'b'] }, 'c', ['v: Unsupported value: "c": supported values: "a", "b"']],
-])('%j says of %j: %j', (schema, value, expected) => {
+])('the schema %j gives for %j the errors %j', (schema, value, expected) => {
   expect(errorsOf(schema, value)).toEqual(expected);
 });
 
-test('errors of anyOf, oneOf and not say how many schemas match', () => {
+test('errors of anyOf, oneOf and not have upstream’s messages', () => {
   const part = (name: string): JSONSchemaProps => ({ required: [name] });
   const of = (junctor: object): JSONSchemaProps => ({
     type: 'object',
@@ -222,7 +222,7 @@ test('defaults set missing fields of existing objects', () => {
   expect(value).toEqual({ a: { b: 1 }, n: null });
 });
 
-test('defaults change nothing the second time, and are copies of those in the schema', () => {
+test('defaulting is idempotent and copies the values from the schema', () => {
   const fill = compileDefaults({
     type: 'object',
     properties: {
@@ -301,7 +301,7 @@ const anySchema: fc.Arbitrary<JSONSchemaProps> = fc.letrec<{ schema: JSONSchemaP
   ),
 })).schema;
 
-test('an applied configuration may have any scalar for text with a format, which validation rejects', () => {
+test('an apply configuration may have any scalar for a string with a format, but not for a plain string', () => {
   const properties = { range: { type: 'string', format: 'cidr' }, name: { type: 'string' } };
   const kind = toObjectSchema('com.example.v1.Pool', () => ({ type: 'object', properties }));
   expect(appliedConfigurationErrors(kind, { range: 5 })).toBeUndefined();

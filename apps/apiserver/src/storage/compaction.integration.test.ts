@@ -4,7 +4,7 @@ import { createCompactor } from './compaction.ts';
 
 const put = (key: string, value: string) => ({ type: 'put' as const, key, value: Buffer.from(value) });
 
-test('keeps the revisions that are needed, and always those of one interval', async () => {
+test('compaction keeps the revisions that are needed, and always those of the last interval', async () => {
   await using storage = await openMemoryStore();
   const write = async () => (await storage.txn({ compares: [], success: [put('/a', 'x')] })).revision;
   const compact = vi.spyOn(storage, 'compact');
@@ -27,7 +27,7 @@ test('keeps the revisions that are needed, and always those of one interval', as
   expect((await storage.get('/a', { revision: third })).kv).toBeDefined();
 });
 
-test('gives up the history of a full store, which then accepts writes again', async () => {
+test('a full store is compacted regardless of needed revisions, and then accepts writes again', async () => {
   await using storage = await openMemoryStore({ limits: { quotaBytes: 100_000 } });
   const write = () => storage.txn({ compares: [], success: [put('/a', 'x'.repeat(10_000))] });
   const run = createCompactor(storage, async () => {

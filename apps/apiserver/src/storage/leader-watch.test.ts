@@ -17,7 +17,7 @@ function fakeMember() {
 const log = createLogger('test');
 log.level = 'silent';
 
-test('reports a missing leader after several elections, and a new leader at once', () => {
+test('a missing leader is reported after five seconds, and a new leader immediately', () => {
   const member = fakeMember();
   using watch = new LeaderWatch(member);
   const told: boolean[] = [];
@@ -34,7 +34,7 @@ test('reports a missing leader after several elections, and a new leader at once
   expect(told).toEqual([false, true]);
 });
 
-test('counts new leaders after the first, and the same leader in a later term', () => {
+test('leader changes are counted, including the same leader in a later term', () => {
   const member = fakeMember();
   using watch = new LeaderWatch(member);
   expect(watch.changes).toBe(0);
@@ -51,7 +51,7 @@ test('counts new leaders after the first, and the same leader in a later term', 
   expect(watch.changes).toBe(2);
 });
 
-test('is ready only with a leader, and live without one', async () => {
+test('without a leader, the apiserver is live but not ready', async () => {
   const member = fakeMember();
   const health = new Health();
   addStoreChecks(health, member);
@@ -62,7 +62,7 @@ test('is ready only with a leader, and live without one', async () => {
   expect((await health.answer('/livez'))?.status).toBe(200);
 });
 
-test('waits for a leader until it is stopped', async () => {
+test('waitForLeader() returns when there is a leader, and can be aborted', async () => {
   const member = fakeMember();
   member.leader = 0;
   const stop = new AbortController();

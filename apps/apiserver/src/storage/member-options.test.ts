@@ -75,7 +75,7 @@ test.each<[string, Partial<MemberFlags>]>([
     '--etcd-listen-peer-urls: only one URL is allowed: https://h:1,https://h:2',
     { etcdListenPeerUrls: 'https://h:1,https://h:2' },
   ],
-])('rejects invalid flags: %s', (message, given) => {
+])('invalid flags are rejected: %s', (message, given) => {
   expect(() => embeddedStoreOptions({ ...three, ...given })).toThrow(message);
 });
 

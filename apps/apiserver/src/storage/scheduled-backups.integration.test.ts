@@ -39,7 +39,7 @@ afterEach(async () => {
 const files = (): string[] => readdirSync(options.directory).toSorted();
 const own = (): string[] => findBackupsOfMember('a', files()).map(({ name }) => name);
 
-test('makes complete backups, and deletes only old ones of its own', async () => {
+test('backups are complete, and only the member’s own old backups are deleted', async () => {
   mkdirSync(options.directory);
   const others = ['notes.txt', backupFileName('b', 0), 'wherry-b.part'];
   for (const name of [...others, backupFileName('a', 0), backupFileName('a', 1_000)])
@@ -54,7 +54,7 @@ test('makes complete backups, and deletes only old ones of its own', async () =>
   expect(totalKeys).toBe(1);
 });
 
-test('records why a backup failed, until one succeeds', async () => {
+test('the cause of a failed backup is kept in a file until a backup succeeds', async () => {
   let broken = true;
   const member = { backup: () => (broken ? Promise.reject(new Error('the disk is full')) : store.backup()) };
   const running = runScheduledBackups({ ...options, member });
@@ -69,7 +69,7 @@ test('records why a backup failed, until one succeeds', async () => {
   await running;
 });
 
-test('does not keep a damaged backup', async () => {
+test('a damaged backup is not kept', async () => {
   async function* damaged(): AsyncGenerator<Uint8Array> {
     let last: Uint8Array | undefined;
     for await (const chunk of (await store.backup()).chunks) {

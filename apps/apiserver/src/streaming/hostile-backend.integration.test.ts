@@ -84,15 +84,15 @@ async function attack(path: string, headers: string, config: ClientConfig = clus
 
 const bodies = (text: string) => `Content-Length: ${text.length}\r\n\r\n${text}`;
 const answers = {
-  'a plain answer': [`HTTP/1.1 200 OK\r\n${bodies('fine')}`, 200],
-  'a plain answer that looks upgraded': [
+  'a plain response': [`HTTP/1.1 200 OK\r\n${bodies('fine')}`, 200],
+  'a plain response that looks upgraded': [
     `HTTP/1.1 200 OK\r\nConnection: Upgrade\r\nUpgrade: SPDY/3.1\r\n${bodies('')}`,
     200,
   ],
   'an error': [`HTTP/1.1 404 Not Found\r\n${bodies('no such thing')}`, 404],
   'a redirect': [`HTTP/1.1 302 Found\r\nLocation: https://127.0.0.1:1/elsewhere\r\n${bodies('')}`, 302],
-  'a switch to nothing': ['HTTP/1.1 101 Switching Protocols\r\n\r\n', 500],
-  'no HTTP at all': ['SSH-2.0-hello\r\n', 503],
+  'a 101 without a protocol': ['HTTP/1.1 101 Switching Protocols\r\n\r\n', 500],
+  'a response that is not HTTP': ['SSH-2.0-hello\r\n', 503],
 } as const;
 
 test.each(Object.entries(answers))(

@@ -171,7 +171,7 @@ test('a pod without a node has an empty log', async () => {
   expect([status, body.length]).toEqual([204, 0]);
 });
 
-test('invalid log options are rejected before the kubelet is asked', async () => {
+test('invalid log options are rejected without a request to the kubelet', async () => {
   expect((await refusal(logs('p', { tailLines: '-1' }))).message).toContain(
     'tailLines: Invalid value: -1: must be greater than or equal to 0',
   );
@@ -306,7 +306,7 @@ test('policies and webhooks can change the options of a connection', async () =>
   }
 });
 
-test('a command and a log have audit events when they start and when they end, without what they transfer', async () => {
+test('exec and log requests have audit events at their start and end, without the transferred data', async () => {
   // The last events of earlier tests may still come.
   const earlier = new Set((await audit.events()).map(({ auditID }) => auditID));
   const socket = await exec({ command: 'secret', stdin: 'true', stdout: 'true' });

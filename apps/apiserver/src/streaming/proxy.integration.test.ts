@@ -150,7 +150,7 @@ test('HTTP/2 clients can use the proxy too', async () => {
   expect(said).toBe('POST /x over h2');
 });
 
-test('bodies may be larger than objects', async () => {
+test('the size limit of objects does not apply to proxied bodies', async () => {
   const body = 'x'.repeat(5 << 20);
   const { code, body: said } = await h1('POST', `${base()}/big`, {}, body);
   expect([code, said.length]).toEqual([201, body.length + 'POST /big '.length]);
@@ -180,13 +180,13 @@ test('a path without a trailing slash is redirected, so that relative links work
   expect(seen.map(({ url }) => url)).toEqual(['/']);
 });
 
-test('redirects are returned to the client, and those within the backend lead through the proxy', async () => {
+test('redirects are returned to the client, and those within the backend are rewritten to the proxy path', async () => {
   expect((await h1('GET', `${base()}/redirect`)).headers.location).toBe(`${base()}/next?x=1`);
   expect((await h1('GET', `${base()}/away`)).headers.location).toBe('http://elsewhere/x');
   expect(seen.map(({ url }) => url)).toEqual(['/redirect', '/away']);
 });
 
-test('links of a page lead through the proxy', async () => {
+test('links in an HTML page are rewritten to the proxy path', async () => {
   const rewritten = page
     .replace('href=/style.css', `href=${base()}/style.css`)
     .replace('"/a?b#c"', `"${base()}/a?b#c"`);
@@ -206,7 +206,7 @@ test('a pod can be addressed by its first port, by a port or by a scheme, and in
   expect(await message('p:1')).toMatch(/^error trying to reach service: .*ECONNREFUSED/);
 });
 
-test('a node can be addressed with another port than that of its kubelet', async () => {
+test('a node can be addressed with a port other than that of its kubelet', async () => {
   const path = `/api/v1/nodes/n1:${port}/proxy/metrics`;
   expect((await h1('GET', path)).body.toString()).toBe('GET /metrics ');
   expect((await refusal(cluster.client.request({ method: 'GET', path: '/api/v1/nodes/n2/proxy/' }))).message).toBe(

@@ -340,7 +340,7 @@ async function outside(): Promise<string[]> {
     .map(({ key, modRevision }) => `${key} ${modRevision}`);
 }
 
-test('the server answers arbitrary requests correctly and soon, and nothing outside the namespace changes', async () => {
+test('random requests cause no server error or long computation, and change nothing outside the namespace', async () => {
   const before = await outside();
   const seed = Number(process.env['FUZZ_SEED'] ?? (isSoak ? Date.now() % 2 ** 31 : 1));
   console.log(`fuzz: ${runs} requests, FUZZ_SEED=${seed}`);

@@ -93,7 +93,7 @@ function note(resource: Resource, object: Json): void {
   fieldsIn(resource.schema, object, kept);
 }
 
-/** Whether the server or the transport sets the field, such as the type or the identity of an object. */
+/** Whether the server or the transport sets the field, such as the kind or the uid of an object. */
 function servers(field: string): boolean {
   if (field.includes('.ObjectMeta.') || field.includes('.ManagedFieldsEntry.')) return true;
   return stored.some(({ schema }) => [`${schema.id}.kind`, `${schema.id}.apiVersion`].includes(field));

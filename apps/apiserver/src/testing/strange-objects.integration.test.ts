@@ -61,7 +61,7 @@ async function createSample(resource: Resource): Promise<Sample> {
   };
 }
 
-test('strange objects are accepted or refused, quickly and without errors of the server', async () => {
+test('randomly modified objects cause no server error, long computation or memory leak', async () => {
   console.log(`strange objects: ${runs} requests, FUZZ_SEED=${seed}`);
   const random = new Random(seed);
   const statuses: Record<number, number> = {};
@@ -107,12 +107,12 @@ async function store({ resource, object }: Sample): Promise<void> {
   }
 }
 
-/** Upstream answers 500 to this mistake, too. */
+/** Upstream returns 500 for this mistake too. */
 function isUpstreams({ body }: RawAnswer): boolean {
   return body.includes('resourceVersion should not be set on objects to be created');
 }
 
-/** An answer with the status 599 stands for none. */
+/** Returns the status 599 if there is no response. */
 async function send({ method, path, headers, body }: StrangeRequest): Promise<RawAnswer> {
   try {
     return await raw.send(method, path, { body, headers, timeoutMs: maxWaitMs });

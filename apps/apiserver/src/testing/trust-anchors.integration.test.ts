@@ -50,14 +50,14 @@ describe.for(Object.entries(clients))('the bundle for %s', ([, send]) => {
     await expect(send(await serve(own), `${other.cert}\n${own.cert}`).then(() => 'trusted')).resolves.toBe('trusted');
   });
 
-  test('then trusts no other certificate of that issuer, and none that the certificate has signed', async () => {
+  test('with the certificate of a server trusts no other certificate of its issuer, and none that it has signed', async () => {
     const own = await certificate();
     const signed = await issue(own, { commonName: 'signed', ipAddresses: ['127.0.0.1'], usages: ['server'] });
     for (const other of [await certificate(), signed])
       await expect(send(await serve(other), own.cert)).rejects.toThrow(/certificate/);
   });
 
-  test('does not excuse a wrong name or an expired certificate', async () => {
+  test('does not make a certificate with a wrong name or an expired one valid', async () => {
     const [misnamed, expired] = [
       await certificate({ ipAddresses: ['192.0.2.1'] }),
       await certificate({ now: new Date(0) }),

@@ -55,7 +55,7 @@ const storage = ['csinodes', 'csidrivers', 'csistoragecapacities', 'storageclass
 const configuration =
   '/api/v1/namespaces/kube-system/configmaps?fieldSelector=metadata.name%3Dextension-apiserver-authentication';
 
-test.concurrent('the informers of the scheduler', { timeout: 60_000 }, async () => {
+test.concurrent('the scheduler can list and watch the resources of its informers', { timeout: 60_000 }, async () => {
   const paths = [
     '/api/v1/pods?fieldSelector=status.phase%21%3DSucceeded%2Cstatus.phase%21%3DFailed',
     '/api/v1/nodes',
@@ -74,7 +74,7 @@ test.concurrent('the informers of the scheduler', { timeout: 60_000 }, async () 
   expect(await as('system:kube-scheduler', [], (client) => informers(client, paths))).toEqual([]);
 });
 
-test.concurrent('the first informers of the controller manager', { timeout: 60_000 }, async () => {
+test.concurrent('the controller manager can list and watch the resources of its first informers', { timeout: 60_000 }, async () => {
   const paths = ['/api/v1/configmaps', '/api/v1/secrets', '/api/v1/serviceaccounts', configuration];
   expect(await as('system:kube-controller-manager', [], (client) => informers(client, paths))).toEqual([]);
 });
@@ -88,7 +88,7 @@ test.concurrent('the garbage collector lists and watches the metadata of pods, t
   expect(await as(user, groups, (client) => informers(client, paths, metadata))).toEqual([]);
 });
 
-test.concurrent('leases of the leaders', async () => {
+test.concurrent('the scheduler and the controller manager can create and read their Leases', async () => {
   for (const name of ['kube-scheduler', 'kube-controller-manager']) {
     await as(`system:${name}`, [], async (client) => {
       const leases = '/apis/coordination.k8s.io/v1/namespaces/kube-system/leases';

@@ -20,7 +20,7 @@ class StalledResponse extends EventEmitter {
   }
 }
 
-test('a slow reader holds at most a megabyte, and learns how many messages it has lost once it reads again', () => {
+test('at most a megabyte is buffered for a slow reader, which then receives the number of lost messages', () => {
   vi.useFakeTimers();
   try {
     const response = new StalledResponse();

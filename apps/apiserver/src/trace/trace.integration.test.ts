@@ -102,7 +102,7 @@ test('a pod is reported with its node and its state', async () => {
   expect(await other.next()).toMatchObject({ verb: 'delete', deleting: true });
 });
 
-test('a watch event is reported with the client that receives it, also by a watch that is older than the trace', async () => {
+test('a watch event is reported with the client that receives it, also for a watch that started before the trace', async () => {
   const end = new AbortController();
   const config = await cluster.configFor('watcher', ['system:masters']);
   await withClient({ ...config, userAgent: 'operator/2' }, async (client) => {
@@ -130,7 +130,7 @@ test('a watch event is reported with the client that receives it, also by a watc
   end.abort();
 });
 
-test('nothing of a Secret is reported but its name', async () => {
+test('only the name of a Secret is reported', async () => {
   await using trace = await readTrace(cluster.client, { kind: 'Secret' });
   await cluster.client.resource(secrets).create({
     metadata: { name: 'password', namespace: 'default', labels: { hidden: 'label' } },
@@ -157,7 +157,7 @@ test('a filter selects namespaces, kinds and names, and refuses a kind that does
   expect(error.status).toMatchObject({ code: 400, message: 'no kind "Pot" is registered' });
 });
 
-test('the trace reports whether the apiserver has the leader of the store, and when that changes', async () => {
+test('the trace reports whether the apiserver’s store member is the leader, and when that changes', async () => {
   let isLeader = true;
   const member = await startTestApiserver({ isStoreLeader: () => isLeader });
   try {
@@ -200,7 +200,7 @@ test('the trace needs a permission of its own', async () => {
     await using trace = await readTrace(client);
     expect(trace.opened['type']).toBe('OPENED');
   });
-  // Cluster administrators have it.
+  // The role cluster-admin includes the permission.
   await cluster.client.resource(clusterRoleBindings).create({
     metadata: { name: 'admins' },
     roleRef: { apiGroup: 'rbac.authorization.k8s.io', kind: 'ClusterRole', name: 'cluster-admin' },
@@ -212,7 +212,7 @@ test('the trace needs a permission of its own', async () => {
   });
 });
 
-test('a reader that is too slow loses messages, and learns how many', async () => {
+test('a slow reader loses messages and receives their number', async () => {
   const { body } = await cluster.client.stream({ method: 'GET', path: tracePath });
   const path = `/missing/${'x'.repeat(8_000)}`;
   const count = 400;

@@ -71,7 +71,7 @@ const conflictsOf = (error: StatusError) =>
   (error.status.details?.causes ?? []).map(({ field, message }) => `${field} ${message}`);
 
 describe('an apply', () => {
-  test('makes what is not there, with an entry of its manager alone', async () => {
+  test('creates a missing object with one managedFields entry', async () => {
     const made = await applyMap('made', { k: 'v' });
     expect(made.metadata.managedFields).toEqual([
       {
@@ -86,14 +86,14 @@ describe('an apply', () => {
     expect(await cluster.client.resource(configMaps).get('made', inDefault)).toEqual(made);
   });
 
-  test('that changes nothing writes nothing', async () => {
+  test('writes nothing if it changes nothing', async () => {
     const first = await applyMap('idle', { k: 'v' });
     expect(await applyMap('idle', { k: 'v' })).toEqual(first);
     const one = await applyDeployment('idle', { replicas: 2, ...workload('idle') });
     expect(await applyDeployment('idle', { replicas: 2, ...workload('idle') })).toEqual(one);
   });
 
-  test('of YAML is read as such', async () => {
+  test('accepts YAML, and rejects duplicate keys only with strict validation', async () => {
     const yaml = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: yaml\ndata:\n  k: "1"\n';
     expect((await apply(`${maps}/yaml`, yaml)).data).toEqual({ k: '1' });
     const twice = `${yaml}  k: "2"\n`;
@@ -108,7 +108,7 @@ describe('an apply', () => {
     );
   });
 
-  test('removes what its manager gives up, and leaves what others gave', async () => {
+  test('removes the fields that its manager omits, and keeps those of other managers', async () => {
     await applyMap('given-up', { mine: '1', theirs: '1' });
     await send(
       'PATCH',
@@ -122,14 +122,14 @@ describe('an apply', () => {
     expect(entryOf(last, 'a')?.fieldsV1).toEqual({ 'f:data': {} });
   });
 
-  test('keeps a shared field until the last of its managers gives it up', async () => {
+  test('keeps a shared field until its last manager omits it', async () => {
     await applyMap('shared', { k: 'v' }, 'a');
     await applyMap('shared', { k: 'v' }, 'b');
     expect((await applyMap('shared', {}, 'a')).data).toEqual({ k: 'v' });
     expect((await applyMap('shared', { other: '1' }, 'b')).data).toEqual({ other: '1' });
   });
 
-  test('removes a port that it no longer has, by both its keys', async () => {
+  test('removes an omitted port by its number and protocol', async () => {
     const ports = (list: object[]) => ({
       ...workload('ports'),
       template: {
@@ -148,12 +148,12 @@ describe('an apply', () => {
     ]);
   });
 
-  test('gives a field that it gives up its default again', async () => {
+  test('resets an omitted field to its default', async () => {
     await applyDeployment('default', { replicas: 5, ...workload('default') });
     expect((await applyDeployment('default', workload('default'))).spec.replicas).toBe(1);
   });
 
-  test('refuses to change what others manage, and is told whom', async () => {
+  test('conflicts with the fields of other managers unless it is forced, and the error names them', async () => {
     const first = await send<Deployment>('POST', deploymentsPath, deployment('refused', 1), {
       query: 'fieldManager=kubectl-client-side-apply',
     });
@@ -182,14 +182,14 @@ describe('an apply', () => {
     );
   });
 
-  test('of a value that is there shares it', async () => {
+  test('shares a field that already has the applied value', async () => {
     await applyMap('same', { k: 'v' }, 'a');
     const shared = await applyMap('same', { k: 'v' }, 'b');
     expect(managers(shared)).toEqual(['Apply a', 'Apply b']);
     expect(conflictsOf(await refusal(applyMap('same', { k: 'w' }, 'b')))).toEqual(['.data.k conflict with "a"']);
   });
 
-  test('is told to name a manager', async () => {
+  test('needs a fieldManager, and only an apply can be forced', async () => {
     const error = await refusal(
       send('PATCH', `${maps}/nobody`, mapOf('nobody', {}), { type: 'application/apply-patch+yaml' }),
     );
@@ -224,7 +224,7 @@ describe('an apply', () => {
       'failed to create typed patch object (default/x; /v1, Kind=ConfigMap): .more: field not declared in schema',
     ],
     [
-      'of the wrong type',
+      'with a value of the wrong type',
       { ...mapOf('x', {}), data: { k: 1 } },
       'failed to create typed patch object (/x; /v1, Kind=ConfigMap): .data.k: expected string, got &value.valueUnstructured{Value:1}',
     ],
@@ -235,16 +235,16 @@ describe('an apply', () => {
       'the name of the object (x based on URL) was undeterminable: name must be provided',
     ],
     [
-      'of another namespace',
+      'with another namespace',
       mapOf('x', {}, { namespace: 'other' }),
       'the namespace of the object (other) does not match the namespace on the request (default)',
     ],
-  ])('%s is refused', async (_, body, message) => {
+  ])('%s is rejected', async (_, body, message) => {
     const error = await refusal(apply(`${maps}/x`, body));
     expect([error.code, error.message]).toEqual([400, message]);
   });
 
-  test('of items that stand twice, or without their key, is refused', async () => {
+  test('is rejected if list items have duplicate or missing keys', async () => {
     const spec = (containers: object[]) => ({ ...workload('twice'), template: { metadata: {}, spec: { containers } } });
     const twice = await refusal(applyDeployment('twice', spec([{ name: 'app' }, { name: 'app' }])));
     expect(twice.message).toBe(
@@ -255,7 +255,7 @@ describe('an apply', () => {
     expect(none.message).toContain('spec.template.spec.containers[0].name: Required value');
   });
 
-  test('names the object that it is about by its uid and its version', async () => {
+  test('treats uid and resourceVersion as preconditions', async () => {
     const error = await refusal(apply(`${maps}/ghost`, mapOf('ghost', {}, { uid: 'u' })));
     expect([error.code, error.message]).toEqual([
       409,
@@ -277,19 +277,19 @@ describe('an apply', () => {
     ]);
   });
 
-  test('on a dry run stores nothing', async () => {
+  test('stores nothing in a dry run', async () => {
     expect((await applyMap('dry', { k: 'v' }, 'a', '&dryRun=All')).data).toEqual({ k: 'v' });
     expect((await refusal(cluster.client.resource(configMaps).get('dry', inDefault))).code).toBe(404);
   });
 
-  test('of many at once comes to what all of them say', async () => {
+  test('keeps the fields of concurrent applies', async () => {
     await Promise.all(Array.from({ length: 12 }, (_, i) => applyMap('many', { [`k${i}`]: 'v' }, `m${i}`)));
     const last = await cluster.client.resource(configMaps).get('many', inDefault);
     expect(Object.keys(last.data ?? {})).toHaveLength(12);
     expect(last.metadata.managedFields).toHaveLength(12);
   });
 
-  test('may not create without being allowed to', async () => {
+  test('needs the verb create to create an object', async () => {
     const config = await cluster.configFor('patcher');
     const rules = [{ apiGroups: [''], resources: ['configmaps'], verbs: ['patch', 'get'] }];
     const rbac = 'rbac.authorization.k8s.io';
@@ -318,7 +318,7 @@ describe('an apply', () => {
 });
 
 describe('an apply after other writes', () => {
-  test('finds an owner for what nobody owned', async () => {
+  test('assigns unowned fields to before-first-apply', async () => {
     const made = await cluster.client.resource(configMaps).create(configMap('unowned', { k: 'v' }));
     const cleared = await send<ConfigMap>('PUT', `${maps}/unowned`, {
       ...made,
@@ -331,7 +331,7 @@ describe('an apply after other writes', () => {
     expect(managers(next)).toEqual(['Apply a', 'Update before-first-apply']);
   });
 
-  test('takes over from a client-side apply what that said, when it is kubectl', async () => {
+  test('by kubectl takes over the fields of a client-side apply', async () => {
     const last = (data: object) =>
       `${JSON.stringify({ apiVersion: 'v1', data, kind: 'ConfigMap', metadata: { annotations: {}, name: 'over', namespace: 'default' } })}\n`;
     const annotation = 'kubectl.kubernetes.io/last-applied-configuration';
@@ -348,7 +348,7 @@ describe('an apply after other writes', () => {
     expect(next.metadata.annotations?.[annotation]).toBe(
       '{"apiVersion":"v1","data":{"k":"w"},"kind":"ConfigMap","metadata":{"name":"over"}}\n',
     );
-    // What somebody else changed since is theirs.
+    // A field that another manager has changed since then is a conflict.
     await send(
       'PATCH',
       `${maps}/over`,
@@ -360,7 +360,7 @@ describe('an apply after other writes', () => {
     ]);
   });
 
-  test('sees the managers of another version, and drops those of one that is gone', async () => {
+  test('conflicts with managers of another version, and drops managers of a version that is not served', async () => {
     const base = '/apis/autoscaling';
     const spec = { scaleTargetRef: { kind: 'Deployment', name: 'x', apiVersion: 'apps/v1' }, maxReplicas: 3 };
     const scaler = (version: string, more: object) => ({
@@ -382,7 +382,7 @@ describe('an apply after other writes', () => {
     expect(managers(kept)).toContain('Apply gone');
     const next = await apply<KubeObject>(path('v2'), scaler('v2', { minReplicas: 2 }), 'b');
     expect(managers(next)).toEqual(['Apply a', 'Apply b']);
-    // The same applier in the other version: one entry, and what it gives up is converted.
+    // A manager that applies in another version keeps a single entry, and its omitted fields are removed.
     const again = await apply<KubeObject>(path('v2'), scaler('v2', {}), 'a');
     const versions = again.metadata.managedFields?.map((entry) => `${entry.manager} ${entry.apiVersion}`);
     // Entries are in the order of their times, which are whole seconds.
@@ -395,7 +395,7 @@ describe('an apply after other writes', () => {
 });
 
 describe('ordinary writes', () => {
-  test('are managed by the User-Agent up to its slash, or by whom the request names', async () => {
+  test('use fieldManager as the manager, or else the User-Agent up to its slash', async () => {
     const made = await send<ConfigMap>('POST', maps, configMap('agent', { k: 'v' }), {
       agent: 'kubelet/v1.36.0 (linux/amd64)',
     });
@@ -412,7 +412,7 @@ describe('ordinary writes', () => {
     expect(entryOf(next, 'kubelet')?.fieldsV1).toEqual({ 'f:data': {} });
   });
 
-  test('of a new workload own everything that was said and defaulted, but not what the server fills in', async () => {
+  test('own the sent and defaulted fields of a new workload, but not those that the server sets', async () => {
     const made = await send<Deployment>('POST', deploymentsPath, deployment('owned'));
     expect(made.metadata.managedFields).toHaveLength(1);
     expect(made.metadata.managedFields?.[0]?.fieldsV1).toEqual({
@@ -450,7 +450,7 @@ describe('ordinary writes', () => {
     });
   });
 
-  test('of the status are managed apart, and own nothing of the rest', async () => {
+  test('to the status have their own entry, which owns only status fields', async () => {
     const made = await send<Deployment>('POST', deploymentsPath, deployment('status'));
     const body = { ...made, status: { replicas: 1 }, spec: { ...made.spec, replicas: 9 } };
     const next = await send<Deployment>('PUT', `${deploymentsPath}/status/status`, body, {
@@ -468,7 +468,7 @@ describe('ordinary writes', () => {
     expect(main.metadata.managedFields).toEqual(next.metadata.managedFields);
   });
 
-  test('of the status by apply own the status alone', async () => {
+  test('that apply the status own only status fields', async () => {
     await applyDeployment('status-applied', { replicas: 1, ...workload('status-applied') });
     const next = await apply<Deployment>(
       `${deploymentsPath}/status-applied/status`,
@@ -497,7 +497,7 @@ describe('ordinary writes', () => {
     expect(nowhere.code).toBe(404);
   });
 
-  test('of the scale take the replicas of the object over', async () => {
+  test('to the scale take over the field replicas of the object', async () => {
     await applyDeployment('scaled', { replicas: 1, ...workload('scaled') });
     await send(
       'PATCH',
@@ -526,7 +526,7 @@ describe('ordinary writes', () => {
     expect(managers(last)).toEqual(['Apply a', 'Apply s scale']);
   });
 
-  test('that change nothing change no time', async () => {
+  test('do not update the time of an entry if they change nothing', async () => {
     const made = await send<ConfigMap>('POST', maps, configMap('still', { k: 'v' }));
     const fields = made.metadata.managedFields!.map((entry) => ({ ...entry, time: '2020-01-01T00:00:00Z' }));
     const put = await send<ConfigMap>('PUT', `${maps}/still`, {
@@ -541,7 +541,7 @@ describe('ordinary writes', () => {
     ['merge with an empty list', { metadata: { managedFields: [] } }, 'application/merge-patch+json'],
     ['strategic', { metadata: { managedFields: [{}] } }, 'application/strategic-merge-patch+json'],
     ['JSON', [{ op: 'replace', path: '/metadata/managedFields', value: [{}] }], 'application/json-patch+json'],
-  ])('may clear the managers by a %s patch, which then stay away until an apply', async (kind, patch, type) => {
+  ])('can clear managedFields with a %s patch, which stops tracking until the next apply', async (kind, patch, type) => {
     const name = `cleared-${kind.replaceAll(' ', '-').toLowerCase()}`;
     await applyMap(name, { k: 'v' });
     const cleared = await send<ConfigMap>('PATCH', `${maps}/${name}`, patch, { type });
@@ -556,7 +556,7 @@ describe('ordinary writes', () => {
     ['fieldsType', { fieldsType: 'FieldsV9' }],
     ['apiVersion', { apiVersion: '' }],
     ['fields', { fieldsV1: { nonsense: {} } }],
-  ])('with managed fields of a wrong %s leave them as they were', async (what, wrong) => {
+  ])('keep the stored managedFields if the sent ones have an invalid %s', async (what, wrong) => {
     const made = await applyMap(`wrong-${what.toLowerCase()}`, { k: 'v' });
     const managedFields = [{ ...made.metadata.managedFields![0]!, manager: 'b', ...wrong }];
     const put = await send<ConfigMap>('PUT', `${maps}/wrong-${what.toLowerCase()}`, {
@@ -566,21 +566,21 @@ describe('ordinary writes', () => {
     expect(put.metadata.managedFields).toEqual(made.metadata.managedFields);
   });
 
-  test('may not touch the managers by way of a subresource', async () => {
+  test('cannot change managedFields through a subresource', async () => {
     const made = await applyDeployment('by-status', workload('by-status'));
     const body = { ...made, metadata: { ...made.metadata, managedFields: [{}] } };
     const put = await send<Deployment>('PUT', `${deploymentsPath}/by-status/status`, body);
     expect(put.metadata.managedFields).toEqual(made.metadata.managedFields);
   });
 
-  test('without managed fields in their body keep them', async () => {
+  test('keep managedFields if the body has none', async () => {
     const made = await applyMap('unaware', { k: 'v' });
     const { managedFields: _, ...metadata } = made.metadata;
     const put = await send<ConfigMap>('PUT', `${maps}/unaware`, { ...made, metadata, data: { k: 'v', l: 'w' } });
     expect(managers(put)).toEqual(['Apply a', 'Update tester']);
   });
 
-  test('of more than ten managers are merged into ancient-changes', async () => {
+  test('by more than ten managers are merged into ancient-changes', async () => {
     let object = await applyMap('ancient', { k: 'v' });
     for (let i = 0; i < 12; i++) {
       object = await send<ConfigMap>(
@@ -595,7 +595,7 @@ describe('ordinary writes', () => {
     expect(updaters).toContain('Update ancient-changes');
   });
 
-  test('leave nothing to a manager whose fields all went', async () => {
+  test('remove the entry of a manager that has no fields left', async () => {
     await applyMap('gone', { k: 'v' });
     const next = await send<ConfigMap>(
       'PATCH',

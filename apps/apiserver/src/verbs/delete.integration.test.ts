@@ -20,7 +20,7 @@ async function isGone(name: string): Promise<boolean> {
     .then(() => false, isNotFound);
 }
 
-test('an unscheduled pod goes at once, and the response shows its deletion', async () => {
+test('an unscheduled pod is removed immediately, and the response has its deletionTimestamp', async () => {
   await cluster.client.resource(pods).create(pod('unscheduled'));
   const { metadata } = await cluster.client.resource(pods).delete('unscheduled', inDefault);
   expect(metadata).toMatchObject({
@@ -31,7 +31,7 @@ test('an unscheduled pod goes at once, and the response shows its deletion', asy
   expect(await isGone('unscheduled')).toBe(true);
 });
 
-test('a running pod is given its grace period, which can be shortened, and goes when its kubelet says so', async () => {
+test('a scheduled pod gets a grace period, which can be shortened, and is removed with a grace period of zero', async () => {
   const client = cluster.client.resource(pods);
   await client.create(pod('graceful', { nodeName: 'n1', terminationGracePeriodSeconds: 20 }));
   await client.delete('graceful', inDefault);
@@ -47,7 +47,7 @@ test('a running pod is given its grace period, which can be shortened, and goes 
   expect(await isGone('graceful')).toBe(true);
 });
 
-test('a finalizer holds an object until it is taken away', async () => {
+test('a deleted object is kept until its finalizers are removed', async () => {
   const client = cluster.client.resource(configMaps);
   await client.create({
     ...configMap('held'),
@@ -65,7 +65,7 @@ test('a finalizer holds an object until it is taken away', async () => {
 test.each([
   ['Foreground', 'foregroundDeletion'],
   ['Orphan', 'orphan'],
-] as const)('propagation %s leaves the object to the garbage collector', async (propagationPolicy, finalizer) => {
+] as const)('the propagation policy %s adds a finalizer for the garbage collector', async (propagationPolicy, finalizer) => {
   const client = cluster.client.resource(configMaps);
   const name = `policy-${finalizer.toLowerCase()}`;
   await client.create(configMap(name));
@@ -73,7 +73,7 @@ test.each([
   expect((await client.get(name, inDefault)).metadata.finalizers).toEqual([finalizer]);
 });
 
-test('a Job leaves its pods if the client sends no policy, and the response warns about it', async () => {
+test('deleting a Job without a propagation policy orphans its pods, with a warning', async () => {
   const client = cluster.client.resource(jobs);
   const template = { spec: { containers: [{ name: 'a', image: 'i' }], restartPolicy: 'Never' } };
   for (const name of ['left', 'complete']) {
@@ -87,7 +87,7 @@ test('a Job leaves its pods if the client sends no policy, and the response warn
   expect(isNotFound(await refusal(client.get('complete', inDefault)))).toBe(true);
 });
 
-test('a precondition that does not hold is a conflict', async () => {
+test('a failed precondition is a conflict', async () => {
   const client = cluster.client.resource(configMaps);
   const created = await client.create(configMap('conditional'));
   const error = await refusal(client.delete('conditional', { ...inDefault, preconditions: { uid: 'other' } }));
@@ -145,7 +145,7 @@ test('a body of another kind deletes nothing', async () => {
   expect((await client.get('kept', inDefault)).metadata.uid).toBe(body.metadata.uid);
 });
 
-test('deletecollection takes what the selector matches', async () => {
+test('deletecollection deletes the objects that match the selector', async () => {
   const client = cluster.client.resource(configMaps);
   await client.create(configMap('c1', {}, { set: 'a' }));
   await client.create(configMap('c2', {}, { set: 'a' }));
@@ -156,7 +156,7 @@ test('deletecollection takes what the selector matches', async () => {
   expect(items.map(({ metadata }) => metadata.name)).toEqual(['c3']);
 });
 
-test('a namespace terminates, takes nothing new, and goes when finalized', async () => {
+test('a terminating namespace rejects new objects, and is removed when it is finalized', async () => {
   const client = cluster.client.resource(namespaces);
   await client.create({ metadata: { name: 'going' }, spec: {} });
   await client.delete('going');
@@ -177,12 +177,12 @@ test('a namespace terminates, takes nothing new, and goes when finalized', async
   expect(isNotFound(await refusal(client.get('going')))).toBe(true);
 });
 
-test('the system’s namespaces stay', async () => {
+test('the namespace kube-system cannot be deleted', async () => {
   const error = await refusal(cluster.client.resource(namespaces).delete('kube-system'));
   expect(error.message).toBe('namespaces "kube-system" is forbidden: this namespace may not be deleted');
 });
 
-test('eviction deletes', async () => {
+test('an eviction deletes the pod', async () => {
   await cluster.client.resource(pods).create(pod('evicted'));
   const path = '/api/v1/namespaces/default/pods/evicted/eviction';
   await cluster.client.request({

@@ -23,7 +23,7 @@ async function post(resource: string, body: string, query = '', type = 'applicat
 const emptyContainers = (count: number) =>
   `{"metadata":{"name":"a"},"template":{"spec":{"containers":[${'{},'.repeat(count)}{}]}}}`;
 
-test('an object with thousands of errors gets the first hundred', async () => {
+test('only the first hundred errors of an object are returned', async () => {
   const { code, message, details } = await post('podtemplates', emptyContainers(5_000));
   expect(code).toBe(422);
   expect(details?.causes).toHaveLength(100);
@@ -32,14 +32,14 @@ test('an object with thousands of errors gets the first hundred', async () => {
   );
 });
 
-test('an object with too many fields gets the errors of its beginning', async () => {
+test('an invalid object with too many fields is rejected with the errors of its first fields', async () => {
   const { code, details } = await post('podtemplates', emptyContainers(200_000));
   expect(code).toBe(422);
   expect(details?.causes?.[0]).toMatchObject({ field: 'template.spec.containers[0].name', message: 'Required value' });
   expect(details?.causes?.at(-1)?.message).toContain('more than 100000 fields');
 });
 
-test('a valid object with too many fields is too large', async () => {
+test('a valid object with too many fields is rejected with 413', async () => {
   const data = Object.fromEntries(Array.from({ length: 100_000 }, (_, i) => [`k${i}`, '']));
   expect(await post('configmaps', JSON.stringify({ metadata: { name: 'a' }, data }))).toMatchObject({
     code: 413,
@@ -47,7 +47,7 @@ test('a valid object with too many fields is too large', async () => {
   });
 });
 
-test('a long value is cut in the message about it', async () => {
+test('a long value is truncated in an error message', async () => {
   const { code, message = '' } = await post(
     'configmaps',
     JSON.stringify({ metadata: { name: 'a', labels: { a: '!'.repeat(1_000_000) } } }),

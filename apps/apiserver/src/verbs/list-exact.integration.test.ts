@@ -91,7 +91,7 @@ test('custom resources are listed as they were, in one namespace or all', async 
   expect(namesOf(await read('/api/v1/nodes'))).toEqual(['n']);
 });
 
-test('selectors match the labels and fields of then', async () => {
+test('selectors apply to the objects at the requested revision', async () => {
   expect(namesOf(await read(boats, { labelSelector: 'sails=s2' }))).toEqual(['b', 'c', 'd']);
   expect(namesOf(await read(boats, { fieldSelector: 'spec.sails=2' }))).toEqual(['b', 'c', 'd']);
   expect(namesOf(await read(boats, { fieldSelector: 'spec.sails=9' }))).toEqual([]);
@@ -101,7 +101,7 @@ test('selectors match the labels and fields of then', async () => {
   expect(namesOf(await read(path, { fieldSelector: 'metadata.name=c', labelSelector: 'sails=s1' }))).toEqual([]);
 });
 
-test('pages of a selection are all of that resource version', async () => {
+test('all pages of a list with a selector have the requested revision', async () => {
   const first = await read(boats, { labelSelector: 'sails=s2', limit: '2' });
   expect(namesOf(first)).toEqual(['b', 'c']);
   const second = await cluster.client.request<List>({
@@ -113,7 +113,7 @@ test('pages of a selection are all of that resource version', async () => {
   expect(second.metadata).toEqual({ resourceVersion: then });
 });
 
-test('a table shows the values of then', async () => {
+test('a table shows the values at the requested revision', async () => {
   const accept = 'application/json;as=Table;g=meta.k8s.io;v=v1,application/json';
   const table = await read<{ metadata: ListMeta; rows: { cells: unknown[] }[] }>(boats, { limit: '2' }, accept);
   expect(table.metadata).toMatchObject({ resourceVersion: then, remainingItemCount: 2 });
@@ -123,7 +123,7 @@ test('a table shows the values of then', async () => {
   ]);
 });
 
-test('a compacted resource version is 410 with the message of upstream', async () => {
+test('a compacted resource version returns 410 with upstream’s message', async () => {
   await cluster.storage.compact(await cluster.storage.currentRevision());
   for (const query of [{}, { fieldSelector: 'metadata.name=c' }] as Record<string, string>[]) {
     const { status } = await refusal(read('/apis/example.com/v1/namespaces/default/boats', query));

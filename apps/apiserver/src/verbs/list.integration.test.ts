@@ -18,7 +18,7 @@ afterAll(() => cluster.close());
 
 const names = (list: { items: { metadata: { name: string } }[] }) => list.items.map(({ metadata }) => metadata.name);
 
-test('a page of large objects has fewer than the limit, from the cache and from the store', async () => {
+test('a page of large objects has fewer items than the limit, from the cache and from the store', async () => {
   const own = await startTestApiserver();
   const client = own.client.resource(configMaps);
   for (let i = 10; i < 50; i++) await client.create(configMap(`large-${i}`, { value: 'x'.repeat(1_000_000) }));
@@ -34,7 +34,7 @@ test('a page of large objects has fewer than the limit, from the cache and from 
   await own.close();
 });
 
-test('pages are of one revision, whatever changes between them', async () => {
+test('all pages of a list have the same revision, even if objects change between them', async () => {
   const client = cluster.client.resource(configMaps);
   const first = await client.list({ ...inDefault, limit: 2 });
   expect(names(first)).toEqual(['a', 'b']);
@@ -50,7 +50,7 @@ test('pages are of one revision, whatever changes between them', async () => {
   await client.create(configMap('d', {}, { half: 'second' }));
 });
 
-test('a token whose revision is compacted is 410, with another to go on with', async () => {
+test('a continue token with a compacted revision returns 410 and a new token', async () => {
   const client = cluster.client.resource(configMaps);
   const first = await client.list({ ...inDefault, limit: 2 });
   await client.create(configMap('zz'));
@@ -62,7 +62,7 @@ test('a token whose revision is compacted is 410, with another to go on with', a
   await client.delete('zz', inDefault);
 });
 
-test('selectors choose by labels and fields', async () => {
+test('a list can be filtered by label and field selectors', async () => {
   const client = cluster.client.resource(configMaps);
   expect(names(await client.list({ ...inDefault, labelSelector: 'half=first' }))).toEqual(['a', 'b']);
   expect(names(await client.list({ ...inDefault, labelSelector: 'half in (second),half!=x', limit: 2 }))).toEqual([
@@ -74,7 +74,7 @@ test('selectors choose by labels and fields', async () => {
   expect(error.message).toBe('"data.x" is not a known field selector: only "metadata.name", "metadata.namespace"');
 });
 
-test('a table has upstream’s columns and as much of the object as was asked for', async () => {
+test('a table has upstream’s columns, and includeObject selects the content of its rows', async () => {
   await cluster.client.resource(pods).create(pod('shown'));
   const accept = 'application/json;as=Table;g=meta.k8s.io;v=v1,application/json';
   const podsPath = '/api/v1/namespaces/default/pods';
@@ -95,14 +95,14 @@ test('a table has upstream’s columns and as much of the object as was asked fo
   expect(whole.rows[0]?.object).toMatchObject({ kind: 'Pod', spec: { containers: [{ name: 'app' }] } });
 });
 
-test('metadata alone is to be had of any kind', async () => {
+test('a list can be requested as PartialObjectMetadataList', async () => {
   const accept = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
   const list = await cluster.client.request<{ kind: string; items: object[] }>({ method: 'GET', path, accept });
   expect(list.kind).toBe('PartialObjectMetadataList');
   expect(list.items[0]).not.toHaveProperty('data');
 });
 
-test('an exact resourceVersion reads the past', async () => {
+test('resourceVersionMatch=Exact returns the objects at that revision', async () => {
   const client = cluster.client.resource(configMaps);
   const before = await client.list(inDefault);
   await client.create(configMap('future'));
@@ -122,7 +122,7 @@ test('an exact resourceVersion reads the past', async () => {
   await client.delete('future', inDefault);
 });
 
-test('a resourceVersion that nobody has reached times out in upstream’s words', async () => {
+test('a future resourceVersion times out with the cause ResourceVersionTooLarge', async () => {
   const error = await refusal(cluster.client.resource(configMaps).list({ ...inDefault, resourceVersion: '999999' }));
   expect(error.status).toMatchObject({
     code: 504,
@@ -144,7 +144,7 @@ test('the parameter timeout ends a request that waits, and must be a duration', 
   });
 });
 
-test('a long list arrives whole', async () => {
+test('a list of two megabytes is returned completely', async () => {
   const client = cluster.client.resource(configMaps);
   const big = 'x'.repeat(20_000);
   await Promise.all(

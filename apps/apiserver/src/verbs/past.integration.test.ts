@@ -56,7 +56,7 @@ async function passingSecret(name: string): Promise<string> {
 const path = `/api/v1/namespaces/${namespace}/secrets`;
 type Names = { items: { metadata: { name: string } }[] };
 
-/** Every way to read the Secrets of a revision. Each returns their names. */
+/** All ways to read the Secrets at a revision. Each function returns their names. */
 const readers: Record<string, (client: RestClient, revision: string) => Promise<string[]>> = {
   list: (client, resourceVersion) => list(client, { resourceVersion, resourceVersionMatch: 'Exact' }),
   'list by name': (client, resourceVersion) =>
@@ -86,7 +86,7 @@ async function expectHidden(revision: string): Promise<void> {
   await expectReadable(cluster.client, revision);
 }
 
-test('the next owner of a namespace reads nothing of the last one, also after a restart', async () => {
+test('the user of a recreated namespace cannot read the history of the earlier one, also after a restart', async () => {
   await cluster.client.resource(namespaces).create({ metadata: { name: namespace }, spec: {} });
   const before = await passingSecret('db');
   await cluster.client.resource(namespaces).delete(namespace);
@@ -102,7 +102,7 @@ test('the next owner of a namespace reads nothing of the last one, also after a 
   await expectHidden(before);
 });
 
-test('only users with the history role read the past before the last compaction interval', async () => {
+test('only users with the history role can read revisions older than the compaction interval', async () => {
   await handOver();
   const revision = await passingSecret('db');
   nowMs += 4 * minute;
@@ -146,7 +146,7 @@ test.each([
   expect(await list(cluster.client, { continue: String(status.metadata?.['continue']) })).toContain('b');
 });
 
-test('the token of a list at an old revision ages from the first page', async () => {
+test('the continue token of a list at an old revision expires relative to the time of its first page', async () => {
   await handOver();
   await createSecret('a');
   const resourceVersion = await passingSecret('b');

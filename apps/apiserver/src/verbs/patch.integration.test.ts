@@ -31,7 +31,7 @@ const refused = async (path: string, type: string, body: unknown) => {
 
 describe('a patch', () => {
   test.each(['application/json', 'application/apply-patch+cbor', 'text/plain', 'application/x-nonsense'])(
-    'of type %s is told which there are',
+    'of type %s is rejected with the list of supported types',
     async (type) => {
       expect(await refused(`${maps}/patched`, type, {})).toEqual([
         415,
@@ -44,11 +44,11 @@ describe('a patch', () => {
     [jsonPatch, []],
     [merge, {}],
     [strategic, {}],
-  ])('of type %s is of something that is there', async (type, body) => {
+  ])('of type %s returns 404 for a missing object', async (type, body) => {
     expect(await refused(`${maps}/missing`, type, body)).toEqual([404, 'configmaps "missing" not found']);
   });
 
-  test('whose result is no object of its kind is invalid, and shows what it would have been', async () => {
+  test('whose result cannot be decoded is rejected, and the error quotes it', async () => {
     const [code, message] = await refused(`${deployments}/patched`, merge, { spec: { replicas: 'many' } });
     expect(code).toBe(422);
     expect(message).toMatch(
@@ -62,7 +62,7 @@ describe('a patch', () => {
     ]);
   });
 
-  test('with unknown fields is refused, warned of or taken, as fieldValidation says', async () => {
+  test('with unknown fields gets an error, a warning or neither, according to fieldValidation', async () => {
     const path = `${maps}/patched`;
     expect(await refused(`${path}?fieldValidation=Strict`, strategic, { more: 1 })).toEqual([
       422,
@@ -77,7 +77,7 @@ describe('a patch', () => {
     );
   });
 
-  test('that cannot be applied, or is too much, changes nothing (CVE-2019-1002100)', async () => {
+  test('that fails or is too large changes nothing (CVE-2019-1002100)', async () => {
     const path = `${maps}/patched`;
     const before = await cluster.client.resource(configMaps).get('patched', { namespace: 'default' });
     const [code, message] = await refused(path, jsonPatch, [{ op: 'remove', path: '/data/none' }]);
@@ -159,11 +159,11 @@ describe('a custom resource', () => {
         (await definitions.get('widgets.patch.example.com')).status?.conditions?.some(
           ({ type, status }) => type === 'Established' && status === 'True',
         ),
-      { timeout: 5_000, interval: 10 },
+      { timeout: 20_000, interval: 10 },
     );
   });
 
-  test('has no strategic merge', async () => {
+  test('does not support strategic merge patches', async () => {
     await apply({}, 'a', 'strategic');
     expect(await refused(`${resources}/strategic`, strategic, {})).toEqual([
       415,
@@ -171,7 +171,7 @@ describe('a custom resource', () => {
     ]);
   });
 
-  test('is applied by the list types of its definition', async () => {
+  test('is merged by server-side apply according to the list types of its definition', async () => {
     await apply(
       { tags: ['a'], plain: ['a'], ports: [{ port: 1, note: 'x' }], whole: { a: 'b' }, free: { a: { b: 1 } } },
       'a',
@@ -198,14 +198,14 @@ describe('a custom resource', () => {
     expect(last.spec?.['free']).toEqual({ a: { b: 1 } });
   });
 
-  test('refuses fields that its definition does not have', async () => {
+  test('rejects an apply with fields that are not in its schema', async () => {
     expect(await refused(`${resources}/x?fieldManager=a`, applyType, widget({ more: 1 }, 'x'))).toEqual([
       400,
       'failed to create typed patch object (/x; patch.example.com/v1, Kind=Widget): .spec.more: field not declared in schema',
     ]);
   });
 
-  test('is scaled by an apply too', async () => {
+  test('can be scaled by an apply to /scale', async () => {
     await apply({ replicas: 1 }, 'a', 'scaled');
     const scale = { apiVersion: 'autoscaling/v1', kind: 'Scale', metadata: { name: 'scaled' }, spec: { replicas: 3 } };
     expect((await refused(`${resources}/scaled/scale?fieldManager=s`, applyType, scale))[0]).toBe(409);

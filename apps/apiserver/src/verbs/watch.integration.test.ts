@@ -22,7 +22,7 @@ async function withWatch<T>(open: (signal: AbortSignal) => Promise<T>): Promise<
   }
 }
 
-test('a watch from a revision shows exactly what came after it, in order', () =>
+test('a watch from a revision returns exactly the later events, in order', () =>
   withWatch(async (signal) => {
     const client = cluster.client.resource(configMaps);
     await client.create(configMap('before'));
@@ -39,7 +39,7 @@ test('a watch from a revision shows exactly what came after it, in order', () =>
     expect(new Set(versions).size).toBe(4);
   }));
 
-test.each(['ring', 'history'])('a watch of one namespace shows nothing of another, out of the %s', (source) =>
+test.each(['ring', 'history'])('a watch of one namespace returns no events of another from the %s', (source) =>
   withWatch(async (signal) => {
     const storage = await openMemoryStore();
     let server = await startTestApiserver({ storage });
@@ -58,7 +58,7 @@ test.each(['ring', 'history'])('a watch of one namespace shows nothing of anothe
   }),
 );
 
-test('an object that begins or ceases to match a selector is added or deleted', () =>
+test('an object that starts or stops matching a selector causes an ADDED or DELETED event', () =>
   withWatch(async (signal) => {
     const client = cluster.client.resource(configMaps);
     const { metadata } = await client.list(inDefault);
@@ -83,7 +83,7 @@ test('an object that begins or ceases to match a selector is added or deleted', 
     });
   }));
 
-test('a kubelet’s watch sees the pods of its node alone, from their binding on', () =>
+test('a watch with the selector spec.nodeName returns a pod when it is bound to that node', () =>
   withWatch(async (signal) => {
     const client = cluster.client.resource(pods);
     await cluster.client.resource(nodes).create({ metadata: { name: 'n1' }, spec: {} });
@@ -118,7 +118,7 @@ test('a watch of one object by its path shows no other object', () =>
     expect((await refusal(cluster.client.request({ method: 'DELETE', path }))).code).toBe(405);
   }));
 
-test('sendInitialEvents shows the state, then a bookmark that says so, then what happens', () =>
+test('sendInitialEvents returns the current objects, a bookmark and then later events', () =>
   withWatch(async (signal) => {
     const client = cluster.client.resource(configMaps);
     await client.create(configMap('initial', {}, { init: 'x' }));
@@ -155,7 +155,7 @@ test('timeoutSeconds ends a watch', async () => {
   expect(seen.every((type) => type === 'ADDED')).toBe(true);
 });
 
-test('a watch goes on over a restart of the apiserver without a gap, and ends with 410 once history is compacted', async () => {
+test('a watch resumes without a gap after a restart of the apiserver, and gets 410 after compaction', async () => {
   const storage = await openMemoryStore();
   const before = await startTestApiserver({ storage });
   const first = await before.client.resource(configMaps).create(configMap('a'));

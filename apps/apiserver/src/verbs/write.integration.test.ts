@@ -14,7 +14,7 @@ const of = (name: string) => ({ name, namespace: 'default' });
 const inDefault = { namespace: 'default' };
 
 describe('create', () => {
-  test('gives a new object its identity and the revision it was committed at', async () => {
+  test('sets the uid and creationTimestamp, and returns the stored object', async () => {
     const created = await cluster.client.resource(configMaps).create(configMap('identity', { a: 'b' }));
     expect(created).toMatchObject({ kind: 'ConfigMap', apiVersion: 'v1', data: { a: 'b' }, metadata: of('identity') });
     expect(created.metadata.uid).toMatch(/^[0-9a-f-]{36}$/);
@@ -22,7 +22,7 @@ describe('create', () => {
     expect(await cluster.client.resource(configMaps).get('identity', inDefault)).toEqual(created);
   });
 
-  test('refuses a name that is taken', async () => {
+  test('rejects a name that exists', async () => {
     await cluster.client.resource(configMaps).create(configMap('taken'));
     const error = await refusal(cluster.client.resource(configMaps).create(configMap('taken')));
     expect(isAlreadyExists(error)).toBe(true);
@@ -34,7 +34,7 @@ describe('create', () => {
   });
 
   test.each(['/api/v1/namespaces', '/apis/batch/v1/namespaces/default/jobs'])(
-    'refuses an object without a name whose labels contain it: %s',
+    'rejects an object without a name, even if its kind copies the name into labels: %s',
     async (path) => {
       const error = await refusal(cluster.client.request({ method: 'POST', path, body: { metadata: {} } }));
       expect(error.status).toMatchObject({
@@ -44,7 +44,7 @@ describe('create', () => {
     },
   );
 
-  test('makes names from generateName that differ', async () => {
+  test('generates different names from generateName', async () => {
     const made = await Promise.all(
       Array.from({ length: 20 }, () =>
         cluster.client
@@ -63,7 +63,7 @@ describe('create', () => {
     expect(isNotFound(await refusal(cluster.client.resource(configMaps).get('dry', inDefault)))).toBe(true);
   });
 
-  test('drops the status a client sends and counts the generation from 1', async () => {
+  test('drops the status that a client sends, and sets the generation to 1', async () => {
     const created = await cluster.client
       .resource(deployments)
       .create({ ...deployment('fresh'), status: { replicas: 7 } });
@@ -91,7 +91,7 @@ describe('update', () => {
     expect((await client.update(first)).metadata.resourceVersion).toBe(first.metadata.resourceVersion);
   });
 
-  test('counts the generation only when the spec changes, and leaves the status', async () => {
+  test('increments the generation only when the spec changes, and keeps the status', async () => {
     const client = cluster.client.resource(deployments);
     const first = await client.create(deployment('counted'));
     const observed = await client.updateStatus({
@@ -110,13 +110,13 @@ describe('update', () => {
     expect(labelled.metadata.generation).toBe(2);
   });
 
-  test('of what does not exist is 404', async () => {
+  test('of a missing object returns 404', async () => {
     expect(isNotFound(await refusal(cluster.client.resource(configMaps).update(configMap('nowhere'))))).toBe(true);
   });
 });
 
 describe('patch', () => {
-  test('knows the three kinds', async () => {
+  test('supports merge, JSON and strategic merge patches', async () => {
     const client = cluster.client.resource(configMaps);
     await client.create(configMap('patched', { a: '1', b: '2' }));
     await client.patch('patched', { data: { a: null, c: '3' } }, { type: 'merge', ...inDefault });
@@ -129,7 +129,7 @@ describe('patch', () => {
     expect(last).toMatchObject({ data: { b: '9', c: '3' }, metadata: { labels: { x: 'y' } } });
   });
 
-  test('merges containers by name when strategic', async () => {
+  test('merges containers by name in a strategic merge patch', async () => {
     const client = cluster.client.resource(deployments);
     await client.create(deployment('strategic'));
     const patch = { spec: { template: { spec: { containers: [{ name: 'side', image: 'side' }] } } } };
@@ -137,7 +137,7 @@ describe('patch', () => {
     expect(patched.spec.template.spec.containers.map(({ name }) => name).sort()).toEqual(['app', 'side']);
   });
 
-  test('of many at once loses none', async () => {
+  test('loses no concurrent changes', async () => {
     const client = cluster.client.resource(configMaps);
     await client.create(configMap('crowd'));
     const keys = Array.from({ length: 5 }, (_, i) => `k${i}`);
@@ -193,7 +193,7 @@ describe('subresources', () => {
     expect(negative.code).toBe(422);
   });
 
-  test('both groups of Event show the same object under their own names', async () => {
+  test('an Event of events.k8s.io can be read in the core group, with that group’s field names', async () => {
     const path = '/apis/events.k8s.io/v1/namespaces/default/events';
     const event = {
       metadata: { name: 'seen', namespace: 'default' },
@@ -227,7 +227,7 @@ describe('subresources', () => {
   });
 });
 
-test('many writers and readers see their own writes', async () => {
+test('concurrent clients can read their own writes', async () => {
   const client = cluster.client.resource<ConfigMap>(configMaps);
   await Promise.all(
     Array.from({ length: 50 }, async (_, i) => {
@@ -239,7 +239,7 @@ test('many writers and readers see their own writes', async () => {
   );
 });
 
-test('a pod is defaulted, and tolerates a lost node for a while', async () => {
+test('a new pod gets defaults and the tolerations for unready and unreachable nodes', async () => {
   const created = await cluster.client.resource<Pod>(pods).create(pod('defaulted'));
   expect(created.spec).toMatchObject({ restartPolicy: 'Always', priority: 0 });
   expect(created.spec.tolerations?.map(({ key, tolerationSeconds }) => `${key} ${tolerationSeconds}`)).toEqual([

@@ -77,7 +77,7 @@ const podOf = (of: unknown, labels: unknown): JsonMap => ({
   spec: of,
 });
 
-test('whatever is applied to whatever is there is answered, or refused with a Status', () => {
+test('random sequences of applies succeed or fail with 400 or 409', () => {
   const refusedOr = (live: KubeObject | undefined, config: JsonMap, manager: string, force: boolean) => {
     try {
       return apply(pods, live, config, manager, force);
@@ -100,8 +100,8 @@ test('whatever is applied to whatever is there is answered, or refused with a St
   );
 });
 
-test('the same configuration again, by the same manager, changes nothing', () => {
-  // What is empty is not stored: to apply it again adds it again, and takes it from others, in upstream's merge too.
+test('applying the same configuration again with the same manager changes nothing', () => {
+  // Empty values are not stored, so applying one again adds it again and changes its owner, as in upstream.
   const stored = spec.filter((of) => !/\[\]|\{\}/.test(JSON.stringify(of)));
   const good = stored.map((of) => podOf(of, { app: 'x' }));
   fc.assert(

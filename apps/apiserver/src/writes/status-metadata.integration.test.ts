@@ -45,7 +45,7 @@ test.each([
   },
 );
 
-test('a cloud controller releases a deleted Service through its status', async () => {
+test('a cloud controller can remove the finalizer of a deleted Service through its status', async () => {
   const client = cluster.client.resource(services);
   const held = service('held');
   await client.create({ ...held, metadata: { ...held.metadata, finalizers: [finalizer] } });

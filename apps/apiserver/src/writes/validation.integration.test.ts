@@ -40,7 +40,7 @@ describe('a new object', () => {
     expect((await refusal(client.create(object))).message).toContain('resourceVersion should not be set');
   });
 
-  test('that is a pod gets a grace period of one second for a negative one', async () => {
+  test('that is a pod with a negative grace period gets one second instead', async () => {
     const created = await cluster.client.resource(pods).create(pod('negative', { terminationGracePeriodSeconds: -5 }));
     expect(created.spec.terminationGracePeriodSeconds).toBe(1);
   });

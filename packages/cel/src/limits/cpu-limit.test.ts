@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { checkCpuTime, CpuLimitError, interruptAfterCpuTime, limitCpuTime } from './cpu-limit.ts';
 
-test('a step that checks its time ends with 413, and later code has no limit', () => {
+test('a step that exceeds its CPU time fails with 413, and the limit ends with the step', () => {
   const endless = (): never => {
     for (;;) checkCpuTime();
   };

@@ -47,7 +47,7 @@ test('an ID token of the issuer authenticates its user and groups', async () => 
   });
 });
 
-test('an unsuitable token is rejected with a reason', async () => {
+test('an invalid token is rejected with a reason', async () => {
   expect(await verdict({ iss: 'https://other' })).toBeUndefined();
   const why = async (more: object, changed?: Partial<OidcOptions>) =>
     ((await verdict(more, changed)) as { error: string }).error;
@@ -90,7 +90,7 @@ test('a token that arrives before the keys waits for them', async () => {
   expect(await oidc.authenticate(await signJwt(privateKey, claims), now)).toHaveProperty('user');
 });
 
-test('tokens with an unknown key fetch the keys once in ten seconds, and do not keep a new key out', async () => {
+test('tokens with the same unknown key cause one fetch in ten seconds, and a new key is still accepted', async () => {
   const { state, oidc } = issuer();
   const stale = await signJwt(newKey(), claims);
   const rejected = { error: 'oidc: failed to verify signature' };
@@ -102,7 +102,7 @@ test('tokens with an unknown key fetch the keys once in ten seconds, and do not 
   expect(state.fetched).toBe(2);
 });
 
-test('keys are fetched once a second at most, however many unknown keys tokens name', async () => {
+test('keys are fetched at most once a second, however many unknown key IDs arrive', async () => {
   const { state, oidc } = issuer();
   const pair = newKey();
   const [, payload, signature] = (await signJwt(pair, claims)).split('.');
@@ -113,14 +113,14 @@ test('keys are fetched once a second at most, however many unknown keys tokens n
   expect(state.fetched).toBe(2);
 });
 
-test('a clock that is set back does not keep a new key out', async () => {
+test('a new key is accepted after the clock was set back', async () => {
   const { state, oidc } = issuer();
   await oidc.refresh(now + 3_600_000);
   state.key = newKey();
   expect(await oidc.authenticate(await signJwt(state.key, claims), now)).toHaveProperty('user');
 });
 
-test('an expired token and one with another algorithm fetch no keys', async () => {
+test('an expired token or an unsupported algorithm causes no fetch of keys', async () => {
   const { state, oidc } = issuer({ signingAlgs: ['ES256', 'PS256'] });
   expect(await oidc.authenticate(await signJwt(newKey(), { ...claims, exp: 1 }), now)).toHaveProperty('error');
   expect(await oidc.authenticate(await signJwt(newKey(), claims), now)).toEqual({
@@ -130,7 +130,7 @@ test('an expired token and one with another algorithm fetch no keys', async () =
   expect(state.fetched).toBe(0);
 });
 
-test('an issuer that cannot be reached is named as the reason', async () => {
+test('the error for an unreachable issuer contains the cause', async () => {
   const oidc = new OidcAuthenticator(options, () => Promise.reject(new Error('no route')));
   const error = 'oidc: authenticator not initialized: no route';
   expect(await oidc.authenticate(await signJwt(privateKey, claims), now)).toEqual({ error });

@@ -87,7 +87,7 @@ test('an impersonated request has the permissions of the impersonated user', asy
   );
 });
 
-test('the first request with a token that is signed with a new key of the OpenID Connect issuer is answered', async () => {
+test('the first request after a key rotation of the OpenID Connect issuer is authenticated', async () => {
   const newKey = () => generateKeyPairSync('ec', { namedCurve: 'prime256v1' }).privateKey;
   let key = newKey();
   let issuerUrl = '';

@@ -219,7 +219,7 @@ describe('a token of a service account', () => {
     return authenticator({}, at).authenticateToken(await signJwt(privateKey, claims(more)), [issuer]);
   };
 
-  test('is valid in its time, with a tolerance of a minute', async () => {
+  test('is valid between nbf and exp, with a tolerance of a minute', async () => {
     expect(await verdict()).toMatchObject({
       user: { name: 'system:serviceaccount:ns:web', uid: 'u' },
       audiences: [issuer],

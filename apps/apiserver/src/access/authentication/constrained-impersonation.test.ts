@@ -25,7 +25,7 @@ function act(authorizer: Authorizer, headers: readonly string[], sender = ian, a
 const group = 'authentication.k8s.io';
 const asBo = ['Impersonate-User', 'bo'];
 
-test('a user can be impersonated for some requests only', () => {
+test('impersonation can be limited to some users and some requests', () => {
   const authorizer = allowing(`impersonate:user-info ${group}/users/bo`, 'impersonate-on:user-info:list /pods/');
   expect(act(authorizer, asBo)).toEqual({ name: 'bo', groups: ['system:authenticated'] });
   const get = { ...list, verb: 'get' };
@@ -57,7 +57,7 @@ test('groups, the uid and extra values need a permission each, and administrator
   );
 });
 
-test('nodes and service accounts have modes of their own, with fixed groups', () => {
+test('nodes and service accounts have their own impersonation modes, with fixed groups', () => {
   const node = ['Impersonate-User', 'system:node:n1'];
   const account = ['Impersonate-User', 'system:serviceaccount:ns:sa'];
   const asUser = allowing(`impersonate:user-info ${group}/users/*`, 'impersonate-on:user-info:list /pods/');
@@ -94,7 +94,7 @@ test('a pod can impersonate the node that it runs on, and no other', () => {
   );
 });
 
-test('the permission to impersonate without constraints is enough', () => {
+test('the unconstrained verb impersonate is sufficient', () => {
   expect(act(allowing('impersonate /users/bo'), asBo)).toEqual({ name: 'bo', groups: ['system:authenticated'] });
   expect(act(allowing('impersonate /users/system:node:n1'), ['Impersonate-User', 'system:node:n1']).groups).toEqual([
     'system:authenticated',

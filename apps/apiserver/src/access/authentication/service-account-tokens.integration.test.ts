@@ -140,7 +140,7 @@ test('a token for another audience is rejected', async () => {
   expect(status).toMatchObject({ authenticated: true, audiences: ['vault'] });
 });
 
-test('the tokens of pods are valid for a year, and produce a warning after an hour', async () => {
+test('the token of a pod is extended to a year, with a warnafter claim of an hour', async () => {
   const { metadata } = await storedPod('long');
   const bound = { boundObjectRef: { kind: 'Pod', apiVersion: 'v1', name: 'long', uid: metadata.uid } };
   const request = await requestToken({ ...bound, expirationSeconds: 3607 });
@@ -172,7 +172,7 @@ test('invalid token requests are rejected with upstream’s messages', async () 
   expect(await message(review(''))).toBe('token is required for TokenReview in authentication');
 });
 
-test('the public keys are available to others that verify tokens', async () => {
+test('the published keys verify the signature of a token', async () => {
   const token = tokenOf(await requestToken());
   const configuration = await cluster.client.request<Record<string, unknown>>({
     method: 'GET',

@@ -61,7 +61,7 @@ function randomPath(random: Random): string {
 
 const writes = ['POST', 'PUT', 'PATCH', 'DELETE'];
 
-/** Sends random requests as a user. Returns those whose responses contain a hidden object, and the number of successes. */
+/** Sends random requests as a user. Returns those that leaked a hidden object, and the number of successes. */
 async function attempt(user: string): Promise<{ leaks: string[]; successes: number }> {
   const random = new Random(seed);
   const client = new RawClient(await cluster.configFor(user));

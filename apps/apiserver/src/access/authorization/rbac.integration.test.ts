@@ -113,7 +113,7 @@ test('a permission for a resource does not include its subresources', async () =
   ).toBe(403);
 });
 
-test('rules allow single paths and prefixes', async () => {
+test('nonResourceURLs match exact paths and prefixes', async () => {
   const mel = await as('mel');
   await grantEverywhere('mel', [{ verbs: ['get'], nonResourceURLs: ['/metrics', '/healthz/*'] }]);
   expect(typeof (await mel.request({ method: 'GET', path: '/metrics' }))).toBe('string');
@@ -277,7 +277,7 @@ test('impersonation needs a permission for the user, each group and each extra v
   expect([code, message]).toEqual([400, expect.stringContaining('without impersonating a user')]);
 });
 
-test('a policy reads only parameters that its author can read', async () => {
+test('the author of a policy or binding must be allowed to read its parameters', async () => {
   const author = await as('author');
   const verbs = ['create', 'update'];
   const policyRule = { verbs, apiGroups: ['admissionregistration.k8s.io'], resources: ['*'] };
@@ -316,7 +316,7 @@ test('only admission policies are checked for parameters, not webhooks', async (
   expect((await configurations.patch('hooks', patch, { type: 'merge' })).metadata.labels).toEqual({ a: 'b' });
 });
 
-test('all permissions in one namespace allow nothing for others', async () => {
+test('full permissions in one namespace give no access to other namespaces', async () => {
   const chief = await as('chief');
   await grant('chief', [{ verbs: ['*'], apiGroups: ['*'], resources: ['*'] }]);
   await cluster.client.resource(namespaces).create({ metadata: { name: 'foreign' }, spec: {} });

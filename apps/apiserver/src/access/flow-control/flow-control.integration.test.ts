@@ -31,7 +31,7 @@ const health = info('get', '', { isResource: false, path: '/readyz', namespace: 
 
 test.each([
   ['an administrator', user('admin', 'system:masters'), info('delete', 'pods'), 'exempt', ''],
-  ['a health probe of anybody', { name: 'system:anonymous', groups: ['system:unauthenticated'] }, health, 'probes', ''],
+  ['an anonymous health probe', { name: 'system:anonymous', groups: ['system:unauthenticated'] }, health, 'probes', ''],
   [
     'the lease of a node',
     user('system:node:n1', 'system:nodes'),
@@ -40,7 +40,7 @@ test.each([
     'system:node:n1',
   ],
   [
-    'a node’s other requests',
+    'another request of a node',
     user('system:node:n1', 'system:nodes'),
     info('list', 'pods'),
     'system-nodes',
@@ -48,7 +48,7 @@ test.each([
   ],
   ['a controller', user('system:kube-controller-manager'), info('create', 'pods'), 'kube-controller-manager', 'a'],
   [
-    'a controller that wants to lead',
+    'a controller’s leader election',
     user('system:kube-controller-manager'),
     info('update', 'leases', { group: 'coordination.k8s.io' }),
     'system-leader-election',
@@ -61,8 +61,8 @@ test.each([
     'service-accounts',
     'system:serviceaccount:a:b',
   ],
-  ['a person', user('jane'), info('list', 'nodes', { namespace: '' }), 'global-default', 'jane'],
-])('by default %s goes where upstream sends it', (_, who, what, schema, distinguisher) => {
+  ['an ordinary user', user('jane'), info('list', 'nodes', { namespace: '' }), 'global-default', 'jane'],
+])('by default, %s gets the same flow schema as in upstream', (_, who, what, schema, distinguisher) => {
   const flow = classifyRequest(sortFlowSchemas(defaultFlowSchemas()), who, what);
   expect([flow?.schema.metadata.name, flow?.distinguisher]).toEqual([schema, distinguisher]);
 });
@@ -119,7 +119,7 @@ test('a heavy flow does not delay light ones', () => {
   expect(last).toBeLessThan(12);
 });
 
-test('a request is rejected if its queues are full, and no data structure grows without bound', () => {
+test('a request is rejected when the queues of its flow are full', () => {
   const queues = new FairQueues({
     seats: 1,
     lendable: 0,
@@ -200,7 +200,7 @@ test('a new level limits the concurrent requests of its flows, and does not dela
   holder.release();
 });
 
-test('an invalid change of a mandatory level is rejected, and changes of other levels stay', async () => {
+test('an invalid change of a mandatory level is rejected, and changes of other levels are kept', async () => {
   const levels = cluster.client.resource(priorityLevelConfigurations);
   await expect(levels.patch('exempt', { spec: { type: 'Limited' } }, { type: 'merge' })).rejects.toThrow();
   await levels.patch(

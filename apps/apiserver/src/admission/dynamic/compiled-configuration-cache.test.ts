@@ -8,7 +8,7 @@ const registry = {
   served: new Map([['admissionregistration.k8s.io/v1/validatingwebhookconfigurations', { cache }]]),
 } as unknown as Registry;
 
-test('a result is cached, but the next request compiles again after a failure', async () => {
+test('a compiled configuration is cached, but a failed compilation is not', async () => {
   const compile = vi.fn(async () => Promise.resolve('compiled'));
   compile.mockRejectedValueOnce(new Error('module not loaded'));
   const configurations = new CompiledConfigurationCache(['validatingwebhookconfigurations'], compile);

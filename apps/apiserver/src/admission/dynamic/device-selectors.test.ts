@@ -30,7 +30,7 @@ test.each([
   'device.attributes["gpu.example.com"].isShared',
   'cel.bind(gpu, device.attributes["gpu.example.com"], gpu.cores > 10 && gpu.version.isGreaterThan(semver("1.0.0")))',
   '"gpu.example.com" in device.attributes && device.allowMultipleAllocations',
-])('%s is a device selector', async (expression) => {
+])('%s is a valid device selector', async (expression) => {
   expect(await selectorError(expression)).toBeUndefined();
 });
 

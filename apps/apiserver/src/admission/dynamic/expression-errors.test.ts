@@ -51,7 +51,7 @@ test('results have the types that upstream requires', () => {
   expect(mutation({ jsonPatch: { expression: '[JSONPatch{op: "remove", path: "/a"}]' } })).toBe('');
 });
 
-test('an expression that is stored already is accepted', () => {
+test('an invalid expression is accepted if it is already stored', () => {
   const old = policy({ validations: [{ expression: 'request.user' }] });
   const next = policy({ validations: [{ expression: 'request.user' }, { expression: 'request.group' }] });
   expect(runAtOnce(admissionExpressionErrors(next, old)).map(({ field }) => field)).toEqual([

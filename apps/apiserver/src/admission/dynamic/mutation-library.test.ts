@@ -51,7 +51,7 @@ test.each([
   ['Object{?a: dyn(1)}', "cannot initialize optional entry 'a'"],
   ['Object{?a: 1}', "expected type 'optional_type(int)' but found 'int'"],
   ['Object{a: duration("1s")}', 'could not marshal to JSON'],
-])('%s is no apply configuration: %s', (text, why) => {
+])('%s is not an apply configuration: %s', (text, why) => {
   expect(() => configuration(text)).toThrow(why);
 });
 
@@ -63,6 +63,6 @@ test.each([
   ['[JSONPatch{operation: "add"}]', "undefined field 'operation'"],
   ['[Pod{a: 1}]', "undeclared reference to 'Pod'"],
   ['[JSONPatch{value: Object.spec{a: Object.b{}}}]', 'expected "Object.spec.a"'],
-])('%s is no JSON patch: %s', (text, why) => {
+])('%s is not a JSON patch: %s', (text, why) => {
   expect(() => operations(text)).toThrow(why);
 });

@@ -80,7 +80,7 @@ test('a policy denies requests with its own message as soon as it is bound', asy
   expect(many.message).toContain('denied request: failed expression: variables.wanted < 9');
 });
 
-test('bindings select parameters by name or label, and decide what happens without any', async () => {
+test('bindings select parameters by name or label, and parameterNotFoundAction applies if none exist', async () => {
   const paramKind = { apiVersion: 'v1', kind: 'ConfigMap' };
   const matchConditions = [{ name: 'no-limits', expression: "!('limit' in object.data)" }];
   const expression = 'size(object.data) <= int(params.data.limit)';

@@ -64,7 +64,7 @@ const mutating = (...webhooks: MutatingWebhook[]) =>
 const validating = (...webhooks: MutatingWebhook[]) =>
   cluster.client.resource(validatingWebhookConfigurations).create({ metadata: { name: 'validating' }, webhooks });
 
-/** A validating webhook that lets everything through, and what it was asked. */
+/** Registers a validating webhook that allows everything. Returns the requests that it receives. */
 async function watching(more: Partial<MutatingWebhook> = {}): Promise<AdmissionRequestBody[]> {
   const seen: AdmissionRequestBody[] = [];
   const url = server.on('/watching', (request) => {
@@ -365,12 +365,12 @@ test('webhooks are not called for webhook configurations and policies', async ()
   await maps().create(configMap('any'));
 });
 
-/** EndpointSlices may not name loopback, so the server is found by another address of this machine. */
+/** EndpointSlices may not contain loopback addresses, so the test uses another address of this machine. */
 const address = Object.values(networkInterfaces())
   .flatMap((list) => list ?? [])
   .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
 
-test.runIf(address !== undefined)('a Service is reached by its ready pods, and has to prove its name', async () => {
+test.runIf(address !== undefined)('a webhook behind a Service is called at a ready pod, and its certificate must have the name of the Service', async () => {
   const ca = await createCa('webhook-ca');
   const named = (name: string) => issue(ca, { commonName: name, dnsNames: [name], usages: ['server'] });
   const behind = new WebhookServer(await named('hook.default.svc'));
@@ -431,7 +431,7 @@ test.for([
   expect(urls).toEqual([`${called}?timeout=10s`]);
 });
 
-test('a Service of type ExternalName is reached at its external name, and has to prove its own name', async () => {
+test('a webhook behind an ExternalName Service is called at that name, and its certificate must name the Service', async () => {
   const ca = await createCa('webhook-ca');
   const behind = new WebhookServer(
     await issue(ca, { commonName: 'outside', dnsNames: ['outside.default.svc'], usages: ['server'] }),

@@ -70,7 +70,7 @@ async function write(user: string, name: string, subresource: string, status: Ce
   return (await as(user)).updateSubresource(name, subresource, { ...csr, ...type, status });
 }
 
-test('only who may approve for a signer does', async () => {
+test('approving a request needs the verb approve for its signer', async () => {
   await ask('robot', signerName);
   const approved = { conditions: [{ type: 'Approved', status: 'True', reason: 'Test' }] };
   for (const user of ['nobody', 'signer']) {
@@ -81,7 +81,7 @@ test('only who may approve for a signer does', async () => {
   expect(await write('approver', 'robot', 'approval', approved)).toMatchObject({ status: approved });
 });
 
-test('only who may sign for a signer, or for its domain, does', async () => {
+test('signing a request needs the verb sign for its signer or the signer’s domain', async () => {
   await ask('other', signerName);
   const failed = { conditions: [{ type: 'Failed', status: 'True', reason: 'Test' }] };
   for (const user of ['nobody', 'approver']) {
@@ -92,7 +92,7 @@ test('only who may sign for a signer, or for its domain, does', async () => {
   expect(await write('signer', 'other', 'status', failed)).toMatchObject({ status: failed });
 });
 
-test('nobody asks to be a member of system:masters', async () => {
+test('a request for a client certificate with the group system:masters is rejected', async () => {
   const client = 'kubernetes.io/kube-apiserver-client';
   expect((await refusal(ask('king', client, ['system:masters']))).message).toBe(
     `certificatesigningrequests.certificates.k8s.io "king" is forbidden: use of ${client} signer with system:masters group is not allowed`,

@@ -36,7 +36,7 @@ describe('Priority', () => {
   const classes = () => cluster.client.resource(priorityClasses);
   const made = (name: string, more: object = {}) => classes().create({ metadata: { name }, value: 1000, ...more });
 
-  test('the system classes are there from the start', async () => {
+  test('the system classes exist after the start', async () => {
     const { items } = await classes().list();
     expect(items.map(({ metadata, value }) => [metadata.name, value])).toEqual([
       ['system-cluster-critical', 2_000_000_000],
@@ -46,7 +46,7 @@ describe('Priority', () => {
     expect(spec).toMatchObject({ priority: 2_000_001_000, preemptionPolicy: 'PreemptLowerPriority' });
   });
 
-  test('the system classes stay', async () => {
+  test('the system classes cannot be deleted', async () => {
     const { status } = await refusal(classes().delete('system-node-critical'));
     expect([status.code, status.message]).toEqual([
       403,
@@ -54,7 +54,7 @@ describe('Priority', () => {
     ]);
   });
 
-  test('a pod has the numbers of its class', async () => {
+  test('a pod gets the priority and preemption policy of its class, and cannot set others', async () => {
     await made('polite', { preemptionPolicy: 'Never' });
     const { spec } = await makePod('polite', { priorityClassName: 'polite' });
     expect(spec).toMatchObject({ priority: 1000, preemptionPolicy: 'Never' });
@@ -69,7 +69,7 @@ describe('Priority', () => {
     );
   });
 
-  test('one class is everybody’s, and only one', async () => {
+  test('the global default class applies to new pods, and there can be only one', async () => {
     expect((await makePod('before')).spec).toMatchObject({ priority: 0 });
     await made('usual', { value: 10, globalDefault: true });
     expect((await makePod('after')).spec).toMatchObject({ priority: 10, priorityClassName: 'usual' });
@@ -91,7 +91,7 @@ describe('RuntimeClass', () => {
     });
   });
 
-  test('what it costs and where it runs becomes part of the pod', async () => {
+  test('a pod gets the overhead, node selector and tolerations of its class', async () => {
     const { spec } = await makePod('boxed', { runtimeClassName: 'sandboxed', nodeSelector: { disk: 'ssd' } });
     expect(spec.overhead).toEqual({ cpu: '100m', memory: '64Mi' });
     expect(spec.nodeSelector).toEqual({ disk: 'ssd', sandbox: 'yes' });
@@ -100,7 +100,7 @@ describe('RuntimeClass', () => {
     expect(twice.spec.tolerations).not.toContainEqual(toleration);
   });
 
-  test('a pod that says something else is refused', async () => {
+  test('a pod is rejected if its class is missing or conflicts with its spec', async () => {
     const runtimeClassName = 'sandboxed';
     expect(await whyNot('x', { runtimeClassName: 'none' })).toBe(
       'pods "x" is forbidden: pod rejected: RuntimeClass "none" not found',
@@ -122,7 +122,7 @@ const claims = () => cluster.client.resource(persistentVolumeClaims);
 describe('storage', () => {
   const annotations = { 'storageclass.kubernetes.io/is-default-class': 'true' };
 
-  test('a claim gets the default class unless it names one, were it the empty one', async () => {
+  test('a claim gets the default class unless it sets storageClassName, even to an empty string', async () => {
     expect((await claims().create(claim('early'))).spec.storageClassName).toBeUndefined();
     const made = (name: string, more: object = {}) =>
       cluster.client.resource(storageClasses).create({ metadata: { name }, provisioner: 'example.com/disk', ...more });
@@ -133,7 +133,7 @@ describe('storage', () => {
     expect((await claims().create(claim('none', { storageClassName: '' }))).spec.storageClassName).toBe('');
   });
 
-  test('claims and volumes are kept while they are in use', async () => {
+  test('claims, volumes and VolumeAttributesClasses get protection finalizers', async () => {
     expect((await claims().get('plain', { namespace: 'default' })).metadata.finalizers).toEqual([
       'kubernetes.io/pvc-protection',
     ]);
@@ -148,7 +148,7 @@ describe('storage', () => {
     expect(created.metadata.finalizers).toEqual(['kubernetes.io/vac-protection']);
   });
 
-  test('a claim grows when it is bound and its class allows it', async () => {
+  test('a claim can be expanded if it is bound and its class allows expansion', async () => {
     const grow = async (name: string) => {
       const found = await claims().get(name, { namespace: 'default' });
       found.spec.resources = { requests: { storage: '2Gi' } };
@@ -182,12 +182,12 @@ test('DefaultIngressClass: an Ingress gets the default class unless it names one
   expect((await create(ingress('own', 'own'))).spec.ingressClassName).toBe('own');
 });
 
-test('TaintNodesByCondition: a new node takes no pods yet', async () => {
+test('TaintNodesByCondition: a new node gets the not-ready taint', async () => {
   const { spec } = await cluster.client.resource(nodes).create({ metadata: { name: 'n1' }, spec: {} });
   expect(spec.taints).toEqual([{ key: 'node.kubernetes.io/not-ready', effect: 'NoSchedule' }]);
 });
 
-test('DenyServiceExternalIPs: no new external IP, and those that are there may stay or go', async () => {
+test('DenyServiceExternalIPs: a new Service with an external IP is rejected', async () => {
   const create = cluster.client.resource(services).create(service('taker', { externalIPs: ['192.0.2.7'] }));
   expect((await refusal(create)).message).toBe(
     'services "taker" is forbidden: Use of external IPs is denied by admission control.',
@@ -195,7 +195,7 @@ test('DenyServiceExternalIPs: no new external IP, and those that are there may s
   expect((await refusal(create)).status.code).toBe(403);
 });
 
-test('plugins are chosen by name', () => {
+test('plugins are enabled and disabled by name', () => {
   const names = (on: string[], off: string[]) =>
     selectAdmissionPlugins({ enableAdmissionPlugins: on, disableAdmissionPlugins: off }).map(({ name }) => name);
   expect(names([], [])).not.toContain('DenyServiceExternalIPs');

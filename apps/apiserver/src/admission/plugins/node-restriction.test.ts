@@ -11,7 +11,7 @@ import type { Served } from '../../registry/served.ts';
 import { nodeRestriction } from './node-restriction.ts';
 import type { AdmissionRequest, ServerRegistry } from '../plugin.ts';
 
-/** Asks for O=system:nodes, CN=system:node:n1; base64 of PEM, as it comes in JSON. */
+/** A request for O=system:nodes, CN=system:node:n1, as base64 of PEM. */
 const signingRequest =
   'LS0tLS1CRUdJTiBDRVJUSUZJQ0FURSBSRVFVRVNULS0tLS0KTUlIck1JR1NBZ0VBTURBeEZUQVRCZ05WQkFvTURITjVjM1JsYlRw' +
   'dWIyUmxjekVYTUJVR0ExVUVBd3dPYzNsegpkR1Z0T201dlpHVTZiakV3V1RBVEJnY3Foa2pPUFFJQkJnZ3Foa2pPUFFNQkJ3TkNB' +
@@ -25,7 +25,7 @@ const registry = {
   served: { get: (id: string) => ({ cache: { get: (key: string) => ({ object: objects.get(`${id}/${key}`) }) } }) },
 } as unknown as ServerRegistry;
 
-/** What is said to the kubelet of `node`; undefined when it may. */
+/** Returns the error for a request from the kubelet of `node`, or undefined if the request is allowed. */
 function refusalOf(node: string, resource: Resource, request: Partial<AdmissionRequest>): string | undefined {
   try {
     void nodeRestriction.mutate?.(
@@ -50,7 +50,7 @@ function refusalOf(node: string, resource: Resource, request: Partial<AdmissionR
   }
 }
 
-test('a kubelet gets tokens for the pods it runs, for the audiences they ask for', () => {
+test('a kubelet gets tokens only for its own pods and for the audiences in their volumes', () => {
   const pod: Pod = {
     metadata: { name: 'p', namespace: 'a', uid: 'u' },
     spec: {
@@ -84,7 +84,7 @@ test('a kubelet gets tokens for the pods it runs, for the audiences they ask for
   expect(ask('n1', ['vault'], { ...bound, name: 'gone' })).toBe('pods "gone" not found');
 });
 
-test('a kubelet asks for certificates of its own', () => {
+test('a kubelet can request node certificates only for its own name', () => {
   const ask = (node: string, request: string, signerName = 'kubernetes.io/kubelet-serving') =>
     refusalOf(node, certificateSigningRequests as Resource, {
       object: { metadata: { name: 'x' }, spec: { request, signerName } } as unknown as KubeObject,
@@ -99,7 +99,7 @@ test('a kubelet asks for certificates of its own', () => {
   }
 });
 
-test('of a claim a kubelet tells its size alone', () => {
+test('a kubelet can change only the resize fields in the status of a claim', () => {
   const claim = (status: object, labels?: Record<string, string>) =>
     ({ metadata: { name: 'x', namespace: 'a', labels }, spec: {}, status }) as unknown as KubeObject;
   const ask = (object: KubeObject, subresource = 'status') => {
@@ -113,6 +113,6 @@ test('of a claim a kubelet tells its size alone', () => {
   expect(ask(claim({ phase: 'Bound' }), '')).toBe('may only update PVC status');
 });
 
-test('who calls itself a node and does not say which may change nothing', () => {
+test('a node user without a node name is rejected', () => {
   expect(refusalOf('', serviceAccounts as Resource, {})).toBe('could not determine node from user "system:node:"');
 });

@@ -19,7 +19,7 @@ const why = async (object: Pod) => (await refusal(create(object))).message;
 const mountPath = '/var/run/secrets/kubernetes.io/serviceaccount';
 const app = (more = {}) => ({ containers: [{ name: 'app', image: 'web', ...more }] });
 
-test('a pod gets the account of its namespace, and its token in every container', async () => {
+test('a pod gets the default service account, and its token in every container', async () => {
   const { spec } = await create(pod('plain', { initContainers: [{ name: 'init', image: 'web' }] }));
   expect(spec).toMatchObject({ serviceAccountName: 'default', serviceAccount: 'default' });
   const [volume] = spec.volumes!;
@@ -41,7 +41,7 @@ test('a pod gets the account of its namespace, and its token in every container'
   }
 });
 
-test('who mounts something in its place, or does not want it, gets no token', async () => {
+test('no token is mounted if automounting is off or the pod already uses the mount path', async () => {
   const volumes = [{ name: 'own', emptyDir: {} }];
   const own = await create(pod('own', { ...app({ volumeMounts: [{ name: 'own', mountPath }] }), volumes }));
   expect(own.spec.volumes).toHaveLength(1);
@@ -61,7 +61,7 @@ test('pull secrets come from the account unless the pod names its own', async ()
   expect(await names('pulls-own', { imagePullSecrets: [{ name: 'mine' }] })).toEqual([{ name: 'mine' }]);
 });
 
-test('an account that is not there is waited for when it is the default one, and refused otherwise', async () => {
+test('a pod with a missing service account is rejected, but the default account is waited for', async () => {
   expect(await why(pod('lost', { serviceAccountName: 'nobody' }))).toBe(
     'pods "lost" is forbidden: error looking up service account default/nobody: serviceaccount "nobody" not found',
   );
@@ -72,7 +72,7 @@ test('an account that is not there is waited for when it is the default one, and
   expect((await waiting).spec.serviceAccountName).toBe('default');
 });
 
-test('an account that says so lets its pods have its own secrets alone', async () => {
+test('with enforce-mountable-secrets, pods can use only the Secrets of their account', async () => {
   await account('strict', { secrets: [{ name: 'good' }] }, { 'kubernetes.io/enforce-mountable-secrets': 'true' });
   for (const name of ['good', 'bad'])
     await cluster.client.resource(secrets).create({ metadata: { name, namespace: 'default' } });
@@ -96,7 +96,7 @@ test('an account that says so lets its pods have its own secrets alone', async (
   expect((await create(pod('f', { ...strict, ...app({ env: env('good') }) }))).metadata.name).toBe('f');
 });
 
-test('a pod that only mirrors a file of its node has nothing of the API', async () => {
+test('a mirror pod cannot refer to service accounts, Secrets or tokens', async () => {
   const mirror = (more: Partial<Pod['spec']>): Pod => {
     const object = pod('mirror', { nodeName: 'n', ...more });
     object.metadata.annotations = { 'kubernetes.io/config.mirror': 'x' };
@@ -113,7 +113,7 @@ test('a pod that only mirrors a file of its node has nothing of the API', async 
   );
 });
 
-test('no ephemeral container gets round the secrets that an account allows (CVE-2023-2728)', async () => {
+test('enforce-mountable-secrets applies to ephemeral containers (CVE-2023-2728)', async () => {
   const annotations = { 'kubernetes.io/enforce-mountable-secrets': 'true' };
   await account('stricter', { secrets: [{ name: 'good' }] }, annotations);
   await create(pod('looked-into', { serviceAccountName: 'stricter', automountServiceAccountToken: false }));

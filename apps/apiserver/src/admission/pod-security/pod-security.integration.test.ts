@@ -11,7 +11,7 @@ const find = (level: 'baseline' | 'restricted', spec: Partial<PodSpec>, minor = 
   );
 const container = (securityContext: object, name = 'a') => ({ name, securityContext });
 
-test('a plain pod passes the baseline, and is told all that the restricted level misses', () => {
+test('a plain pod passes the baseline level, and all its violations of the restricted level are listed', () => {
   expect(find('baseline', {})).toEqual([]);
   expect(find('restricted', {})).toEqual([
     'allowPrivilegeEscalation != false (container "a" must set securityContext.allowPrivilegeEscalation=false)',
@@ -21,7 +21,7 @@ test('a plain pod passes the baseline, and is told all that the restricted level
   ]);
 });
 
-test('a pod that does all that the restricted level asks passes it', () => {
+test('a pod that meets all requirements passes the restricted level', () => {
   const good = { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'], add: ['NET_BIND_SERVICE'] } };
   const securityContext = { runAsNonRoot: true, seccompProfile: { type: 'RuntimeDefault' } };
   expect(find('restricted', { securityContext, containers: [container(good)] as PodSpec['containers'] })).toEqual([]);
@@ -56,12 +56,12 @@ test.each<[string, Partial<PodSpec>, string]>([
     'hostPort (container "a" uses hostPorts 80, 81)',
   ],
   [
-    'hosts of probes',
+    'the field host in probes',
     { containers: [{ name: 'a', livenessProbe: { httpGet: { port: 1, host: 'evil' } } }] },
     'probe or lifecycle host (container "a" uses probe or lifecycle host "evil")',
   ],
   [
-    'profiles that are none',
+    'unconfined seccomp profiles',
     { securityContext: { seccompProfile: { type: 'Unconfined' } } },
     'seccompProfile (pod must not set securityContext.seccompProfile.type to "Unconfined")',
   ],
@@ -81,15 +81,15 @@ test.each<[string, Partial<PodSpec>, string]>([
     'procMount (container "a" must not set securityContext.procMount to "Unmasked")',
   ],
   [
-    'ephemeral containers, like all others (CVE-2023-2727)',
+    'privileged ephemeral containers (CVE-2023-2727)',
     { ephemeralContainers: [container({ privileged: true }, 'debug')] as PodSpec['ephemeralContainers'] },
     'privileged (container "debug" must not set securityContext.privileged=true)',
   ],
-])('the baseline refuses %s', (_, spec, wanted) => {
+])('the baseline level forbids %s', (_, spec, wanted) => {
   expect(find('baseline', spec)).toEqual([wanted]);
 });
 
-test('an older version of the standard asks for what it asked for then', () => {
+test('an older version of the standard does not apply newer checks', () => {
   expect(find('restricted', {}, 18)).toHaveLength(2);
   expect(
     find('baseline', { containers: [{ name: 'a', livenessProbe: { tcpSocket: { port: 1, host: 'h' } } }] }, 33),
@@ -110,7 +110,7 @@ afterAll(async () => {
 const label = (name: string, labels: Record<string, string>) =>
   cluster.client.resource(namespaces).create({ metadata: { name, labels }, spec: {} } as Namespace);
 
-test('a namespace’s label keeps a bad pod out, and the template of one is warned of', async () => {
+test('the labels of a namespace reject a violating pod and cause a warning for a violating template', async () => {
   await label('strict', {
     'pod-security.kubernetes.io/enforce': 'baseline',
     'pod-security.kubernetes.io/warn': 'baseline',
@@ -134,7 +134,7 @@ test('a namespace’s label keeps a bad pod out, and the template of one is warn
   expect((await cluster.client.resource(deployments).get('web', { namespace: 'strict' })).metadata.name).toBe('web');
 });
 
-test('a label that says no level is refused', async () => {
+test('a label with an unknown level is rejected', async () => {
   const error = await refusal(label('odd', { 'pod-security.kubernetes.io/enforce': 'paranoid' }));
   expect(error.code).toBe(422);
   expect(error.message).toContain(

@@ -24,7 +24,7 @@ const stores: [name: string, openStorage: () => Promise<Storage>][] = [
   ['an external etcd', openOverEtcdApi],
 ];
 
-/** Starts what an apiserver has of this. */
+/** Starts the cache hub and the revision timestamps, as an apiserver does. */
 async function start(): Promise<{ hub: CacheHub; times: RevisionTimestamps }> {
   const hub = new CacheHub(storage, () => undefined);
   hubs.push(hub);
@@ -60,7 +60,7 @@ describe.each(stores)('with %s', (_, openStorage) => {
     await open.disposeAsync();
   });
 
-  test('all apiservers give the same answers, whichever of them recorded the times', async () => {
+  test('all apiservers map a time to the same revision, whichever of them recorded it', async () => {
     const [first, second] = [await start(), await start()];
     const revisions = await writeMinutes(5);
     const endMs = nowMs;
@@ -98,7 +98,7 @@ describe.each(stores)('with %s', (_, openStorage) => {
     expect((await again.times.at(nowMs))!.revision).toBeGreaterThanOrEqual(lost!);
   });
 
-  test('an idle store gets no records', async () => {
+  test('nothing is recorded while the store is idle', async () => {
     const { times } = await start();
     await write();
     await times.record();
@@ -108,7 +108,7 @@ describe.each(stores)('with %s', (_, openStorage) => {
     expect(await storage.currentRevision()).toBe(revision);
   });
 
-  test('compacted moments are gone, also if somebody else has compacted them', async () => {
+  test('the times of compacted revisions are dropped, also if another client compacted them', async () => {
     const { times } = await start();
     const revisions = await writeMinutes(10);
     await times.record();
@@ -134,7 +134,7 @@ describe.each(stores)('with %s', (_, openStorage) => {
     expect(await times.oldestNeeded(0, 1e9)).toBe(revisions[89]);
   });
 
-  test('many writes within a short time are one moment', async () => {
+  test('writes within a short time share one timestamp', async () => {
     const { times } = await start();
     const revisions: number[] = [];
     for (let i = 0; i < 200; i++) {

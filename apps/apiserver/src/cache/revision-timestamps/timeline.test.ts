@@ -14,7 +14,7 @@ function timelineOf(...moments: WriteMoment[]): WriteTimeline {
   return timeline;
 }
 
-test('a time has the state of the last write at or before it', () => {
+test('a time maps to the last write at or before it', () => {
   const timeline = timelineOf(moment(1_000, 5), moment(2_000, 7), moment(3_000, 9));
   expect([999, 1_000, 2_999, 3_000, 9_999].map((timeMs) => timeline.at(timeMs)?.revision)).toEqual([
     undefined,
@@ -25,14 +25,14 @@ test('a time has the state of the last write at or before it', () => {
   ]);
 });
 
-test('after the clock was set back, times belong to the writes since then', () => {
+test('after the clock was set back, times map to the writes since then', () => {
   const timeline = timelineOf(moment(1_000, 5), moment(8_000, 7, 10), moment(9_000, 8, 20), moment(2_000, 9, 1));
   expect([1_500, 2_000, 8_500].map((timeMs) => timeline.at(timeMs)?.revision)).toEqual([5, 9, 9]);
-  // No superseded byte is forgotten.
+  // The superseded bytes of the dropped moments are still counted.
   expect(timeline.last).toEqual(moment(2_000, 9, 31));
 });
 
-test('a size selects the oldest moment after which no more bytes were superseded', () => {
+test('beforeLast() returns the oldest moment after which at most the given bytes were superseded', () => {
   const timeline = timelineOf(moment(1, 1, 500), moment(2, 2, 100), moment(3, 3, 100), moment(4, 4, 100));
   expect([0, 99, 100, 200, 299, 300, 1_000].map((bytes) => timeline.beforeLast(bytes)?.revision)).toEqual([
     4,
@@ -55,7 +55,7 @@ test('moments before a revision are dropped, and the oldest ones if there are to
   expect(timeline.revisions()).toEqual([6]);
 });
 
-test('a record contains its moments, and rejects anything else', () => {
+test('moments are encoded and decoded, and an unknown format is rejected', () => {
   const moments = [moment(1_798_000_000_000, 12, 4), moment(1_798_000_000_100, 15), moment(1_797_999_000_000, 16, 9)];
   expect(decodeWriteMoments(encodeWriteMoments(moments))).toEqual(moments);
   for (const text of ['{}', '[1]', '[[1,2]]', '[["1",2,3]]'])

@@ -264,7 +264,7 @@ test('a failed conversion fails the request and changes nothing', async () => {
   expect(await v2.get('one', here)).toMatchObject({ port: '2' });
 });
 
-test('a webhook can only change labels and annotations of metadata, and its response is validated', async () => {
+test('a webhook can change no metadata except labels and annotations, and its response is validated', async () => {
   const { v1, v2, answer } = await serve('checks');
   const made = await v1.create(site('one', { hostPort: 'a:1' }, { a: 'b' }));
   const answered = (change: (site: Site) => object) =>

@@ -8,7 +8,7 @@ import { refusal } from '../../testing/objects.ts';
 import { decodeProtobufMessage } from './decode.ts';
 import { encodeProtobufMessage } from './encode.ts';
 
-/** The smallest encoder: [number, value] pairs; strings and lists of pairs are length-delimited, numbers varints. */
+/** A message as [number, value] pairs. Strings and nested messages are length-delimited, numbers are varints. */
 type Message = [number, string | number | Message | Buffer][];
 function encode(message: Message): Buffer {
   const parts: Buffer[] = [];
@@ -43,7 +43,7 @@ function envelope(apiVersion: string, kind: string, raw: Buffer): Buffer {
   ]);
 }
 
-test('zero values are absence where Go has no pointer, and kept where it has one', () => {
+test('zero values are dropped for fields that are not pointers in Go, and kept for pointers', () => {
   const message = decodeProtobufMessage(
     Deployment,
     encode([
@@ -125,7 +125,7 @@ test('zero values are absence where Go has no pointer, and kept where it has one
   });
 });
 
-test('a client may send a ConfigMap as protobuf, and what is cut off is refused', async () => {
+test('a ConfigMap can be sent as protobuf, and a malformed body is rejected', async () => {
   const cluster = await startTestApiserver();
   const raw = encode([
     [1, [[1, 'proto']]],
@@ -160,7 +160,7 @@ test('a client may send a ConfigMap as protobuf, and what is cut off is refused'
   await cluster.close();
 });
 
-test('bytes of any kind are either an object or an error, and soon', () => {
+test('random and damaged bytes decode to an object or a protobuf error, and the depth is limited', () => {
   const message = encodeProtobufMessage(Deployment, {
     metadata: { name: 'web', labels: { a: 'b' } },
     spec: {
@@ -194,7 +194,7 @@ test('bytes of any kind are either an object or an error, and soon', () => {
     }),
     { numRuns: cases(5_000) },
   );
-  // A schema that is not the schema that is not the schema ...
+  // A schema with a thousand nested `not` schemas.
   let nested = Buffer.alloc(0);
   for (let i = 0; i < 1_000; i++) nested = Buffer.concat([varint((28 << 3) | 2), varint(nested.length), nested]);
   expect(() => decodeProtobufMessage(JSONSchemaProps, nested)).toThrow('proto: exceeded max depth');

@@ -15,7 +15,7 @@ const path = process.env['WHERRY_PROTO_FACTS'];
 const facts = path === undefined ? {} : (JSON.parse(readFileSync(path, 'utf8')) as { messages: Facts }).messages;
 const withFacts = test.skipIf(path === undefined);
 
-/** Fields that the published messages do not have (yet): only in JSON. */
+/** These fields exist only in JSON, because the published messages do not have them yet. */
 const onlyInJson = new Set([
   'io.k8s.api.core.v1.NodeAllocatableResourceClaimStatus.resources',
   'io.k8s.api.resource.v1.Device.nodeAllocatableResourceMappings',
@@ -47,7 +47,7 @@ const protoName = (id: string) =>
     .replace('apiextensions-apiserver', 'apiextensions_apiserver')
     .replace('kube-aggregator', 'kube_aggregator');
 
-/** Field names as the messages have them: `x-kubernetes-list-type` is xKubernetesListType, `$ref` ref; case aside. */
+/** Normalizes a field name, so that `x-kubernetes-list-type` equals xKubernetesListType and `$ref` equals ref. */
 const plain = (name: string) => name.replaceAll(/[-$]/g, '').toLowerCase();
 
 /** Every field in the message of its schema, through inlined messages, as `path/of/numbers:name`. */
@@ -71,7 +71,7 @@ test('every field of every kind has a number', () => {
   expect(missing).toEqual([]);
 });
 
-withFacts('the numbers are those of the published messages', () => {
+withFacts('the field numbers equal those of upstream’s published messages', () => {
   const wrong: string[] = [];
   for (const [id, schema] of schemas) {
     const published = facts[protoName(id)];
@@ -90,7 +90,7 @@ withFacts('the numbers are those of the published messages', () => {
   expect(wrong).toEqual([]);
 });
 
-/** An object with every field set, each to something of its own. */
+/** Returns an object in which every field has a different value. */
 function maximal(schema: Schema, depth = 0): unknown {
   switch (schema.type) {
     case 'string':
@@ -125,7 +125,7 @@ function maximal(schema: Schema, depth = 0): unknown {
       const limit = schema.id.endsWith('.JSONSchemaProps') ? 6 : 1;
       const object: Record<string, unknown> = {};
       for (const [name, field] of Object.entries(schema.fields)) {
-        // Of objects, and of objects within objects, protobuf has no TypeMeta.
+        // Protobuf messages have no TypeMeta, whether they are nested or not.
         const isTypeMeta = (name === 'kind' || name === 'apiVersion') && Object.hasOwn(schema.fields, 'metadata');
         if (!isTypeMeta && !onlyInJson.has(`${schema.id}.${name}`)) object[name] = maximal(field.schema, depth + limit);
       }
@@ -135,7 +135,7 @@ function maximal(schema: Schema, depth = 0): unknown {
 }
 let count = 1;
 
-/** Lists that are empty are not there. */
+/** Removes empty lists, which protobuf cannot represent. */
 function pruned(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(pruned);
   if (typeof value !== 'object' || value === null) return value;
@@ -150,7 +150,7 @@ const kinds = (resources as readonly Resource[]).map(
   (resource) => [`${apiVersionOf(resource)} ${resource.kind}`, resource.schema] as const,
 );
 
-test.each(kinds)('%s with every field set survives protobuf', (_kind, schema) => {
+test.each(kinds)('%s with every field set is unchanged by encoding and decoding', (_kind, schema) => {
   const object = pruned(maximal(schema)) as object;
   const before = JSON.stringify(object);
   const bytes = encodeProtobufMessage(schema, object);
@@ -158,7 +158,7 @@ test.each(kinds)('%s with every field set survives protobuf', (_kind, schema) =>
   expect(JSON.stringify(object)).toBe(before);
 });
 
-/** A second decoder, by the published messages alone: every scalar as `numbers=value`. */
+/** An independent decoder that uses only the published messages. Returns every scalar as `path=value`. */
 function flatten(name: string, reader: ProtobufReader, at: string): string[] {
   const message = facts[name];
   if (message === undefined) throw new Error(`no message ${name}`);
@@ -192,10 +192,10 @@ function valuesOf(owner: string, type: string, reader: ProtobufReader, at: strin
   return flatten(full, reader.inner, at);
 }
 
-withFacts.each(kinds)('%s reads alike by the published messages', (_kind, schema) => {
+withFacts.each(kinds)('an encoded %s can be decoded with upstream’s published messages', (_kind, schema) => {
   const object = pruned(maximal(schema)) as object;
   const values = flatten(protoName(schema.id), new ProtobufReader(encodeProtobufMessage(schema, object)), '');
-  // Every string of the object is there, at the end of a path.
+  // The decoded values must contain every string of the object.
   const texts = JSON.stringify(object).match(/"täxt \d+"/g) ?? [];
   const seen = values
     .filter((value) => value.includes('=täxt'))
@@ -203,7 +203,7 @@ withFacts.each(kinds)('%s reads alike by the published messages', (_kind, schema
   expect(seen.toSorted()).toEqual(texts.toSorted());
 });
 
-test('answers other than kinds have a form too', () => {
+test('Status and APIResourceList can be encoded and decoded', () => {
   const status = {
     status: 'Failure',
     message: 'no',

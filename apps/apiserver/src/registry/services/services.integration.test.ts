@@ -25,7 +25,7 @@ test('default/kubernetes has the first address and points at the server', async 
   expect(slice.endpoints).toMatchObject([{ addresses: ['192.0.2.1'] }]);
 });
 
-test('a service gets an address of the range and both names for it', async () => {
+test('a Service gets an address from the range, in clusterIP and clusterIPs', async () => {
   const { spec } = await client().create(service('plain'));
   expect(spec.clusterIP).toMatch(/^10\.9\.0\.\d+$/);
   expect(spec).toMatchObject({
@@ -37,7 +37,7 @@ test('a service gets an address of the range and both names for it', async () =>
   await client().delete('plain', inDefault);
 });
 
-test('an address that is taken, or outside the range, is refused in upstream’s words', async () => {
+test('an address that is allocated or outside the range is rejected with upstream’s message', async () => {
   const taken = await refusal(client().create(service('taken', { clusterIP: '10.9.0.1' })));
   expect(taken.code).toBe(422);
   expect(taken.message).toMatch(
@@ -49,7 +49,7 @@ test('an address that is taken, or outside the range, is refused in upstream’s
   );
 });
 
-test('of many asking for one address only one gets it', async () => {
+test('only one of several concurrent requests for an address gets it', async () => {
   const made = await Promise.allSettled(
     Array.from({ length: 8 }, (_, i) => client().create(service(`race-${i}`, { clusterIP: '10.9.0.5' }))),
   );
@@ -61,7 +61,7 @@ test('of many asking for one address only one gets it', async () => {
   await client().delete('race-next', inDefault);
 });
 
-test('the range can be used up, and what is deleted comes back', async () => {
+test('allocation fails when the range is full, and the address of a deleted Service is reused', async () => {
   const made = await Promise.allSettled(Array.from({ length: 20 }, (_, i) => client().create(service(`full-${i}`))));
   const got = made.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []));
   // 14 usable addresses, of which default/kubernetes has one.
@@ -76,7 +76,7 @@ test('the range can be used up, and what is deleted comes back', async () => {
 });
 
 describe('node ports', () => {
-  test('come from the range, one for two protocols of a port', async () => {
+  test('are allocated from the range, and two protocols of a port share one', async () => {
     const ports = [
       { name: 'a', port: 53, protocol: 'TCP' },
       { name: 'b', port: 53, protocol: 'UDP' },
@@ -89,7 +89,7 @@ describe('node ports', () => {
     for (const port of given) expect(port >= 30_000 && port <= 30_003).toBe(true);
   });
 
-  test('are kept by an update that does not name them, and given back with the type', async () => {
+  test('are kept by an update that omits them, and released when the type changes', async () => {
     const before = await client().get('np', inDefault);
     const ports = before.spec.ports!.map(({ nodePort: _nodePort, ...port }) => port);
     const kept = await client().update({
@@ -122,13 +122,13 @@ describe('node ports', () => {
   });
 });
 
-test('a load balancer that keeps to local endpoints has a port where nodes say whether they have any', async () => {
+test('a LoadBalancer with externalTrafficPolicy Local holds a healthCheckNodePort', async () => {
   const ports = [{ port: 80 }];
   const local = { type: 'LoadBalancer', externalTrafficPolicy: 'Local', allocateLoadBalancerNodePorts: false, ports };
   const made = await client().create(service('local', local));
   const port = made.spec.healthCheckNodePort as number;
   expect(port >= 30_000 && port <= 30_003).toBe(true);
-  // An update that leaves it out does not change it.
+  // An update that omits the port keeps it.
   const kept = await client().update({ ...made, spec: { ...made.spec, healthCheckNodePort: undefined } });
   expect(kept.spec.healthCheckNodePort).toBe(port);
   const wanting = (name: string, healthCheckNodePort: number) =>
@@ -139,7 +139,7 @@ test('a load balancer that keeps to local endpoints has a port where nodes say w
   expect((await refusal(wanting('low', 80))).message).toContain('The range of valid ports is 30000-30003');
   const spread = await client().update({ ...kept, spec: { ...kept.spec, externalTrafficPolicy: 'Cluster' } });
   expect(spread.spec.healthCheckNodePort).toBeUndefined();
-  // It is free again, and is given back with its Service too.
+  // The port is free again. Deleting a Service releases it too.
   for (const name of ['again', 'and-again']) {
     expect((await wanting(name, port)).spec.healthCheckNodePort).toBe(port);
     await client().delete(name, inDefault);
@@ -174,7 +174,7 @@ test('a headless service has no address', async () => {
   expect(spec).toMatchObject({ clusterIP: 'None', clusterIPs: ['None'] });
 });
 
-test('pickFree prefers the upper band, finds the last free number, and says when there is none', () => {
+test('pickFreeOffset() prefers the upper band, finds the last free offset, and returns undefined if none is free', () => {
   const range = parseIpRange('10.96.0.0/16');
   expect(range).toEqual({ cidr: '10.96.0.0/16', base: 0x0a600000, size: 65_534 });
   expect(staticBandSize(range.size)).toBe(256);
@@ -183,7 +183,7 @@ test('pickFree prefers the upper band, finds the last free number, and says when
   expect(pickFreeOffset(100, 16, () => true, 0.5)).toBeUndefined();
 });
 
-test('a service that stops being a name outside gets an address', async () => {
+test('a Service gets an address when its type changes from ExternalName to ClusterIP', async () => {
   await client().create({ ...service('outside'), spec: { type: 'ExternalName', externalName: 'example.com' } });
   const spec = { type: 'ClusterIP', externalName: null, ports: [{ port: 80 }] };
   const patched = await client().patch('outside', { spec }, { ...inDefault, type: 'merge' });
@@ -192,7 +192,7 @@ test('a service that stops being a name outside gets an address', async () => {
   await client().delete('outside', inDefault);
 });
 
-test('services get addresses of a second ServiceCIDR, and stay headless when they are replaced', async () => {
+test('Services get addresses from a second ServiceCIDR, and a headless one stays headless when it is replaced', async () => {
   const range = { metadata: { name: 'more' }, spec: { cidrs: ['10.8.0.0/24'] } };
   await cluster.client.resource(serviceCidrs).create(range);
   const { spec } = await client().create(service('elsewhere', { clusterIP: '10.8.0.7' }));

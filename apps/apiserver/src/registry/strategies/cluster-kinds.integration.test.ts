@@ -36,7 +36,7 @@ describe('certificate signing requests', () => {
   };
   const condition = (type: string) => ({ type, status: 'True', reason: 'Test' });
 
-  test('say who asked, whatever the body says, and begin undecided', async () => {
+  test('record the authenticated user, start without conditions, and keep their spec', async () => {
     const wanted = { ...(await spec()), username: 'system:admin', groups: ['system:masters'], uid: 'x' };
     const conditions = [condition('Approved')];
     const made = await requests().create({ metadata: { name: 'a:b' }, spec: wanted, status: { conditions } });
@@ -50,7 +50,7 @@ describe('certificate signing requests', () => {
     expect(changed.spec).toEqual(made.spec);
   });
 
-  test('must be signed by the key they are for', async () => {
+  test('must have a valid signature', async () => {
     const { request, ...rest } = await spec();
     const der = Buffer.from(
       Buffer.from(request, 'base64')
@@ -66,7 +66,7 @@ describe('certificate signing requests', () => {
     expect(status.message).toContain('x509: signature verification failure');
   });
 
-  test('are approved by one door and issued by another', async () => {
+  test('are approved only through /approval, and cannot lose their approval', async () => {
     const made = await requests().create({ metadata: { name: 'doors' }, spec: await spec() });
     const approving = { ...made, status: { conditions: [condition('Approved')] } };
     expect((await refusal(requests().updateStatus(approving))).message).toContain(
@@ -107,7 +107,7 @@ test('every group-version that the server serves itself has a local APIService, 
   expect(core?.metadata.labels).toEqual({ 'kube-aggregator.kubernetes.io/automanaged': 'onstart' });
 });
 
-test('the range of cluster IPs is an object that is ready', async () => {
+test('the ServiceCIDR kubernetes has the range of cluster IPs and is ready', async () => {
   const { spec, status } = await cluster.client.resource(serviceCidrs).get('kubernetes');
   expect(spec.cidrs).toEqual(['10.96.0.0/16']);
   expect(status?.conditions).toMatchObject([{ type: 'Ready', status: 'True' }]);
@@ -117,7 +117,7 @@ describe('the address of a Service', () => {
   const addresses = () => cluster.client.resource(ipAddresses);
   const create = (name: string, more = {}) => cluster.client.resource(services).create(service(name, more));
 
-  test('is an object as long as the Service has it', async () => {
+  test('has an IPAddress object as long as the Service exists', async () => {
     const { clusterIP = '' } = (await create('web')).spec;
     const { metadata, spec } = await addresses().get(clusterIP);
     expect(spec.parentRef).toEqual({ resource: 'services', namespace: 'default', name: 'web' });
@@ -130,14 +130,14 @@ describe('the address of a Service', () => {
     expect((await refusal(addresses().get(clusterIP))).status.code).toBe(404);
   });
 
-  test('may be kept from Services by anybody', async () => {
+  test('cannot be one that another IPAddress object reserves', async () => {
     const parentRef = { resource: 'gateways', group: 'example.com', name: 'edge' };
     await addresses().create({ metadata: { name: '10.96.7.7' }, spec: { parentRef } });
     const taken = create('taken', { clusterIP: '10.96.7.7' });
     expect((await refusal(taken)).message).toContain('provided IP is already allocated');
   });
 
-  test('is written down again when it was forgotten', async () => {
+  test('gets its missing IPAddress object back at the next start', async () => {
     await using storage = await openMemoryStore();
     const first = await startTestApiserver({ storage });
     await first.client.resource(ipAddresses).delete('10.96.0.1');
@@ -150,7 +150,7 @@ describe('the address of a Service', () => {
 });
 
 describe('generations', () => {
-  test('count what the kind is about, and its status counts for nothing', async () => {
+  test('count changes of the spec, but not of the status', async () => {
     const client = cluster.client.resource(ingresses);
     const spec = { defaultBackend: { service: { name: 'web', port: { number: 80 } } } };
     const status = { loadBalancer: { ingress: [{ ip: '192.0.2.1' }] } };
@@ -164,7 +164,7 @@ describe('generations', () => {
     expect([changed.metadata.generation, changed.status?.loadBalancer?.ingress?.length]).toEqual([2, 1]);
   });
 
-  test('of webhooks count the webhooks; those of priority classes stay at one', async () => {
+  test('count changes of webhooks, but not the description of a PriorityClass', async () => {
     const webhook = {
       name: 'a.example.com',
       clientConfig: { url: 'https://a.example.com/hook' },
@@ -184,7 +184,7 @@ describe('generations', () => {
   });
 });
 
-test('who asks is written into the request for everyone', async () => {
+test('a CertificateSigningRequest with an empty request is rejected', async () => {
   const config = await cluster.configFor('ann', ['system:masters', 'devs']);
   await using client = new RestClient(config);
   const spec = { request: '', signerName: 'example.com/signer', usages: ['client auth'] };

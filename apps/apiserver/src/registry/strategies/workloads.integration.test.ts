@@ -34,7 +34,7 @@ describe('jobs', () => {
     spec: { template: { spec: { containers, restartPolicy: 'Never' } }, ...more },
   });
 
-  test('get the selector and the labels that no other job has', async () => {
+  test('get a selector and labels from their uid and name', async () => {
     const { metadata, spec } = await cluster.client.resource(jobs).create(job('generated'));
     const uid = metadata.uid;
     expect(spec.selector).toEqual({ matchLabels: { 'batch.kubernetes.io/controller-uid': uid } });
@@ -58,7 +58,7 @@ describe('jobs', () => {
     expect((await client.create({ ...own, metadata: { ...own.metadata, labels } })).metadata.labels).toEqual(labels);
   });
 
-  test('whose user brings other values for these labels are refused, unless the user makes the selector', async () => {
+  test('cannot set other values for the generated labels, and get none with manualSelector', async () => {
     const foreign = {
       metadata: { name: '', labels: { 'job-name': 'other' } },
       spec: { containers, restartPolicy: 'Never' },
@@ -75,7 +75,7 @@ describe('jobs', () => {
     expect(made.spec.template.metadata?.labels).toEqual(labels);
   });
 
-  test('may be suspended and resumed, and keep what they run', async () => {
+  test('can be resumed, but their template is immutable', async () => {
     const client = cluster.client.resource(jobs);
     const made = await client.create(job('held', { suspend: true }));
     const resumed = await client.update({ ...made, spec: { ...made.spec, suspend: false } });
@@ -90,7 +90,7 @@ describe('jobs', () => {
   });
 });
 
-test('a daemon set counts the generations of its template, whatever a client says', async () => {
+test('the server counts the template generation of a DaemonSet, even if a client removes the annotation', async () => {
   const client = cluster.client.resource(daemonSets);
   const key = 'deprecated.daemonset.template.generation';
   const made = await client.create({ metadata: of('ds'), spec: { selector, template } });
@@ -107,7 +107,7 @@ test('a daemon set counts the generations of its template, whatever a client say
   expect(newer.metadata).toMatchObject({ generation: 3, annotations: { [key]: '2' } });
 });
 
-describe('autoscalers of both versions are the same objects', () => {
+describe('an autoscaler in the versions v1 and v2', () => {
   const v1 = () => cluster.client.resource(horizontalPodAutoscalersV1);
   const v2 = () => cluster.client.resource(horizontalPodAutoscalers);
   const scaleTargetRef = { kind: 'Deployment', name: 'web', apiVersion: 'apps/v1' };
@@ -115,7 +115,7 @@ describe('autoscalers of both versions are the same objects', () => {
   const target = { type: 'AverageValue', averageValue: '10' };
   const prefix = 'autoscaling.alpha.kubernetes.io/';
 
-  test('made as v1, read as v2', async () => {
+  test('can be created as v1 and read as v2', async () => {
     const spec = { maxReplicas: 3, scaleTargetRef, targetCPUUtilizationPercentage: 60 };
     const made = await v1().create({ metadata: of('from-v1'), spec });
     expect(made).toMatchObject({ apiVersion: 'autoscaling/v1', spec: { ...spec, minReplicas: 1 } });
@@ -126,14 +126,14 @@ describe('autoscalers of both versions are the same objects', () => {
     });
   });
 
-  test('without any metric, v1 has a CPU target of 80 %', async () => {
+  test('has a CPU target of 80 % if v1 sets no metric', async () => {
     const made = await v1().create({ metadata: of('no-target'), spec: { maxReplicas: 3, scaleTargetRef } });
     expect(made.spec.targetCPUUtilizationPercentage).toBe(80);
     const { spec } = await v2().get('no-target', inDefault);
     expect(spec.metrics).toMatchObject([{ resource: { name: 'cpu', target: { averageUtilization: 80 } } }]);
   });
 
-  test('a client of v1 that changes a label loses nothing of v2', async () => {
+  test('keeps its v2 fields when a v1 client changes a label', async () => {
     const metrics: HorizontalPodAutoscaler['spec']['metrics'] = [{ type: 'Pods', pods: { metric, target } }];
     const behavior = { scaleUp: { stabilizationWindowSeconds: 30 } };
     const made = await v2().create({
@@ -154,7 +154,7 @@ describe('autoscalers of both versions are the same objects', () => {
     expect(after.metadata.annotations).toBeUndefined();
   });
 
-  test('the status of v1 does not touch the spec', async () => {
+  test('keeps its v2 metrics when a v1 client updates the status', async () => {
     const metrics: HorizontalPodAutoscaler['spec']['metrics'] = [{ type: 'Pods', pods: { metric, target } }];
     await v2().create({ metadata: of('reported'), spec: { maxReplicas: 3, scaleTargetRef, metrics } });
     const old = await v1().get('reported', inDefault);
@@ -166,7 +166,7 @@ describe('autoscalers of both versions are the same objects', () => {
   });
 });
 
-test('a claim’s older and newer source say the same, and its phase is the server’s', async () => {
+test('a new claim is Pending, and its dataSource is copied to dataSourceRef, or dropped if it is unsupported', async () => {
   const client = cluster.client.resource(persistentVolumeClaims);
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
   const source = { kind: 'PersistentVolumeClaim', name: 'other' };
@@ -182,7 +182,7 @@ test('a claim’s older and newer source say the same, and its phase is the serv
   );
 });
 
-test('a volume says when its phase changed', async () => {
+test('lastPhaseTransitionTime of a volume is updated when its phase changes', async () => {
   const client = cluster.client.resource(persistentVolumes);
   const spec = { capacity: { storage: '1Gi' }, accessModes: ['ReadWriteOnce'], hostPath: { path: '/data' } };
   const made = await client.create({ metadata: { name: 'v' }, spec });
@@ -194,7 +194,7 @@ test('a volume says when its phase changed', async () => {
   expect(bound.status?.lastPhaseTransitionTime).not.toBe(past);
 });
 
-test('a disruption budget is not overwritten unseen', async () => {
+test('an update of a PodDisruptionBudget needs a resourceVersion', async () => {
   const client = cluster.client.resource(podDisruptionBudgets);
   const made = await client.create({ metadata: of('pdb'), spec: { minAvailable: 1, selector } });
   expect(made.status).toEqual({ currentHealthy: 0, desiredHealthy: 0, disruptionsAllowed: 0, expectedPods: 0 });

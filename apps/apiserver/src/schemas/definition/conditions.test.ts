@@ -2,7 +2,7 @@ import type { CustomResourceDefinition } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { msUntilEstablished } from './conditions.ts';
 
-test('waits for the other apiservers up to five seconds after the names are accepted, whatever the clocks say', () => {
+test('a definition is established five seconds after its names are accepted, and clock skew cannot prolong that', () => {
   const accepted = '2026-01-01T00:00:10Z';
   const definition = {
     status: { conditions: [{ type: 'NamesAccepted', status: 'True', lastTransitionTime: accepted }] },

@@ -46,14 +46,14 @@ test.each<[string, object, string[]]>([
     ['spec.scope: Unsupported value: "Galaxy": supported values: "Cluster", "Namespaced"'],
   ],
   [
-    'unknown fields kept everywhere',
+    'spec.preserveUnknownFields',
     { preserveUnknownFields: true },
     [
       'spec.preserveUnknownFields: Invalid value: true: cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead',
     ],
   ],
   [
-    'a kind that is its list',
+    'a listKind that equals its kind',
     { names: { plural: 'foos', kind: 'Foo', listKind: 'Foo' } },
     ['spec.names.listKind: Invalid value: "Foo": kind and listKind may not be the same'],
   ],
@@ -63,11 +63,11 @@ test.each<[string, object, string[]]>([
     ['spec.versions[0].schema.openAPIV3Schema: Required value: schemas are required'],
   ],
   [
-    'a conversion nobody knows',
+    'an unknown conversion strategy',
     { conversion: { strategy: 'Magic' } },
     ['spec.conversion.strategy: Unsupported value: "Magic": supported values: "None", "Webhook"'],
   ],
-])('refuses %s', (_, more, expected) => {
+])('a definition is rejected with %s', (_, more, expected) => {
   expect(errorsOf(definition(empty, more))).toEqual(expected);
 });
 
@@ -95,7 +95,7 @@ describe('a structural schema', () => {
       `${at}.properties[f].items.type: Required value: must not be empty for specified array items`,
     ],
     [
-      'says what a list holds',
+      'specifies the items of a list',
       field({ type: 'array' }),
       `${at}.properties[f].items: Required value: must be specified`,
     ],
@@ -105,17 +105,17 @@ describe('a structural schema', () => {
       `${at}.additionalProperties: Forbidden: must not be used at the root`,
     ],
     [
-      'keeps types out of junctors',
+      'has no types inside anyOf',
       { ...empty, anyOf: [{ type: 'object' }] },
       `${at}.anyOf[0].type: Forbidden: must be empty to be structural`,
     ],
     [
-      'specifies what a junctor names',
+      'declares the properties that anyOf names',
       { ...empty, anyOf: [{ properties: { a: {} } }] },
       `${at}.properties[a]: Required value: because it is defined in ${at}.anyOf[0].properties[a]`,
     ],
     [
-      'leaves metadata alone',
+      'does not specify metadata.labels',
       { type: 'object', properties: { metadata: { type: 'object', properties: { labels: { type: 'object' } } } } },
       `${at}.properties[metadata]: Forbidden: must not specify anything other than name and generateName, but metadata is implicitly specified`,
     ],
@@ -125,12 +125,12 @@ describe('a structural schema', () => {
       `${at}.properties[f].$ref: Forbidden: $ref is not supported`,
     ],
     [
-      'has no unique items',
+      'does not use uniqueItems',
       field({ type: 'array', items: { type: 'string' }, uniqueItems: true }),
       `${at}.properties[f].uniqueItems: Forbidden: uniqueItems cannot be set to true since the runtime complexity becomes quadratic`,
     ],
     [
-      'has patterns that are some',
+      'has valid patterns',
       field({ type: 'string', pattern: 'a(' }),
       `${at}.properties[f].pattern: Invalid value: "a(": must be a valid regular expression, but isn't: error parsing regexp: missing closing ): \`a(\``,
     ],
@@ -150,12 +150,12 @@ describe('a structural schema', () => {
       `${at}.properties[f].items.properties[k].default: Required value: this property is in x-kubernetes-list-map-keys, so it must have a default or be a required property`,
     ],
     [
-      'has no list type but of lists',
+      'has list types only on lists',
       field({ type: 'string', 'x-kubernetes-list-type': 'set' }),
       `${at}.properties[f].type: Invalid value: "string": must be array if x-kubernetes-list-type is specified`,
     ],
     [
-      'has defaults that are valid',
+      'has valid defaults',
       field({ type: 'string', default: 5 }),
       `${at}.properties[f].default: Invalid value: "integer":  in body must be of type string: "integer"`,
     ],
@@ -165,7 +165,7 @@ describe('a structural schema', () => {
       `${at}.properties[f].default: Invalid value: {"a":1}: must not have unknown fields`,
     ],
     [
-      'has rules that can be read',
+      'has rules that compile',
       field({ type: 'string', 'x-kubernetes-validations': [{ rule: 'self >' }] }),
       expect.stringContaining(
         "compilation failed: ERROR: <input>:1:7: Syntax error: mismatched input '<EOF>'",
@@ -223,7 +223,7 @@ describe('a CEL rule', () => {
     expect(error).toContain(`compilation failed: ERROR: <input>:${expected}\n | ${line}\n | `);
   });
 
-  test('has the right type of result', () => {
+  test('must have the right result type', () => {
     expect(withRule({ rule: 'self.count' })[0]).toContain('cel expression must evaluate to a bool');
     expect(withRule({ messageExpression: 'self.count' })[0]).toContain('messageExpression must evaluate to a string');
     expect(withRule({ messageExpression: '"count is " + self.count' })[0]).toContain(
@@ -231,7 +231,7 @@ describe('a CEL rule', () => {
     );
   });
 
-  test('names a field that exists', () => {
+  test('must have a fieldPath that exists', () => {
     expect(withRule({ fieldPath: '.ports' })).toEqual([]);
     expect(withRule({ fieldPath: ".labels['a.b']" })).toEqual([]);
     for (const fieldPath of ['.port', '.ports[0]', 'ports', '.count.x'])
@@ -240,13 +240,13 @@ describe('a CEL rule', () => {
       ]);
   });
 
-  test('cannot compare items that have no keys with those before an update', () => {
+  test('cannot use oldSelf in the items of a list without keys', () => {
     const items: JSONSchemaProps = { type: 'integer', 'x-kubernetes-validations': [{ rule: 'self >= oldSelf' }] };
     const [error] = withRule({}, { type: 'array', maxItems: 10, items });
     expect(error).toContain(`oldSelf cannot be used on the uncorrelatable portion of the schema within ${at}`);
   });
 
-  test('may not cost too much, and the message tells how to reduce the cost', () => {
+  test('must stay within the cost budget, and the error suggests how to reduce the cost', () => {
     const text = 'self.all(a, self.all(b, a != b))';
     const names: JSONSchemaProps = { type: 'array', items: { type: 'string' } };
     const advice =
@@ -300,7 +300,7 @@ test('formats that the apiserver ignores cause a warning, unless they are alread
   expect(definitionWarnings(definition(field({ type: 'integer', format: 'float' })))).toHaveLength(1);
 });
 
-test('names and scope cannot change while objects exist', () => {
+test('the kind and scope of an established definition cannot change', () => {
   const old = definition(empty);
   old.status = { conditions: [{ type: 'Established', status: 'True' }], storedVersions: ['v1'] };
   const next = definition(empty, { scope: 'Cluster', names: { plural: 'foos', kind: 'Bar' } });

@@ -52,7 +52,7 @@ async function stop(): Promise<void> {
 let created = 0;
 const create = (data: Record<string, string>) => client.resource(configMaps).create(configMap(`m${created++}`, data));
 
-/** Creates ConfigMaps until the apiserver refuses one, and checks its remedy. Returns their number. */
+/** Creates ConfigMaps until the apiserver rejects one, and checks the advice in the error. Returns their number. */
 async function fill(data: Record<string, string>, atMost: number): Promise<number> {
   for (let count = 0; count < atMost; count += 10) {
     const results = await Promise.allSettled(Array.from({ length: 10 }, () => create(data)));
@@ -130,14 +130,14 @@ test('history alone does not keep a store full', async () => {
 test.each([
   ['tiny objects, long before their bytes reach the quota', {}, 10_000],
   ['large objects, although the explicit quota is larger', large, 100],
-])('the memory limits %s', async (_, data, atMost) => {
+])('the memory limit stops %s', async (_, data, atMost) => {
   await restart({ memoryBytes: littleMemory, quotaBytes: 1024 * mebibyte });
   expect(await fill(data, atMost)).toBeGreaterThan(0);
   expect(store.stats()).toMatchObject({ quotaBytes: 1024 * mebibyte });
   expect(store.stats().bytes).toBeLessThan(6 * mebibyte);
 });
 
-test('the memory that the authorizers keep for bindings and for pods counts too', async () => {
+test('the memory estimate includes the authorizers’ data for bindings and pods', async () => {
   await restart({});
   const estimate = async (): Promise<number> =>
     (await metrics.getSingleMetric('wherry_store_memory_bytes')!.get()).values[0]!.value;
@@ -154,7 +154,7 @@ test('the memory that the authorizers keep for bindings and for pods counts too'
   }
 });
 
-test('an upgrade warns about a store that is too large and accepts writes, until the store has shrunk', async () => {
+test('after an upgrade, an oversized store accepts writes with a warning, and gets its quota when it has shrunk', async () => {
   await restart();
   for (let i = 0; i < 40; i++) await create(large);
   for (let start = 0; start < 2; start++) {

@@ -15,13 +15,13 @@ test.each([
   expect(usableMemory(facts)).toBe(expected * mib);
 });
 
-test('the quota follows from the memory unless it is set', () => {
+test('the quota is derived from the memory unless it is set', () => {
   const memoryBytes = 768 * mib;
   expect(limitsOf({ memoryBytes, quotaBytes: 0 })).toEqual({ diskBytes: 256 * mib, memoryBytes: 528 * mib });
   expect(limitsOf({ memoryBytes, quotaBytes: 8192 * mib })).toEqual({ diskBytes: 8192 * mib, memoryBytes: 528 * mib });
 });
 
-test('an upgraded store keeps its quota, and may grow beyond the memory that it has', () => {
+test('an upgraded store keeps its quota, and may exceed the usual memory limit', () => {
   const inherited = { diskBytes: 600 * mib, memoryBytes: 600 * mib };
   const limits = limitsOf({ memoryBytes: 768 * mib, quotaBytes: 0 }, inherited);
   expect(limits.diskBytes).toBe(8192 * mib);

@@ -63,7 +63,7 @@ test.each([
   ],
   ['a resource twice', entry(['secrets', 'secrets']), 'the same resource cannot be specified multiple times'],
   ['a resource and its group', entry(['secrets', '*.']), "using overlapping resources such as 'secrets' and '*.'"],
-  ['everything and something', entry(['*.*', 'pods']), "using overlapping resources such as 'secrets' and '*.'"],
+  ['*.* with another resource', entry(['*.*', 'pods']), "using overlapping resources such as 'secrets' and '*.'"],
   ['events in the group events.k8s.io', entry(['events.events.k8s.io']), "Use 'events' instead in the config file"],
   ['a removed group', entry(['deployments.extensions']), "'extensions' group has been removed"],
   ['a resource of any group', entry(['secrets.*']), 'encrypting the same resource across groups is not supported'],
@@ -78,7 +78,7 @@ test.each([
     'resource "secrets" is masked by earlier rule "*."',
   ],
   [
-    'a group after everything',
+    'a group after *.*',
     text({ resources: ['*.*'], providers: [identity] }, { resources: ['*.apps'], providers: [identity] }),
     'resource "*.apps" is masked by earlier rule "*.*"',
   ],
@@ -110,7 +110,7 @@ test.each([
     'secret is a mandatory field for a key',
   ],
   ['a name with a colon', entry(['secrets'], [{ aesgcm: { keys: [key('a:b')] } }]), "must not contain ':'"],
-  ['no base64', entry(['secrets'], [{ aesgcm: { keys: [key('a', `${secret}!`)] } }]), 'secrets must be base64 encoded'],
+  ['a secret that is not base64', entry(['secrets'], [{ aesgcm: { keys: [key('a', `${secret}!`)] } }]), 'secrets must be base64 encoded'],
   [
     'a key of a wrong length',
     entry(['secrets'], [{ aesgcm: { keys: [key('a', 'YWJj')] } }]),

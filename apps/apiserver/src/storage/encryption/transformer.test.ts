@@ -77,7 +77,7 @@ test('values that no key can decrypt are rejected with upstream’s messages', (
   );
 });
 
-test('the rule of a resource has priority over that of its group, and this over the one for everything', () => {
+test('the rule for a resource takes precedence over the rule for its group, and both over *.*', () => {
   const rule = (name: string) => ({ resources: [parseGroupResource(name)], providers: [gcm([name, bytes(1)])] });
   const transformers = new Transformers(['secrets', 'deployments.apps', '*.', '*.apps', '*.*'].map(rule));
   const writer = (key: string): string | undefined =>

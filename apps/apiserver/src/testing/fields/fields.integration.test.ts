@@ -109,7 +109,7 @@ test('a headless Service without a selector gives no warning, although it has bo
 
 const growth = { kind: 'v1 PersistentVolumeClaim', path: 'spec.resources.requests' };
 
-test('a claim that grows gives a warning', async () => {
+test('expanding a claim gives a warning', async () => {
   const { kind, path } = growth;
   await create('storage.k8s.io/v1 StorageClass', 'growing', { provisioner: 'a', allowVolumeExpansion: true });
   await create(kind, 'growing', objectFor(kind, { path: 'spec.storageClassName', value: 'growing' }));

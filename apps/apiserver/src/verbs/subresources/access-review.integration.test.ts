@@ -43,7 +43,7 @@ function review(client: RestClient, kind: string, spec: unknown, metadata?: unkn
   return client.request<Review>({ method: 'POST', path: paths[kind]!, body: { kind, apiVersion, metadata, spec } });
 }
 
-test('anyone may ask what they may do', async () => {
+test('every user can review their own access', async () => {
   const ask = async (resourceAttributes: Record<string, string>) =>
     (await review(reader, 'SelfSubjectAccessReview', { resourceAttributes })).status;
   expect(await ask({ verb: 'list', resource: 'pods', namespace: 'x' })).toEqual({
@@ -58,7 +58,7 @@ test('anyone may ask what they may do', async () => {
   });
 });
 
-test('what others may do is for those who are told so', async () => {
+test('reviewing the access of other users needs a permission', async () => {
   const spec = {
     user: 'x',
     groups: ['readers'],
@@ -78,7 +78,7 @@ test('what others may do is for those who are told so', async () => {
   });
 });
 
-test('reviews are judged in upstream’s words', async () => {
+test('invalid reviews are rejected with upstream’s messages', async () => {
   const words = async (kind: string, spec: unknown, metadata?: unknown) =>
     (await refusal(review(cluster.client, kind, spec, metadata))).message;
   expect(await words('SelfSubjectAccessReview', {})).toBe(
@@ -94,7 +94,7 @@ test('reviews are judged in upstream’s words', async () => {
   expect(await words('SelfSubjectRulesReview', {})).toBe('no namespace on request');
 });
 
-test('the rules of somebody are listed', async () => {
+test('a SelfSubjectRulesReview lists the rules of the user', async () => {
   const { status } = await review(reader, 'SelfSubjectRulesReview', { namespace: 'default' });
   expect(status).toMatchObject({ incomplete: false });
   expect(status['resourceRules']).toEqual(
@@ -114,7 +114,7 @@ test('the rules of somebody are listed', async () => {
   });
 });
 
-test.each(Object.keys(paths))('a %s that says nothing, or nonsense, is refused and breaks nothing', async (kind) => {
+test.each(Object.keys(paths))('an empty or malformed %s causes no server error', async (kind) => {
   for (const spec of [undefined, null, {}, { resourceAttributes: null }, { resourceAttributes: {}, user: 'x' }]) {
     const code = await review(cluster.client, kind, spec).then(
       () => 201,

@@ -43,7 +43,7 @@ const statusOf = async (name: string) =>
 const read = (name: string): Promise<Pod> => cluster.client.resource(pods).get(name, inDefault);
 
 describe('pods/eviction', () => {
-  test('counts against the budget and says why the pod goes', async () => {
+  test('decrements the budget and adds the condition DisruptionTarget', async () => {
     await runningPod('web-1', 'web', true);
     await budget('web', { disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1, expectedPods: 2 });
     await evict('web-1');
@@ -60,7 +60,7 @@ describe('pods/eviction', () => {
     ]);
   });
 
-  test('is refused when the budget allows none, in upstream’s words', async () => {
+  test('is rejected with upstream’s message when the budget allows no disruption', async () => {
     await runningPod('full-1', 'full', true);
     await budget('full', { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 1 });
     const error = await refusal(evict('full-1'));
@@ -80,7 +80,7 @@ describe('pods/eviction', () => {
     expect((await read('full-1')).metadata.deletionTimestamp).toBeUndefined();
   });
 
-  test('tells first that the budget could not be measured, as its numbers are old then', () => {
+  test('reports a failed sync of the budget instead of its outdated numbers', () => {
     const causeOf = (status: PodDisruptionBudget['status']): string | undefined => {
       const refused = {
         metadata: { name: 'b' },
@@ -112,7 +112,7 @@ describe('pods/eviction', () => {
     expect(causeOf({})).toBe(plain);
   });
 
-  test('waits for a budget whose controller has not seen its newest generation', () => {
+  test('is rejected with Retry-After until the controller has observed the newest generation of the budget', () => {
     const status = { observedGeneration: 1, disruptionsAllowed: 5, currentHealthy: 5, desiredHealthy: 1 };
     const stale = { metadata: { name: 'stale', generation: 2 }, spec: {}, status };
     expect(() => decrementBudget(stale, 'p', new Date(0))).toThrow(
@@ -133,7 +133,7 @@ describe('pods/eviction', () => {
     );
   });
 
-  test('of an unready pod needs no budget when enough others are healthy, or always if the policy says so', async () => {
+  test('of an unready pod uses no budget if enough pods are healthy, or with the policy AlwaysAllow', async () => {
     const healthy = { disruptionsAllowed: 0, currentHealthy: 1, desiredHealthy: 1, expectedPods: 2 };
     await runningPod('sick-1', 'sick', false);
     await budget('sick', healthy);
@@ -148,7 +148,7 @@ describe('pods/eviction', () => {
     expect((await read('free-1')).metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('of a pending pod asks no budget, and says why it goes all the same', async () => {
+  test('of a pending pod ignores the budget, and still adds the condition DisruptionTarget', async () => {
     const pending = pod('new-1', {}, { app: 'new' });
     const metadata = { ...pending.metadata, finalizers: ['example.com/look'] };
     await cluster.client.resource(pods).create({ ...pending, metadata });
@@ -159,7 +159,7 @@ describe('pods/eviction', () => {
     expect(getCondition(leaving.status?.conditions, 'DisruptionTarget')?.status).toBe('True');
   });
 
-  test('of a pod that is not the one meant is refused, and spends the budget once, as upstream', async () => {
+  test('with a failed precondition is rejected but still decrements the budget, as in upstream', async () => {
     const made = await runningPod('same-1', 'same', true);
     await budget('same', { disruptionsAllowed: 3, currentHealthy: 4, desiredHealthy: 1 });
     const other = await refusal(evict('same-1', { deleteOptions: { preconditions: { uid: 'other' } } }));
@@ -175,7 +175,7 @@ describe('pods/eviction', () => {
     expect((await read('same-1')).metadata.deletionTimestamp).toBeDefined();
   });
 
-  test('asks a budget with an empty selector, and none that has no selector', () => {
+  test('matches a budget with an empty selector, but not one without a selector', () => {
     const budgets = [
       { metadata: { name: 'all' }, spec: { selector: {} } },
       { metadata: { name: 'none' }, spec: {} },
@@ -183,7 +183,7 @@ describe('pods/eviction', () => {
     expect(matchingBudgets({ app: 'web' }, budgets).map(({ metadata }) => metadata.name)).toEqual(['all']);
   });
 
-  test('on a dry run changes neither pod nor budget', async () => {
+  test('changes neither the pod nor the budget in a dry run', async () => {
     const made = await runningPod('dry-1', 'dry', true);
     await budget('dry', { disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1 });
     await evict('dry-1', {}, 'All');
@@ -191,7 +191,7 @@ describe('pods/eviction', () => {
     expect((await statusOf('dry')).disruptionsAllowed).toBe(1);
   });
 
-  test('is refused for a pod with two budgets, and for a body of another name', async () => {
+  test('is rejected for a pod with two budgets, and for a body with another name', async () => {
     await runningPod('two-1', 'two', true);
     const selector = { matchLabels: { app: 'two' } };
     await budget('two', { disruptionsAllowed: 1, currentHealthy: 2, desiredHealthy: 1 });
@@ -208,7 +208,7 @@ describe('pods/eviction', () => {
     expect(other.message).toBe('name in URL does not match name in Eviction object');
   });
 
-  test('of five at once takes no more than the budget allows', async () => {
+  test('does not exceed the budget with concurrent requests', async () => {
     const names = Array.from({ length: 5 }, (_, index) => `many-${index}`);
     for (const name of names) await runningPod(name, 'many', true);
     await budget('many', { disruptionsAllowed: 2, currentHealthy: 5, desiredHealthy: 3 });

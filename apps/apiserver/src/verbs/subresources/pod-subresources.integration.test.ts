@@ -26,7 +26,7 @@ const put = (object: Pod, subresource: string): Promise<Pod> =>
 describe('pods/ephemeralcontainers', () => {
   const debug = { name: 'debug', image: 'busybox' };
 
-  test('adds containers, and nothing else', async () => {
+  test('adds containers and ignores other changes', async () => {
     await create('looked-into');
     const spec = { ephemeralContainers: [debug], activeDeadlineSeconds: 5 };
     const body = { metadata: { labels: { sneaked: 'in' } }, spec };
@@ -42,7 +42,7 @@ describe('pods/ephemeralcontainers', () => {
     expect(read.spec.ephemeralContainers).toHaveLength(1);
   });
 
-  test('are neither changed nor removed', async () => {
+  test('cannot change or remove existing containers', async () => {
     await create('watched');
     const changed = await patch('watched', 'ephemeralcontainers', { spec: { ephemeralContainers: [debug] } });
     const removal = { ...changed, spec: { ...changed.spec, ephemeralContainers: [] } };
@@ -59,7 +59,7 @@ describe('pods/resize', () => {
     { name: 'app', image: 'web:1', resources: { requests: { cpu }, ...more } },
   ];
 
-  test('changes the resources of a container, and nothing else', async () => {
+  test('changes the resources of a container and ignores other changes', async () => {
     await create('grows', { containers: sized('100m') });
     const containers = [{ name: 'app', image: 'other', resources: { requests: { cpu: '200m' } } }];
     const changed = await patch('grows', 'resize', { spec: { containers } });
@@ -67,7 +67,7 @@ describe('pods/resize', () => {
     expect(changed.metadata.generation).toBe(2);
   });
 
-  test('is refused where the class, what else is counted, or the list would change', async () => {
+  test('cannot change the QoS class, remove requests, change other resources or add containers', async () => {
     const made = await create('stays', { containers: sized('100m') });
     const with_ = (containers: Pod['spec']['containers']): Pod => ({ ...made, spec: { ...made.spec, containers } });
     const [container] = made.spec.containers;
@@ -148,7 +148,7 @@ test('a container that never restarts can run again if another one restarts all 
   expect((await report({ running: {} })).status?.containerStatuses?.[0]?.state).toEqual({ running: {} });
 });
 
-test('bindings by the collection bind the pod that the body names', async () => {
+test('a POST to the resource bindings binds the pod that the body names', async () => {
   await create('bound-by-body');
   const body = { apiVersion: 'v1', kind: 'Binding', metadata: { name: 'bound-by-body' }, target: { name: 'n1' } };
   await cluster.client.request({ method: 'POST', path: '/api/v1/namespaces/default/bindings', body });
@@ -161,7 +161,7 @@ test('bindings by the collection bind the pod that the body names', async () => 
   expect(isNotFound(error)).toBe(true);
 });
 
-test('the scale of stateful sets and replication controllers', async () => {
+test('StatefulSets and ReplicationControllers can be scaled through /scale', async () => {
   const labels = { app: 'scaled' };
   const template = { metadata: { name: '', labels }, spec: { containers: [{ name: 'a', image: 'i:1' }] } };
   const metadata = { name: 'scaled', namespace: 'default' };
@@ -184,7 +184,7 @@ test('the scale of stateful sets and replication controllers', async () => {
   }
 });
 
-test('component statuses say how the store is', async () => {
+test('ComponentStatuses report the health of the store', async () => {
   const path = '/api/v1/componentstatuses';
   const list = await cluster.client.request<{ items: { metadata: { name: string } }[] }>({ method: 'GET', path });
   expect(list.items.map(({ metadata }) => metadata.name)).toEqual(['controller-manager', 'etcd-0', 'scheduler']);

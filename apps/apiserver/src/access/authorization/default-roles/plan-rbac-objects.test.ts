@@ -56,7 +56,7 @@ test('nothing is written when nothing is missing', () => {
   expect(planAfter('', () => undefined)).toEqual([]);
 });
 
-test('missing parts are added, and additional ones stay', () => {
+test('missing rules and subjects are added, and additional ones are kept', () => {
   const extra: PolicyRule = { verbs: ['get'], apiGroups: [''], resources: ['pods'] };
   const kept = planAfter('clusterroles/system:kube-dns', (role) => {
     (role as ClusterRole).rules = [extra, ...((role as ClusterRole).rules ?? [])];
@@ -82,7 +82,7 @@ test('missing parts are added, and additional ones stay', () => {
   ]);
 });
 
-test('the rules of an aggregated role stay', () => {
+test('the rules of an aggregated role are kept', () => {
   const gathered = planAfter('clusterroles/edit', (role) => {
     (role as ClusterRole).rules = [{ verbs: ['get'], apiGroups: [''], resources: ['pods'] }];
   });

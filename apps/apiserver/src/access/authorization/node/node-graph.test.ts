@@ -37,7 +37,7 @@ test('a pod relates its node to its claim, the volume and the secret of the volu
   expect(may()).toEqual([false, false, false, false]);
 });
 
-test('every reference in a pod counts, for the node that the pod runs on', () => {
+test('every object that a pod refers to is related to the node of the pod', () => {
   const graph = new NodeGraph();
   const secret = (name: string) => ({ valueFrom: { secretKeyRef: { name, key: 'k' } } });
   const spec: Partial<Pod['spec']> = {

@@ -35,7 +35,14 @@ afterEach(async () => {
   await rm(dir, { recursive: true, force: true });
 });
 
-function start(port: number): { child: ChildProcess; log: () => string } {
+/** With these flags, the Lease of another holder expires soon. */
+const shortLease = [
+  '--leader-elect-lease-duration=2s',
+  '--leader-elect-renew-deadline=1s',
+  '--leader-elect-retry-period=100ms',
+];
+
+function start(port: number, flags: readonly string[] = []): { child: ChildProcess; log: () => string } {
   const child = spawn(
     process.execPath,
     [
@@ -46,9 +53,7 @@ function start(port: number): { child: ChildProcess; log: () => string } {
       '--cluster-cidr=10.244.0.0/16',
       '--bind-address=127.0.0.1',
       `--secure-port=${port}`,
-      '--leader-elect-lease-duration=2s',
-      '--leader-elect-renew-deadline=1s',
-      '--leader-elect-retry-period=100ms',
+      ...flags,
     ],
     { stdio: ['ignore', 'ignore', 'pipe'] },
   );
@@ -119,12 +124,12 @@ test('a daemon that is killed and restarted creates no duplicates', async () => 
     .create({ metadata: { name: 'web', namespace: 'default' }, spec: spec as Deployment['spec'] });
   const count = async (): Promise<number> => (await listItems(api, pods, 'default')).length;
   for (const reached of [1, 15, 40]) {
-    const { child } = start(0);
+    const { child } = start(0, shortLease);
     await eventually(async () => (await count()) >= reached);
     child.kill('SIGKILL');
     await once(child, 'exit');
   }
-  start(0);
+  start(0, shortLease);
   await eventually(
     async () => (await api.client.resource(deployments).get('web', { namespace: 'default' })).status?.replicas === 60,
   );
@@ -134,7 +139,7 @@ test('a daemon that is killed and restarted creates no duplicates', async () => 
 });
 
 test('a leader that loses its Lease stops its controllers, and restarts them when it regains the Lease', async () => {
-  const { child, log } = start(0);
+  const { child, log } = start(0, shortLease);
   const lease = api.client.resource(leases);
   const at = { namespace: 'kube-system' };
   await eventually(async () => log().includes('controllers started'));

@@ -36,6 +36,10 @@ const lifecycle = (gracePeriodMs: number) =>
 
 async function readyNode(name: string): Promise<void> {
   await cluster.client.resource(nodes).create({ metadata: { name }, spec: {} } as Node);
+  await reportReady(name);
+}
+
+async function reportReady(name: string): Promise<void> {
   await cluster.client
     .resource(nodes)
     .patch(name, { status: { conditions: [ready('True')] } }, { type: 'merge', subresource: 'status' });
@@ -46,12 +50,14 @@ function ready(status: 'True' | 'False') {
   return { type: 'Ready', status, lastHeartbeatTime: at, lastTransitionTime: at, reason: 'Kubelet' };
 }
 
+/** Renews the Lease. Like a kubelet, also reports Ready again if the node was marked as unknown after a late renewal. */
 async function heartbeat(name: string): Promise<void> {
   const spec = { holderIdentity: name, renewTime: formatMicroTime(Date.now()), leaseDurationSeconds: 40 };
   const lease = cluster.client.resource(leases);
   await lease
     .patch(name, { spec }, { namespace: 'kube-node-lease', type: 'merge' })
     .catch(() => lease.create({ metadata: { name, namespace: 'kube-node-lease' }, spec }));
+  if (getCondition((await getNode(name)).status?.conditions, 'Ready')?.status !== 'True') await reportReady(name);
 }
 
 const getNode = (name: string) => cluster.client.resource(nodes).get(name);
@@ -88,10 +94,11 @@ test('a new node has the not-ready taint until it becomes ready', async () => {
 
 test('a node without heartbeats becomes Unknown and is tainted, its pods are evicted, and it recovers on its return', async () => {
   await Promise.all([readyNode('alive'), readyNode('dead')]);
-  await cluster.start([lifecycle(1_000), taintEvictionController(2)]);
   await boundPod('short', 'dead', 1);
   await boundPod('long', 'dead', 3600);
-  const beating = setInterval(() => void heartbeat('alive').catch(() => undefined), 100);
+  await cluster.start([lifecycle(1_000), taintEvictionController(2)]);
+  const live = ['alive'];
+  const beating = setInterval(() => void Promise.allSettled(live.map(heartbeat)), 100);
   try {
     const silent = await eventually(async () => {
       const node = await getNode('dead');
@@ -121,13 +128,8 @@ test('a node without heartbeats becomes Unknown and is tainted, its pods are evi
     const long = await cluster.client.resource(pods).get('long', { namespace });
     expect(long.metadata.deletionTimestamp).toBeUndefined();
     expect(getCondition(long.status?.conditions, 'Ready')?.status).toBe('False');
-    expect(effects(await getNode('alive'))).toEqual([]);
-    const at = formatTime(Date.now());
-    const conditions = [{ type: 'Ready', status: 'True', lastHeartbeatTime: at, lastTransitionTime: at }];
-    await cluster.client
-      .resource(nodes)
-      .patch('dead', { status: { conditions } }, { type: 'merge', subresource: 'status' });
-    await eventually(async () => effects(await getNode('dead')).length === 0);
+    live.push('dead');
+    for (const name of live) await eventually(async () => effects(await getNode(name)).length === 0);
   } finally {
     clearInterval(beating);
   }

@@ -217,7 +217,7 @@ test('a deleted claim is kept until the pod that uses it is deleted', async () =
     (await claims.get('data', { namespace })).metadata.finalizers?.includes('kubernetes.io/pvc-protection'),
   );
   const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];
-  await cluster.client.resource(pods).create(pod('user', undefined, { volumes }));
+  await cluster.client.resource(pods).create(pod('user', undefined, { volumes, nodeName: 'node' }));
   await claims.delete('data', { namespace });
   expect((await claims.get('data', { namespace })).metadata.deletionTimestamp).toBeDefined();
   await cluster.client.resource(pods).delete('user', { namespace, gracePeriodSeconds: 0 });

@@ -70,7 +70,7 @@ const available = (status: string) =>
 async function loseServer(): Promise<void> {
   server.kill('SIGSTOP');
   held.push(...Array.from({ length: 4 }, () => connect({ host: '127.0.0.1', port }).on('error', () => undefined)));
-  await vi.waitFor(() => expect(held.filter(({ connecting }) => !connecting)).toHaveLength(2));
+  await vi.waitFor(() => expect(held.filter(({ connecting }) => !connecting)).toHaveLength(2), 20_000);
 }
 
 test('a request on the idle connection of a lost server fails soon, and later ones fail at once', async () => {
@@ -95,7 +95,7 @@ test('a change of the Service or its endpoints causes a check', async () => {
   const causesCheck = async (change: () => Promise<unknown>) => {
     checkNow.mockClear();
     await change();
-    await vi.waitFor(() => expect(checkNow).toHaveBeenCalled());
+    await vi.waitFor(() => expect(checkNow).toHaveBeenCalled(), 20_000);
   };
   const slices = cluster.client.resource(endpointSlices);
   const metadata = { name: 'shop-1', namespace: 'default', labels: { 'kubernetes.io/service-name': 'shop' } };

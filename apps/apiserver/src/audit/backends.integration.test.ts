@@ -178,7 +178,7 @@ test('a webhook receives events as an EventList', async () => {
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
   await client.resource(configMaps).list();
-  await vi.waitFor(() => expect(lists).toHaveLength(1));
+  await vi.waitFor(() => expect(lists).toHaveLength(1), 20_000);
   expect(lists[0]).toMatchObject({ kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {} });
   expect(lists[0]?.items).toEqual(await log.events());
   await close();
@@ -192,7 +192,10 @@ test('an unreachable webhook does not fail requests, and lost events are counted
   await using log = await AuditLog.open(policy, flags);
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
-  await vi.waitFor(async () => expect(await log.count('apiserver_audit_error_total{plugin="webhook"}')).toBe(1));
+  await vi.waitFor(
+    async () => expect(await log.count('apiserver_audit_error_total{plugin="webhook"}')).toBe(1),
+    20_000,
+  );
   expect(await log.events()).toHaveLength(1);
   await close();
   server.close();

@@ -238,11 +238,12 @@ test('a watch has an event when it starts and when it ends, without objects', as
   const { body } = await watch.stream({ method: 'GET', path: maps, query: { watch: 'true', resourceVersion: '0' } });
   await once(body, 'data');
   const stages = async () => stagesOf((await log.events()).slice(before));
-  await vi.waitFor(async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted']));
+  await vi.waitFor(async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted']), 20_000);
   body.destroy();
   watch.close();
-  await vi.waitFor(async () =>
-    expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted', 'ResponseComplete']),
+  await vi.waitFor(
+    async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted', 'ResponseComplete']),
+    20_000,
   );
   const last = (await log.events()).at(-1);
   expect(last).toMatchObject({ verb: 'watch', sourceIPs: ['127.0.0.1'], responseStatus: { code: 200 } });

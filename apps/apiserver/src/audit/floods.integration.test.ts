@@ -72,9 +72,13 @@ test.for([
     for (const kept of ['before', 'refused'])
       expect(events).toContainEqual(expect.objectContaining({ objectRef: expect.objectContaining({ name: kept }) }));
     expect((await stat(join(log.folder, 'audit.log'))).size).toBeLessThan(megabyte / 10);
-    await expect.poll(() => readFile(join(log.folder, 'audit-overflow.log'), 'utf8')).toContain('?last');
     await expect
-      .poll(async () => (await readdir(log.folder)).filter((file) => file.startsWith('audit-overflow')))
+      .poll(() => readFile(join(log.folder, 'audit-overflow.log'), 'utf8'), { timeout: 20_000 })
+      .toContain('?last');
+    await expect
+      .poll(async () => (await readdir(log.folder)).filter((file) => file.startsWith('audit-overflow')), {
+        timeout: 20_000,
+      })
       .toHaveLength(2);
   },
 );

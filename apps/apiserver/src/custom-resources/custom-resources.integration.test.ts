@@ -1,3 +1,4 @@
+import { text } from 'node:stream/consumers';
 import {
   apiServices,
   customResourceDefinitions,
@@ -318,13 +319,8 @@ test('every served version shows all objects with its own schema', async () => {
 test('a change of the schema applies to reads, watches and discovery at once', async () => {
   await establish(definition('changes'));
   await ask('POST', path('changes'), object('c', { replicas: 2 }));
-  const watched = (async () => {
-    const request = { method: 'GET' as const, path: `${path('changes')}?watch=1` };
-    const { body } = await cluster.client.stream(request);
-    let text = '';
-    for await (const chunk of body) text += String(chunk);
-    return text;
-  })();
+  const { body } = await cluster.client.stream({ method: 'GET', path: `${path('changes')}?watch=1` });
+  const watched = text(body);
   await replace('changes', ({ spec }) => {
     const props = spec.versions[0]!.schema!.openAPIV3Schema!.properties!['spec']!.properties!;
     delete props['replicas'];

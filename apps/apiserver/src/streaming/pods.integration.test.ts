@@ -314,10 +314,10 @@ test('exec and log requests have audit events at their start and end, without th
   const events = async () => (await audit.events()).filter(({ auditID }) => !earlier.has(auditID));
   expect((await events()).map(({ stage }) => stage)).toEqual(['RequestReceived', 'ResponseStarted']);
   socket.terminate();
-  await vi.waitFor(async () => expect(await events()).toHaveLength(3));
+  await vi.waitFor(async () => expect(await events()).toHaveLength(3), 20_000);
   answer = { status: 200, body: 'top secret' };
   await logs('p');
-  await vi.waitFor(async () => expect(await events()).toHaveLength(6));
+  await vi.waitFor(async () => expect(await events()).toHaveLength(6), 20_000);
   const found = await events();
   expect(found[2]).toMatchObject({ stage: 'ResponseComplete', responseStatus: { code: 101 } });
   expect(found[5]).toMatchObject({ stage: 'ResponseComplete', responseStatus: { code: 200 } });

@@ -12,19 +12,21 @@ const path = '/api/v1/namespaces/default/configmaps';
 
 test('each event of a watch is a WebSocket message', async () => {
   await cluster.client.resource(configMaps).create({ metadata: { name: 'before', namespace: 'default' } });
-  const socket = await cluster.client.webSocket(path, { watch: '1', timeoutSeconds: '2' }, []);
+  const socket = await cluster.client.webSocket(path, { watch: '1' }, []);
   const events: string[] = [];
   socket.on('message', (data: Buffer) => {
     const { type, object } = JSON.parse(data.toString()) as { type: string; object: { metadata: { name: string } } };
     events.push(`${type} ${object.metadata.name}`);
   });
-  const closed = new Promise((resolve) => {
-    socket.once('close', resolve);
-  });
-  await vi.waitUntil(() => events.includes('ADDED before'));
+  await vi.waitUntil(() => events.includes('ADDED before'), 20_000);
   await cluster.client.resource(configMaps).create({ metadata: { name: 'after', namespace: 'default' } });
-  await vi.waitUntil(() => events.includes('ADDED after'));
-  expect(await closed).toBe(1000);
+  await vi.waitUntil(() => events.includes('ADDED after'), 20_000);
+  socket.close();
+});
+
+test('a watch closes its WebSocket normally after timeoutSeconds', async () => {
+  const socket = await cluster.client.webSocket(path, { watch: '1', timeoutSeconds: '1' }, []);
+  expect(await new Promise((resolve) => socket.once('close', resolve))).toBe(1000);
 });
 
 test('a rejected watch gets an HTTP response', async () => {

@@ -74,7 +74,9 @@ test.concurrent('the scheduler can list and watch the resources of its informers
   expect(await as('system:kube-scheduler', [], (client) => informers(client, paths))).toEqual([]);
 });
 
-test.concurrent('the controller manager can list and watch the resources of its first informers', { timeout: 60_000 }, async () => {
+test.concurrent('the controller manager can list and watch the resources of its first informers', {
+  timeout: 60_000,
+}, async () => {
   const paths = ['/api/v1/configmaps', '/api/v1/secrets', '/api/v1/serviceaccounts', configuration];
   expect(await as('system:kube-controller-manager', [], (client) => informers(client, paths))).toEqual([]);
 });

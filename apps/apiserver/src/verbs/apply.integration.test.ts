@@ -541,15 +541,18 @@ describe('ordinary writes', () => {
     ['merge with an empty list', { metadata: { managedFields: [] } }, 'application/merge-patch+json'],
     ['strategic', { metadata: { managedFields: [{}] } }, 'application/strategic-merge-patch+json'],
     ['JSON', [{ op: 'replace', path: '/metadata/managedFields', value: [{}] }], 'application/json-patch+json'],
-  ])('can clear managedFields with a %s patch, which stops tracking until the next apply', async (kind, patch, type) => {
-    const name = `cleared-${kind.replaceAll(' ', '-').toLowerCase()}`;
-    await applyMap(name, { k: 'v' });
-    const cleared = await send<ConfigMap>('PATCH', `${maps}/${name}`, patch, { type });
-    expect(cleared.metadata.managedFields).toBeUndefined();
-    const updated = await send<ConfigMap>('PUT', `${maps}/${name}`, { ...cleared, data: { k: 'w' } });
-    expect(updated.metadata.managedFields).toBeUndefined();
-    expect(managers(await applyMap(name, { l: 'x' }))).toEqual(['Apply a', 'Update before-first-apply']);
-  });
+  ])(
+    'can clear managedFields with a %s patch, which stops tracking until the next apply',
+    async (kind, patch, type) => {
+      const name = `cleared-${kind.replaceAll(' ', '-').toLowerCase()}`;
+      await applyMap(name, { k: 'v' });
+      const cleared = await send<ConfigMap>('PATCH', `${maps}/${name}`, patch, { type });
+      expect(cleared.metadata.managedFields).toBeUndefined();
+      const updated = await send<ConfigMap>('PUT', `${maps}/${name}`, { ...cleared, data: { k: 'w' } });
+      expect(updated.metadata.managedFields).toBeUndefined();
+      expect(managers(await applyMap(name, { l: 'x' }))).toEqual(['Apply a', 'Update before-first-apply']);
+    },
+  );
 
   test.each([
     ['operation', { operation: 'Remove' }],

@@ -65,13 +65,16 @@ test('a deleted object is kept until its finalizers are removed', async () => {
 test.each([
   ['Foreground', 'foregroundDeletion'],
   ['Orphan', 'orphan'],
-] as const)('the propagation policy %s adds a finalizer for the garbage collector', async (propagationPolicy, finalizer) => {
-  const client = cluster.client.resource(configMaps);
-  const name = `policy-${finalizer.toLowerCase()}`;
-  await client.create(configMap(name));
-  await client.delete(name, { ...inDefault, propagationPolicy });
-  expect((await client.get(name, inDefault)).metadata.finalizers).toEqual([finalizer]);
-});
+] as const)(
+  'the propagation policy %s adds a finalizer for the garbage collector',
+  async (propagationPolicy, finalizer) => {
+    const client = cluster.client.resource(configMaps);
+    const name = `policy-${finalizer.toLowerCase()}`;
+    await client.create(configMap(name));
+    await client.delete(name, { ...inDefault, propagationPolicy });
+    expect((await client.get(name, inDefault)).metadata.finalizers).toEqual([finalizer]);
+  },
+);
 
 test('deleting a Job without a propagation policy orphans its pods, with a warning', async () => {
   const client = cluster.client.resource(jobs);

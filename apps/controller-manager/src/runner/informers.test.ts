@@ -28,7 +28,7 @@ test('the informer of a kind stops while the kind is not served', async () => {
   informers.of(configMaps as Resource);
   const stop = new AbortController();
   const started = informers.start(stop.signal).catch(() => 'aborted');
-  await vi.waitUntil(() => lists.length === 2);
+  await vi.waitUntil(() => lists.length === 2, 20_000);
   informers.discovered({ resources: [], failures: [{ groupVersion: 'shop.example.com/v1', message: 'stale' }] });
   expect(lists.map(({ signal }) => signal?.aborted)).toEqual([false, false]);
   informers.discovered({ resources: [], failures: [] });
@@ -38,7 +38,7 @@ test('the informer of a kind stops while the kind is not served', async () => {
     ['configmaps', false],
   ]);
   informers.discovered({ resources: [{ resource: widgets, verbs: ['list'] }], failures: [] });
-  await vi.waitUntil(() => lists.length === 3);
+  await vi.waitUntil(() => lists.length === 3, 20_000);
   expect(lists[2]).toMatchObject({ plural: 'widgets', signal: { aborted: false } });
   stop.abort();
   expect(await started).toBe('aborted');

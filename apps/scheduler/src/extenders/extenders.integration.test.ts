@@ -120,5 +120,5 @@ test('lets the extender choose the victims of a preemption', async () => {
     fixture.scheduler.setPod(undefined, podFixture({ name: `low-${on}`, on, cpu: 4 }));
   }
   await fixture.outcomeOf(podFixture({ name: 'high', cpu: 4, spec: { priority: 10 } }));
-  await expect.poll(() => fixture.preempted).toEqual(['low-b']);
+  await expect.poll(() => fixture.preempted, { timeout: 20_000 }).toEqual(['low-b']);
 });

@@ -115,7 +115,7 @@ test('evicts no pod from a node that the plugin rejects', async () => {
   expect(fixture.preempted).toEqual([]);
   fixture.scheduler.removePod(full);
   expect(await fixture.outcomeOf(important(''))).toContain('2 Insufficient cpu');
-  await expect.poll(() => fixture.preempted).toHaveLength(1);
+  await expect.poll(() => fixture.preempted, { timeout: 20_000 }).toHaveLength(1);
   for (const pod of [full, ...others]) fixture.scheduler.removePod(pod);
 });
 

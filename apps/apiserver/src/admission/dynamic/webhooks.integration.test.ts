@@ -370,40 +370,43 @@ const address = Object.values(networkInterfaces())
   .flatMap((list) => list ?? [])
   .find(({ family, internal }) => family === 'IPv4' && !internal)?.address;
 
-test.runIf(address !== undefined)('a webhook behind a Service is called at a ready pod, and its certificate must have the name of the Service', async () => {
-  const ca = await createCa('webhook-ca');
-  const named = (name: string) => issue(ca, { commonName: name, dnsNames: [name], usages: ['server'] });
-  const behind = new WebhookServer(await named('hook.default.svc'));
-  const port = await behind.listen();
-  behind.on('/here', () => ({ allowed: false, status: { message: 'from the Service' } }));
-  const { client } = cluster;
-  const caBundle = encoded(ca.cert);
-  const clientConfig = { service: { name: 'hook', namespace: 'default', path: '/here', port: 8443 }, caBundle };
-  const other = { service: { ...clientConfig.service, name: 'other' }, caBundle };
-  const create = () => refusal(maps().create(configMap('through')));
-  await validating(webhook('hook', '', { clientConfig }));
-  expect((await create()).message).toContain(
-    'Post "https://hook.default.svc:8443/here?timeout=10s": service "hook" not found',
-  );
-  await client.resource(pods).create(pod('hook'));
-  const body = { status: { podIP: address, podIPs: [{ ip: address }] } };
-  const contentType = 'application/merge-patch+json';
-  await client.request({ method: 'PATCH', path: '/api/v1/namespaces/default/pods/hook/status', body, contentType });
-  for (const name of ['hook', 'other']) {
-    await client.resource(services).create(service(name, { ports: [{ name: 'https', port: 8443 }] }));
-    await client.resource(endpointSlices).create({
-      metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
-      addressType: 'IPv4',
-      endpoints: [{ addresses: [address!], targetRef: { kind: 'Pod', name: 'hook', namespace: 'default' } }],
-      ports: [{ name: 'https', port }],
-    });
-  }
-  expect((await create()).message).toBe('admission webhook "hook.example.com" denied the request: from the Service');
-  await client.resource(validatingWebhookConfigurations).delete('validating');
-  await validating(webhook('other', '', { clientConfig: other }));
-  expect((await create()).message).toMatch(/failed calling webhook "other.example.com": .*other.default.svc/);
-  behind.close();
-});
+test.runIf(address !== undefined)(
+  'a webhook behind a Service is called at a ready pod, and its certificate must have the name of the Service',
+  async () => {
+    const ca = await createCa('webhook-ca');
+    const named = (name: string) => issue(ca, { commonName: name, dnsNames: [name], usages: ['server'] });
+    const behind = new WebhookServer(await named('hook.default.svc'));
+    const port = await behind.listen();
+    behind.on('/here', () => ({ allowed: false, status: { message: 'from the Service' } }));
+    const { client } = cluster;
+    const caBundle = encoded(ca.cert);
+    const clientConfig = { service: { name: 'hook', namespace: 'default', path: '/here', port: 8443 }, caBundle };
+    const other = { service: { ...clientConfig.service, name: 'other' }, caBundle };
+    const create = () => refusal(maps().create(configMap('through')));
+    await validating(webhook('hook', '', { clientConfig }));
+    expect((await create()).message).toContain(
+      'Post "https://hook.default.svc:8443/here?timeout=10s": service "hook" not found',
+    );
+    await client.resource(pods).create(pod('hook'));
+    const body = { status: { podIP: address, podIPs: [{ ip: address }] } };
+    const contentType = 'application/merge-patch+json';
+    await client.request({ method: 'PATCH', path: '/api/v1/namespaces/default/pods/hook/status', body, contentType });
+    for (const name of ['hook', 'other']) {
+      await client.resource(services).create(service(name, { ports: [{ name: 'https', port: 8443 }] }));
+      await client.resource(endpointSlices).create({
+        metadata: { name, namespace: 'default', labels: { 'kubernetes.io/service-name': name } },
+        addressType: 'IPv4',
+        endpoints: [{ addresses: [address!], targetRef: { kind: 'Pod', name: 'hook', namespace: 'default' } }],
+        ports: [{ name: 'https', port }],
+      });
+    }
+    expect((await create()).message).toBe('admission webhook "hook.example.com" denied the request: from the Service');
+    await client.resource(validatingWebhookConfigurations).delete('validating');
+    await validating(webhook('other', '', { clientConfig: other }));
+    expect((await create()).message).toMatch(/failed calling webhook "other.example.com": .*other.default.svc/);
+    behind.close();
+  },
+);
 
 test('webhooks are not called for the deletion of an object that does not exist', async () => {
   const seen = await watching({ rules: [{ ...everything, operations: ['DELETE'] }] });

@@ -110,7 +110,11 @@ test.each([
     'secret is a mandatory field for a key',
   ],
   ['a name with a colon', entry(['secrets'], [{ aesgcm: { keys: [key('a:b')] } }]), "must not contain ':'"],
-  ['a secret that is not base64', entry(['secrets'], [{ aesgcm: { keys: [key('a', `${secret}!`)] } }]), 'secrets must be base64 encoded'],
+  [
+    'a secret that is not base64',
+    entry(['secrets'], [{ aesgcm: { keys: [key('a', `${secret}!`)] } }]),
+    'secrets must be base64 encoded',
+  ],
   [
     'a key of a wrong length',
     entry(['secrets'], [{ aesgcm: { keys: [key('a', 'YWJj')] } }]),

@@ -12,7 +12,7 @@ const nodes = testsIn('apps/controller-manager/src/nodes.integration.test.ts');
 
 const packets = testsIn('apps/kube-proxy/src/testing/packet-simulation.test.ts')('sends each packet to an endpoint');
 const protocols = { 'SCTP TCP UDP': proxiedPorts('sends each protocol of a port to the endpoint port') };
-const families = allocator('a service gets an address of the range and both names for it');
+const families = allocator('a Service gets an address from the range, in clusterIP and clusterIPs');
 const refusedFamily = allocator('IPv6 and dual stack are rejected if a Service requires them');
 const alias = dns('returns a CNAME record for an external name');
 const affinity = rules('session-affinity');
@@ -23,7 +23,9 @@ const service: Table = {
   ...withStatus,
   spec: {
     allocateLoadBalancerNodePorts: allocator('without allocateLoadBalancerNodePorts, a Service reserves only'),
-    'clusterIP clusterIPs': allocator('an address that is taken, or outside the range').and(packets),
+    'clusterIP clusterIPs': allocator(
+      'an address that is allocated or outside the range is rejected with upstream’s message',
+    ).and(packets),
     externalIPs: rules('external-ips').and(warns(['2001:db8::1'])),
     externalName: alias,
     'externalTrafficPolicy internalTrafficPolicy': { 'Cluster Local': packets },
@@ -36,8 +38,12 @@ const service: Table = {
       .and(warns('2001:db8::1', balanced)),
     loadBalancerSourceRanges: rules('load-balancer-local-with-source-ranges').and(warns(['2001:db8::/32'], balanced)),
     ports: { 'appProtocol name targetPort': slices, 'nodePort port': packets, protocol: protocols },
-    publishNotReadyAddresses: controllers('a service that publishes not-ready addresses'),
-    selector: controllers('slices and endpoints follow its pods'),
+    publishNotReadyAddresses: controllers(
+      'publishNotReadyAddresses marks unready pods as ready, and a Service without pods gets an empty slice',
+    ),
+    selector: controllers(
+      'the EndpointSlices and Endpoints of a Service track its ready, unready and terminating pods',
+    ),
     sessionAffinity: { ClientIP: affinity, None: rules('cluster-ip-three-endpoints') },
     sessionAffinityConfig: { clientIP: { timeoutSeconds: affinity } },
     trafficDistribution: { 'PreferClose PreferSameNode PreferSameZone': warns() },
@@ -95,7 +101,7 @@ const networkPolicy: Table = {
 };
 
 const taints = testsIn('apps/scheduler/src/testdata/taints-are-tolerated-and-soft-ones-avoided.yaml');
-const podRanges = nodes('every node gets a range of its own').and(
+const podRanges = nodes('every node gets its own pod CIDR, also after a restart of the controller').and(
   testsIn('test/netns/pod-network.test.ts')('every pod reaches all others'),
 );
 const node: Table = {
@@ -113,7 +119,7 @@ const node: Table = {
         PreferNoSchedule: taints('avoids-soft'),
       },
       'key value': taints('right-value'),
-      timeAdded: scenarios('tolerated for a while, which is over'),
+      timeAdded: scenarios('the toleration has expired'),
     },
     unschedulable: nodes('a cordoned node is tainted until it is uncordoned'),
   },

@@ -13,19 +13,21 @@ const here = testsIn('apps/apiserver/src/testing/fields/parameters.integration.t
 
 const typeMeta = { 'apiVersion kind': inert('They select the schema.') };
 const pages = deletions('deletecollection deletes only the page that limit and continue select');
-const initialEvents = watches('sendInitialEvents shows the state, then a bookmark that says so');
+const initialEvents = watches('sendInitialEvents returns the current objects, a bookmark and then later events');
 const freshness = here('get and list return the stored object for a resourceVersion that is not in the future');
 const dryRun = deletions('a deletion with dryRun changes nothing, and orphanDependents selects the policy Orphan');
 const preconditions = deletions('preconditions can also be parameters of the query');
 
 const deletion: Table = {
-  gracePeriodSeconds: deletions('a running pod is given its grace period, which can be shortened'),
+  gracePeriodSeconds: deletions(
+    'a scheduled pod gets a grace period, which can be shortened, and is removed with a grace period of zero',
+  ),
   ignoreStoreReadErrorWithClusterBreakingPotential: warns(true),
   orphanDependents: dryRun,
   propagationPolicy: {
-    Background: garbage('what is owned goes after its owner in the background'),
-    Foreground: garbage('an owner deleted in the foreground goes after all that block it'),
-    Orphan: garbage('orphans stay, without their owner'),
+    Background: garbage('background deletion removes dependents and their dependents'),
+    Foreground: garbage('foreground deletion keeps the owner until its blocking dependents are deleted'),
+    Orphan: garbage('orphan deletion keeps the dependents and removes their owner reference'),
   },
 };
 
@@ -33,22 +35,27 @@ const deletion: Table = {
 export const queryParameters: Table = {
   ...deletion,
   'allowWatchBookmarks sendInitialEvents': initialEvents,
-  'continue limit': lists('pages are of one revision').and(pages),
+  'continue limit': lists('all pages of a list have the same revision, even if objects change between them').and(pages),
   dryRun: { All: here('create, update and patch change nothing with dryRun').and(dryRun) },
-  fieldManager: applies('are managed by the User-Agent up to its slash, or by whom the request names'),
-  'fieldSelector labelSelector': lists('selectors choose by labels and fields')
-    .and(watches('begins or ceases to match a selector'))
-    .and(deletions('deletecollection takes what the selector matches')),
+  fieldManager: applies('use fieldManager as the manager, or else the User-Agent up to its slash'),
+  'fieldSelector labelSelector': lists('a list can be filtered by label and field selectors')
+    .and(watches('an object that starts or stops matching a selector causes an ADDED or DELETED event'))
+    .and(deletions('deletecollection deletes the objects that match the selector')),
   fieldValidation: {
     'Ignore Strict Warn': testsIn(`${verbs}/patch.integration.test.ts`)(
-      'refused, warned of or taken, as fieldValidation',
+      'with unknown fields gets an error, a warning or neither, according to fieldValidation',
     ),
   },
-  force: applies('refuses to change what others manage'),
-  includeObject: lists('a table has upstream’s columns and as much of the object as was asked for'),
+  force: applies('conflicts with the fields of other managers unless it is forced, and the error names them'),
+  includeObject: lists('a table has upstream’s columns, and includeObject selects the content of its rows'),
   pretty: testsIn('apps/apiserver/src/encoding/content.integration.test.ts')('%s %j is indented'),
-  resourceVersion: freshness.and(watches('a watch from a revision shows exactly')).and(preconditions),
-  resourceVersionMatch: { Exact: lists('an exact resourceVersion reads the past'), NotOlderThan: freshness },
+  resourceVersion: freshness
+    .and(watches('a watch from a revision returns exactly the later events, in order'))
+    .and(preconditions),
+  resourceVersionMatch: {
+    Exact: lists('resourceVersionMatch=Exact returns the objects at that revision'),
+    NotOlderThan: freshness,
+  },
   shardSelector: warns('shardRange(object.metadata.uid, "0x0", "0x1")'),
   timeout: lists('the parameter timeout ends a request that waits'),
   'timeoutSeconds watch': watches('timeoutSeconds ends a watch'),
@@ -58,11 +65,11 @@ export const queryParameters: Table = {
 export const deleteOptions: Table = {
   ...typeMeta,
   ...deletion,
-  dryRun: { All: dryRun.and(evictions('on a dry run changes neither pod nor budget')) },
+  dryRun: { All: dryRun.and(evictions('changes neither the pod nor the budget in a dry run')) },
   preconditions: {
     resourceVersion: preconditions,
-    uid: deletions('a precondition that does not hold is a conflict').and(
-      evictions('of a pod that is not the one meant'),
+    uid: deletions('a failed precondition is a conflict').and(
+      evictions('with a failed precondition is rejected but still decrements the budget, as in upstream'),
     ),
   },
 };
@@ -76,7 +83,7 @@ export const eviction: Table = {
     gracePeriodSeconds: evictionOptions,
     ignoreStoreReadErrorWithClusterBreakingPotential: evictionOptions,
   },
-  metadata: evictions('and for a body of another name'),
+  metadata: evictions('is rejected for a pod with two budgets, and for a body with another name'),
 };
 
 const selected = streams('exec and attach reach the selected container');

@@ -8,8 +8,8 @@ const scopes = testsIn('packages/api/src/logic/quota-scopes.test.ts');
 const budgets = testsIn(`${controllers}/disruption/reconcile.test.ts`);
 const evictions = testsIn('apps/apiserver/src/verbs/subresources/eviction.integration.test.ts');
 
-const adapters = autoscaling('metrics of pods, of objects and from outside are asked for where their adapters serve');
-const metricTypes = scaling('what each kind of metric asks for');
+const adapters = autoscaling('pod, object and external metrics are requested at the paths of their APIs');
+const metricTypes = scaling('the plans for each type of metric match the golden file');
 const metric = { 'name selector': adapters };
 const target = {
   'averageUtilization averageValue value': metricTypes,
@@ -17,9 +17,13 @@ const target = {
 };
 const leastChange = scaling('the policy that changes least');
 const bounds = {
-  maxReplicas: scaling('not more than the most'),
-  minReplicas: scaling('not fewer than the fewest'),
-  scaleTargetRef: { 'apiVersion kind name': autoscaling('any kind with a size can be a target') },
+  maxReplicas: scaling('limited by maxReplicas'),
+  minReplicas: scaling('limited by minReplicas'),
+  scaleTargetRef: {
+    'apiVersion kind name': autoscaling(
+      'a custom resource can be a target, and a rejected scale is reported in a condition and an event',
+    ),
+  },
 };
 
 const autoscaler: Table = {
@@ -27,7 +31,7 @@ const autoscaler: Table = {
   behavior: {
     'scaleDown scaleUp': {
       policies: {
-        'periodSeconds value': scaling('a policy: what was added within its period counts'),
+        'periodSeconds value': scaling('a policy: pods added within its period count'),
         type: { Percent: leastChange, Pods: scaling('a policy: two pods a minute') },
       },
       selectPolicy: {
@@ -35,15 +39,15 @@ const autoscaler: Table = {
         Max: scaling('the policy that changes most'),
         Min: leastChange,
       },
-      stabilizationWindowSeconds: scaling('a window also for growing'),
-      tolerance: scaling('a behavior with a tolerance of its own'),
+      stabilizationWindowSeconds: scaling('a stabilization window for scaling up'),
+      tolerance: scaling('a custom tolerance'),
     },
   },
   metrics: {
     containerResource: { 'container name': scaling('one container of each pod'), target },
     'external pods': { metric, target },
     object: { describedObject: { 'apiVersion kind name': adapters }, metric, target },
-    resource: { name: scaling('memory on average'), target },
+    resource: { name: scaling('average memory usage'), target },
     type: { 'ContainerResource External Object Pods Resource': metricTypes },
   },
 };
@@ -51,7 +55,7 @@ const autoscaler: Table = {
 const autoscalerV1: Table = {
   ...bounds,
   targetCPUUtilizationPercentage: testsIn('apps/apiserver/src/registry/strategies/workloads.integration.test.ts')(
-    'made as v1, read as v2',
+    'can be created as v1 and read as v2',
   ),
 };
 
@@ -59,12 +63,12 @@ const scopeNames = {
   'BestEffort CrossNamespacePodAffinity NotBestEffort NotTerminating PriorityClass Terminating': scopes(
     'the scope %s selects the pods',
   ),
-  VolumeAttributesClass: quotas('a claim is charged when it changes its VolumeAttributesClass'),
+  VolumeAttributesClass: quotas('a claim is charged for a new VolumeAttributesClass and for its allocated size'),
 };
 const operators = scopes('the operator %s with the priority classes');
 
 const resourceQuota: Table = {
-  hard: quotas('a quota is charged with what is created')
+  hard: quotas('the usage of a quota rises when pods are created and falls when they are deleted')
     .and(quotas('node ports and storage are counted'))
     .and(warns({ 'gpu.deviceclass.resource.k8s.io/devices': '1' })),
   scopeSelector: {
@@ -77,7 +81,9 @@ const resourceQuota: Table = {
   scopes: scopeNames,
 };
 
-const defaults = quotas('a LimitRange fills in what containers leave out');
+const defaults = quotas(
+  'a LimitRange sets defaults, records them in an annotation, and rejects values above its maximum',
+);
 const minimums = quotas('a LimitRange enforces minimums, ratios and the sizes of claims');
 
 const limitRange: Table = {
@@ -89,10 +95,14 @@ const limitRange: Table = {
 };
 
 const disruptionBudget: Table = {
-  maxUnavailable: budgets('a percentage that may be missing is rounded up'),
-  minAvailable: budgets('a percentage that must be there is rounded up'),
-  selector: evictions('asks a budget with an empty selector, and none that has no selector'),
-  unhealthyPodEvictionPolicy: { 'AlwaysAllow IfHealthyBudget': evictions('of an unready pod needs no budget') },
+  maxUnavailable: budgets('maxUnavailable as a percentage is rounded up'),
+  minAvailable: budgets('minAvailable as a percentage is rounded up'),
+  selector: evictions('matches a budget with an empty selector, but not one without a selector'),
+  unhealthyPodEvictionPolicy: {
+    'AlwaysAllow IfHealthyBudget': evictions(
+      'of an unready pod uses no budget if enough pods are healthy, or with the policy AlwaysAllow',
+    ),
+  },
 };
 
 export const policyTables = {

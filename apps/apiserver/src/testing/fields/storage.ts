@@ -8,10 +8,12 @@ const kubelet = testsIn('apps/kubelet/src/volumes/claim-resolver.integration.tes
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
-const bestFit = binder('of those that fit, the one with the fewest further access modes, then the smallest');
-const reclaimed = volumes('a released volume is retained, left to who provisioned it, or failed');
+const bestFit = binder('prefers the volume with the fewest extra access modes, then the smallest');
+const reclaimed = volumes(
+  'a released volume follows its reclaim policy, and a claim whose volume is deleted becomes Lost',
+);
 const accessModes = {
-  ReadOnlyMany: binder('the volume that is asked for does not fit'),
+  ReadOnlyMany: binder('the requested volume does not fit'),
   'ReadWriteMany ReadWriteOnce': bestFit,
   ReadWriteOncePod: scheduler('gives a claim with ReadWriteOncePod to one pod at a time'),
 };
@@ -51,7 +53,7 @@ const persistentVolume: Table = {
     ),
     accessModes,
     'capacity storageClassName': bestFit,
-    claimRef: binder('a volume kept for the claim comes before a closer one'),
+    claimRef: binder('a volume reserved for the claim is preferred to a smaller one'),
     hostPath: {
       path: hostPath,
       type: { '"" BlockDevice CharDevice Directory DirectoryOrCreate File FileOrCreate Socket': hostPath },
@@ -74,16 +76,20 @@ const persistentVolumeClaim: Table = {
     accessModes,
     'dataSource dataSourceRef': warns({ kind: 'PersistentVolumeClaim', name: 'original' }),
     resources: { limits: warns({ storage: '2Gi' }), requests: bestFit },
-    selector: binder('only what the selector selects').and(refusedByLocalPath),
-    storageClassName: volumes('a claim that came before the default class gets it').and(bestFit),
+    selector: binder('only volumes that match the selector are bound').and(refusedByLocalPath),
+    storageClassName: volumes('an existing claim gets a new default class, and a missing class causes an event').and(
+      bestFit,
+    ),
     volumeAttributesClassName: warns('gold'),
     volumeMode,
-    volumeName: binder('the volume that is asked for does not fit'),
+    volumeName: binder('the requested volume does not fit'),
   },
 };
 
 const classSettings = localPath('a volume has the directory and the reclaim policy of its class');
-const delayed = volumes('a class that waits for its first consumer binds what the scheduler reserves');
+const delayed = volumes(
+  'with WaitForFirstConsumer, a claim is bound or provisioned only after the scheduler has chosen',
+);
 
 const storageClass: Table = {
   ...common,
@@ -95,7 +101,9 @@ const storageClass: Table = {
   parameters: classSettings.and(warns({ type: 'ssd' })),
   provisioner: delayed.and(warns('kubernetes.io/aws-ebs')),
   reclaimPolicy: {
-    Delete: volumes('a local path comes with the claim’s first pod'),
+    Delete: volumes(
+      'a local path volume is provisioned on the selected node, and removed by that node after its claim is deleted',
+    ),
     Recycle: testsIn('apps/apiserver/src/testing/fields/fields.integration.test.ts')('cannot recycle its volumes'),
     Retain: classSettings,
   },

@@ -10,36 +10,38 @@ const runningJobs = testsIn(`${controllers}/jobs.integration.test.ts`);
 const cron = testsIn(`${controllers}/cron-job/reconcile.test.ts`);
 
 const minReady = workloads('pods of Deployments and ReplicationControllers are available only after minReadySeconds');
-const surge = scenarios('a new template: a new set within the surge, and the old one shrinks as far as it may');
+const surge = scenarios(
+  'a new template: creates a ReplicaSet within maxSurge and scales down the old one within maxUnavailable',
+);
 
 const deployment: Table = {
   minReadySeconds: minReady,
-  paused: scenarios('paused: scales in proportion, rolls nothing out'),
-  progressDeadlineSeconds: scenarios('nothing moves for longer than the deadline'),
+  paused: scenarios('paused: scales proportionally and does not roll out'),
+  progressDeadlineSeconds: scenarios('no progress within the deadline'),
   'replicas selector template': surge,
-  revisionHistoryLimit: scenarios('complete: sets beyond the history go'),
+  revisionHistoryLimit: scenarios('complete: deletes ReplicaSets above the history limit'),
   strategy: {
     rollingUpdate: {
       'maxSurge maxUnavailable': testsIn(`${controllers}/deployment/rollout.test.ts`)(
-        'a rolling update keeps its bounds',
+        'in any order of events, a rolling update stays within its bounds and ends with the new template',
       ),
     },
-    type: { Recreate: scenarios('recreate: first all old pods go'), RollingUpdate: surge },
+    type: { Recreate: scenarios('Recreate: scales down the old ReplicaSet first'), RollingUpdate: surge },
   },
 };
 
 const replicaSet: Table = {
-  'minReadySeconds replicas template': scenarios('too few: creates what is missing'),
-  selector: workloads('a replica set adopts what matches and lets go of what no longer does'),
+  'minReadySeconds replicas template': scenarios('too few pods: creates the missing ones'),
+  selector: workloads('a ReplicaSet adopts matching pods and releases pods that no longer match'),
 };
 
 const replicationController: Table = {
   minReadySeconds: minReady,
-  'replicas selector template': workloads('a replication controller keeps its pods as a replica set does'),
+  'replicas selector template': workloads('a ReplicationController scales its pods and reports failed creations'),
 };
 
-const ordered = sets('the next pod waits until the one before is available');
-const firstPod = sets('new: its first revision, and the first pod');
+const ordered = sets('the next pod waits until the previous one is available');
+const firstPod = sets('new: creates the first revision and the first pod');
 
 const statefulSet: Table = {
   minReadySeconds: ordered,
@@ -47,49 +49,49 @@ const statefulSet: Table = {
   persistentVolumeClaimRetentionPolicy: {
     'whenDeleted whenScaled': { 'Delete Retain': claims('the retention policy selects the owner') },
   },
-  podManagementPolicy: { OrderedReady: ordered, Parallel: sets('Parallel: all that are missing') },
+  podManagementPolicy: { OrderedReady: ordered, Parallel: sets('Parallel: creates all missing pods') },
   replicas: sets('scaled down, Parallel: all at once'),
-  revisionHistoryLimit: sets('revisions beyond the history go, but not one that a pod still has'),
-  selector: sets('an orphan of its name is adopted, one of another is not'),
+  revisionHistoryLimit: sets('revisions above the history limit are deleted, unless a pod uses them'),
+  selector: sets('an orphan is adopted only if its name belongs to the set'),
   'serviceName template': firstPod,
   updateStrategy: {
-    rollingUpdate: { 'maxUnavailable partition': sets('a new template, two may be missing, the first stays') },
+    rollingUpdate: { 'maxUnavailable partition': sets('a new template with maxUnavailable 2 and partition 1') },
     type: {
       OnDelete: sets('OnDelete: nothing is replaced'),
-      RollingUpdate: sets('a new template: from the highest on'),
+      RollingUpdate: sets('a new template: starts with the highest ordinal'),
     },
   },
   volumeClaimTemplates: claims('a claim has the spec, labels, annotations and finalizers of its template'),
 };
 
-const oneByOne = sets('a new template: one after another');
+const oneByOne = sets('a new template: replaces one pod at a time');
 
 const daemonSet: Table = {
   'minReadySeconds revisionHistoryLimit': sets('a DaemonSet applies minReadySeconds and revisionHistoryLimit'),
   'selector template': testsIn(`${controllers}/sets.integration.test.ts`)(
-    'a DaemonSet has a pod on every node that fits',
+    'a DaemonSet runs a pod on every matching node and rolls out a new template',
   ),
   updateStrategy: {
-    rollingUpdate: { maxSurge: sets('with surge: the new one comes first'), maxUnavailable: oneByOne },
+    rollingUpdate: { maxSurge: sets('with surge: creates the new pod first'), maxUnavailable: oneByOne },
     type: { OnDelete: sets('OnDelete: nothing is replaced'), RollingUpdate: oneByOne },
   },
 };
 
-const counted = runningJobs('controllers that die and start again while pods end count each of them once');
+const counted = runningJobs('each finished pod is counted once although the controller restarts');
 const failureRules = jobs('the first rule of a pod failure policy that matches');
 
 const job: Table = {
-  activeDeadlineSeconds: jobs('active for too long'),
-  backoffLimit: jobs('too many failures: the rest is stopped'),
-  backoffLimitPerIndex: jobs('each index has its limit'),
-  completionMode: { Indexed: jobs('makes the first indexes that are missing'), NonIndexed: counted },
+  activeDeadlineSeconds: jobs('the active deadline has passed'),
+  backoffLimit: jobs('too many failures: the remaining pods are deleted'),
+  backoffLimitPerIndex: jobs('each index has its own limit, and the next pod inherits its failure count'),
+  completionMode: { Indexed: jobs('creates pods for the lowest missing indexes'), NonIndexed: counted },
   'completions template': counted,
   managedBy: runningJobs('a job that another controller manages gets no pods'),
   manualSelector: testsIn('apps/apiserver/src/registry/strategies/workloads.integration.test.ts')(
-    'unless the user makes the selector',
+    'cannot set other values for the generated labels, and get none with manualSelector',
   ),
   maxFailedIndexes: jobs('too many indexes have failed'),
-  parallelism: jobs('less parallelism: the least valuable goes'),
+  parallelism: jobs('lower parallelism: deletes the lowest-ranked pod'),
   podFailurePolicy: {
     rules: {
       action: { 'Count FailJob Ignore': failureRules, FailIndex: jobs('an exit code that fails the index') },
@@ -98,26 +100,26 @@ const job: Table = {
     },
   },
   podReplacementPolicy: {
-    Failed: jobs('or is waited for'),
-    TerminatingOrFailed: jobs('a pod on its way out counts as failed'),
+    Failed: jobs('podReplacementPolicy Failed: waits for a terminating pod'),
+    TerminatingOrFailed: jobs('a terminating pod counts as failed'),
   },
-  selector: jobs('an orphan that matches is adopted'),
+  selector: jobs('a matching orphan is adopted, and an owned pod that does not match is released'),
   successPolicy: { rules: { 'succeededCount succeededIndexes': jobs('a success policy ends a job') } },
   suspend: runningJobs('a suspended job has no pods until it is resumed'),
-  ttlSecondsAfterFinished: runningJobs('a cron job makes a job in time, lists it while it runs, and lets it go'),
+  ttlSecondsAfterFinished: runningJobs('a CronJob creates a Job on schedule and lists it as active until it finishes'),
 };
 
 const cronJob: Table = {
   concurrencyPolicy: {
-    Allow: cron('Allow: beside the last one'),
-    Forbid: cron('Forbid: not while the last one runs'),
-    Replace: cron('Replace: the last one goes first'),
+    Allow: cron('Allow: runs beside the active Job'),
+    Forbid: cron('Forbid: waits for the active Job'),
+    Replace: cron('Replace: deletes the active Job first'),
   },
-  'failedJobsHistoryLimit successfulJobsHistoryLimit': cron('more are finished than are to be kept'),
-  jobTemplate: { metadata: cron('its time has come'), spec: job },
-  'schedule timeZone': cron('its time has come, in its zone'),
-  startingDeadlineSeconds: cron('too late for the last one, by its deadline'),
-  suspend: cron('suspended: makes none'),
+  'failedJobsHistoryLimit successfulJobsHistoryLimit': cron('finished Jobs above the history limits are deleted'),
+  jobTemplate: { metadata: cron('a run is due'), spec: job },
+  'schedule timeZone': cron('a run is due in the time zone of the CronJob'),
+  startingDeadlineSeconds: cron('the starting deadline has passed'),
+  suspend: cron('suspended: creates no Job'),
 };
 
 export const workloadTables = {

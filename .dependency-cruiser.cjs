@@ -91,8 +91,14 @@ module.exports = {
     {
       name: 'no-io-in-api-and-apimachinery',
       severity: 'error',
-      from: { path: '^packages/(api|apimachinery)/src/', pathNot: '\\.test\\.ts$' },
+      from: { path: '^packages/((api|apimachinery)/src/|basics/src/(ip|duration)\\.ts)', pathNot: '\\.test\\.ts$' },
       to: { dependencyTypes: ['core'] },
+    },
+    {
+      name: 'no-io-through-basics',
+      severity: 'error',
+      from: { path: '^packages/(api|apimachinery)/src/', pathNot: '\\.test\\.ts$' },
+      to: { path: '^packages/basics/', pathNot: '/(ip|duration)\\.ts$' },
     },
     { name: 'no-deep-paths', severity: 'error', from: {}, to: { path: '^packages/[^/]+/src/', pathNot: '^packages/[^/]+/src/', dependencyTypes: ['npm'] } },
   ],

@@ -42,7 +42,8 @@ export * from './types/resource.ts';
 export * from './types/scheduling.ts';
 export * from './types/storage.ts';
 
-export { ageSince, humanDuration } from './columns/column.ts';
+export { humanDuration } from '@wherry/basics/duration';
+export { ageSince } from './columns/column.ts';
 export {
   getCondition,
   isPodActive,

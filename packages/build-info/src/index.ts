@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 
 export interface BuildInfo {
   /** Version of Wherry, such as 0.2.0. The version of the Kubernetes API is independent of it. */
@@ -17,7 +16,6 @@ export interface BuildInfo {
 /** Build information. The bundler replaces this name with the information of the checkout that it bundles. */
 declare const wherryBuild: BuildInfo | undefined;
 
-const run = promisify(execFile);
 const timeoutMs = 5_000;
 const unknown = { gitCommit: '', gitTreeState: '', buildDate: '1970-01-01T00:00:00Z' } as const;
 let build: Promise<BuildInfo> | undefined;
@@ -47,7 +45,7 @@ export async function readCheckout(root: string): Promise<BuildInfo> {
   const git = async (...args: string[]): Promise<string> => {
     // Daemons run as root, and git rejects a checkout that belongs to another user unless it is listed as safe.
     const all = ['-c', `safe.directory=${root.replace(/\/$/, '')}`, '-C', root, ...args];
-    return (await run('git', all, { timeout: timeoutMs })).stdout.trim();
+    return (await runProgram('git', all, { timeoutMs })).trim();
   };
   try {
     const [commit, changed] = await Promise.all([

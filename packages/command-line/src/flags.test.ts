@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { bool, duration, firstOperand, list, parseDuration, parseFlagValue, splitArguments, string } from './flags.ts';
+import { bool, duration, firstOperand, list, parseFlagValue, splitArguments, string } from './flags.ts';
 
 const flags = {
   output: string('', '', { short: 'o' }),
@@ -76,17 +76,4 @@ test('parseFlagValue converts values and collects lists', () => {
   expect(() => parseFlagValue('watch', flags.watch, 'yes', undefined)).toThrow(
     'invalid argument "yes" for "--watch" flag',
   );
-});
-
-test("parseDuration accepts only Go's notation", () => {
-  expect(['0', '1.5h', '2m3s', '100ms', '-1s', '.5s', '1.s'].map(parseDuration)).toEqual([
-    0, 5_400_000, 123_000, 100, -1000, 500, 1000,
-  ]);
-  expect(['5', '', 'x', '1d', '1s '].map(parseDuration)).toEqual([
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-    undefined,
-  ]);
 });

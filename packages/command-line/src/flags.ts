@@ -1,3 +1,5 @@
+import { parseDuration } from '@wherry/basics';
+
 /**
  * Flags with the syntax of pflag, which kubectl uses: `-ojson`, `-o=json`, `-it`, `--watch=false`, and `--dry-run` with
  * or without a value. The static type of a flag's value follows from its definition.
@@ -171,18 +173,4 @@ export function parseFlagValue(name: string, flag: Flag<unknown>, text: string, 
     case 'string':
       return text;
   }
-}
-
-const unitMs: Record<string, number> = { ns: 1e-6, us: 1e-3, µs: 1e-3, ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
-
-/** Parses a duration in Go's notation. Returns milliseconds, or undefined if the text is invalid. */
-export function parseDuration(text: string): number | undefined {
-  if (text === '0') return 0;
-  const match = /^([-+]?)((?:(?:\d+\.?\d*|\.\d+)(?:ns|us|µs|ms|s|m|h))+)$/.exec(text);
-  if (!match?.[2]) return undefined;
-  let ms = 0;
-  for (const [, amount, unit] of match[2].matchAll(/(\d+\.?\d*|\.\d+)(ns|us|µs|ms|s|m|h)/g)) {
-    ms += Number(amount) * (unitMs[unit ?? ''] ?? 0);
-  }
-  return match[1] === '-' ? -ms : ms;
 }

@@ -1,4 +1,4 @@
-export { ageOf, humanDuration, shortDuration } from './age.ts';
+export { ageOf, shortDuration } from './age.ts';
 export { type CommandEntry, type CommandSpec, defineCommand, type Invocation } from './command.ts';
 export { openEditor } from './editor.ts';
 export {
@@ -22,7 +22,6 @@ export {
   type FlagValues,
   int,
   list,
-  parseDuration,
   string,
 } from './flags.ts';
 export { globalFlags } from './global-flags.ts';

@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
 import { parseExactJson } from '@wherry/apimachinery';
+import { parseDuration } from '@wherry/basics';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
 import { CliError, UnprefixedError } from './errors.ts';
-import { parseDuration } from './flags.ts';
 import type { Io } from './io.ts';
 
 /** Global flags of the command line. Flags that were not given are undefined. */

@@ -1,3 +1,5 @@
+import { mustParseDuration } from '@wherry/basics';
+
 /**
  * Definition of one flag of a daemon. Its key in the FlagTable is the name in the configuration file (`leaderElect`).
  * The flag name is derived from it (`--leader-elect`).
@@ -95,38 +97,12 @@ export function parseFlagValue(spec: FlagTable[string], input: unknown): unknown
       if (input === false || input === 'false' || input === '0') return false;
       throw new Error('expected true or false');
     case 'duration':
-      return checkRange(spec, parseDuration(expectType(input, 'string', 'a duration such as 1m30s')));
+      return checkRange(spec, mustParseDuration(expectType(input, 'string', 'a duration such as 1m30s')));
     case 'list':
       return parseList(input).map((item) => checkChoice(spec, item));
     case 'map':
       return parsePairs(input, spec.separator ?? '=');
   }
-}
-
-/** Converts a Go duration, such as `300ms`, `1.5h` or `2h45m`, to milliseconds. @throws {Error} */
-export function parseDuration(text: string): number {
-  if (text === '0') return 0;
-  const units: Readonly<Record<string, number>> = {
-    ns: 1e-6,
-    us: 1e-3,
-    µs: 1e-3,
-    ms: 1,
-    s: 1_000,
-    m: 60_000,
-    h: 3_600_000,
-  };
-  const part = /(\d+(?:\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h)/y;
-  const negative = text.startsWith('-');
-  let total = 0;
-  part.lastIndex = negative || text.startsWith('+') ? 1 : 0;
-  let end = part.lastIndex;
-  for (let match = part.exec(text); match !== null; match = part.exec(text)) {
-    total += Number(match[1]) * (units[match[2] as string] as number);
-    end = part.lastIndex;
-  }
-  if (end !== text.length || text.length <= 1)
-    throw new Error(`expected a duration such as 1m30s, not ${JSON.stringify(text)}`);
-  return negative ? -total : total;
 }
 
 function expectType(input: unknown, type: 'string', what: string): string {

@@ -5,7 +5,6 @@ export {
   integerFlag,
   listFlag,
   mapFlag,
-  parseDuration,
   stringFlag,
   type FlagSpec,
   type FlagTable,

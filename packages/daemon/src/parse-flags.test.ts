@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, parseDuration, stringFlag } from './flags.ts';
+import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, stringFlag } from './flags.ts';
 import { parseFlags } from './parse-flags.ts';
 
 const program = { name: 'kube-test', description: 'tests', version: 'v1' };
@@ -87,13 +87,6 @@ test('rejects invalid content of the file', async () => {
   await expect(parse(['--config=c'], 'names: {a: b}')).rejects.toThrow('names: expected a list');
   await expect(parse(['--config=c'], '- a')).rejects.toThrow('expected a mapping');
   await expect(parse(['--config=c'], 'a: [')).rejects.toThrow('config file "c"');
-});
-
-test('parses durations in the format of Go', () => {
-  expect(['300ms', '1.5h', '2h45m', '0', '1m30s', '-1s', '100us'].map(parseDuration)).toEqual([
-    300, 5_400_000, 9_900_000, 0, 90_000, -1_000, 0.1,
-  ]);
-  for (const bad of ['', '1', 's', '1x', '1s2', '-']) expect(() => parseDuration(bad)).toThrow('expected a duration');
 });
 
 test('separates keys and values of a map with the character of the flag', async () => {

@@ -1,5 +1,5 @@
 import { badRequest, expired, methodNotAllowed } from '@wherry/apimachinery';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 import type { WriteMoment } from '../cache/revision-timestamps/timeline.ts';
 import type { RevisionTimestamps } from '../cache/revision-timestamps/revision-timestamps.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
@@ -56,7 +56,7 @@ function parseTime(text: string, nowMs: number): number {
   const time = text.replace(' ', '+');
   if (rfc3339Pattern.test(time) && !Number.isNaN(Date.parse(time))) return Date.parse(time);
   try {
-    if (text.startsWith('-')) return nowMs + parseDuration(text);
+    if (text.startsWith('-')) return nowMs + mustParseDuration(text);
   } catch {
     // The error below describes durations too.
   }

@@ -1,5 +1,5 @@
 import { badRequest } from '@wherry/apimachinery';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 
 /**
  * Returns a boolean parameter as upstream parses it: "false" in any case and "0" are false, every other value is true.
@@ -30,7 +30,7 @@ export function requestedTimeoutMs(query: URLSearchParams): number {
   const value = query.get('timeout') ?? '';
   if (value === '') return Infinity;
   try {
-    const timeoutMs = parseDuration(value);
+    const timeoutMs = mustParseDuration(value);
     return timeoutMs > 0 ? timeoutMs : Infinity;
   } catch {
     throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(value)}`);

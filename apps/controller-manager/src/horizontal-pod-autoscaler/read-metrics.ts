@@ -6,7 +6,7 @@ import {
   type LabelSelector,
 } from '@wherry/apimachinery';
 import type { CrossVersionObjectReference, MetricSpec } from '@wherry/api';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 import type { LiveReader } from '../runner/controller.ts';
 import { resourceName } from '../runner/resource-name.ts';
 import type { MetricResult, PodMetric } from './metric-result.ts';
@@ -135,7 +135,7 @@ function ofResource(
     const amounts = counted.flatMap(({ usage }) => usage[resource] ?? []).map(quantityMilliValue);
     if (amounts.length === 0 || amounts.length < counted.length) continue;
     const amount = amounts.reduce((sum, one) => sum + one, 0);
-    pods.set(metadata.name, { amount, atMs: Date.parse(timestamp), windowMs: parseDuration(window) });
+    pods.set(metadata.name, { amount, atMs: Date.parse(timestamp), windowMs: mustParseDuration(window) });
   }
   return { pods };
 }

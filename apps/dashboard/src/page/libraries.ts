@@ -34,6 +34,7 @@ const thirdParty = {
 /** Packages of Wherry that do no I/O and need only what browsers have. */
 const ownPackages = {
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
+  '@wherry/basics/duration': '/packages/basics/src/duration.ts',
   '@wherry/client/yaml-data': '/packages/client/src/yaml-data.ts',
   '@wherry/client/yaml-options': '/packages/client/src/yaml-options.ts',
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',

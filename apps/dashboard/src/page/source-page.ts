@@ -13,6 +13,7 @@ const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/page/', 'apps/dashboard/page/'],
   ['/packages/apimachinery/src/', 'packages/apimachinery/src/'],
+  ['/packages/basics/src/', 'packages/basics/src/'],
   ['/packages/client/src/', 'packages/client/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];

@@ -1,5 +1,5 @@
 import { formatQuantity, quantityFromValue, quantityValue, tryParseQuantity } from '@wherry/apimachinery';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 import {
   isEvictionSignal,
   evictionSignals,
@@ -111,7 +111,7 @@ function amountOf(signal: EvictionSignal, text: string): ThresholdAmount {
 }
 
 function graceMs(text: string): number {
-  const ms = parseDuration(text);
+  const ms = mustParseDuration(text);
   if (ms < 0) throw new Error(`invalid eviction grace period specified: ${text}, must be a positive value`);
   return ms;
 }

@@ -1,13 +1,11 @@
-import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import ts from 'typescript';
 import { SchemaTypes } from './schema-types.ts';
 
-const execFileAsync = promisify(execFile);
 const options: ts.CompilerOptions = {
   module: ts.ModuleKind.NodeNext,
   moduleResolution: ts.ModuleResolutionKind.NodeNext,
@@ -32,7 +30,7 @@ export async function writeDeclarations({ root, modules, folder }: DeclarationOp
   try {
     const project = join(root, 'apps/npm-package/tsconfig.declarations.json');
     const compiler = join(root, 'node_modules/typescript-7/bin/tsc');
-    await execFileAsync(process.execPath, [compiler, '-p', project, '--outDir', emitted]);
+    await runProgram(process.execPath, [compiler, '-p', project, '--outDir', emitted], { timeoutMs: 600_000 });
     const texts = new Map<string, string>();
     const schemaTypes = new SchemaTypes();
     for (const source of findImportedSources(modules, (path) => readDeclarations(root, emitted, path))) {

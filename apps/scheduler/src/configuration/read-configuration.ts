@@ -10,7 +10,7 @@ import {
   type FieldError,
   type JsonMap,
 } from '@wherry/apimachinery';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 import { defaultSchedulerName } from '../framework/profile.ts';
 import { defaultQueueTiming } from '../framework/scheduling-queue.ts';
 import { builtInPlugins, emptyVolumeStorage } from '../plugins/index.ts';
@@ -246,7 +246,7 @@ function readPluginFile(
   let timeoutMs = defaultPluginTimeoutMs;
   if (timeout !== undefined) {
     try {
-      timeoutMs = parseDuration(typeof timeout === 'string' ? timeout : JSON.stringify(timeout));
+      timeoutMs = mustParseDuration(typeof timeout === 'string' ? timeout : JSON.stringify(timeout));
     } catch (error) {
       return fail('args.timeout', timeout, (error as Error).message);
     }

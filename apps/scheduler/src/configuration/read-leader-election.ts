@@ -1,5 +1,5 @@
 import { fieldInvalid, type FieldError } from '@wherry/apimachinery';
-import { parseDuration } from '@wherry/daemon';
+import { mustParseDuration } from '@wherry/basics';
 import type { LeaderElectionConfiguration } from './schema.ts';
 
 /**
@@ -47,7 +47,7 @@ export function readLeaderElection(object: LeaderElectionConfiguration, errors: 
 /** Parses a duration in Go's format. Adds an error and returns undefined if it is invalid or not positive. */
 export function readPositiveDuration(path: string, text: string, errors: FieldError[]): number | undefined {
   try {
-    const milliseconds = parseDuration(text);
+    const milliseconds = mustParseDuration(text);
     if (milliseconds > 0) return milliseconds;
     errors.push(fieldInvalid(path, text, 'must be greater than zero'));
   } catch (error) {

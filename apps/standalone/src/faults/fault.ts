@@ -7,7 +7,7 @@ import {
   type StatusError,
 } from '@wherry/apimachinery';
 import type { FaultRequest } from '@wherry/apiserver';
-import { parseDuration, type Duration } from '../time/duration.ts';
+import { toMilliseconds, type Duration } from '../time/duration.ts';
 
 export const faultVerbs = ['get', 'list', 'watch', 'create', 'update', 'patch', 'delete', 'deletecollection'] as const;
 export type FaultVerb = (typeof faultVerbs)[number];
@@ -66,13 +66,13 @@ export function slow(delay?: Duration): Fault {
     type: 'delay',
     name: 'slow',
     verbs: faultVerbs,
-    delayMs: delay === undefined ? undefined : parseDuration(delay),
+    delayMs: delay === undefined ? undefined : toMilliseconds(delay),
   };
 }
 
 /** Delays the events of a watch and keeps their order. Without a duration the delay lasts until the fault ends. */
 export function lateEvents(delay?: Duration): Fault {
-  const delayMs = delay === undefined ? undefined : parseDuration(delay);
+  const delayMs = delay === undefined ? undefined : toMilliseconds(delay);
   return { type: 'delay-events', name: 'lateEvents', verbs: ['watch'], delayMs };
 }
 

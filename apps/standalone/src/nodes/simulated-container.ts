@@ -1,4 +1,5 @@
 import type { ContainerStateTerminated, ContainerStatus } from '@wherry/api';
+import { formatDuration } from '@wherry/basics';
 import type { ContainerBehaviour } from './behaviour.ts';
 
 /** State of a simulated container. Times are in milliseconds since the epoch. */
@@ -176,13 +177,6 @@ function waitForRestart(
 
 function nextDelayMs(delayMs: number | undefined, backOff: BackOff): number {
   return delayMs === undefined ? backOff.initialMs : Math.min(delayMs * 2, backOff.maxMs);
-}
-
-/** Formats a duration like Go: 40s, 1m20s. */
-function formatDuration(ms: number): string {
-  const seconds = ms / 1000;
-  if (seconds < 60) return `${seconds}s`;
-  return `${Math.floor(seconds / 60)}m${Math.floor(seconds % 60)}s`;
 }
 
 /** Terminates a running container. Containers in other states stay unchanged. */

@@ -1,5 +1,5 @@
 import type { Clock, Timer, TimerOptions, Worker } from '@wherry/client';
-import { parseDuration, type Duration } from './duration.ts';
+import { toMilliseconds, type Duration } from './duration.ts';
 
 /** Clock of a cluster. It runs in real time, and tests can advance it. */
 export interface ClusterClock extends Clock {
@@ -69,7 +69,7 @@ export class SimulatedClock implements ClusterClock {
   }
 
   async advance(duration: Duration): Promise<void> {
-    return this.#advance(parseDuration(duration));
+    return this.#advance(toMilliseconds(duration));
   }
 
   async advanceTo(date: Date | string): Promise<void> {

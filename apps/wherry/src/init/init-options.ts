@@ -1,4 +1,4 @@
-import { parseDuration } from '@wherry/command-line';
+import { parseDuration } from '@wherry/basics';
 import { bootstrapTokenPattern } from '../bootstrap/token.ts';
 import { parseIpv4Address } from '../host/ipv4.ts';
 import type { ClusterPaths } from '../host/paths.ts';

@@ -1,4 +1,4 @@
-import { parseDuration } from '@wherry/command-line';
+import { parseDuration } from '@wherry/basics';
 import type { ExtraArg } from './extra-args.ts';
 
 /** Scheduled backups of the store, which every control plane makes. */

@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDuration } from '@wherry/command-line';
+import { parseDuration } from '@wherry/basics';
 import { backupErrorFileName, findBackupsOfMember } from '@wherry/store/backup-files';
 import { readFileIfExists } from '../host/proc.ts';
 import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';

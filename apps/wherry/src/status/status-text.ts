@@ -1,4 +1,5 @@
-import { humanDuration, alignColumns, tableLayout } from '@wherry/command-line';
+import { humanDuration } from '@wherry/basics';
+import { alignColumns, tableLayout } from '@wherry/command-line';
 import { formatBytes } from '../etcd/output.ts';
 import type { MemberHealth } from './check-store.ts';
 import type { ClusterStatus, StatusSection } from './cluster-status.ts';

@@ -1,5 +1,5 @@
+import { humanDuration } from '@wherry/basics';
 import type { TimelineStep } from '@wherry/client/trace';
-import { humanDuration } from '@wherry/command-line';
 
 const width = 120;
 const maxName = 40;

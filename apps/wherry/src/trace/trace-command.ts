@@ -1,15 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Resource } from '@wherry/api';
+import { humanDuration } from '@wherry/basics';
 import { OwnerTree, RequestLog } from '@wherry/client/trace';
-import {
-  bool,
-  type CommandSpec,
-  defineCommand,
-  duration,
-  humanDuration,
-  string,
-  UsageError,
-} from '@wherry/command-line';
+import { bool, type CommandSpec, defineCommand, duration, string, UsageError } from '@wherry/command-line';
 import type { Invocation } from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
 import { observeFamily } from './observe-family.ts';

@@ -1,8 +1,9 @@
 import type { KubeObject } from '@wherry/apimachinery';
+import { humanDuration } from '@wherry/basics/duration';
 import type { Column } from '../resources/resource.ts';
 import type { CertificateSigningRequest } from '../types/certificates.ts';
 import type { RoleBinding, Subject } from '../types/rbac.ts';
-import { ageColumn, column, humanDuration, nameColumn, wideColumn } from './column.ts';
+import { ageColumn, column, nameColumn, wideColumn } from './column.ts';
 
 const createdAt = (object: KubeObject): string => object.metadata.creationTimestamp ?? '<unknown>';
 

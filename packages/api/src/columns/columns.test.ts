@@ -1,4 +1,5 @@
 import { decode, type KubeObject } from '@wherry/apimachinery';
+import { humanDuration } from '@wherry/basics/duration';
 import { describe, expect, test } from 'vitest';
 import {
   configMaps,
@@ -18,7 +19,6 @@ import {
   services,
 } from '../resources/index.ts';
 import { creationTimestamp, formatTable, metadataFixture, now } from '../testing/columns.ts';
-import { humanDuration } from './column.ts';
 
 const running = { running: { startedAt: creationTimestamp } };
 const container = (name: string, state: object, more: object = {}): object => ({

@@ -1,4 +1,5 @@
 import { formatLabels, formatLabelSelector, type LabelSelector } from '@wherry/apimachinery';
+import { humanDuration } from '@wherry/basics/duration';
 import { splitApiVersion, type Column } from '../resources/resource.ts';
 import type { ControllerRevision, DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps.ts';
 import type { CronJob, Job } from '../types/batch.ts';
@@ -7,7 +8,7 @@ import type { ReplicationController } from '../types/core/replication-controller
 import type { RuntimeClass } from '../types/node.ts';
 import type { PodDisruptionBudget } from '../types/policy.ts';
 import type { PriorityClass } from '../types/scheduling.ts';
-import { ageColumn, ageSince, column, humanDuration, nameColumn, wideColumn } from './column.ts';
+import { ageColumn, ageSince, column, nameColumn, wideColumn } from './column.ts';
 
 /** The columns that `kubectl get -o wide` adds for workloads with a pod template. */
 function workloadColumns<

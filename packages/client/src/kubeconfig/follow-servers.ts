@@ -1,7 +1,5 @@
-import { randomBytes } from 'node:crypto';
-import { rename, writeFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { readTextFile } from '@wherry/basics';
+import { readTextFile, writeFileAtomically } from '@wherry/basics';
 import { clusterEntryOf, clusterServers, parseKubeconfig, type KubeconfigFile } from './kubeconfig-file.ts';
 import { RestClient } from '../rest/rest-client.ts';
 
@@ -93,7 +91,5 @@ async function updateKubeconfig(file: string, servers: readonly string[]): Promi
   if (entry === undefined) return;
   const { server: _, extensions: __, ...others } = entry.cluster;
   entry.cluster = { ...clusterEntryOf(servers), ...others };
-  const temporary = `${file}.${randomBytes(6).toString('hex')}`;
-  await writeFile(temporary, `${JSON.stringify(content, null, 2)}\n`, { mode: 0o600 });
-  await rename(temporary, file);
+  await writeFileAtomically(file, `${JSON.stringify(content, null, 2)}\n`);
 }

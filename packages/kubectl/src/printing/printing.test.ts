@@ -1,5 +1,6 @@
+import { humanDuration } from '@wherry/basics';
 import { describe, expect, test } from 'vitest';
-import { descriptionLayout, humanDuration, alignColumns, tableLayout } from '@wherry/command-line';
+import { descriptionLayout, alignColumns, tableLayout } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
 import { formatCustomColumns, parseCustomColumns, parseCustomColumnsFile } from './custom-columns.ts';
 import { toJson } from './json.ts';

@@ -7,16 +7,17 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  renameSync,
   writeSync,
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { flushFolderSync, writeFileAtomicallySync } from '@wherry/basics';
 import { corruptDiskError, type DataDirectory, type Disk, type DiskObserver } from './disk.ts';
 import { openLevelDisk } from './level-disk.ts';
 
 const acknowledgedBytes = 64;
 const initialStateFolder = 'db';
+const unfinishedFilePattern = /^(state\.new|\.\w+\.tmp)$/;
 const stateFolderPattern = /^(db|state-[1-9][0-9]{0,14})$/;
 
 /**
@@ -34,7 +35,7 @@ export async function openDataDirectory(path: string, observer?: DiskObserver): 
   try {
     const folder = currentFolder(path);
     for (const name of readdirSync(path)) {
-      if ((stateFolderPattern.test(name) && name !== folder) || name === 'state.new')
+      if ((stateFolderPattern.test(name) && name !== folder) || unfinishedFilePattern.test(name))
         await removeFolder(join(path, name));
     }
     return new LevelDataDirectory(path, log, folder, await openState(folder), openState);
@@ -96,8 +97,8 @@ class LevelDataDirectory implements DataDirectory {
     if (this.#incomingState?.disk !== disk) throw new Error('this is not the disk that newState() returned last');
     const old = { folder: this.#folder, disk: this.#state };
     // The files of the new folder must be on disk before its name is.
-    syncFolder(join(this.#path, this.#incomingState.folder));
-    writeDurably(this.#path, 'state', `${this.#incomingState.folder}\n`);
+    flushFolderSync(join(this.#path, this.#incomingState.folder));
+    writeFileAtomicallySync(join(this.#path, 'state'), `${this.#incomingState.folder}\n`);
     this.#folder = this.#incomingState.folder;
     this.#state = disk;
     this.#incomingState = undefined;
@@ -126,7 +127,7 @@ class LevelDataDirectory implements DataDirectory {
     // After a power failure the file may be outdated, but it must not be empty.
     if (isNew) {
       fsyncSync(this.#acknowledgedFile);
-      syncFolder(this.#path);
+      flushFolderSync(this.#path);
     }
   }
 
@@ -152,27 +153,6 @@ class LevelDataDirectory implements DataDirectory {
     this.#incomingState = undefined;
     await arriving.disk.close();
     await removeFolder(join(this.#path, arriving.folder));
-  }
-}
-
-function writeDurably(folder: string, name: string, text: string): void {
-  const file = openSync(join(folder, `${name}.new`), 'w', 0o600);
-  try {
-    writeSync(file, text);
-    fsyncSync(file);
-  } finally {
-    closeSync(file);
-  }
-  renameSync(join(folder, `${name}.new`), join(folder, name));
-  syncFolder(folder);
-}
-
-function syncFolder(path: string): void {
-  const folder = openSync(path, constants.O_RDONLY);
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
   }
 }
 

@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readVarint, type Cursor } from '@wherry/basics';
 import { crc32c } from './checksum.ts';
 
 /**
@@ -64,33 +65,25 @@ function areIndexedBlocksIntact(table: Buffer, { offset, size }: BlockHandle): b
   const end = offset + size;
   // The records of a compressed block cannot be read here. LevelDB is opened without compression, so there are none.
   if (table[end] !== 0) return true;
-  let at = offset;
-  const entriesEnd = end - 4 - 4 * table.readUInt32LE(end - 4);
-  while (at < entriesEnd) {
-    const lengths: number[] = [];
-    for (let i = 0; i < 3; i++) {
-      const [value, next] = readVarint(table, at, entriesEnd);
-      lengths.push(value);
-      at = next;
-    }
-    at += lengths[1] as number;
-    const valueEnd = at + (lengths[2] as number);
-    const listed = readHandles(table, at, valueEnd, 1);
+  const cursor = { position: offset, end: end - 4 - 4 * table.readUInt32LE(end - 4) };
+  while (cursor.position < cursor.end) {
+    // The first length is that of the prefix that the key shares with the previous one.
+    const [, keyBytes = 0, valueBytes = 0] = Array.from({ length: 3 }, () => readInteger(table, cursor));
+    const valueStart = cursor.position + keyBytes;
+    cursor.position = valueStart + valueBytes;
+    const listed = readHandles(table, valueStart, cursor.position, 1);
     if (listed === undefined || !listed.every((handle) => isBlockIntact(table, handle))) return false;
-    at = valueEnd;
   }
   return true;
 }
 
 function readHandles(table: Buffer, from: number, to: number, count: number): BlockHandle[] | undefined {
   const handles: BlockHandle[] = [];
-  let at = from;
+  const cursor = { position: from, end: to };
   for (let i = 0; i < count; i++) {
-    const [offset, middle] = readVarint(table, at, to);
-    const [size, end] = readVarint(table, middle, to);
-    if (offset + size + trailerBytes > table.length) return undefined;
+    const [offset, size] = [readInteger(table, cursor), readInteger(table, cursor)];
+    if (!(offset + size + trailerBytes <= table.length)) return undefined;
     handles.push({ offset, size });
-    at = end;
   }
   return handles;
 }
@@ -135,17 +128,13 @@ function* readManifestRecords(file: Buffer): Iterable<Buffer> {
 }
 
 function applyVersionEdit(edit: Buffer, live: Set<number>): void {
-  let at = 0;
-  const integer = (): number => {
-    const [value, end] = readVarint(edit, at, edit.length);
-    at = end;
-    return value;
-  };
+  const cursor = { position: 0, end: edit.length };
+  const integer = (): number => readInteger(edit, cursor);
   const skipText = (): void => {
     const length = integer();
-    at += length;
+    cursor.position += length;
   };
-  while (at < edit.length) {
+  while (cursor.position < cursor.end) {
     const tag = integer();
     if (tag === 1) skipText();
     else if (tag === 2 || tag === 3 || tag === 4 || tag === 9) integer();
@@ -166,13 +155,7 @@ function applyVersionEdit(edit: Buffer, live: Set<number>): void {
   }
 }
 
-/** Reads a varint of LevelDB. Returns its value and end position. The value is NaN if the number is incomplete. */
-export function readVarint(bytes: Buffer, from: number, to: number): [value: number, end: number] {
-  let value = 0;
-  for (let at = from, scale = 1; at < to && scale < 2 ** 56; at++, scale *= 128) {
-    const byte = bytes[at] as number;
-    value += (byte & 127) * scale;
-    if (byte < 128) return [value, at + 1];
-  }
-  return [Number.NaN, to];
+/** Reads a varint. The result is NaN if the varint is incomplete. */
+function readInteger(bytes: Buffer, cursor: Cursor): number {
+  return Number(readVarint(bytes, cursor));
 }

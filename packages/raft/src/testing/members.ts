@@ -1,3 +1,4 @@
+import { poll } from '@wherry/basics';
 import type { NodeId } from '../core/types.ts';
 import type { DataDirectory } from '../disk/disk.ts';
 import { RaftRunner, type RaftRunnerOptions } from '../runner/runner.ts';
@@ -67,9 +68,6 @@ export async function applied(members: readonly TestMember[], item: string): Pro
 
 /** Resolves when the condition is true. After the time limit it rejects with the result of `show`. */
 export async function eventually(condition: () => boolean, show: () => unknown, limitMs = 20_000): Promise<void> {
-  const end = performance.now() + limitMs;
-  while (!condition()) {
-    if (performance.now() > end) throw new Error(`not after ${limitMs} ms: ${JSON.stringify(show())}`);
-    await new Promise((resolve) => setTimeout(resolve, 2));
-  }
+  if (!(await poll(condition, { timeoutMs: limitMs, intervalMs: 2 })))
+    throw new Error(`not after ${limitMs} ms: ${JSON.stringify(show())}`);
 }

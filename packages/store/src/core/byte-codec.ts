@@ -1,3 +1,5 @@
+import { readVarint, varintSize, writeVarint, type Cursor } from '@wherry/basics';
+
 /** Writes binary data into a buffer that grows as needed. */
 export class ByteWriter {
   #bytes: Buffer;
@@ -14,18 +16,13 @@ export class ByteWriter {
   }
 
   /**
-   * Writes a non-negative safe integer as a varint: seven bits per byte, the lowest first, with the top bit set in all
-   * bytes but the last. Other numbers are written as a float after two bytes that are not a valid varint.
+   * Writes a non-negative safe integer as a varint. Other numbers are written as a float after two bytes that are not a
+   * valid varint.
    */
   number(value: number): void {
     if (!isVarint(value)) return this.#float(value);
     if (this.#at + 8 > this.#bytes.length) this.#grow(8);
-    let rest = value;
-    while (rest >= 0x80) {
-      this.#bytes[this.#at++] = (rest % 0x80) | 0x80;
-      rest = rest < 0x80000000 ? rest >>> 7 : Math.floor(rest / 0x80);
-    }
-    this.#bytes[this.#at++] = rest;
+    this.#at = writeVarint(this.#bytes, this.#at, value);
   }
 
   /** Writes a byte string, with one byte per character. */
@@ -67,34 +64,32 @@ export class ByteWriter {
 /** Reads the output of a ByteWriter. Throws RangeError if the data ends too early. */
 export class ByteReader {
   readonly #bytes: Buffer;
-  #at = 0;
+  readonly #cursor: Cursor;
 
   constructor(bytes: Uint8Array) {
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.#cursor = { position: 0, end: bytes.length };
   }
 
   get remaining(): number {
-    return this.#bytes.length - this.#at;
+    return this.#bytes.length - this.#cursor.position;
   }
 
   byte(): number {
-    const value = this.#bytes[this.#at++];
+    const value = this.#bytes[this.#cursor.position++];
     if (value === undefined) throw new RangeError('the bytes end too early');
     return value;
   }
 
   number(): number {
-    let value = this.byte();
-    if (value < 0x80) return value;
-    value &= 0x7f;
-    for (let scale = 0x80; ; scale *= 0x80) {
-      const next = this.byte();
-      value += (next & 0x7f) * scale;
-      if (next === 0 && value === 0 && scale === 0x80) return this.#float();
-      // A varint never ends with a zero byte. The check also ends an endless row of zero bytes in damaged data.
-      if (!Number.isSafeInteger(value) || next === 0) throw new RangeError('invalid encoding of a number');
-      if (next < 0x80) return value;
-    }
+    const from = this.#cursor.position;
+    const value = readVarint(this.#bytes, this.#cursor);
+    const length = this.#cursor.position - from;
+    if (value === undefined && this.remaining === 0) throw new RangeError('the bytes end too early');
+    if (value === 0 && length === 2) return this.#float();
+    // The writer uses the shortest form, so another one means that the data is damaged.
+    if (typeof value !== 'number' || length !== varintSize(value)) throw new RangeError('invalid encoding of a number');
+    return value;
   }
 
   /** Reads the number of elements or bytes that follow in the input. */
@@ -106,18 +101,18 @@ export class ByteReader {
 
   string(): string {
     const from = this.#skip(this.count());
-    return this.#bytes.toString('latin1', from, this.#at);
+    return this.#bytes.toString('latin1', from, this.#cursor.position);
   }
 
   text(): string {
     const from = this.#skip(this.count());
-    return this.#bytes.toString('utf8', from, this.#at);
+    return this.#bytes.toString('utf8', from, this.#cursor.position);
   }
 
   /** Returns a view of the input, not a copy. */
   bytes(): Uint8Array {
     const from = this.#skip(this.count());
-    return this.#bytes.subarray(from, this.#at);
+    return this.#bytes.subarray(from, this.#cursor.position);
   }
 
   #float(): number {
@@ -127,9 +122,9 @@ export class ByteReader {
   }
 
   #skip(length: number): number {
-    const from = this.#at;
-    this.#at = from + length;
-    if (this.#at > this.#bytes.length) throw new RangeError('the bytes end too early');
+    const from = this.#cursor.position;
+    this.#cursor.position = from + length;
+    if (this.#cursor.position > this.#bytes.length) throw new RangeError('the bytes end too early');
     return from;
   }
 }

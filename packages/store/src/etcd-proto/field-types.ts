@@ -1,4 +1,5 @@
-import { type WireReader, varintSize, WireError, type WireWriter } from './wire-format.ts';
+import { varintSize } from '@wherry/basics';
+import { type WireReader, WireError, type WireWriter } from './wire-format.ts';
 
 /**
  * Encodes and decodes the values of one type of field. `D` is the decoded value, and `I` the input for encoding. They
@@ -47,10 +48,7 @@ export const text: FieldType<string> = {
 export const bool: FieldType<boolean> = {
   wireType: 0,
   defaultValue: false,
-  read: (reader) => {
-    reader.read64();
-    return (reader.low | reader.high) !== 0;
-  },
+  read: (reader) => reader.uint64() !== 0,
   size: () => 1,
   write: (writer, value) => writer.varint(value ? 1 : 0),
 };
@@ -72,22 +70,13 @@ export const enumeration: FieldType<number> = {
 /** A signed number. Throws WireError if it is not a safe integer. */
 export const int64: FieldType<number> = {
   ...number,
-  read(reader) {
-    const value = signed(reader);
-    if (!Number.isSafeInteger(value)) throw new WireError('a number beyond 2^53-1');
-    return value;
-  },
+  read: (reader) => requireSafe(signed(reader)),
   write: writeSafe,
 };
 
 export const uint64: FieldType<number> = {
   ...number,
-  read(reader) {
-    reader.read64();
-    const value = reader.high * 0x1_0000_0000 + reader.low;
-    if (!Number.isSafeInteger(value)) throw new WireError('a number beyond 2^53-1');
-    return value;
-  },
+  read: (reader) => requireSafe(reader.uint64()),
   write: writeSafe,
 };
 
@@ -97,7 +86,7 @@ export const uint64: FieldType<number> = {
  */
 export const clampedInt64: FieldType<number> = {
   ...number,
-  read: (reader) => Math.min(Math.max(signed(reader), Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER),
+  read: (reader) => Math.min(Math.max(Number(signed(reader)), Number.MIN_SAFE_INTEGER), Number.MAX_SAFE_INTEGER),
   write: writeSafe,
 };
 
@@ -106,26 +95,27 @@ export type EtcdId = number | bigint;
 
 export const unsignedId: FieldType<EtcdId> = {
   ...number,
-  read(reader) {
-    reader.read64();
-    const value = reader.high * 0x1_0000_0000 + reader.low;
-    return Number.isSafeInteger(value) ? value : BigInt.asUintN(64, (BigInt(reader.high) << 32n) | BigInt(reader.low));
-  },
+  read: (reader) => reader.uint64(),
   write: writeId,
 };
 
 export const signedId: FieldType<EtcdId> = {
   ...number,
-  read(reader) {
-    const value = signed(reader);
-    return Number.isSafeInteger(value) ? value : BigInt.asIntN(64, (BigInt(reader.high) << 32n) | BigInt(reader.low));
-  },
+  read: signed,
   write: writeId,
 };
 
-function signed(reader: WireReader): number {
-  reader.read64();
-  return (reader.high | 0) * 0x1_0000_0000 + reader.low;
+/** Reads a signed number. It is a bigint only if it is not a safe integer. */
+function signed(reader: WireReader): number | bigint {
+  const unsigned = reader.uint64();
+  if (typeof unsigned === 'number') return unsigned;
+  const value = BigInt.asIntN(64, unsigned);
+  return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+}
+
+function requireSafe(value: number | bigint): number {
+  if (typeof value === 'bigint') throw new WireError('a number beyond 2^53-1');
+  return value;
 }
 
 function writeSafe(writer: WireWriter, value: number): void {

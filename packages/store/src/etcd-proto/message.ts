@@ -1,4 +1,5 @@
-import { WireReader, varintSize, WireError, WireWriter } from './wire-format.ts';
+import { varintSize } from '@wherry/basics';
+import { WireReader, WireError, WireWriter } from './wire-format.ts';
 import type { FieldType } from './field-types.ts';
 
 export interface Field<D, I> {

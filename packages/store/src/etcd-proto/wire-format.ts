@@ -1,3 +1,5 @@
+import { readVarint, writeVarint } from '@wherry/basics';
+
 /**
  * The error for bytes that are not a valid message of the expected type, or that contain a number that cannot be
  * represented.
@@ -10,7 +12,6 @@ export class WireError extends Error {
 }
 
 const maxDepth = 100;
-const twoTo32 = 0x1_0000_0000;
 
 /**
  * Reads the basic types of protobuf from a buffer, up to the position `end`. Strings are copied, byte arrays are views
@@ -27,45 +28,18 @@ export class WireReader {
     this.end = bytes.length;
   }
 
-  /** Reads a tag, a length or a 32-bit number. As in protobuf, higher bits are ignored. */
-  uint32(): number {
-    const bytes = this.#bytes;
-    let value = 0;
-    for (let shift = 0; shift < 70; shift += 7) {
-      if (this.position >= this.end) throw new WireError('the message ends in the middle of a number');
-      const byte = bytes[this.position++]!;
-      if (shift < 32) value |= (byte & 0x7f) << shift;
-      if (byte < 0x80) return value >>> 0;
-    }
+  /** Reads an unsigned number. It is a bigint only if it is not a safe integer. */
+  uint64(): number | bigint {
+    const value = readVarint(this.#bytes, this);
+    if (value !== undefined) return value;
+    if (this.position >= this.end) throw new WireError('the message ends in the middle of a number');
     throw new WireError('a number is longer than ten bytes');
   }
 
-  /** The lower 32 bits of the number that read64() read last, as an unsigned number. */
-  low = 0;
-  /** The upper 32 bits of the number that read64() read last, as an unsigned number. */
-  high = 0;
-
-  /** Reads a 64-bit number into `low` and `high`. */
-  read64(): void {
-    const bytes = this.#bytes;
-    let low = 0;
-    let high = 0;
-    for (let shift = 0; shift < 70; shift += 7) {
-      if (this.position >= this.end) throw new WireError('the message ends in the middle of a number');
-      const byte = bytes[this.position++]!;
-      const bits = byte & 0x7f;
-      if (shift < 28) low |= bits << shift;
-      else if (shift === 28) {
-        low |= bits << 28;
-        high |= bits >>> 4;
-      } else high |= bits << (shift - 32);
-      if (byte < 0x80) {
-        this.low = low >>> 0;
-        this.high = high >>> 0;
-        return;
-      }
-    }
-    throw new WireError('a number is longer than ten bytes');
+  /** Reads a tag, a length or a 32-bit number. As in protobuf, higher bits are ignored. */
+  uint32(): number {
+    const value = this.uint64();
+    return typeof value === 'number' ? value >>> 0 : Number(BigInt.asUintN(32, value));
   }
 
   bytes(): Buffer {
@@ -99,7 +73,7 @@ export class WireReader {
   }
 
   skip(wireType: number): void {
-    if (wireType === 0) this.read64();
+    if (wireType === 0) this.uint64();
     else if (wireType === 2) this.#take();
     else if (wireType === 1) this.#advance(8);
     else if (wireType === 5) this.#advance(4);
@@ -131,19 +105,7 @@ export class WireWriter {
 
   /** Writes an integer from -2^63 on. Numbers above 2^53-1 must be bigints. */
   varint(value: number | bigint): void {
-    const { buffer } = this;
-    let position = this.position;
-    if (typeof value === 'bigint' || value < 0) {
-      let rest = BigInt.asUintN(64, BigInt(value));
-      for (; rest >= 0x80n; rest >>= 7n) buffer[position++] = Number(rest & 0x7fn) | 0x80;
-      buffer[position++] = Number(rest);
-    } else {
-      let rest = value;
-      for (; rest >= twoTo32; rest = Math.floor(rest / 0x80)) buffer[position++] = (rest % 0x80) | 0x80;
-      for (; rest >= 0x80; rest >>>= 7) buffer[position++] = (rest & 0x7f) | 0x80;
-      buffer[position++] = rest;
-    }
-    this.position = position;
+    this.position = writeVarint(this.buffer, this.position, value);
   }
 
   bytes(value: Uint8Array): void {
@@ -162,21 +124,4 @@ export class WireWriter {
     this.varint(length);
     this.position += this.buffer.write(value, this.position, 'utf8');
   }
-}
-
-/** The number of bytes that WireWriter.varint() writes for the value. */
-export function varintSize(value: number | bigint): number {
-  if (typeof value === 'bigint') {
-    let size = 1;
-    for (let rest = BigInt.asUintN(64, value) >> 7n; rest > 0n; rest >>= 7n) size++;
-    return size;
-  }
-  if (value < 0) return 10;
-  if (value < 0x80) return 1;
-  if (value < 0x4000) return 2;
-  if (value < 0x20_0000) return 3;
-  if (value < 0x1000_0000) return 4;
-  let size = 5;
-  for (let bound = 0x8_0000_0000; value >= bound; bound *= 0x80) size++;
-  return size;
 }

@@ -7,9 +7,10 @@ import {
   isLabelValue,
   isPortNumber,
 } from '@wherry/apimachinery';
+import { parseIp } from '@wherry/basics/ip';
 import type { EndpointAddress, EndpointPort, Endpoints, EndpointSubset } from '../../types/core/service.ts';
 import type { Endpoint, EndpointSlice, ForZone } from '../../types/discovery.ts';
-import { isIp, isIPv4, isIPv6, validateNonSpecialIp } from '../ip.ts';
+import { isIp, validateNonSpecialIp } from '../ip.ts';
 import { validateImmutable, validateLabels } from '../metadata.ts';
 import {
   invalidWithMessages,
@@ -112,7 +113,7 @@ function* validateSliceAddress(address: string, addressType: string, field: stri
       yield fieldInvalid(field, address, 'should be a domain with at least two segments separated by dots');
     return;
   }
-  const matches = addressType === 'IPv4' ? isIPv4(address) : addressType === 'IPv6' ? isIPv6(address) : true;
+  const matches = !['IPv4', 'IPv6'].includes(addressType) || addressType === `IPv${parseIp(address)?.family}`;
   if (!matches) yield fieldInvalid(field, address, `must be a valid ${addressType} address`);
   else if (isIp(address)) yield* validateNonSpecialIp(address, field);
 }

@@ -6,8 +6,9 @@ import {
   isPortName,
   isPortNumber,
 } from '@wherry/apimachinery';
+import { cidrContains, parseCidr } from '@wherry/basics/ip';
 import type { IPBlock, NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort } from '../../types/networking.ts';
-import { isCidrStrictSubset, parseCidr, validateCidr } from '../ip.ts';
+import { validateCidr } from '../ip.ts';
 import { validateLabelSelector } from '../metadata.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
 
@@ -85,7 +86,7 @@ function* validateIpBlock({ cidr, except = [] }: IPBlock, field: string): FieldE
     const path = `${field}.except[${index}]`;
     yield* validateCidr(text, path);
     const inner = parseCidr(text);
-    if (inner !== undefined && !isCidrStrictSubset(inner, outer)) {
+    if (inner !== undefined && !(cidrContains(outer, inner) && inner.prefix > outer.prefix)) {
       yield fieldInvalid(path, text, 'must be a strict subset of `cidr`');
     }
   }

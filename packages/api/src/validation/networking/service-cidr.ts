@@ -1,6 +1,7 @@
 import { deepEqual, fieldInvalid, fieldRequired } from '@wherry/apimachinery';
+import { parseCidr } from '@wherry/basics/ip';
 import type { IPAddress, ServiceCIDR } from '../../types/networking.ts';
-import { parseCidr, validateCanonicalCidr } from '../ip.ts';
+import { validateCanonicalCidr } from '../ip.ts';
 import { validateImmutable } from '../metadata.ts';
 import {
   validateDns1123Subdomain,
@@ -34,7 +35,7 @@ export function* validateServiceCidr({ spec }: ServiceCIDR): FieldErrors {
   else {
     for (const [index, cidr] of cidrs.entries()) yield* validateCanonicalCidr(cidr, `${field}[${index}]`);
     const [first, second] = cidrs.map(parseCidr);
-    if (first !== undefined && second !== undefined && first.width === second.width) {
+    if (first !== undefined && second !== undefined && first.family === second.family) {
       const detail = 'may specify no more than one IP for each IP family, i.e 192.168.0.0/24 and 2001:db8::/64';
       yield fieldInvalid(field, cidrs, detail);
     }

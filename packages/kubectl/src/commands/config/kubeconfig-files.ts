@@ -1,8 +1,7 @@
-import { randomUUID } from 'node:crypto';
-import { mkdir, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { existsSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
-import { readTextFile } from '@wherry/basics';
+import { readTextFile, writeFileAtomically } from '@wherry/basics';
 import type { KubeconfigFile } from '@wherry/client';
 import { parse } from 'yaml';
 import { CliError, type Invocation } from '@wherry/command-line';
@@ -43,13 +42,10 @@ export async function updateKubeconfigFile(
     if (error.code === 'EEXIST') throw new CliError(`open ${lock}: file exists`);
     throw new CliError(error.message);
   });
-  const next = `${path}.${randomUUID()}.tmp`;
   try {
     const file = edit(await readKubeconfigFile(path));
-    await writeFile(next, toYaml(orderKubeconfigFields(file)), { mode: 0o600, flag: 'wx' });
-    await rename(next, path);
+    await writeFileAtomically(path, toYaml(orderKubeconfigFields(file)));
   } finally {
-    await rm(next, { force: true });
     await rm(lock, { force: true });
   }
 }

@@ -1,5 +1,5 @@
 import type { CronJob, Job } from '@wherry/api';
-import { humanDuration } from '@wherry/command-line';
+import { humanDuration } from '@wherry/basics';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import {
   writeAnnotations,

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { humanDuration } from '@wherry/command-line';
+import { humanDuration } from '@wherry/basics';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
 import { writeContainers } from './containers.ts';
 import {

@@ -1,0 +1,88 @@
+import { randomBytes } from 'node:crypto';
+import { closeSync, fchmodSync, fchownSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { open, rename, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+
+export interface AtomicWriteOptions {
+  /** The permissions, whatever the umask is. By default only the owner can read the file. */
+  readonly mode?: number;
+  readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
+}
+
+/**
+ * Creates or replaces a file. Readers see the old or the new file, and never partial content or wrong permissions. When
+ * the promise resolves, the file survives a power cut.
+ *
+ * - The folder must exist. It contains a file named `.*.tmp` during the write, and possibly after a crash.
+ * - If the write fails, or `content` throws, the old file stays.
+ */
+export async function writeFileAtomically(
+  path: string,
+  content: string | Uint8Array | AsyncIterable<Uint8Array>,
+  { mode = 0o600, owner }: AtomicWriteOptions = {},
+): Promise<void> {
+  const temporary = temporaryPath(path);
+  const file = await open(temporary, 'wx', 0o600);
+  try {
+    try {
+      await writeFile(file, content);
+      if (owner !== undefined) await file.chown(owner.uid, owner.gid);
+      await file.chmod(mode);
+      await file.sync();
+    } finally {
+      await file.close();
+    }
+    await rename(temporary, path);
+  } catch (error) {
+    await rm(temporary, { force: true });
+    throw error;
+  }
+  await flushFolder(dirname(path));
+}
+
+/** The synchronous form of `writeFileAtomically`. */
+export function writeFileAtomicallySync(
+  path: string,
+  content: string | Uint8Array,
+  { mode = 0o600, owner }: AtomicWriteOptions = {},
+): void {
+  const temporary = temporaryPath(path);
+  const file = openSync(temporary, 'wx', 0o600);
+  try {
+    try {
+      writeFileSync(file, content);
+      if (owner !== undefined) fchownSync(file, owner.uid, owner.gid);
+      fchmodSync(file, mode);
+      fsyncSync(file);
+    } finally {
+      closeSync(file);
+    }
+    renameSync(temporary, path);
+  } catch (error) {
+    rmSync(temporary, { force: true });
+    throw error;
+  }
+  flushFolderSync(dirname(path));
+}
+
+/** Writes the names in a folder to the disk, so that a rename survives a power cut. Windows has no such call. */
+export async function flushFolder(path: string): Promise<void> {
+  if (process.platform === 'win32') return;
+  const folder = await open(path, 'r');
+  await folder.sync().finally(() => folder.close());
+}
+
+export function flushFolderSync(path: string): void {
+  if (process.platform === 'win32') return;
+  const folder = openSync(path, 'r');
+  try {
+    fsyncSync(folder);
+  } finally {
+    closeSync(folder);
+  }
+}
+
+/** Returns a name beside `path` that nobody can guess, so that no other user can create the file or a link first. */
+export function temporaryPath(path: string): string {
+  return join(dirname(path), `.${randomBytes(8).toString('hex')}.tmp`);
+}

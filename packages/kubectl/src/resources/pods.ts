@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, Pod } from '@wherry/api';
 import type { LabelSelector } from '@wherry/apimachinery';
+import { poll } from '@wherry/basics';
 import { CliError, type Session } from '@wherry/command-line';
 import { parseResourceArguments } from './arguments.ts';
 import { serverResources } from './discovery.ts';
@@ -27,16 +27,13 @@ export async function findPods(
     const purpose = forLogs ? 'get the logs from' : 'attach to';
     throw new CliError(`cannot ${purpose} ${singularName(resource)}: selector not found`);
   }
-  const deadlineMs = Date.now() + timeoutMs;
-  let found: Pod[];
-  for (;;) {
-    found = (await listObjects(session, pods, { namespace, selector })) as unknown as Pod[];
-    if (found.length > 0) break;
-    if (Date.now() >= deadlineMs || session.signal.aborted) {
-      throw new CliError(`timed out waiting for the condition: no pods of ${singularName(resource)}/${name}`);
-    }
-    await sleep(retryMs, undefined, { signal: session.signal });
-  }
+  const listPods = async (): Promise<Pod[] | false> => {
+    const listed = (await listObjects(session, pods, { namespace, selector })) as unknown as Pod[];
+    return listed.length > 0 && listed;
+  };
+  const found = await poll(listPods, { timeoutMs, intervalMs: retryMs, signal: session.signal });
+  if (found === undefined)
+    throw new CliError(`timed out waiting for the condition: no pods of ${singularName(resource)}/${name}`);
   return found.toSorted(byPreference(forLogs));
 }
 

@@ -1,6 +1,6 @@
 export { clone, deepEqual, semanticEqual, type UnequalParts } from './json.ts';
-export { decode, type Decoded } from './decode.ts';
-export { decodeFailureMessage, strictFailureMessage } from './decode-errors.ts';
+export { decode, type Decoded } from './decoding/decode.ts';
+export { decodeFailureMessage, strictFailureMessage } from './decoding/decode-errors.ts';
 export {
   exactInteger,
   isNumeric,
@@ -8,11 +8,11 @@ export {
   parseExactJson,
   parseRoundedJson,
   stringifyRoundedJson,
-} from './exact-json.ts';
-export * from './depth.ts';
-export * from './field-count.ts';
+} from './decoding/exact-json.ts';
+export * from './decoding/depth.ts';
+export * from './decoding/field-count.ts';
 export { shortenText, shortenValue } from './shorten.ts';
-export { findDuplicateFields, findUnknownAndDuplicateFields } from './duplicate-fields.ts';
+export { findDuplicateFields, findUnknownAndDuplicateFields } from './decoding/duplicate-fields.ts';
 export * from './field-error.ts';
 export { formatGoType, formatGoValue } from './go-format.ts';
 export {

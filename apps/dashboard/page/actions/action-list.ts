@@ -1,9 +1,9 @@
 import type { VNode } from 'preact';
 import type { KubeObject } from '../client/resource.ts';
 import { type ActionProps, specField } from './action-props.ts';
-import { Cordon, Uncordon } from './cordon.ts';
+import { Cordon, Uncordon } from './drain/cordon.ts';
 import { DeleteObject } from './delete-object.ts';
-import { DrainNode } from './drain-node.ts';
+import { DrainNode } from './drain/drain-node.ts';
 import { type Permission, permissionFor, type Target } from './permissions.ts';
 import { Restart } from './restart.ts';
 import { RollBack } from './roll-back.ts';

@@ -14,9 +14,9 @@ export interface UsageSample {
 type Amounts = Readonly<Record<string, string>>;
 interface Metrics {
   readonly timestamp: string;
-  /** Of a node. */
+  /** The usage of a node. */
   readonly usage?: Amounts;
-  /** Of a pod. */
+  /** The usage of the containers of a pod. */
   readonly containers?: readonly { readonly usage: Amounts }[];
 }
 

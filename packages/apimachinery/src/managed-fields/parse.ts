@@ -1,6 +1,6 @@
-import { parseExactJson } from '../exact-json.ts';
+import { parseExactJson } from '../decoding/exact-json.ts';
 import { isMap, type JsonMap } from '../json.ts';
-import { exceedsDepth } from '../depth.ts';
+import { exceedsDepth } from '../decoding/depth.ts';
 import { leafNode, sortFieldSet, type FieldSet } from './field-set.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { clone, deepEqual, isMap, setOwn, type JsonMap } from '../json.ts';
-import { checkDepth, maxJsonDepth } from '../depth.ts';
+import { checkDepth, maxJsonDepth } from '../decoding/depth.ts';
 import { badRequest, requestTooLarge, StatusError, unprocessable } from '../status.ts';
 
 export interface JsonPatchOperation {

@@ -1,5 +1,5 @@
 import { clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
-import { checkDepth } from '../depth.ts';
+import { checkDepth } from '../decoding/depth.ts';
 
 /** Applies a merge patch (RFC 7386) to a copy of the document. */
 export function mergePatch(document: unknown, patch: unknown): unknown {

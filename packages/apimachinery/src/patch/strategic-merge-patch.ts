@@ -1,5 +1,5 @@
 import { clone, deepEqual, getOwn, isMap, setOwn, type JsonMap } from '../json.ts';
-import { checkDepth } from '../depth.ts';
+import { checkDepth } from '../decoding/depth.ts';
 import type { ListSchema, Schema } from '../schema.ts';
 import { badRequest, requestTooLarge } from '../status.ts';
 

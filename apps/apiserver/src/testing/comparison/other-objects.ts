@@ -91,7 +91,7 @@ const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage
 const scaleTargetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'a' };
 const time = '2024-01-01T00:00:00Z';
 
-/** By apiVersion and kind. */
+/** The keys are the apiVersion and the kind. */
 export const otherObjects: Readonly<Record<string, readonly Json[]>> = {
   'v1 Pod': [
     ...annotatedPods,

@@ -1,8 +1,8 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { Pod } from '@wherry/api';
-import { listObjects } from '../client/objects.ts';
-import { request } from '../client/request.ts';
-import { objectPath } from '../client/resource.ts';
+import { listObjects } from '../../client/objects.ts';
+import { request } from '../../client/request.ts';
+import { objectPath } from '../../client/resource.ts';
 import type { EvictionAnswer } from './drain.ts';
 
 const pods = { group: '', version: 'v1', plural: 'pods' };

@@ -8,10 +8,10 @@ import {
   goStructName,
 } from './decode-errors.ts';
 import { decodeScalar } from './decode-scalar.ts';
-import { fieldInvalid, formatFieldError } from './field-error.ts';
-import { CopyOnWriteMap, getOwn, isMap, type JsonMap } from './json.ts';
+import { fieldInvalid, formatFieldError } from '../field-error.ts';
+import { CopyOnWriteMap, getOwn, isMap, type JsonMap } from '../json.ts';
 import { exceedsDepth } from './depth.ts';
-import { type ObjectSchema, type Schema, type Typed } from './schema.ts';
+import { type ObjectSchema, type Schema, type Typed } from '../schema.ts';
 import { fillZeroValues, isOmitted, zeroValueOfItem } from './zero-values.ts';
 
 export interface Decoded<T> {

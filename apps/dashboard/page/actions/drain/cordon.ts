@@ -1,10 +1,10 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
-import { patchObject } from '../client/objects.ts';
-import { ActionDialog } from './action-dialog.ts';
-import type { ActionProps } from './action-props.ts';
-import { kubectlCommand } from './kubectl-command.ts';
-import type { Target } from './permissions.ts';
+import { patchObject } from '../../client/objects.ts';
+import { ActionDialog } from '../action-dialog.ts';
+import type { ActionProps } from '../action-props.ts';
+import { kubectlCommand } from '../kubectl-command.ts';
+import type { Target } from '../permissions.ts';
 
 export function Cordon({ target, onClose }: ActionProps): VNode {
   const run = async (): Promise<string> => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { decode, type Decoded } from './decode.ts';
 import { decodeFailureMessage, strictFailureMessage } from './decode-errors.ts';
-import { ObjectMeta } from './meta.ts';
+import { ObjectMeta } from '../meta.ts';
 import {
   any,
   boolean,
@@ -20,7 +20,7 @@ import {
   string,
   time,
   type Static,
-} from './schema.ts';
+} from '../schema.ts';
 
 const Item = object('io.test.v1.Item', { name: required(string), count: optional(int32) });
 const Spec = object('io.test.v1.Spec', {

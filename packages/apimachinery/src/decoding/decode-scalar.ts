@@ -1,7 +1,7 @@
 import { type DecodeErrors, type FieldPath, reportError, reportTypeMismatch } from './decode-errors.ts';
 import { isNumeric } from './exact-json.ts';
-import { canonicalQuantity, tryParseQuantity } from './quantity.ts';
-import type { AnySchema, ListSchema, MapSchema, ObjectSchema, Schema } from './schema.ts';
+import { canonicalQuantity, tryParseQuantity } from '../quantity.ts';
+import type { AnySchema, ListSchema, MapSchema, ObjectSchema, Schema } from '../schema.ts';
 
 type ScalarSchema = Exclude<Schema, ObjectSchema | ListSchema | MapSchema | AnySchema>;
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { jsonInteger, parseExactJson, parseRoundedJson, stringifyRoundedJson } from './exact-json.ts';
-import { clone, deepEqual } from './json.ts';
+import { clone, deepEqual } from '../json.ts';
 
 test('64-bit integers survive parsing and writing', () => {
   const text =

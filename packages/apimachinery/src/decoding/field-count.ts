@@ -1,7 +1,7 @@
-import { isMap } from './json.ts';
-import { childSchema, shapeOf } from './managed-fields/shape.ts';
-import { any, type Schema } from './schema.ts';
-import { requestTooLarge, type StatusError } from './status.ts';
+import { isMap } from '../json.ts';
+import { childSchema, shapeOf } from '../managed-fields/shape.ts';
+import { any, type Schema } from '../schema.ts';
+import { requestTooLarge, type StatusError } from '../status.ts';
 
 /**
  * Maximum number of fields in an object. A field costs time in each step of a write, but can be as short as two bytes,

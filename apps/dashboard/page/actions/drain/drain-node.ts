@@ -2,14 +2,14 @@ import type { Pod } from '@wherry/api';
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { ErrorNotice, Loading } from '../ui/notice.ts';
-import { ActionDialog } from './action-dialog.ts';
-import type { ActionProps } from './action-props.ts';
+import { ErrorNotice, Loading } from '../../ui/notice.ts';
+import { ActionDialog } from '../action-dialog.ts';
+import type { ActionProps } from '../action-props.ts';
 import { setUnschedulable } from './cordon.ts';
 import { drain, type EvictionProgress, type EvictionState } from './drain.ts';
 import { type DrainPlan, drainFlags, planDrain } from './drain-plan.ts';
 import { evictPod, podsOnNode } from './evict-pod.ts';
-import { kubectlCommand } from './kubectl-command.ts';
+import { kubectlCommand } from '../kubectl-command.ts';
 
 const roundMs = 2000;
 /**

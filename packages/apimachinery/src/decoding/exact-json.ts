@@ -5,7 +5,7 @@
  * - parseRoundedJson() returns numbers and remembers the exact values. Clients use it, because controllers calculate
  *   with these fields, and a calculation that mixes bigints and numbers throws.
  */
-import { getOwn, setOwn, type JsonMap } from './json.ts';
+import { getOwn, setOwn, type JsonMap } from '../json.ts';
 
 /** JSON.rawJSON(), which TypeScript's types lack. It is needed to write numbers without quotes and without rounding. */
 interface WithRawJson {

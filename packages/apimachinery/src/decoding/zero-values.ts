@@ -1,5 +1,5 @@
-import { CopyOnWriteMap, isMap, type JsonMap } from './json.ts';
-import type { Field, ObjectSchema, Schema } from './schema.ts';
+import { CopyOnWriteMap, isMap, type JsonMap } from '../json.ts';
+import type { Field, ObjectSchema, Schema } from '../schema.ts';
 
 /** Adds missing fields that Go always writes, with their zero values. The static types rely on these fields. */
 export function fillZeroValues(schema: ObjectSchema, copy: CopyOnWriteMap): void {

@@ -1,7 +1,7 @@
 import { formatSteps, maxReportedErrors } from './decode-errors.ts';
 import { endOfString } from './exact-json.ts';
-import { childSchema } from './managed-fields/shape.ts';
-import { any, type Schema } from './schema.ts';
+import { childSchema } from '../managed-fields/shape.ts';
+import { any, type Schema } from '../schema.ts';
 
 /**
  * Finds duplicate keys in objects of valid JSON text and returns messages such as `duplicate field "spec.replicas"`.

@@ -1,5 +1,5 @@
-import type { ObjectSchema, Schema } from './schema.ts';
-import { shortenText } from './shorten.ts';
+import type { ObjectSchema, Schema } from '../schema.ts';
+import { shortenText } from '../shorten.ts';
 
 /** Maximum number of reported errors, and of unknown fields, as in upstream. */
 export const maxReportedErrors = 100;

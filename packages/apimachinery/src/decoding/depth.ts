@@ -1,4 +1,4 @@
-import { badRequest } from './status.ts';
+import { badRequest } from '../status.ts';
 
 /**
  * Maximum nesting depth of JSON data from clients. Deeper data is rejected, because the functions that process it are

@@ -5,7 +5,7 @@ import { createGarbageCollection } from './garbage-collection/garbage-collection
 import type { PulledImages } from './garbage-collection/pulled-images.ts';
 import type { NodeObserver } from './node/node-observer.ts';
 import type { KubeletContext } from './options.ts';
-import type { PodManager } from './pod-manager.ts';
+import type { PodManager } from './worker/pod-manager.ts';
 import { runPeriodically } from './run-periodically.ts';
 import type { KubeletComponents } from './worker/kubelet-components.ts';
 

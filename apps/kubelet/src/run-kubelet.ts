@@ -7,10 +7,10 @@ import { openClientCredentials, type ClientCredentials } from './bootstrap/clien
 import { registerCertificateMetrics } from './bootstrap/certificate-metrics.ts';
 import { keepServingCertificateRenewed, mayRenewServingCertificate } from './bootstrap/serving-renewal.ts';
 import { createPodManager } from './create-pod-manager.ts';
-import { followEngine } from './docker/follow-engine.ts';
-import { openPodNetwork } from './network/open-pod-network.ts';
-import { parseNetworkSettings } from './network/network-settings.ts';
-import { EngineAvailability } from './node/engine-availability.ts';
+import { followEngine } from './runtime/follow-runtime.ts';
+import { openPodNetwork } from './open-pod-network.ts';
+import { parseNetworkSettings } from './network/bridge/network-settings.ts';
+import { EngineAvailability } from './runtime/runtime-availability.ts';
 import { keepNodeLeaseRenewed } from './node/node-lease.ts';
 import { openLocalNode } from './node/local-node.ts';
 import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
@@ -19,13 +19,13 @@ import { NodeAgent } from './node/node-agent.ts';
 import { parseTaint } from './node/node-object.ts';
 import { NodeObserver } from './node/node-observer.ts';
 import type { KubeletContext } from './options.ts';
-import type { PodManager } from './pod-manager.ts';
+import type { PodManager } from './worker/pod-manager.ts';
 import { reclaimNodeResources } from './reclaim-node-resources.ts';
 import { runPeriodically } from './run-periodically.ts';
 import { readServingFiles } from './server/serving-certificate.ts';
 import { startServers } from './server/start-servers.ts';
-import { LocalPathCleaner } from './volumes/local-path.ts';
-import { VolumeRecords } from './volumes/volume-records.ts';
+import { LocalPathCleaner } from './volumes/disk/local-path.ts';
+import { VolumeRecords } from './volumes/disk/volume-records.ts';
 
 /** Starts the kubelet and runs it until the signal is aborted. */
 export async function runKubelet(context: KubeletContext): Promise<void> {

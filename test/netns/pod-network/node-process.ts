@@ -2,9 +2,9 @@ import { createInterface } from 'node:readline';
 import { nodes } from '@wherry/api';
 import { Informer, RestClient, type ClientConfig } from '@wherry/client';
 import { Iptables } from '@wherry/node-iptables';
-import { followNodes } from '../../../apps/kubelet/src/network/between-nodes/follow-nodes.ts';
-import { BridgeNetwork } from '../../../apps/kubelet/src/network/bridge.ts';
-import type { NodeNetworkBackend } from '../../../apps/kubelet/src/network/rules.ts';
+import { followNodes } from '../../../apps/kubelet/src/network/bridge/between-nodes/follow-nodes.ts';
+import { BridgeNetwork } from '../../../apps/kubelet/src/network/bridge/bridge.ts';
+import type { NodeNetworkBackend } from '../../../apps/kubelet/src/network/bridge/rules.ts';
 
 /**
  * Runs only the network code of a kubelet. The options are a JSON argument, and orders are JSON lines on standard

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import type { NetworkCondition } from '../../../apps/kubelet/src/network/between-nodes/network-condition.ts';
+import type { NetworkCondition } from '../../../apps/kubelet/src/network/bridge/between-nodes/network-condition.ts';
 import type { NodeOrder, NodeProcessOptions } from './node-process.ts';
 import { Place } from './place.ts';
 

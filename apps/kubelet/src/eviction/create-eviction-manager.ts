@@ -1,8 +1,8 @@
 import { isPodTerminal } from '@wherry/api';
 import type { GarbageCollection } from '../garbage-collection/garbage-collection.ts';
 import type { KubeletContext } from '../options.ts';
-import type { PodManager } from '../pod-manager.ts';
-import { runningContainers } from '../pod/pod-properties.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
+import { runningContainers } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
 import { EvictionManager, type EvictablePod } from './eviction-manager.ts';

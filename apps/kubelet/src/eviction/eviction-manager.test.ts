@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
 import { expect, test } from 'vitest';
-import type { Eviction } from '../pod/pod-history.ts';
+import type { Eviction } from '../pod/state/pod-history.ts';
 import { EvictionManager, type EvictablePod, type EvictionManagerOptions } from './eviction-manager.ts';
 import type { SignalAmounts } from './signals.ts';
 import { parseThresholds } from './thresholds.ts';

@@ -1,7 +1,7 @@
 import type { Pod } from '@wherry/api';
-import { allContainers } from '../pod/pod-properties.ts';
-import { newestInstance, type ObservedContainer } from '../pod/observed-pod.ts';
-import { countProcesses, readCgroupUsage } from '../stats/cgroup-usage.ts';
+import { allContainers } from '../pod/state/pod-properties.ts';
+import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
+import { countProcesses, readCgroupUsage } from '../cgroups/cgroup-usage.ts';
 import { logBytes } from '../stats/disk-usage.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { sum, type ContainerUsage, type PodUsage } from './pod-usage.ts';

@@ -1,4 +1,4 @@
-import { ignoreIfGone } from '../docker/engine-error.ts';
+import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
 import { deadContainersToRemove, type DeadContainerPolicy } from './dead-containers.ts';

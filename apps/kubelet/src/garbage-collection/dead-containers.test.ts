@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { ObservedContainer } from '../pod/observed-pod.ts';
+import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { deadContainersToRemove, type PodWithDeadContainers } from './dead-containers.ts';
 
 const defaults = { minAgeMs: 0, maxPerContainer: 1, maxContainers: -1 };

@@ -1,4 +1,4 @@
-import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/observed-pod.ts';
+import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/state/observed-pod.ts';
 
 /** Limits for the number of exited containers. A negative number means no limit. */
 export interface DeadContainerPolicy {

@@ -1,5 +1,5 @@
 import type { KubeletContext } from '../options.ts';
-import type { PodManager } from '../pod-manager.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
 import { runPeriodically } from '../run-periodically.ts';
 import { readFilesystem } from '../stats/filesystem.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { EngineEvent } from '../docker/events.ts';
+import type { EngineEvent } from '../runtime/docker/engine/events.ts';
 import { PulledImages } from './pulled-images.ts';
 
 const log = { debug() {}, info() {}, warn() {}, error() {} };

@@ -1,8 +1,8 @@
 import { mkdir, readFile, rename, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type Docker from 'dockerode';
-import { engineStatusCode } from '../docker/engine-error.ts';
-import { followEngineEvents, type EngineEvent } from '../docker/events.ts';
+import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
+import { followEngineEvents, type EngineEvent } from '../runtime/docker/engine/events.ts';
 import { withDefaultTag } from '../images/image-name.ts';
 import { fullImageName } from '../images/registry-address.ts';
 import type { Logger } from '../logger.ts';

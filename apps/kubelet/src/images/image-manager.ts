@@ -1,11 +1,11 @@
 import type { Readable } from 'node:stream';
 import type { Secret } from '@wherry/api';
 import type Docker from 'dockerode';
-import { engineMessage, engineStatusCode, findStreamError } from '../docker/engine-error.ts';
-import { nextBackOff, type BackOff } from '../pod/back-off.ts';
-import type { ImageAccounts } from '../docker/container-groups.ts';
+import { engineMessage, engineStatusCode, findStreamError } from '../runtime/docker/engine/engine-error.ts';
+import { nextBackOff, type BackOff } from '../pod/state/back-off.ts';
+import type { ImageAccounts } from '../runtime/docker/settings/container-groups.ts';
 import { pullOptions, type RegistryCredentials } from './registry-credentials.ts';
-import { readImageAccounts } from './image-accounts.ts';
+import { readImageAccounts } from '../runtime/docker/image-accounts.ts';
 import { isImageName, pullPolicyOf, withDefaultTag } from './image-name.ts';
 import type { NamedImage, PullRecords } from './pull-records.ts';
 

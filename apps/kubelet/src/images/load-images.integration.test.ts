@@ -8,7 +8,7 @@ import { nodes } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
-import { createDockerClient } from '../docker/docker-client.ts';
+import { createDockerClient } from '../runtime/docker/engine/docker-client.ts';
 import { KubeletServer, type KubeletServerOptions } from '../server/server.ts';
 
 const layers = ['sha256:1', 'sha256:2'];

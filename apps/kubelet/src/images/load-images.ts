@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type Docker from 'dockerode';
-import { engineMessage, findStreamError } from '../docker/engine-error.ts';
+import { engineMessage, findStreamError } from '../runtime/docker/engine/engine-error.ts';
 import { failureStatus, successStatus } from '../server/session-status.ts';
 import type { RemoteSession } from '../server/remote-session.ts';
 

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { engineStatusCode } from '../docker/engine-error.ts';
+import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
 
 /** The response to GET /images. `wherry image load` uses it to send only what this node lacks. */
 export interface NodeImages {

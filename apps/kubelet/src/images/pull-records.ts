@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Secret } from '@wherry/api';
 import { readFileIfPresent, writeSecretFile } from '@wherry/pki';
 import type Docker from 'dockerode';
-import { engineStatusCode } from '../docker/engine-error.ts';
+import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
 import type { Logger } from '../logger.ts';
 import { withDefaultTag } from './image-name.ts';
 import { fullImageName, repositoryOf } from './registry-address.ts';

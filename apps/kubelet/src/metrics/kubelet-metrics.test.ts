@@ -1,7 +1,7 @@
 import type Docker from 'dockerode';
 import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
-import { measureEngineRequests, criOperation } from './engine-operations.ts';
+import { measureEngineRequests, criOperation } from '../runtime/docker/engine/engine-operations.ts';
 import { KubeletMetrics } from './kubelet-metrics.ts';
 
 /** Returns the lines with a count, without those of other metrics. */

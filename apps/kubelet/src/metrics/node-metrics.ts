@@ -1,6 +1,6 @@
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
-import { runningContainers } from '../pod/pod-properties.ts';
-import type { ContainerCache } from '../docker/container-cache.ts';
+import { runningContainers } from '../pod/state/pod-properties.ts';
+import type { ContainerCache } from '../runtime/container-cache.ts';
 
 /**
  * Registers metrics about running pods and containers, with the same names as in upstream. The values are computed for

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { podNames } from '../pod/hostname.ts';
+import { podNames } from '../pod/settings/hostname.ts';
 import { createHostNetworkHostsFile, createHostsFile } from './pod-files.ts';
 import { parseResolvConf, createPodResolvConf, type PodDnsInput } from './resolv-conf.ts';
 

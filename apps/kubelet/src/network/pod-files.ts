@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import type { PodNames } from '../pod/hostname.ts';
+import type { PodNames } from '../pod/settings/hostname.ts';
 
 /** Creates /etc/hosts for a pod with its own IP address. */
 export function createHostsFile(pod: Pod, podIp: string, { hostname, domain }: PodNames): string {

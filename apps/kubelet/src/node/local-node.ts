@@ -1,8 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import type Docker from 'dockerode';
-import { negotiateApiVersion, createDockerClient } from '../docker/docker-client.ts';
-import { readEngineFeatures, type EngineFeatures } from '../docker/engine-features.ts';
-import { ensurePauseImage } from '../docker/pause-image.ts';
+import { negotiateApiVersion, createDockerClient } from '../runtime/docker/engine/docker-client.ts';
+import { readEngineFeatures, type EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
+import { ensurePauseImage } from '../runtime/docker/pause-image.ts';
 import type { KubeletOptions } from '../options.ts';
 import { findNodeAddress, nodeNameOf, readHostInfo, type HostInfo } from './host-info.ts';
 

@@ -6,8 +6,8 @@ import {
   type NodeStatus,
   type Taint,
 } from '@wherry/api';
-import type { EngineFeatures } from '../docker/engine-features.ts';
-import { wherryConditionReasons, type NetworkCondition } from '../network/between-nodes/network-condition.ts';
+import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
+import { wherryConditionReasons, type NetworkCondition } from '../network/bridge/between-nodes/network-condition.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
 import type { HostInfo } from './host-info.ts';
 

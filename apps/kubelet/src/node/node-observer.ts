@@ -1,12 +1,12 @@
 import type { ContainerImage, Node } from '@wherry/api';
-import { readEngineFeatures, type EngineFeatures } from '../docker/engine-features.ts';
+import { readEngineFeatures, type EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
 import type { EvictionManager } from '../eviction/eviction-manager.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
 import { parseThresholds, absoluteAmount, type EvictionThreshold } from '../eviction/thresholds.ts';
-import type { NodeNetwork } from '../network/between-nodes/node-network.ts';
-import type { BridgeNetwork } from '../network/bridge.ts';
+import type { NodeNetwork } from '../network/bridge/between-nodes/node-network.ts';
+import type { BridgeNetwork } from '../network/bridge/bridge.ts';
 import type { KubeletOptions } from '../options.ts';
-import type { EngineAvailability } from './engine-availability.ts';
+import type { EngineAvailability } from '../runtime/runtime-availability.ts';
 import { nodeImages } from './node-images.ts';
 import type { HostInfo } from './host-info.ts';
 import type { LocalNode } from './local-node.ts';

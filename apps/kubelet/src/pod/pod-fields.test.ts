@@ -27,9 +27,9 @@ const applied = (shownBy: string): Fate => ({ applied: shownBy });
 const refused = (reason: string, shownBy: string): Fate => ({ refused: reason, shownBy });
 const unused = (why: string): Fate => ({ unused: why });
 
-const config = 'src/docker/container-config.test.ts';
+const config = 'src/runtime/docker/settings/container-config.test.ts';
 const scenarios = 'src/pod/scenarios.test.ts';
-const admission = 'src/pod/admit.test.ts';
+const admission = 'src/pod/admission/admit.test.ts';
 const podFiles = 'src/network/pod-files.test.ts';
 const onDocker = 'test/netns/kubelet-pod-fields.test.ts';
 const conformance = 'test/e2e/04-conformance-pods.test.ts';
@@ -38,7 +38,7 @@ const allSettings = applied(`${config}: the fields of a container become Docker 
 const namespaces = applied(`${config}: the namespaces of the host are used if the pod asks for them`);
 const names = applied(`${podFiles}: the hostname of a pod is its hostnameOverride, its hostname or its name`);
 const labels = applied(`${admission}: a pod is refused if the node does not have the labels that it selects`);
-const identity = applied('src/docker/container-user.test.ts: settings of the pod and the container are combined');
+const identity = applied('src/pod/settings/container-user.test.ts: settings of the pod and the container are combined');
 const groups = applied(
   `${config}: a container is in the groups of its pod, those of its volumes and those of its image`,
 );
@@ -76,7 +76,7 @@ const podSpec: Record<keyof PodSpec, Fate> = {
   preemptionPolicy: scheduler,
   priority: scheduler,
   priorityClassName: applied(
-    'src/docker/resource-settings.test.ts: containers that are critical for the node are killed last',
+    'src/pod/settings/resource-settings.test.ts: containers that are critical for the node are killed last',
   ),
   readinessGates: applied(`${scenarios}: a pod is ready only if its readiness gates are true`),
   resourceClaims: refused('FailedPrepareDynamicResources', `${onDocker}: a pod with a claim for devices`),
@@ -88,7 +88,7 @@ const podSpec: Record<keyof PodSpec, Fate> = {
   schedulingGroup: scheduler,
   securityContext: groups,
   serviceAccount: unused('The apiserver copies it to serviceAccountName.'),
-  serviceAccountName: applied('src/volumes/tokens.integration.test.ts: the token of a pod is bound to the pod'),
+  serviceAccountName: applied('src/volumes/objects/tokens.integration.test.ts: the token of a pod is bound to the pod'),
   setHostnameAsFQDN: applied(`${podFiles}: with setHostnameAsFQDN, the full name is the hostname of the kernel`),
   shareProcessNamespace: namespaces,
   subdomain: names,
@@ -104,7 +104,7 @@ const container: Record<keyof Container, Fate> = {
   env: variables,
   envFrom: variables,
   image: applied(`${scenarios}: a container whose image changed is killed`),
-  imagePullPolicy: applied('src/docker/docker.test.ts: the default pull policy depends on the tag'),
+  imagePullPolicy: applied('src/runtime/docker/docker.test.ts: the default pull policy depends on the tag'),
   lifecycle: applied(`${conformance}: run as commands after the start and before the stop`),
   livenessProbe: applied(`${scenarios}: a container that fails its liveness probe is killed`),
   name: allSettings,
@@ -168,7 +168,7 @@ const podSecurityContext: Record<keyof PodSecurityContext, Fate> = {
   appArmorProfile: macLabels,
   fsGroup: groups,
   fsGroupChangePolicy: applied(
-    'src/volumes/volume-group.test.ts: a volume whose root directory has the group is left as it is with OnRootMismatch',
+    'src/volumes/disk/volume-group.test.ts: a volume whose root directory has the group is left as it is with OnRootMismatch',
   ),
   runAsGroup: identity,
   runAsNonRoot: identity,
@@ -204,7 +204,7 @@ const volumeMount: Record<keyof VolumeMount, Fate> = {
   mountPropagation: applied('src/volumes/volume-manager.test.ts: the mount propagation %s is %s in Docker'),
   name: container.volumeMounts,
   readOnly: applied(
-    'src/volumes/claim-resolver.integration.test.ts: a claim mounts the directory of its volume, read-only',
+    'src/volumes/objects/claim-resolver.integration.test.ts: a claim mounts the directory of its volume, read-only',
   ),
   recursiveReadOnly: applied(`${config}: mounts below a read-only mount are read-only only if the pod asks for that`),
   subPath: applied('test/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),

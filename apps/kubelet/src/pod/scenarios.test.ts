@@ -1,10 +1,10 @@
 import type { Container, EphemeralContainer, Pod } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
-import { specHash } from './pod-properties.ts';
-import { newPodHistory, type PodHistory } from './pod-history.ts';
-import type { ObservedContainer, ObservedPod, ObservedSandbox } from './observed-pod.ts';
-import { planPod } from './plan.ts';
-import { computePodStatus } from './status.ts';
+import { specHash } from './state/pod-properties.ts';
+import { newPodHistory, type PodHistory } from './state/pod-history.ts';
+import type { ObservedContainer, ObservedPod, ObservedSandbox } from './state/observed-pod.ts';
+import { planPod } from './plan/plan.ts';
+import { computePodStatus } from './status/status.ts';
 
 /** Golden scenarios: what is there -> what is planned and reported. `vitest -u` rewrites testdata; review the diff. */
 

@@ -1,7 +1,7 @@
 import type { Container, Probe } from '@wherry/api';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import type { ObservedContainer } from '../pod/observed-pod.ts';
+import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { Prober } from './prober.ts';
 
 const dayMs = 86_400_000;

@@ -1,8 +1,8 @@
 import type { Container, Pod, Probe } from '@wherry/api';
 import type Docker from 'dockerode';
-import type { ObservedContainer } from '../pod/observed-pod.ts';
-import type { ProbeResults } from '../pod/pod-history.ts';
-import { maxTimerMs, timerDelayMs } from '../timer-delay.ts';
+import type { ObservedContainer } from '../pod/state/observed-pod.ts';
+import type { ProbeResults } from '../pod/state/pod-history.ts';
+import { maxTimerMs, timerDelayMs } from '../timers.ts';
 import { initialProbeState, isProbeDone, nextProbeState, type ProbeKind, type ProbeState } from './probe-state.ts';
 import { runProbe } from './run-probe.ts';
 

@@ -2,8 +2,8 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Container, HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
 import type Docker from 'dockerode';
-import { execInContainer } from '../docker/exec.ts';
-import { timerDelayMs } from '../timer-delay.ts';
+import { execInContainer } from '../runtime/docker/streams/exec-sync.ts';
+import { timerDelayMs } from '../timers.ts';
 import { formatDialError, sendHttpProbe } from './http-probe.ts';
 
 export interface ProbeTarget {

@@ -1,4 +1,4 @@
-import type { EngineFeatures } from '../docker/engine-features.ts';
+import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
 import type { KubeletOptions } from '../options.ts';
 
 /**

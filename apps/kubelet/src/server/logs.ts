@@ -1,7 +1,7 @@
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
-import { LogFrameSplitter } from '../docker/log-frames.ts';
-import { TerminalLogSplitter, TimestampFilter } from './log-timestamps.ts';
+import { LogFrameSplitter } from '../runtime/docker/streams/log-frames.ts';
+import { TerminalLogSplitter, TimestampFilter } from '../runtime/docker/streams/log-timestamps.ts';
 
 export interface LogOptions {
   readonly follow: boolean;

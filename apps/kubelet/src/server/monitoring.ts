@@ -1,7 +1,7 @@
 import type { Health } from '@wherry/daemon';
 import type { Logger } from '../logger.ts';
 import type { KubeletOptions } from '../options.ts';
-import type { PodManager } from '../pod-manager.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
 import { SummaryReader } from '../stats/full-summary.ts';
 import { readCadvisorMetrics } from '../stats/read-cadvisor.ts';
 import { resourceMetrics } from '../stats/resource-metrics.ts';

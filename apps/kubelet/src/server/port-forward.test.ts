@@ -4,7 +4,7 @@ import { duplexPair } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { SpdyConnection } from '@wherry/streaming';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { PodDialer } from './pod-dialer.ts';
+import { PodDialer } from '../runtime/docker/streams/pod-dialer.ts';
 import { parseForwardedPorts, PortForwardPairs } from './port-forward.ts';
 
 let server: Server;

@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
-import type { ContainerCache } from '../docker/container-cache.ts';
-import { containerLabels } from '../docker/labels.ts';
+import type { ContainerCache } from '../runtime/container-cache.ts';
+import { containerLabels } from '../runtime/docker/settings/labels.ts';
 
 /**
  * Returns the pods for /runningpods/: those with a running sandbox or container in Docker, also if the API no longer has

@@ -6,7 +6,7 @@ import {
   type ServingCertificateOptions,
 } from '../bootstrap/serving-renewal.ts';
 import type { KubeletContext } from '../options.ts';
-import type { PodManager } from '../pod-manager.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { KubeletServer } from './server.ts';
 import { selfSignedCertificate } from './serving-certificate.ts';

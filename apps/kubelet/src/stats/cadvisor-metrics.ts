@@ -1,5 +1,5 @@
-import type { ResourceSettings } from '../pod/observed-pod.ts';
-import type { CgroupStats, IoStats } from './cgroup-stats.ts';
+import type { ResourceSettings } from '../pod/state/observed-pod.ts';
+import type { CgroupStats, IoStats } from '../cgroups/cgroup-stats.ts';
 import type { FilesystemUsage } from './filesystem.ts';
 import type { InterfaceStats } from './network-stats.ts';
 import type { NodeMemory } from './node-usage.ts';

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
-import { ownerFilter, type ContainerOwner } from '../docker/labels.ts';
+import { ownerFilter, type ContainerOwner } from '../runtime/docker/settings/labels.ts';
 
 const run = promisify(execFile);
 

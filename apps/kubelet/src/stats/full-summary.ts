@@ -1,9 +1,9 @@
 import { uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/pod-properties.ts';
-import { newestInstance, type ObservedContainer } from '../pod/observed-pod.ts';
+import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
-import { readCgroupStats, type CgroupStats } from './cgroup-stats.ts';
+import { readCgroupStats, type CgroupStats } from '../cgroups/cgroup-stats.ts';
 import { CpuRates } from './cpu-rates.ts';
 import { logBytes } from './disk-usage.ts';
 import { readFilesystem, type FilesystemUsage } from './filesystem.ts';

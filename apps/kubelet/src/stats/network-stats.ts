@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { isProcessGone } from './cgroup-usage.ts';
+import { isProcessGone } from '../cgroups/cgroup-usage.ts';
 
 /** Traffic statistics of one network interface. */
 export interface InterfaceStats {

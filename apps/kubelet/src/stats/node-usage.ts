@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { cpus } from 'node:os';
-import { numberAfter, readRootMemory } from './cgroup-usage.ts';
+import { numberAfter, readRootMemory } from '../cgroups/cgroup-usage.ts';
 
 export interface NodeMemory {
   readonly totalBytes: number;

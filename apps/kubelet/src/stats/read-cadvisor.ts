@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { cpus, uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
-import { dockerName } from '../docker/labels.ts';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/pod-properties.ts';
-import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/observed-pod.ts';
+import { dockerName } from '../runtime/docker/settings/labels.ts';
+import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/state/observed-pod.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import {
   cadvisorMetrics,
@@ -11,7 +11,7 @@ import {
   type MeasuredContainer,
   type MeasuredNode,
 } from './cadvisor-metrics.ts';
-import { readCgroupStats } from './cgroup-stats.ts';
+import { readCgroupStats } from '../cgroups/cgroup-stats.ts';
 import { findFilesystemDevice, readFilesystem, type FilesystemUsage } from './filesystem.ts';
 import { readNetworkStats } from './network-stats.ts';
 import { readCpuSeconds, readNodeMemory } from './node-usage.ts';

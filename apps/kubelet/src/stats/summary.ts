@@ -1,8 +1,8 @@
 import type { Pod } from '@wherry/api';
-import { allContainers } from '../pod/pod-properties.ts';
-import { newestInstance } from '../pod/observed-pod.ts';
+import { allContainers } from '../pod/state/pod-properties.ts';
+import { newestInstance } from '../pod/state/observed-pod.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
-import { readCgroupUsage, type CgroupUsage } from './cgroup-usage.ts';
+import { readCgroupUsage, type CgroupUsage } from '../cgroups/cgroup-usage.ts';
 import { readCpuSeconds, readNodeMemory } from './node-usage.ts';
 
 /**

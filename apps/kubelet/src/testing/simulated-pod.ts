@@ -1,13 +1,13 @@
 import type { Container, ContainerStatus, Pod, PodSpec } from '@wherry/api';
-import { createResourceSettings } from '../docker/resource-settings.ts';
-import type { PodAction } from '../pod/action.ts';
-import { nextBackOff } from '../pod/back-off.ts';
-import { findLastRuns } from '../pod/lost-containers.ts';
-import type { ObservedContainer, ObservedPod, ObservedSandbox } from '../pod/observed-pod.ts';
-import { planPod } from '../pod/plan.ts';
-import { forgetChangedContainers, newPodHistory } from '../pod/pod-history.ts';
-import { allContainers, reportedStatus, specHash } from '../pod/pod-properties.ts';
-import { computePodStatus } from '../pod/status.ts';
+import { createResourceSettings } from '../pod/settings/resource-settings.ts';
+import type { PodAction } from '../pod/plan/action.ts';
+import { nextBackOff } from '../pod/state/back-off.ts';
+import { findLastRuns } from '../pod/state/lost-containers.ts';
+import type { ObservedContainer, ObservedPod, ObservedSandbox } from '../pod/state/observed-pod.ts';
+import { planPod } from '../pod/plan/plan.ts';
+import { forgetChangedContainers, newPodHistory } from '../pod/state/pod-history.ts';
+import { allContainers, reportedStatus, specHash } from '../pod/state/pod-properties.ts';
+import { computePodStatus } from '../pod/status/status.ts';
 
 /** A pod whose plans are executed in memory, for tests of the planner and the status over many syncs. */
 export class SimulatedPod {

@@ -1,7 +1,7 @@
 import { chmod, chown, mkdir } from 'node:fs/promises';
 import { quantityValue } from '@wherry/apimachinery';
 import type { Volume } from '@wherry/api';
-import { mountTmpfs } from './mounts.ts';
+import { mountTmpfs } from './disk/mounts.ts';
 
 const setGid = 0o2000;
 const sticky = 0o1000;

@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { preparePersistentVolume } from './persistent-volume.ts';
+import { preparePersistentVolume } from './local.ts';
 
 test('a PersistentVolume with a hostPath accepts only files of its type, and can create them', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'host-path-'));

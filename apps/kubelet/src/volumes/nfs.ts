@@ -1,8 +1,8 @@
 import { mkdir, rmdir } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import type { Volume } from '@wherry/api';
-import { ProgramError } from '../network/run-program.ts';
-import { isMounted, mount } from './mounts.ts';
+import { ProgramError } from '../network/bridge/ip-commands.ts';
+import { isMounted, mount } from './disk/mounts.ts';
 import { VolumeError } from './volume-files.ts';
 
 /**

@@ -1,7 +1,7 @@
 import type { ConfigMap, DownwardAPIVolumeFile, Pod, Secret, ServiceAccountTokenProjection, Volume } from '@wherry/api';
 import { fieldValue, resourceValue, type FieldContext } from '../env/field-ref.ts';
 import { SizeBudget } from '../size-budget.ts';
-import type { VolumeFiles, VolumeFile } from './atomic-writer.ts';
+import type { VolumeFiles, VolumeFile } from './disk/atomic-writer.ts';
 
 export interface VolumeObjects {
   configMap(name: string): ConfigMap | undefined;

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { localPath, volumeAnnotations, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { isSafeVolumePath, writeVolumeFiles } from './atomic-writer.ts';
+import { isSafeVolumePath, writeVolumeFiles } from './disk/atomic-writer.ts';
 import { prepareHostPath } from './host-path.ts';
-import { overlayLayers } from './image-layers.ts';
-import { mountsBelow, parseMounts } from './mounts.ts';
+import { overlayLayers } from './image.ts';
+import { mountsBelow, parseMounts } from './disk/mounts.ts';
 import { VolumeError, createVolumeFiles } from './volume-files.ts';
 import { VolumeManager } from './volume-manager.ts';
 

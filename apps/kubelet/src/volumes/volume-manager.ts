@@ -10,23 +10,23 @@ import {
   type Volume,
   type VolumeMount,
 } from '@wherry/api';
-import type { BindMount } from '../docker/container-config.ts';
+import type { BindMount } from '../runtime/docker/settings/container-config.ts';
 import { expandVariables, findMissingVariables, processBudget } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
 import type { SizeBudget } from '../size-budget.ts';
-import { writeVolumeFiles } from './atomic-writer.ts';
-import type { PersistentVolumeLookup } from './claim-resolver.ts';
+import { writeVolumeFiles } from './disk/atomic-writer.ts';
+import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
 import { prepareEmptyDir } from './empty-dir.ts';
 import { createMissingHostPath, prepareHostPath } from './host-path.ts';
-import { mountLayers } from './image-layers.ts';
-import { mountsBelow, mountTmpfs, unmount } from './mounts.ts';
+import { mountLayers } from './image.ts';
+import { mountsBelow, mountTmpfs, unmount } from './disk/mounts.ts';
 import { mountNfs } from './nfs.ts';
 import { VolumeError, createVolumeFiles, volumeFilesBudget, type VolumeObjects } from './volume-files.ts';
-import { preparePersistentVolume } from './persistent-volume.ts';
-import { PodPaths } from './pod-paths.ts';
-import { bindSubPath, checkSubPath } from './sub-path.ts';
-import { setVolumeGroup } from './volume-group.ts';
-import { VolumeRecords } from './volume-records.ts';
+import { preparePersistentVolume } from './local.ts';
+import { PodPaths } from './disk/pod-paths.ts';
+import { bindSubPath, checkSubPath } from './disk/sub-path.ts';
+import { setVolumeGroup } from './disk/volume-group.ts';
+import { VolumeRecords } from './disk/volume-records.ts';
 
 /** Thrown if a volume could not be set up. The message is upstream's. */
 export class VolumeSetupError extends Error {

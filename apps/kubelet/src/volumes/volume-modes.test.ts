@@ -1,6 +1,6 @@
 import type { PersistentVolume } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { preparePersistentVolume } from './persistent-volume.ts';
+import { preparePersistentVolume } from './local.ts';
 
 test('a volume with the mode Block is rejected', async () => {
   const volume: PersistentVolume = {

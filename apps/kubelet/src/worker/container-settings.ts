@@ -1,13 +1,17 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Container, Pod } from '@wherry/api';
-import type { ContainerInput } from '../docker/container-config.ts';
-import { determineContainerGroups, needsImageAccounts, type ContainerGroups } from '../docker/container-groups.ts';
-import { determineContainerUser } from '../docker/container-user.ts';
-import { containerLabels, podLabels } from '../docker/labels.ts';
-import { localSeccompProfile } from '../docker/security-options.ts';
+import type { ContainerInput } from '../runtime/docker/settings/container-config.ts';
+import {
+  determineContainerGroups,
+  needsImageAccounts,
+  type ContainerGroups,
+} from '../runtime/docker/settings/container-groups.ts';
+import { determineContainerUser } from '../pod/settings/container-user.ts';
+import { containerLabels, podLabels } from '../runtime/docker/settings/labels.ts';
+import { localSeccompProfile } from '../runtime/docker/settings/security-options.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { sandboxPlacement } from './sandbox-placement.ts';
+import { sandboxPlacement } from './sandbox-support.ts';
 import { ContainerStartError } from './start-error.ts';
 
 type Settings = Pick<ContainerInput, 'user' | 'groups' | 'seccompJson' | 'engine' | 'placement'>;

@@ -1,8 +1,8 @@
 import type { Pod } from '@wherry/api';
-import { ignoreIfGone } from '../docker/engine-error.ts';
-import type { PodAction } from '../pod/action.ts';
-import { readySandbox } from '../pod/pod-properties.ts';
-import type { ObservedPod } from '../pod/observed-pod.ts';
+import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import type { PodAction } from '../pod/plan/action.ts';
+import { readySandbox } from '../pod/state/pod-properties.ts';
+import type { ObservedPod } from '../pod/state/observed-pod.ts';
 import { killContainer } from './kill-container.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { resizeContainer, resizePod } from './resize-container.ts';

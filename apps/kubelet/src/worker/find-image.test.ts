@@ -1,6 +1,6 @@
 import type { Pod } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
-import { newPodHistory } from '../pod/pod-history.ts';
+import { newPodHistory } from '../pod/state/pod-history.ts';
 import { findImage } from './find-image.ts';
 import type { PodHandle } from './pod-handle.ts';
 

@@ -1,5 +1,5 @@
 import type { Pod, Secret } from '@wherry/api';
-import { engineMessage } from '../docker/engine-error.ts';
+import { engineMessage } from '../runtime/docker/engine/engine-error.ts';
 import { findRegistryCredentials } from '../images/registry-credentials.ts';
 import type { PodHandle } from './pod-handle.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, LifecycleHandler, Pod } from '@wherry/api';
 import { runLifecycleHandler } from '../probes/run-probe.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent } from './record-event.ts';
+import { recordContainerEvent } from '../events.ts';
 
 const postStartTimeoutMs = 600_000;
 

@@ -1,12 +1,12 @@
 import type { Container, Pod } from '@wherry/api';
-import { containerLabels, dockerName, podLabels } from '../docker/labels.ts';
-import { engineStatusCode } from '../docker/engine-error.ts';
-import { imageVolumeKey } from '../pod/pod-history.ts';
-import { overlayLayers } from '../volumes/image-layers.ts';
+import { containerLabels, dockerName, podLabels } from '../runtime/docker/settings/labels.ts';
+import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
+import { imageVolumeKey } from '../pod/state/pod-history.ts';
+import { overlayLayers } from '../volumes/image.ts';
 import type { VolumeImage } from '../volumes/volume-manager.ts';
 import { findImage } from './find-image.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordPodEvent } from './record-event.ts';
+import { recordPodEvent } from '../events.ts';
 
 /** The mounted image volumes of a pod by name. A volume is missing while its image is not available. */
 export type ImageVolumes = ReadonlyMap<string, VolumeImage>;

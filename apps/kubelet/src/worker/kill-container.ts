@@ -1,11 +1,11 @@
 import type { Pod } from '@wherry/api';
-import { ignoreIfGone } from '../docker/engine-error.ts';
-import type { PodAction } from '../pod/action.ts';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/pod-properties.ts';
-import { timerDelayMs } from '../timer-delay.ts';
+import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import type { PodAction } from '../pod/plan/action.ts';
+import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { timerDelayMs } from '../timers.ts';
 import { runPreStop } from './hooks.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent } from './record-event.ts';
+import { recordContainerEvent } from '../events.ts';
 
 type Kill = Extract<PodAction, { type: 'killContainer' }>;
 

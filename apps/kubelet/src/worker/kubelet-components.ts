@@ -1,10 +1,10 @@
 import type { Node, Service } from '@wherry/api';
 import type { EventRecorder, RestClient } from '@wherry/client';
 import type Docker from 'dockerode';
-import type { NodeContainerSettings } from '../docker/container-config.ts';
-import type { EngineFeatures } from '../docker/engine-features.ts';
-import type { ContainerOwner } from '../docker/labels.ts';
-import type { ContainerCache } from '../docker/container-cache.ts';
+import type { NodeContainerSettings } from '../runtime/docker/settings/container-config.ts';
+import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
+import type { ContainerOwner } from '../runtime/docker/settings/labels.ts';
+import type { ContainerCache } from '../runtime/container-cache.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
 import type { ImageManager } from '../images/image-manager.ts';
 import type { Logger } from '../logger.ts';
@@ -14,9 +14,9 @@ import type { DnsOptions } from '../network/resolv-conf.ts';
 import type { ProbeMetrics } from '../probes/probe-metrics.ts';
 import type { Prober } from '../probes/prober.ts';
 import type { DiskUsage } from '../stats/disk-usage.ts';
-import type { ClaimResolver } from '../volumes/claim-resolver.ts';
-import type { ConfigObjectManager } from '../volumes/config-objects.ts';
-import type { ServiceAccountTokens } from '../volumes/tokens.ts';
+import type { ClaimResolver } from '../volumes/objects/claim-resolver.ts';
+import type { ConfigObjectManager } from '../volumes/objects/config-objects.ts';
+import type { ServiceAccountTokens } from '../volumes/objects/tokens.ts';
 import type { VolumeManager } from '../volumes/volume-manager.ts';
 import type { StatusWriter } from './status-writer.ts';
 

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import type { PodHistory } from '../pod/pod-history.ts';
+import type { PodHistory } from '../pod/state/pod-history.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 
 /** The interface of a pod's worker for the functions that execute its actions. */

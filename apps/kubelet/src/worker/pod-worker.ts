@@ -1,8 +1,8 @@
 import { deepEqual } from '@wherry/apimachinery';
 import type { Pod, PodStatus } from '@wherry/api';
-import { withReportedResources, findPendingAllocation, withAllocation } from '../pod/allocation.ts';
-import { findLastRuns } from '../pod/lost-containers.ts';
-import { forgetChangedContainers, newPodHistory, type Eviction, type PodHistory } from '../pod/pod-history.ts';
+import { withReportedResources, findPendingAllocation, withAllocation } from '../pod/state/allocation.ts';
+import { findLastRuns } from '../pod/state/lost-containers.ts';
+import { forgetChangedContainers, newPodHistory, type Eviction, type PodHistory } from '../pod/state/pod-history.ts';
 import {
   activeDeadlineMs,
   allContainers,
@@ -12,17 +12,17 @@ import {
   readySandbox,
   reportedStatus,
   runningContainers,
-} from '../pod/pod-properties.ts';
-import type { ObservedPod } from '../pod/observed-pod.ts';
-import { hostPorts } from '../pod/host-ports.ts';
+} from '../pod/state/pod-properties.ts';
+import type { ObservedPod } from '../pod/state/observed-pod.ts';
+import { hostPorts } from '../pod/settings/host-ports.ts';
 import type { PodOperation } from '../metrics/kubelet-metrics.ts';
-import { planPod } from '../pod/plan.ts';
-import { computePodStatus } from '../pod/status.ts';
-import { statusEvents } from '../pod/status-events.ts';
+import { planPod } from '../pod/plan/plan.ts';
+import { computePodStatus } from '../pod/status/status.ts';
+import { statusEvents } from '../pod/status/status-events.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
 import { executeActions } from './execute-actions.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent, recordPodEvent } from './record-event.ts';
+import { recordContainerEvent, recordPodEvent } from '../events.ts';
 import { setUpVolumes } from './start-container.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { SyncLoop } from './sync-loop.ts';

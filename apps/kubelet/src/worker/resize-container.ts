@@ -1,11 +1,11 @@
 import type { Pod } from '@wherry/api';
-import { engineMessage } from '../docker/engine-error.ts';
-import { setPodCgroupLimits } from '../docker/pod-cgroup.ts';
-import type { PodAction } from '../pod/action.ts';
-import { resizeEventMessage } from '../pod/resize.ts';
-import { readCgroupUsage } from '../stats/cgroup-usage.ts';
+import { engineMessage } from '../runtime/docker/engine/engine-error.ts';
+import { setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
+import type { PodAction } from '../pod/plan/action.ts';
+import { resizeEventMessage } from '../pod/plan/resize.ts';
+import { readCgroupUsage } from '../cgroups/cgroup-usage.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordPodEvent } from './record-event.ts';
+import { recordPodEvent } from '../events.ts';
 
 type Resize = Extract<PodAction, { type: 'resizeContainer' }>;
 

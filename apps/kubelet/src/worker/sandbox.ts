@@ -1,19 +1,19 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
-import { engineMessage, engineStatusCode, ignoreIfGone } from '../docker/engine-error.ts';
-import { createSandboxConfig } from '../docker/container-config.ts';
-import { ensurePauseImage } from '../docker/pause-image.ts';
-import { hasPodLimits, setPodCgroupLimits } from '../docker/pod-cgroup.ts';
+import { engineMessage, engineStatusCode, ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import { createSandboxConfig } from '../runtime/docker/settings/container-config.ts';
+import { ensurePauseImage } from '../runtime/docker/pause-image.ts';
+import { hasPodLimits, setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
 import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-files.ts';
 import { createPodResolvConf } from '../network/resolv-conf.ts';
-import { isHostNetwork } from '../pod/pod-properties.ts';
-import { podNames } from '../pod/hostname.ts';
-import type { ObservedSandbox } from '../pod/observed-pod.ts';
-import { PodPaths } from '../volumes/pod-paths.ts';
+import { isHostNetwork } from '../pod/state/pod-properties.ts';
+import { podNames } from '../pod/settings/hostname.ts';
+import type { ObservedSandbox } from '../pod/state/observed-pod.ts';
+import { PodPaths } from '../volumes/disk/pod-paths.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordPodEvent } from './record-event.ts';
+import { recordPodEvent } from '../events.ts';
 import { DynamicResourcesError } from './resource-claims.ts';
-import { checkSandboxSupport, sandboxPlacement, translateRuntimeError } from './sandbox-placement.ts';
+import { checkSandboxSupport, sandboxPlacement, translateRuntimeError } from './sandbox-support.ts';
 import { releaseAddresses } from './tear-down.ts';
 
 /**

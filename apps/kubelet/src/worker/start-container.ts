@@ -1,17 +1,22 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import type { Container, Pod } from '@wherry/api';
-import { createContainerConfig } from '../docker/container-config.ts';
-import { engineMessage, engineStatusCode, isConnectionError, ignoreIfGone } from '../docker/engine-error.ts';
-import { MountError } from '../docker/mount-settings.ts';
+import { createContainerConfig } from '../runtime/docker/settings/container-config.ts';
+import {
+  engineMessage,
+  engineStatusCode,
+  isConnectionError,
+  ignoreIfGone,
+} from '../runtime/docker/engine/engine-error.ts';
+import { MountError } from '../runtime/docker/settings/mount-settings.ts';
 import { containerEnv, EnvError, envReferences } from '../env/container-env.ts';
 import { readEnvFiles } from '../env/env-file.ts';
 import type { FieldContext } from '../env/field-ref.ts';
-import type { PodAction } from '../pod/action.ts';
-import { nextBackOff } from '../pod/back-off.ts';
-import { allContainers, ephemeralContainers, isHostNetwork } from '../pod/pod-properties.ts';
-import { findLastRuns } from '../pod/lost-containers.ts';
-import { newestInstance, type ObservedPod } from '../pod/observed-pod.ts';
+import type { PodAction } from '../pod/plan/action.ts';
+import { nextBackOff } from '../pod/state/back-off.ts';
+import { allContainers, ephemeralContainers, isHostNetwork } from '../pod/state/pod-properties.ts';
+import { findLastRuns } from '../pod/state/lost-containers.ts';
+import { newestInstance, type ObservedPod } from '../pod/state/observed-pod.ts';
 import { TooLargeError } from '../size-budget.ts';
 import { VolumeError, findVolumeReferences } from '../volumes/volume-files.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
@@ -20,7 +25,7 @@ import { runPostStart } from './hooks.ts';
 import { findImage } from './find-image.ts';
 import { findImageVolumes, hasImageVolumes, type ImageVolumes } from './image-volumes.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent, recordPodEvent } from './record-event.ts';
+import { recordContainerEvent, recordPodEvent } from '../events.ts';
 import type { PendingSandbox } from './sandbox.ts';
 import { ContainerStartError } from './start-error.ts';
 import { serviceEnv } from '../env/service-env.ts';

@@ -3,7 +3,7 @@ import { deepEqual, isNotFound, StatusError } from '@wherry/apimachinery';
 import { pods, type Pod, type PodStatus } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
-import { statusPatch } from '../pod/status-patch.ts';
+import { statusPatch } from '../pod/status/status-patch.ts';
 
 interface PodEntry {
   pod: Pod;

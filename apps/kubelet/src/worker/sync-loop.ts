@@ -1,4 +1,4 @@
-import { timerDelayMs } from '../timer-delay.ts';
+import { timerDelayMs } from '../timers.ts';
 
 /** Number of syncs that can follow each other without a pause. The start of an ordinary pod needs about ten. */
 export const syncBurst = 100;

@@ -1,7 +1,7 @@
 import { isConflict, isNotFound } from '@wherry/apimachinery';
 import { pods, type Pod } from '@wherry/api';
-import { ignoreIfGone } from '../docker/engine-error.ts';
-import { hasPodLimits, removePodCgroup } from '../docker/pod-cgroup.ts';
+import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import { hasPodLimits, removePodCgroup } from '../cgroups/pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**

@@ -15,7 +15,7 @@ const sharedPrograms = ['apiserver', 'controller-manager', 'scheduler', 'kubelet
 /** Scripts that run in a separate process or thread, or before the main module of a program. */
 const scriptSources: Readonly<Record<string, string>> = {
   compose: 'apps/wherry/src/compose/main.ts',
-  'connect-inside': 'apps/kubelet/src/server/connect-inside.ts',
+  'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
   'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',
 };

@@ -4,7 +4,7 @@ const binder = testsIn('apps/controller-manager/src/persistent-volume/reconcile.
 const volumes = testsIn('apps/controller-manager/src/volumes.integration.test.ts');
 const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts');
 const scheduler = testsIn('apps/scheduler/src/volume-binding.integration.test.ts');
-const kubelet = testsIn('apps/kubelet/src/volumes/claim-resolver.integration.test.ts');
+const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integration.test.ts');
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');

@@ -1,0 +1,108 @@
+import { podRequests, type Container, type Pod } from '@wherry/api';
+import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
+import { createResourceSettings } from '../settings/resource-settings.ts';
+import { needsRestart, resizableContainers, type ResizableResource } from '../state/allocation.ts';
+import type { ConditionState } from '../status/conditions.ts';
+import type { PendingResize, PodHistory } from '../state/pod-history.ts';
+import type { ObservedContainer, ObservedPod, ResourceSettings } from '../state/observed-pod.ts';
+import { findResourceShortage, shortageMessage } from '../admission/resource-fit.ts';
+
+/** Checks whether the node has enough free resources to resize a pod. Returns undefined if it has. */
+export function checkResize(
+  pod: Pod,
+  others: readonly Pod[],
+  allocatable: Readonly<Record<string, string>>,
+): PendingResize | undefined {
+  const { cpuMilli, memoryBytes } = podRequests(pod);
+  for (const [name, requested, capacity] of [
+    ['cpu', cpuMilli, quantityMilliValue(allocatable['cpu'] ?? '0')],
+    ['memory', memoryBytes, quantityValue(allocatable['memory'] ?? '0')],
+  ] as const) {
+    if (requested <= capacity) continue;
+    const message = `Node didn't have enough capacity: ${name}, requested: ${requested}, capacity: ${capacity}`;
+    return { reason: 'Infeasible', message };
+  }
+  const shortage = findResourceShortage(pod, others, allocatable);
+  return shortage && { reason: 'Deferred', message: shortageMessage(shortage) };
+}
+
+/**
+ * Returns what must be done so that a running container gets its granted resources: nothing, an update of its limits,
+ * or a restart.
+ */
+export function requiredResizeStep(
+  pod: Pod,
+  container: Container,
+  instance: ObservedContainer,
+  history: PodHistory,
+): 'none' | 'update' | 'restart' {
+  const changed = differences(instance.resources, createResourceSettings(pod, container));
+  if (history.resize.restarts[container.name] === instance.id || needsRestart(container, changed)) return 'restart';
+  return changed.length > 0 ? 'update' : 'none';
+}
+
+/** Returns the resource settings to update in Docker. The memory settings are left out if the limit stays the same. */
+export function changedResourceSettings(actual: ResourceSettings, wanted: ResourceSettings): ResourceSettings {
+  const { Memory, MemorySwap, ...cpu } = wanted;
+  return Memory === actual.Memory ? cpu : { ...cpu, Memory, MemorySwap };
+}
+
+/** Reports whether a running container of the pod does not have its granted limits yet. */
+export function isResizing(pod: Pod, observed: ObservedPod, history: PodHistory): boolean {
+  if (history.resize.isPodStale === true) return true;
+  return resizableContainers(pod).some((container) => {
+    const instance = observed.containers.find(({ name }) => name === container.name);
+    return instance?.state === 'running' && requiredResizeStep(pod, container, instance, history) !== 'none';
+  });
+}
+
+/**
+ * Returns the conditions about a resize: PodResizePending while it waits for free resources, and PodResizeInProgress
+ * until the limits of all containers have been changed.
+ */
+export function resizeConditions({
+  pod,
+  observed,
+  history,
+}: {
+  readonly pod: Pod;
+  readonly observed: ObservedPod;
+  readonly history: PodHistory;
+}): ConditionState[] {
+  const { pending, generation, error } = history.resize;
+  const found: ConditionState[] = [];
+  if (pending !== undefined) {
+    const { reason, message } = pending;
+    const observedGeneration = pending.generation;
+    found.push({ type: 'PodResizePending', status: 'True', reason, message, observedGeneration });
+  }
+  if (isResizing(pod, observed, history)) {
+    const cause = error && { reason: 'Error', message: error.message };
+    found.push({ type: 'PodResizeInProgress', status: 'True', ...cause, observedGeneration: generation });
+  }
+  return found;
+}
+
+/**
+ * Returns the resources whose limits must be changed. A missing limit is ignored, because a resize cannot remove a
+ * limit.
+ */
+function differences(actual: ResourceSettings, wanted: ResourceSettings): ResizableResource[] {
+  const differs = (name: 'CpuQuota' | 'Memory'): boolean => wanted[name] !== undefined && wanted[name] !== actual[name];
+  return [
+    ...(wanted.CpuShares !== actual.CpuShares || differs('CpuQuota') ? (['cpu'] as const) : []),
+    ...(differs('Memory') ? (['memory'] as const) : []),
+  ];
+}
+
+/** Returns the message of an event about a resize. It contains the resources of all containers as JSON. */
+export function resizeEventMessage(text: string, pod: Pod, error?: string): string {
+  const list = (containers: readonly Container[] | undefined) =>
+    containers?.length
+      ? containers.map(({ name, resources: { limits, requests } = {} }) => ({ name, resources: { limits, requests } }))
+      : undefined;
+  const { initContainers, containers } = pod.spec;
+  const { generation } = pod.metadata;
+  const summary = { initContainers: list(initContainers), containers: list(containers), generation, error };
+  return `${text}: ${JSON.stringify(summary)}`;
+}

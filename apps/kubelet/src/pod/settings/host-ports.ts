@@ -1,0 +1,30 @@
+import type { Pod } from '@wherry/api';
+import type { HostPort } from '../../network/network.ts';
+
+/** Returns the host ports of a pod: the ports of the node that are forwarded to it. */
+export function hostPorts(pod: Pod): HostPort[] {
+  const containers = [...pod.spec.containers, ...(pod.spec.initContainers ?? [])];
+  return containers.flatMap((container) =>
+    (container.ports ?? [])
+      .filter((port) => port.hostPort !== undefined && port.hostPort > 0)
+      .map((port) => ({
+        protocol: (port.protocol ?? 'TCP').toLowerCase() as HostPort['protocol'],
+        hostPort: port.hostPort ?? 0,
+        hostIp: port.hostIP === undefined || port.hostIP === '' || port.hostIP === '0.0.0.0' ? undefined : port.hostIP,
+        containerPort: port.containerPort,
+      })),
+  );
+}
+
+/** Reports whether a wanted host port is taken. A port without an address is open on all addresses of the node. */
+export function hostPortsConflict(wanted: readonly HostPort[], taken: readonly HostPort[]): boolean {
+  const addresses = new Map<string, Set<string | undefined>>();
+  for (const { protocol, hostPort, hostIp } of taken) {
+    const key = `${protocol}/${hostPort}`;
+    addresses.set(key, (addresses.get(key) ?? new Set<string | undefined>()).add(hostIp));
+  }
+  return wanted.some(({ protocol, hostPort, hostIp }) => {
+    const used = addresses.get(`${protocol}/${hostPort}`);
+    return used !== undefined && (hostIp === undefined || used.has(undefined) || used.has(hostIp));
+  });
+}

@@ -1,0 +1,50 @@
+import type Docker from 'dockerode';
+import { loadDockerode } from '../../../docker/load-dockerode.ts';
+
+/** The newest version of Docker's API that the kubelet is tested with (Docker 28). */
+const newestTested = '1.51';
+
+/**
+ * Creates a client for the Docker engine. Calls fail if the engine does not respond within `timeoutMs`. By default,
+ * there is no limit.
+ */
+export function createDockerClient(endpoint: string, timeoutMs?: number): Docker {
+  const Engine = loadDockerode();
+  // An engine that is shutting down still serves open connections. The kubelet would restart the stopped containers
+  // through them, and the next engine would have to stop these again. An Agent without keep-alive is no alternative:
+  // for each call, the library formats it with all its sockets for a debug message.
+  const headers = { Connection: 'close' };
+  const client = new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
+  // The library would repeat all settings of a new container in the URL, which Docker and proxies write to their logs.
+  // The environment variables contain values of Secrets.
+  const create = client.createContainer.bind(client) as (options: object) => Promise<Docker.Container>;
+  client.createContainer = ({ name, ...settings }: Docker.ContainerCreateOptions) =>
+    create({ _query: name === undefined ? {} : { name }, _body: settings });
+  return client;
+}
+
+/**
+ * Selects a version of Docker's API that the engine supports, and sets it for all clients. Call this again after the
+ * engine may have been upgraded, because engines reject versions that are too new or too old for them.
+ */
+export async function negotiateApiVersion(clients: readonly [Docker, ...Docker[]]): Promise<void> {
+  const modems = clients.map((client) => client.modem as unknown as { version: string | undefined });
+  // Every engine accepts requests without a version.
+  for (const modem of modems) modem.version = undefined;
+  const { ApiVersion: newest, MinAPIVersion: oldest } = await clients[0].version();
+  for (const modem of modems) modem.version = `v${selectApiVersion(newest, oldest)}`;
+}
+
+/**
+ * Selects the version of Docker's API to use.
+ * @param newest the newest version that the engine supports
+ * @param oldest the oldest version that the engine supports
+ */
+export function selectApiVersion(newest: string, oldest: string): string {
+  if (isOlder(newest, newestTested)) return newest;
+  return isOlder(newestTested, oldest) ? oldest : newestTested;
+}
+
+function isOlder(version: string, than: string): boolean {
+  return version.localeCompare(than, 'en', { numeric: true }) < 0;
+}

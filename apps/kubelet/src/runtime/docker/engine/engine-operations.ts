@@ -1,0 +1,55 @@
+import type Docker from 'dockerode';
+import { engineStatusCode } from './engine-error.ts';
+
+/** Requests of Docker's API, and the operation of the Container Runtime Interface (CRI) that each corresponds to. */
+const operations: readonly (readonly [method: string, path: RegExp, operation: string])[] = [
+  ['POST', /^\/containers\/create/, 'create_container'],
+  ['POST', /^\/containers\/[^/]+\/start/, 'start_container'],
+  ['POST', /^\/containers\/[^/]+\/stop/, 'stop_container'],
+  ['POST', /^\/containers\/[^/]+\/update/, 'update_container_resources'],
+  ['POST', /^\/containers\/[^/]+\/exec/, 'exec'],
+  ['POST', /^\/containers\/[^/]+\/attach/, 'attach'],
+  ['DELETE', /^\/containers\//, 'remove_container'],
+  ['GET', /^\/containers\/json/, 'list_containers'],
+  ['GET', /^\/containers\/[^/]+\/json/, 'container_status'],
+  ['POST', /^\/images\/create/, 'pull_image'],
+  ['DELETE', /^\/images\//, 'remove_image'],
+  ['GET', /^\/images\/json/, 'list_images'],
+  ['GET', /^\/images\/.+\/json/, 'image_status'],
+  ['GET', /^\/info/, 'status'],
+  ['GET', /^\/version/, 'version'],
+];
+
+/**
+ * Returns the name of the CRI operation for a request to Docker, as in upstream's metrics. Returns undefined if there
+ * is no such operation.
+ */
+export function criOperation(method: string, path: string): string | undefined {
+  return operations.find(([wanted, pattern]) => wanted === method && pattern.test(path))?.[2];
+}
+
+interface Modem {
+  dial(options: { readonly method: string; readonly path: string }, callback: DialCallback): void;
+}
+type DialCallback = (error: unknown, result: unknown) => void;
+
+/** Measures the requests of a Docker client: calls `observe` after each of them. */
+export function measureEngineRequests(
+  client: Docker,
+  observe: (operation: string, seconds: number, hasFailed: boolean) => void,
+): void {
+  const modem = client.modem as Modem;
+  const dial = modem.dial.bind(modem);
+  modem.dial = (options, callback) => {
+    const operation = criOperation(options.method, options.path);
+    if (operation === undefined) return dial(options, callback);
+    const beganMs = performance.now();
+    return dial(options, (error, result) => {
+      // 304 and 404 are expected: the kubelet stops containers that have just exited, and inspects containers that have
+      // just been removed.
+      const hasFailed = Boolean(error) && ![304, 404].includes(engineStatusCode(error) ?? 0);
+      observe(operation, (performance.now() - beganMs) / 1000, hasFailed);
+      callback(error, result);
+    });
+  };
+}

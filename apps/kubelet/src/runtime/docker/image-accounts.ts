@@ -1,0 +1,62 @@
+import { posix } from 'node:path';
+import type { Readable } from 'node:stream';
+import type Docker from 'dockerode';
+import type { ContainerCreateOptions } from 'dockerode';
+import type { ImageAccounts } from './settings/container-groups.ts';
+import { engineStatusCode, ignoreIfGone } from './engine/engine-error.ts';
+import { readTarEntry } from './tar.ts';
+
+const maxLinks = 5;
+/** The author of an image decides the size of its files, and the kubelet keeps them in memory. */
+const maxArchiveBytes = 4 << 20;
+
+/**
+ * Reads /etc/passwd and /etc/group of an image. Docker can read files only from containers, so a container is created
+ * for this and removed afterwards.
+ * @param labels labels of the pod for the container, so that it is removed with the pod if the kubelet is killed in the
+ * meantime
+ */
+export async function readImageAccounts(
+  docker: Docker,
+  imageId: string,
+  labels: Readonly<Record<string, string>>,
+): Promise<ImageAccounts> {
+  const options: ContainerCreateOptions = {
+    Image: imageId,
+    // Docker requires a command if the image defines none. The container never starts.
+    Entrypoint: ['/'],
+    Labels: { ...labels },
+    HostConfig: { NetworkMode: 'none' },
+  };
+  const container = await docker.createContainer(options);
+  try {
+    const [passwd, group] = await Promise.all([readFile(container, '/etc/passwd'), readFile(container, '/etc/group')]);
+    return { passwd, group };
+  } finally {
+    await ignoreIfGone(container.remove({ force: true, v: true }));
+  }
+}
+
+/** Reads a file of the container, and follows symbolic links. Returns '' if it does not exist. */
+async function readFile(container: Docker.Container, path: string, links = 0): Promise<string> {
+  try {
+    const archive = await readArchive((await container.getArchive({ path })) as Readable, path);
+    const entry = readTarEntry(archive);
+    if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
+    return await readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
+  } catch (error) {
+    if (engineStatusCode(error) === 404) return '';
+    throw error;
+  }
+}
+
+async function readArchive(stream: Readable, path: string): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of stream as AsyncIterable<Buffer>) {
+    bytes += chunk.length;
+    if (bytes > maxArchiveBytes) throw new Error(`${path} of the image is larger than 4 MiB`);
+    chunks.push(chunk);
+  }
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,224 @@
+import type { Container, Pod, PodSpec } from '@wherry/api';
+import type { ContainerInspectInfo } from 'dockerode';
+import { expect, test } from 'vitest';
+import {
+  createContainerConfig,
+  createSandboxConfig,
+  type ContainerInput,
+  type NodeContainerSettings,
+} from './container-config.ts';
+import type { EngineFeatures } from '../engine/engine-features.ts';
+import { parseInspection } from '../inspected-container.ts';
+
+const owner = { home: '/h', node: 'n' };
+const engine: EngineFeatures = {
+  runtimes: ['runc'],
+  mapsUsers: false,
+  appArmor: true,
+  recursiveReadOnly: true,
+  cgroupDriver: 'cgroupfs',
+  dataRoot: '/var/lib/docker',
+};
+
+const limits: NodeContainerSettings = {
+  memoryBytes: 2 ** 30,
+  lowestOomScore: -1000,
+  logFileBytes: 10 * 2 ** 20,
+  logFiles: 5,
+  pids: -1,
+  seccompDefault: false,
+};
+
+function podOf(spec: Partial<PodSpec>): Pod {
+  return { metadata: { name: 'p', namespace: 'ns', uid: 'u1' }, spec: { containers: [], ...spec } };
+}
+
+function configOf(container: Partial<Container>, spec: Partial<PodSpec> = {}, more: Partial<ContainerInput> = {}) {
+  const whole = { name: 'c', image: 'web:1', ...container };
+  return createContainerConfig({
+    owner,
+    pod: podOf({ containers: [whole], ...spec }),
+    container: whole,
+    attempt: 2,
+    sandboxId: 's1',
+    imageId: 'sha256:1',
+    user: undefined,
+    groups: [],
+    engine,
+    placement: {},
+    env: new Map([['X', 'y']]),
+    mounts: [],
+    messageFile: '/m',
+    limits,
+    ...more,
+  });
+}
+
+const hostOf = (...args: Parameters<typeof configOf>) => configOf(...args).HostConfig;
+
+test('the fields of a container become Docker settings', () => {
+  const container = {
+    command: ['run', '$(X)'],
+    workingDir: '/w',
+    stdin: true,
+    stdinOnce: true,
+    tty: true,
+    lifecycle: { stopSignal: 'SIGUSR1' },
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    resources: { requests: { cpu: '250m', memory: '64Mi' }, limits: { cpu: '1', memory: '128Mi' } },
+    securityContext: { readOnlyRootFilesystem: true, allowPrivilegeEscalation: false },
+  };
+  const config = configOf(container, { securityContext: { fsGroup: 7 } }, { user: '1:2' });
+  expect(config).toMatchObject({
+    name: 'k8s_c_p_ns_u1_2',
+    Image: 'sha256:1',
+    Entrypoint: ['run', 'y'],
+    Env: ['X=y'],
+    User: '1:2',
+    WorkingDir: '/w',
+    OpenStdin: true,
+    StdinOnce: true,
+    Tty: true,
+    StopSignal: 'SIGUSR1',
+    Labels: {
+      'io.wherry': 'true',
+      'io.wherry.home': '/h',
+      'io.kubernetes.pod.uid': 'u1',
+      'annotation.io.kubernetes.container.terminationMessagePolicy': 'FallbackToLogsOnError',
+    },
+    HostConfig: {
+      NetworkMode: 'container:s1',
+      CpuShares: 256,
+      CpuQuota: 100_000,
+      Memory: 128 * 2 ** 20,
+      ReadonlyRootfs: true,
+      GroupAdd: ['7'],
+      SecurityOpt: ['no-new-privileges', 'seccomp=unconfined'],
+      OomScoreAdj: 937,
+    },
+  });
+  expect(config).not.toHaveProperty('Cmd');
+});
+
+test('seccomp profiles come from the runtime or the node, and privileged containers have none', () => {
+  const options = (seccompProfile: object, seccompJson?: string, privileged = false) =>
+    hostOf({ securityContext: { seccompProfile: { type: '', ...seccompProfile }, privileged } }, {}, { seccompJson })
+      ?.SecurityOpt;
+  expect(options({ type: 'Unconfined' })).toEqual(['seccomp=unconfined']);
+  expect(options({ type: 'RuntimeDefault' })).toEqual([]);
+  expect(options({ type: 'Localhost', localhostProfile: 'a.json' }, '{"x":1}')).toEqual(['seccomp={"x":1}']);
+  expect(options({ type: 'Localhost', localhostProfile: 'a.json' }, undefined, true)).toEqual(['seccomp=unconfined']);
+});
+
+test('AppArmor profiles and SELinux labels of a container override those of its pod', () => {
+  const ofPod = {
+    appArmorProfile: { type: 'Localhost', localhostProfile: 'pod' },
+    seLinuxOptions: { level: 's0:c1,c2', type: 'pod_t' },
+  };
+  const rest = 'seccomp=unconfined';
+  expect(hostOf({}, { securityContext: ofPod })?.SecurityOpt).toEqual([
+    rest,
+    'apparmor=pod',
+    'label=type:pod_t',
+    'label=level:s0:c1,c2',
+  ]);
+  const securityContext = { appArmorProfile: { type: 'Unconfined' }, seLinuxOptions: { user: 'u', role: 'r' } };
+  const own = [rest, 'apparmor=unconfined', 'label=user:u', 'label=role:r'];
+  expect(hostOf({ securityContext }, { securityContext: ofPod })?.SecurityOpt).toEqual(own);
+});
+
+test('an unmasked /proc has no hidden and no read-only paths', () => {
+  const unmasked = { securityContext: { procMount: 'Unmasked' } };
+  expect(hostOf(unmasked)).toMatchObject({ MaskedPaths: [], ReadonlyPaths: [] });
+  expect(hostOf({ securityContext: { procMount: 'Default' } })).not.toHaveProperty('MaskedPaths');
+});
+
+test('with --seccomp-default, containers without a profile get that of the engine', () => {
+  const more = { limits: { ...limits, seccompDefault: true } };
+  expect(hostOf({}, {}, more)?.SecurityOpt).toEqual([]);
+  const unconfined = { securityContext: { seccompProfile: { type: 'Unconfined' } } };
+  expect(hostOf(unconfined, {}, more)?.SecurityOpt).toEqual(['seccomp=unconfined']);
+});
+
+test('--pod-max-pids limits the processes of each container', () => {
+  expect(hostOf({}, {}, { limits: { ...limits, pids: 500 } })?.PidsLimit).toBe(500);
+  expect(hostOf({})).not.toHaveProperty('PidsLimit');
+});
+
+test('capabilities and privileged mode are passed on', () => {
+  const securityContext = { privileged: true, capabilities: { add: ['SYS_TIME'], drop: ['ALL'] } };
+  expect(hostOf({ securityContext })).toMatchObject({ Privileged: true, CapAdd: ['SYS_TIME'], CapDrop: ['ALL'] });
+});
+
+test('a container is in the groups of its pod, those of its volumes and those of its image, each once', () => {
+  const securityContext = { supplementalGroups: [5, 6], fsGroup: 6 };
+  expect(hostOf({}, { securityContext }, { groups: ['6', '8'] })?.GroupAdd).toEqual(['5', '6', '8']);
+});
+
+test('mounts below a read-only mount are read-only only if the pod asks for that', () => {
+  const mount = { source: '/s', target: '/m', readOnly: true };
+  const options = (recursiveReadOnly: string | undefined, supported = true) => {
+    const container = { volumeMounts: [{ name: 'v', mountPath: '/m', readOnly: true, recursiveReadOnly }] };
+    const facts = { ...engine, recursiveReadOnly: supported };
+    return hostOf(container, {}, { mounts: [mount], engine: facts })?.Mounts?.[0]?.BindOptions;
+  };
+  const recursive = { Propagation: 'rprivate', ReadOnlyForceRecursive: true };
+  expect(options(undefined)).toEqual({ ReadOnlyNonRecursive: true });
+  expect(options('Disabled', false)).toEqual({});
+  expect(options('IfPossible')).toEqual(recursive);
+  expect(options('IfPossible', false)).toEqual({});
+  expect(options('Enabled')).toEqual(recursive);
+  expect(() => options('Enabled', false)).toThrow(
+    'failed to resolve recursive read-only mode: volume "v" requested recursive read-only mode, but it is not supported by the runtime',
+  );
+});
+
+test('the namespaces of the host are used if the pod asks for them', () => {
+  expect(hostOf({}, { hostPID: true, hostIPC: true, hostNetwork: true })).toMatchObject({
+    PidMode: 'host',
+    IpcMode: 'host',
+    UTSMode: 'host',
+  });
+  expect(hostOf({}, { shareProcessNamespace: true })?.PidMode).toBe('container:s1');
+  expect(hostOf({}, {}, { targetId: 't1' })?.PidMode).toBe('container:t1');
+});
+
+test('sandbox and containers have the runtime and the cgroup of their pod', () => {
+  const placement = { runtime: 'runsc', cgroupParent: '/kubepods/podu1' };
+  const settings = { Runtime: 'runsc', CgroupParent: '/kubepods/podu1' };
+  expect(hostOf({}, {}, { placement })).toMatchObject(settings);
+  expect(createSandboxConfig(owner, podOf({}), 0, 'pause', 'p', placement).HostConfig).toMatchObject(settings);
+});
+
+test('sysctls are set in the sandbox, under names with dots', () => {
+  const sysctls = [
+    { name: 'net/ipv4/tcp_syncookies', value: '0' },
+    { name: 'kernel.shm_rmid_forced', value: '1' },
+  ];
+  const config = createSandboxConfig(owner, podOf({ securityContext: { sysctls } }), 0, 'pause', 'p');
+  expect(config.HostConfig?.Sysctls).toEqual({ 'net.ipv4.tcp_syncookies': '0', 'kernel.shm_rmid_forced': '1' });
+});
+
+test('an AppArmor profile of the type Localhost cannot turn AppArmor off', () => {
+  const securityContext = { appArmorProfile: { type: 'Localhost', localhostProfile: 'unconfined' } };
+  expect(() => configOf({ securityContext })).toThrow('apparmor profile not found unconfined');
+});
+
+test('a variable with a nul byte is refused without its value', () => {
+  expect(() => configOf({}, {}, { env: new Map([['KEY', 'hunter2\0']]) })).toThrow(
+    /^invalid environment variable "KEY": the value contains a nul byte$/,
+  );
+});
+
+test.each([
+  ['the command', { command: ['$(X)'] }, undefined, 'exec: "$(X)": no such file or directory'],
+  ['the first argument', { args: ['/bin/$(X)'] }, undefined, 'exec: "/bin/$(X)": no such file or directory'],
+  ['an argument of an entrypoint', { args: ['$(X)'] }, ['/y'], 'exec: "y": stat y: no such file or directory: unknown'],
+])('the start error names a program without values of variables, if a variable is in %s', (_, fields, ofImage, end) => {
+  const { Labels, Entrypoint = ofImage } = configOf(fields);
+  const State = { Error: 'runc create failed: exec: "y": stat y: no such file or directory: unknown' };
+  const info = { State, Config: { Labels, Entrypoint }, HostConfig: {} } as ContainerInspectInfo;
+  expect(parseInspection(info, '', undefined)).toMatchObject({
+    container: { startError: `runc create failed: ${end}` },
+  });
+});

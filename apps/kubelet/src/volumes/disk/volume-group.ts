@@ -1,0 +1,60 @@
+import { constants } from 'node:fs';
+import { chmod, chown, lstat, open, readdir, type FileHandle } from 'node:fs/promises';
+import type { Pod } from '@wherry/api';
+import { pathOnly } from '../../open-flags.ts';
+
+type GroupPolicy = NonNullable<Pod['spec']['securityContext']>['fsGroupChangePolicy'];
+
+const setGid = 0o2000;
+const groupAccess = 0o660;
+const folderAccess = setGid | groupAccess | 0o110;
+/** Each level keeps a file open. No path that fits into PATH_MAX has more levels. */
+const maxDepth = 2_048;
+
+/**
+ * Sets the group of a volume and all its files to the pod's fsGroup, and lets the group read and write them. With the
+ * policy OnRootMismatch, nothing changes if the root directory of the volume already has that group and these
+ * permissions.
+ */
+export async function setVolumeGroup(root: string, group: number, policy: GroupPolicy): Promise<void> {
+  if (policy === 'OnRootMismatch') {
+    const { gid, mode } = await lstat(root);
+    if (gid === group && (mode & folderAccess) === folderAccess) return;
+  }
+  await using handle = await open(root, pathOnly);
+  await setGroupOfTree(handle, group, 0);
+}
+
+/**
+ * Changes a file, or a directory with its content. Another pod that uses the volume could replace a part of a path with
+ * a symbolic link to files of the host. So each entry is opened without following links, and changed through its handle.
+ */
+async function setGroupOfTree(handle: FileHandle, group: number, depth: number): Promise<void> {
+  if (depth > maxDepth) throw new Error(`the volume has more than ${maxDepth} levels of directories`);
+  const path = `/proc/self/fd/${handle.fd}`;
+  const found = await handle.stat();
+  for (const name of found.isDirectory() ? await ifPresent(readdir(path), []) : []) {
+    await using entry = await ifPresent(open(`${path}/${name}`, pathOnly | constants.O_NOFOLLOW), undefined);
+    if (entry !== undefined) await setGroupOfTree(entry, group, depth + 1);
+  }
+  // For the handle of a symbolic link, this changes the link itself.
+  if (found.gid !== group) await chown(path, found.uid, group);
+  if (found.isSymbolicLink()) return;
+  const mode = found.mode & 0o7777;
+  const wanted = mode | (found.isDirectory() ? folderAccess : groupAccess);
+  // Changing the group can clear the setuid and setgid bits.
+  if (wanted !== mode || found.gid !== group) await chmod(path, wanted);
+}
+
+/**
+ * Waits for a file operation. Returns `otherwise` if the file does not exist, because other pods that use the volume
+ * can delete its files at any time.
+ */
+async function ifPresent<T>(result: Promise<T>, otherwise: T): Promise<T> {
+  try {
+    return await result;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return otherwise;
+    throw error;
+  }
+}

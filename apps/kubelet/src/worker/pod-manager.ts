@@ -1,0 +1,231 @@
+import { isPodTerminal, nodes, type Node, type Pod } from '@wherry/api';
+import { containerLabels } from '../runtime/docker/settings/labels.ts';
+import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
+import { changedResources, needsRestart, resizableContainers, findPendingAllocation } from '../pod/state/allocation.ts';
+import { newestInstance } from '../pod/state/observed-pod.ts';
+import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
+import { checkResize, resizeEventMessage } from '../pod/plan/resize.ts';
+import type { KubeletComponents } from './kubelet-components.ts';
+import { PodWorker } from './pod-worker.ts';
+import { recordPodEvent } from '../events.ts';
+
+/** Manages the pods of this node. It admits new pods, grants resizes, and runs one worker for each pod. */
+export class PodManager {
+  readonly #parts: KubeletComponents;
+  readonly #allowedSysctls: readonly string[];
+  readonly #workers = new Map<string, PodWorker>();
+  #synced = false;
+
+  /** @param allowedSysctls names and prefixes in --allowed-unsafe-sysctls */
+  constructor(parts: KubeletComponents, allowedSysctls: readonly string[]) {
+    this.#parts = parts;
+    this.#allowedSysctls = allowedSysctls;
+  }
+
+  get pods(): Pod[] {
+    return this.workers.map((worker) => worker.pod);
+  }
+
+  get workers(): PodWorker[] {
+    return [...this.#workers.values()];
+  }
+
+  find(namespace: string, name: string): PodWorker | undefined {
+    for (const worker of this.#workers.values()) {
+      if (worker.pod.metadata.name === name && worker.pod.metadata.namespace === namespace) return worker;
+    }
+    return undefined;
+  }
+
+  /** Called when a pod was bound to this node or has changed. */
+  set(pod: Pod): void {
+    const uid = pod.metadata.uid ?? '';
+    const known = this.#workers.get(uid);
+    if (known !== undefined) {
+      if (known.pod.metadata.generation !== pod.metadata.generation) this.#resize(known, pod);
+      known.update(pod);
+      if (isPodTerminal(pod)) this.#retryResizes();
+      return;
+    }
+    const worker = this.#begin(pod);
+    const { sandboxes, containers } = this.#parts.containerCache.pod(uid);
+    const isNew = sandboxes.length + containers.length === 0 && pod.metadata.deletionTimestamp === undefined;
+    const tooLarge = containers.length === 0 && !isPodTerminal(pod) ? checkPodSize(pod) : undefined;
+    if (tooLarge !== undefined) this.#refuse(worker, pod, tooLarge);
+    else if (isNew && (pod.status?.phase ?? 'Pending') === 'Pending') this.#admit(worker, pod);
+    else if (worker.history.allocation !== undefined) this.#resize(worker, pod);
+    worker.update(pod);
+  }
+
+  remove(pod: Pod): void {
+    this.#workers.get(pod.metadata.uid ?? '')?.remove(pod);
+  }
+
+  wake(podUid: string): void {
+    const known = this.#workers.get(podUid);
+    if (known !== undefined) known.wake();
+    else if (this.#synced) this.#removeOrphan(podUid);
+  }
+
+  /** Called when a ConfigMap, Secret or token has changed that the pod mounts or waits for. */
+  refreshVolumes(podUid: string): void {
+    this.#workers.get(podUid)?.refreshVolumes();
+  }
+
+  /** Called after `wherry image load`. Containers that wait for an image look for it again. */
+  retryImages(): void {
+    for (const worker of this.#workers.values()) {
+      const { holds } = worker.history;
+      for (const [name, { reason }] of Object.entries(holds))
+        if (reason === 'ErrImagePull' || reason === 'ErrImageNeverPull') delete holds[name];
+      worker.wake();
+    }
+  }
+
+  /**
+   * Called after all pods of this node were listed for the first time. Removes the containers, addresses and volumes of
+   * pods that no longer exist.
+   */
+  async synced(): Promise<void> {
+    const { containerCache, volumes } = this.#parts;
+    const withVolumes = await volumes.podUids();
+    this.#synced = true;
+    const withAddress = (this.#parts.network()?.holders() ?? []).map((holder) => holder.podUid);
+    for (const uid of [...containerCache.podUids(), ...withAddress, ...withVolumes]) {
+      if (!this.#workers.has(uid)) this.#removeOrphan(uid);
+    }
+  }
+
+  #begin(pod: Pod): PodWorker {
+    const uid = pod.metadata.uid ?? '';
+    const worker = new PodWorker(this.#parts, pod, () => {
+      this.#workers.delete(uid);
+      this.#retryResizes();
+      // Another container of the pod may have been found in the meantime. It must be removed too.
+      if (this.#parts.containerCache.labelsOf(uid) !== undefined) this.wake(uid);
+    });
+    this.#workers.set(uid, worker);
+    return worker;
+  }
+
+  #admit(worker: PodWorker, pod: Pod): void {
+    const refusal = this.#check(pod, this.#node());
+    // The cached Node object may lack the latest labels, so the node is read again before the pod is rejected.
+    if (refusal?.reason === 'NodeAffinity') worker.waitFor(this.#admitWithNewestNode(worker, pod));
+    else if (refusal !== undefined) this.#refuse(worker, pod, refusal);
+  }
+
+  async #admitWithNewestNode(worker: PodWorker, pod: Pod): Promise<void> {
+    const { client, nodeName, log } = this.#parts;
+    const node = await client
+      .resource(nodes)
+      .get(nodeName)
+      .catch((error: unknown) => {
+        log.warn({ err: error }, 'node not read');
+        return this.#node();
+      });
+    const refusal = this.#check(pod, node);
+    if (refusal !== undefined) this.#refuse(worker, pod, refusal);
+  }
+
+  #check(pod: Pod, node: Node): AdmissionRejection | undefined {
+    const { appArmor } = this.#parts.engine();
+    const pressure = this.#parts.pressure();
+    return admitPod({
+      pod,
+      others: this.#othersOf(pod),
+      node,
+      appArmor,
+      allowedSysctls: this.#allowedSysctls,
+      pressure,
+    });
+  }
+
+  #refuse(worker: PodWorker, pod: Pod, { reason, message }: AdmissionRejection): void {
+    worker.history.failed = { reason, message: `Pod was rejected: ${message}` };
+    recordPodEvent(this.#parts, pod, 'Warning', reason, message);
+  }
+
+  /**
+   * Returns the Node object of this node. Until it is registered, returns a substitute with the node's allocatable
+   * resources.
+   */
+  #node(): Node {
+    const { node, nodeName, allocatable } = this.#parts;
+    return node() ?? { metadata: { name: nodeName }, spec: {}, status: { allocatable: { ...allocatable } } };
+  }
+
+  /** Returns the other pods that use resources of this node, with the resources that were granted to them. */
+  #othersOf(pod: Pod): Pod[] {
+    return [...this.#workers.values()].filter((worker) => this.#isActive(worker, pod)).map((worker) => worker.granted);
+  }
+
+  #isActive({ uid, pod, history }: PodWorker, except: Pod): boolean {
+    if (uid === except.metadata.uid || history.released || isPodTerminal(pod)) return false;
+    const isRefused = history.failed !== undefined && this.#parts.containerCache.pod(uid).containers.length === 0;
+    return !isRefused;
+  }
+
+  /** Grants the resources in the pod's spec. If the node has too few free resources, the resize stays pending. */
+  #resize(worker: PodWorker, pod: Pod): void {
+    const { history } = worker;
+    const { granted } = worker;
+    const before = history.resize.pending;
+    history.allocation = findPendingAllocation(granted, pod);
+    history.resize.pending = undefined;
+    if (history.allocation === undefined) return;
+    const pending = checkResize(pod, this.#othersOf(pod), this.#node().status?.allocatable ?? {});
+    const { generation } = pod.metadata;
+    if (pending !== undefined) {
+      history.resize.pending = { ...pending, generation };
+      if (before?.reason === pending.reason && before.generation === generation) return;
+      const message = resizeEventMessage(`Pod resize ${pending.reason}`, pod, pending.message);
+      recordPodEvent(this.#parts, pod, 'Warning', `Resize${pending.reason}`, message);
+      return;
+    }
+    const observed = this.#parts.containerCache.pod(worker.uid);
+    for (const container of resizableContainers(pod)) {
+      const changed = changedResources(history.allocation.containers.get(container.name), container.resources);
+      const instance = newestInstance(observed, container.name);
+      if (instance !== undefined && needsRestart(container, changed)) {
+        history.resize.restarts[container.name] = instance.id;
+      }
+    }
+    if (changedResources(history.allocation.pod, pod.spec.resources).length > 0) history.resize.isPodStale = true;
+    history.allocation = undefined;
+    history.resize.error = undefined;
+    history.resize.generation = generation;
+    recordPodEvent(this.#parts, pod, 'Normal', 'ResizeStarted', resizeEventMessage('Pod resize started', pod));
+  }
+
+  /**
+   * Checks pending resizes again, after another pod has released its resources. Pods with the highest priority come
+   * first.
+   */
+  #retryResizes(): void {
+    const waiting = [...this.#workers.values()].filter(({ history }) => history.resize.pending?.reason === 'Deferred');
+    waiting.sort((a, b) => (b.pod.spec.priority ?? 0) - (a.pod.spec.priority ?? 0));
+    for (const worker of waiting) {
+      this.#resize(worker, worker.pod);
+      worker.wake();
+    }
+  }
+
+  /**
+   * Removes the containers, volumes and address of a pod that no longer exists in the API. Its name is only known from
+   * the labels of its containers.
+   */
+  #removeOrphan(podUid: string): void {
+    const found = this.#parts.containerCache.labelsOf(podUid) ?? {};
+    const pod: Pod = {
+      metadata: {
+        name: found[containerLabels.podName] ?? 'unknown',
+        namespace: found[containerLabels.podNamespace] ?? '',
+        uid: podUid,
+      },
+      spec: { containers: [], terminationGracePeriodSeconds: Number(found[containerLabels.grace] ?? 30) },
+    };
+    this.#parts.log.info({ podUid, pod: pod.metadata.name }, 'removing orphaned pod');
+    this.#begin(pod).remove(pod);
+  }
+}

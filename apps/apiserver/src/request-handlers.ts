@@ -1,3 +1,7 @@
+import type { IncomingMessage } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { FastifyInstance } from 'fastify';
 import { cachedFlowControlConfiguration, FlowControl } from './access/flow-control/flow-control.ts';
 import { InFlightLimiter } from './access/flow-control/in-flight-limiter.ts';
 import type { ServerRegistry } from './admission/plugin.ts';
@@ -5,11 +9,14 @@ import { Discovery, createOpenApiLoader } from './discovery/discovery.ts';
 import { GroupVersions } from './discovery/group-versions.ts';
 import { Aggregator } from './aggregation/aggregator.ts';
 import { acceptedClientCas, type ApiserverOptions } from './options.ts';
-import { auditIdOf, Dispatcher } from './pipeline/dispatch.ts';
-import { listen, type Listener } from './pipeline/listen.ts';
+import { createApp } from './pipeline/listen.ts';
 import type { ApiserverMetrics, GaugeSources } from './pipeline/metrics.ts';
 import { RequestLog } from './pipeline/request-log.ts';
+import { auditIdOf, type RequestState } from './pipeline/request-state.ts';
+import { addRoutes } from './pipeline/routes.ts';
+import { addStages } from './pipeline/stages.ts';
 import { findServed, type Registry } from './registry/registry.ts';
+import { DisconnectSignals } from './request/disconnect-signals.ts';
 import type { HistoryEraser } from './storage/history-eraser.ts';
 import { isStreamingRequest, StreamingHandlers } from './streaming/streaming.ts';
 import { isWatchOverWebSocket, watchOverWebSocket } from './streaming/watch-over-web-socket.ts';
@@ -18,13 +25,14 @@ import { createSubresources } from './verbs/subresources/subresources.ts';
 
 /** The handlers for the different kinds of requests. */
 interface RequestHandlers {
-  readonly requestLog: RequestLog;
   /** Answers all requests except upgrades. */
-  readonly dispatcher: Dispatcher;
+  readonly app: FastifyInstance;
   /** Answers upgrades: exec, attach, port-forward and proxied WebSockets. */
   readonly streaming: StreamingHandlers;
   /** Forwards requests for the groups of aggregated API servers. */
   readonly aggregator: Aggregator;
+  /** Resolves when no request is being processed any more, or after `waitMs`. */
+  idle(waitMs: number): Promise<void>;
 }
 
 interface RequestHandlerOptions {
@@ -66,60 +74,65 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     advertised,
     isStoreLeader: options.isStoreLeader,
   });
-  const dispatcher = new Dispatcher({
+  const app = createAppWithUpgrades(given, { streaming, aggregator }, requestLog);
+  const unanswered = new Set<RequestState>();
+  addStages(app, {
     registry,
-    subresources,
     aggregator,
     inFlight: limits.inFlight,
     flowControl: limits.fair ? limits.flowControl : undefined,
-    paths: {
-      health: options.health,
-      discovery: new Discovery(groups, subresources),
-      openApi: createOpenApiLoader(groups),
-      metrics: async () => ({ contentType: options.metrics.contentType, body: await metrics.text() }),
-      advertised,
-      serviceAccounts: options.authentication?.serviceAccounts,
-      tracer,
-      revisionTimestamps: registry.revisionTimestamps,
-      eraser,
-    },
     auditor: options.auditor,
     tracer,
     log: requestLog,
-    stopping,
+    signals: new DisconnectSignals(stopping),
+    unanswered,
     requestTimeoutMs: options.requestTimeoutMs,
     faults: options.faults,
   });
-  return { requestLog, dispatcher, streaming, aggregator };
+  addRoutes(app, {
+    registry,
+    subresources,
+    aggregator,
+    health: options.health,
+    discovery: new Discovery(groups, subresources),
+    openApi: createOpenApiLoader(groups),
+    metrics: async () => ({ status: 200, contentType: options.metrics.contentType, body: await metrics.text() }),
+    advertised,
+    serviceAccounts: options.authentication?.serviceAccounts,
+    tracer,
+    revisionTimestamps: registry.revisionTimestamps,
+    eraser,
+  });
+  return { app, streaming, aggregator, idle: (waitMs) => waitForAnswers(unanswered, waitMs) };
 }
 
-/** Starts the HTTPS server, and passes each request to its handler. */
-export function listenForRequests(
-  options: ApiserverOptions,
-  registry: ServerRegistry,
-  { requestLog, dispatcher, streaming, aggregator }: RequestHandlers,
-): Promise<Listener> {
-  return listen({
-    host: options.bindAddress,
-    port: options.securePort,
-    reusePort: options.permitPortSharing,
+function createAppWithUpgrades(
+  { options, registry }: RequestHandlerOptions,
+  { streaming, aggregator }: Pick<RequestHandlers, 'streaming' | 'aggregator'>,
+  requestLog: RequestLog,
+): FastifyInstance {
+  const isStream = (request: IncomingMessage): boolean =>
+    isStreamingRequest(request) || aggregator.find(request.url ?? '') !== undefined;
+  const app = createApp({
     cert: options.tlsCert,
     key: options.tlsKey,
     clientCa: acceptedClientCas(options),
-    onRequest: (request, response) => dispatcher.handle(request, response),
-    takesUpgrade: (request) =>
-      isStreamingRequest(request) || aggregator.find(request.url ?? '') !== undefined || isWatchOverWebSocket(request),
-    onUpgrade(request, socket, head) {
-      const isWatch = !isStreamingRequest(request) && aggregator.find(request.url ?? '') === undefined;
-      const answered = isWatch
-        ? watchOverWebSocket(request, socket, head, (...given) => dispatcher.handle(...given))
-        : streaming.upgrade(registry, request, socket, head, auditIdOf(request), aggregator);
-      answered.catch((error: unknown) => {
-        requestLog.failed('UPGRADE', request.url ?? '', error);
-        socket.destroy();
-      });
-    },
+    requestTimeoutMs: options.requestTimeoutMs,
+    takesUpgrade: (request) => isStream(request) || isWatchOverWebSocket(request),
   });
+  app.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
+    if (!isStream(request)) return watchOverWebSocket(request, socket, head, (...given) => app.routing(...given));
+    streaming.upgrade(registry, request, socket, head, auditIdOf(request), aggregator).catch((error: unknown) => {
+      requestLog.failed('UPGRADE', request.url ?? '', error);
+      socket.destroy();
+    });
+  });
+  return app;
+}
+
+async function waitForAnswers(unanswered: ReadonlySet<RequestState>, waitMs: number): Promise<void> {
+  const all = Promise.all(Array.from(unanswered, (request) => request.answered()));
+  await Promise.race([all, sleep(waitMs, undefined, { ref: false })]);
 }
 
 interface RequestLimits {

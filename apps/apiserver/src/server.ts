@@ -10,9 +10,10 @@ import { addApiServiceMetrics } from './aggregation/availability-metrics.ts';
 import { CustomResourceController } from './custom-resources/controller.ts';
 import { maintainStore } from './maintain-store.ts';
 import type { ApiserverOptions } from './options.ts';
+import { listen } from './pipeline/listen.ts';
 import { ApiserverMetrics } from './pipeline/metrics.ts';
 import { parseIpRange } from './registry/services/ip-range.ts';
-import { createRequestHandlers, createRequestLimits, gaugeSources, listenForRequests } from './request-handlers.ts';
+import { createRequestHandlers, createRequestLimits, gaugeSources } from './request-handlers.ts';
 import { retryWhileUnavailable, runAtStart, runPeriodically } from './storage/background-tasks.ts';
 import { HistoryEraser } from './storage/history-eraser.ts';
 
@@ -65,7 +66,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
     port: () => port,
     stopping,
   });
-  const { aggregator, dispatcher, streaming } = handlers;
+  const { app, aggregator, streaming } = handlers;
   let apiservers: LiveApiservers | undefined;
   // The list is read from the store for each call, because another apiserver may have started a moment ago.
   const several = async (): Promise<boolean> => apiservers === undefined || (await apiservers.list()).length > 1;
@@ -82,7 +83,11 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   void registry.authenticator.prepare();
   await retryWhileUnavailable('custom-resources', log, stopping, () => customResources.start());
   await aggregator.reconcile();
-  const listener = await listenForRequests(options, registry, handlers);
+  const listener = await listen(app, {
+    host: options.bindAddress,
+    port,
+    reusePort: options.permitPortSharing ?? false,
+  });
   port = listener.port;
 
   apiservers = new LiveApiservers(storage, { ip: options.advertiseAddress, port });
@@ -108,7 +113,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
     async close() {
       shutdown.abort();
       await systemObjects.leave();
-      await dispatcher.idle(options.shutdownGraceMs);
+      await handlers.idle(options.shutdownGraceMs);
       const recorded = revisionTimestamps
         .record()
         .catch((error: unknown) => log.warn({ err: error }, 'the times of the last writes were not recorded'));

@@ -25,11 +25,11 @@ const offer: SupportedFormats = {
  * Converts a JSON response to YAML or protobuf if the client prefers that, so that handlers only have to create JSON.
  * Also indents JSON if the client requests it. Responses that cannot be converted stay JSON.
  */
-export function encodeAnswer(
+export async function encodeAnswer(
   answer: EncodableAnswer,
   headers: IncomingHttpHeaders,
   url: string,
-): EncodableAnswer | Promise<EncodableAnswer> {
+): Promise<EncodableAnswer> {
   if (answer.contentType !== jsonMediaType) return answer;
   const { accept } = headers;
   const found =

@@ -1,13 +1,7 @@
 import type { Steps } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import {
-  afterRequestBurst,
-  isRequestTimeUsedUp,
-  isTimeSliceOver,
-  joinRequestGroup,
-  nextTimeSlice,
-  runWithPauses,
-} from './time-slices.ts';
+import { afterRequestBurst, isRequestTimeUsedUp } from './request-bursts.ts';
+import { isTimeSliceOver, nextTimeSlice, runWithPauses } from './time-slices.ts';
 
 /** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
 let nowMs = 0;
@@ -68,28 +62,6 @@ test('requests that arrive in a long turn continue in the next turns, in order, 
   expect(seen.filter((name) => name !== 'long')).toEqual(numbers.map((n) => `request ${n}`));
   expect(seen.slice(0, 2)).toEqual(['long', 'request 0']);
   expect(isRequestTimeUsedUp()).toBe(false);
-});
-
-test('requests of one turn run each step together, in groups of at most 16', async () => {
-  const seen: string[] = [];
-  const request = async (n: number): Promise<void> => {
-    await joinRequestGroup();
-    seen.push(`decode ${n}`);
-    await Promise.resolve();
-    seen.push(`store ${n}`);
-  };
-  const numbers = Array.from({ length: 20 }, (_, n) => n);
-  await Promise.all(numbers.map(request));
-  const steps = (group: number[]) => ['decode', 'store'].flatMap((step) => group.map((n) => `${step} ${n}`));
-  expect(seen).toEqual([...steps(numbers.slice(0, 16)), ...steps(numbers.slice(16))]);
-});
-
-test('a request does not join a group that has started already', async () => {
-  const first = joinRequestGroup();
-  await first;
-  const second = joinRequestGroup();
-  expect(second).not.toBe(first);
-  await second;
 });
 
 test('the event loop runs between the long steps of several tasks, and all of them finish', async () => {

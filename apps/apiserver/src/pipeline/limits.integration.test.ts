@@ -54,6 +54,21 @@ test.each(['PROPFIND', 'TRACE', 'OPTIONS', 'SEARCH'])('the HTTP method %s is not
   expect(answer).toContain('the server does not allow this method on the requested resource');
 });
 
+test.each([
+  ['/metrics', 200],
+  ['/%6detrics', 404],
+  ['/metrics#', 404],
+  ['/readyz/../livez', 404],
+  ['/%61pi/v1/secrets', 404],
+  ['/api/v1/%73ecrets', 200],
+  ['https://x/metrics', 404],
+  ['https://x/api/v1/secrets', 404],
+  ['/version%', 400],
+])('a request for %s only reaches the handler of the path that was authorized', async (path, status) => {
+  const answer = await raw(`GET ${path} HTTP/1.1\r\nhost: x\r\nconnection: close\r\n\r\n`);
+  expect(answer.split(' ', 2)[1]).toBe(String(status));
+});
+
 function ask2(session: ClientHttp2Session, headers: Record<string, string>): Promise<number | undefined> {
   return new Promise((resolve) => {
     const stream = session.request({ ':path': '/readyz', ...headers });

@@ -108,15 +108,15 @@ test('no text of a client becomes a label', async () => {
   ];
   for (const path of paths) await raw.send('GET', path);
   const session = connect(cluster.server.url, { ca: cluster.config.ca });
-  for (const method of ['made-up', 'constructor', '__proto__'])
+  for (const method of ['made-up', 'constructor', '__proto__', 'PROPFIND'])
     for (const path of ['/version', '/api/v1/pods']) {
       const [headers] = await once(session.request({ ':method': method, ':path': path }).end().resume(), 'response');
-      expect(headers[':status']).toBe(403);
+      expect(headers[':status']).toBe(method === 'PROPFIND' ? 403 : 405);
     }
   session.close();
   const text = await metrics();
   expect(text).toContain('verb="other"');
-  expect(text).not.toMatch(/made-up|constructor|__proto__/i);
+  expect(text).not.toMatch(/made-up|constructor|__proto__|propfind/i);
 });
 
 test('a client without rights adds no series for resources', async () => {

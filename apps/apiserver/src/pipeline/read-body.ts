@@ -1,10 +1,9 @@
 import type { IncomingMessage } from 'node:http';
 import { finished } from 'node:stream/promises';
 import { requestTooLarge, statusError } from '@wherry/apimachinery';
-import { Http2Request } from './http2/request.ts';
 
 /** Upstream's limit for request bodies. */
-export const maxBodyBytes = 3 * 1024 * 1024;
+const maxBodyBytes = 3 * 1024 * 1024;
 
 /**
  * Bodies up to this size are read and discarded before the error is sent. A client that still writes when the server
@@ -21,30 +20,21 @@ export function readBody(request: IncomingMessage): Promise<Buffer | undefined> 
   if (request.destroyed) return Promise.reject(disconnected());
   const announced = Number(request.headers['content-length'] ?? 0);
   if (announced > maxBodyBytes) return refuse(request, announced);
-  if (request instanceof Http2Request && request.complete) return Promise.resolve(withinLimit(request.takeBody()));
   return new Promise((resolve, reject) => {
-    let chunks: Buffer[] | undefined;
-    let first: Buffer | undefined;
+    const chunks: Buffer[] = [];
     let size = 0;
     request.on('data', (chunk: Buffer) => {
       size += chunk.length;
-      if (size > maxBodyBytes) {
-        request.pause();
-        reject(tooLarge());
-      } else if (first === undefined) first = chunk;
-      else (chunks ??= [first]).push(chunk);
+      if (size <= maxBodyBytes) return void chunks.push(chunk);
+      request.pause();
+      reject(tooLarge());
     });
-    request.on('end', () => resolve(chunks ? Buffer.concat(chunks, size) : first));
+    request.on('end', () => resolve(size === 0 ? undefined : Buffer.concat(chunks, size)));
     request.on('error', (error) =>
       reject(statusError(400, 'BadRequest', `error reading the request body: ${error.message}`)),
     );
-    request.on('aborted', () => reject(disconnected()));
+    request.on('close', () => request.readableEnded || reject(disconnected()));
   });
-}
-
-function withinLimit(body: Buffer | undefined): Buffer | undefined {
-  if (body !== undefined && body.length > maxBodyBytes) throw tooLarge();
-  return body;
 }
 
 async function refuse(request: IncomingMessage, announced: number): Promise<never> {

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { encodeAnswer, type EncodableAnswer } from '../encoding/encode-answer.ts';
@@ -28,10 +29,10 @@ export async function sendAnswer(
     await answer.stream(response, warnings.length > 0 ? { warning: warningHeaders(warnings) } : undefined);
     return;
   }
-  const request = response.req as IncomingMessage | undefined;
-  const encoding = request ? encodeAnswer(answer, request.headers, request.url ?? '') : answer;
-  // Most answers are encoded synchronously, and then need no further turn of the event loop.
-  const encoded = encoding instanceof Promise ? await encoding : encoding;
+  const request = response.req;
+  const encoded = await encodeAnswer(answer, request.headers, request.url ?? '');
+  // The request may have timed out meanwhile.
+  if (isResponseClosed(response)) return;
   headers['cache-control'] = 'no-cache, private';
   headers['content-type'] = encoded.contentType;
   if (encoded.headers !== undefined) Object.assign(headers, encoded.headers);
@@ -43,7 +44,7 @@ async function write(
   response: Response,
   answer: EncodableAnswer,
   headers: ResponseHeaders,
-  request: IncomingMessage | undefined,
+  request: IncomingMessage,
 ): Promise<void> {
   const { body, status, length } = answer;
   if (typeof body === 'string' || Buffer.isBuffer(body)) {
@@ -97,7 +98,6 @@ async function writeGzip(
   headers: ResponseHeaders,
   chunks: Iterable<Buffer> | AsyncIterable<Buffer>,
 ): Promise<void> {
-  const { createGzip } = await import('node:zlib');
   announceGzip(headers);
   response.writeHead(status, headers);
   try {
@@ -139,8 +139,8 @@ async function* resume(
   return yield* rest;
 }
 
-function acceptsGzip(request: IncomingMessage | undefined): boolean {
-  const accepted = request?.headers['accept-encoding'];
+function acceptsGzip(request: IncomingMessage): boolean {
+  const accepted = request.headers['accept-encoding'];
   if (typeof accepted !== 'string') return false;
   return accepted.split(',').some((part) => part.split(';', 1)[0]!.trim() === 'gzip');
 }

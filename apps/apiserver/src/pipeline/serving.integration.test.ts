@@ -246,3 +246,31 @@ test('metrics have upstream’s names and only known labels', () =>
     const slis = await client.request<string>({ method: 'GET', path: '/metrics/slis' });
     expect(slis).toMatch(/^kubernetes_healthcheck\{name="ping",type="healthz"\} 1$/m);
   }));
+
+test('a stopping server sends GOAWAY, and closes the connection when its client has read the open responses', async () => {
+  const cluster = await startTestApiserver();
+  const { ca, cert, key } = cluster.config;
+  await cluster.client.resource(configMaps).create(configMap('large', { key: 'v'.repeat(1_000_000) }));
+  const session = connect2(cluster.server.url, { ca, cert, key });
+  const stream = session.request({ ':path': '/api/v1/namespaces/default/configmaps/large' });
+  await once(stream, 'response');
+  const closed = Promise.all([cluster.server.close(), once(session, 'close')]);
+  expect((await once(session, 'goaway'))[0]).toBe(0);
+  expect(JSON.parse(await text(stream))).toMatchObject({ metadata: { name: 'large' } });
+  await closed;
+  cluster.client.close();
+  await cluster.storage[Symbol.asyncDispose]();
+});
+
+test('a client that never finishes its body gets status 504, and loses its seat', () =>
+  withCluster({}, async ({ server, config: { ca, cert, key } }) => {
+    const session = connect2(server.url, { ca, cert, key });
+    const stream = session.request({
+      ':method': 'POST',
+      ':path': '/api/v1/namespaces/default/configmaps?timeout=50ms',
+    });
+    stream.resume().write('{');
+    expect((await once(stream, 'response'))[0]).toMatchObject({ ':status': 504 });
+    await vi.waitUntil(() => server.requestsInFlight === 0);
+    session.destroy();
+  }));

@@ -35,6 +35,7 @@ export interface RequestContext {
   /** The original request, which proxies forward. The body of a proxied request has not been read. */
   readonly incoming: IncomingMessage;
   readonly user: User;
+  readonly auditId: string;
   readonly body: Buffer | undefined;
   /** The time at which the request has arrived. */
   readonly now: Date;
@@ -54,7 +55,7 @@ export interface RequestContext {
   readonly faults: { readonly injector: FaultInjector; readonly request: FaultRequest } | undefined;
 }
 
-/** The response to a request. Responses over HTTP/2 have the same methods and properties as Node's for HTTP/1.1. */
+/** The response to a request. pipeline/http2.ts makes responses over HTTP/2 behave like those over HTTP/1.1. */
 export type Response = ServerResponse;
 
 /** The answer to a request: a complete response, or a function that writes the response itself, such as a watch. */

@@ -1,8 +1,7 @@
-import type { ClientRequest, OutgoingHttpHeaders } from 'node:http';
+import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
 import { trustAnchors, type TrustAnchors } from '@wherry/basics';
-import { http } from '../request/node-http.ts';
 
 export interface KubeletIdentity {
   cert: string;

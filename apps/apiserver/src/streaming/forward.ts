@@ -1,4 +1,5 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
+import { Http2ServerRequest } from 'node:http2';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { serviceUnavailable } from '@wherry/apimachinery';
@@ -49,8 +50,7 @@ export function forwardRequest(
 
 export function hasBody(incoming: IncomingMessage): boolean {
   // An HTTP/2 request knows this from its HEADERS frame.
-  const { hasBody: known } = incoming as { hasBody?: boolean };
-  if (known !== undefined) return known;
+  if (incoming instanceof Http2ServerRequest) return !incoming.stream.endAfterHeaders;
   return incoming.headers['transfer-encoding'] !== undefined || Number(incoming.headers['content-length'] ?? 0) > 0;
 }
 

@@ -1,7 +1,6 @@
-import type { ClientRequest, IncomingMessage } from 'node:http';
+import { STATUS_CODES, type ClientRequest, type IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { internalError, serviceUnavailable } from '@wherry/apimachinery';
-import { http } from '../request/node-http.ts';
 import { forwardedResponseHeaders } from './forwarded-headers.ts';
 
 /** The response of a backend that has not upgraded the connection. */
@@ -119,7 +118,7 @@ export function sendResponseAndClose(
 ): void {
   if (socket.destroyed) return;
   const lines = [
-    `HTTP/1.1 ${status} ${http.STATUS_CODES[status] ?? 'Error'}`,
+    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'Error'}`,
     `Audit-Id: ${auditId}`,
     `Content-Type: ${contentType}`,
     `Content-Length: ${body.length}`,

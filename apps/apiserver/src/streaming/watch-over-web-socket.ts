@@ -12,16 +12,16 @@ export function isWatchOverWebSocket({ headers, url = '' }: IncomingMessage): bo
  * Answers a watch over a WebSocket. Each event is a message.
  * @param handle the handler for normal HTTP requests, which processes the watch and writes its events to the response
  */
-export async function watchOverWebSocket(
+export function watchOverWebSocket(
   request: IncomingMessage,
   socket: Duplex,
   head: Buffer,
-  handle: (request: IncomingMessage, response: Response) => Promise<void>,
-): Promise<void> {
+  handle: (request: IncomingMessage, response: Response) => void,
+): void {
   // Messages are lines of JSON, so protobuf is not possible.
   if (request.headers.accept?.includes('protobuf')) delete request.headers.accept;
   const response = new MessageResponse(request, socket, head);
-  await handle(request, response as unknown as Response);
+  handle(request, response as unknown as Response);
 }
 
 /**
@@ -68,6 +68,9 @@ class MessageResponse extends Writable {
   }
 
   flushHeaders(): void {}
+
+  /** fastify sets `Connection: close` while the server stops. Errors have this header anyway. */
+  setHeader(): void {}
 
   override _write(chunk: Buffer | string, _encoding: string, done: (error?: Error | null) => void): void {
     this.#pending += chunk.toString();

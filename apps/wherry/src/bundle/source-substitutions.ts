@@ -15,8 +15,6 @@ const leveldbAddons: Readonly<Record<string, string>> = {
  * are replaced by modules that throw an error. classic-level gets a fixed path to its compiled addon.
  */
 const substitutes: readonly [ending: string, contents: string][] = [
-  ['/apps/apiserver/src/pipeline/load-fastify.ts', reexportModule('loadFastify', 'fastify')],
-  ['/node_modules/semver/index.js', throwingModule('semver is not bundled: only fastify plugins need it')],
   ['/apps/kubelet/src/docker/load-dockerode.ts', reexportModule('loadDockerode', 'dockerode')],
   ['/node_modules/dockerode/lib/session.js', throwingModule('BuildKit is not supported')],
   ['/node_modules/docker-modem/lib/ssh.js', throwingModule('connecting to Docker over SSH is not supported')],

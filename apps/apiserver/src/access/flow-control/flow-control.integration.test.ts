@@ -11,7 +11,7 @@ import type { RequestInfo } from '../../request/request-info.ts';
 import { classifyRequest, sortFlowSchemas } from './classify.ts';
 import { defaultFlowSchemas, defaultPriorityLevels } from './default-configuration.ts';
 import { dealQueues, FairQueues } from './fair-queues.ts';
-import { FlowControl, priorityLevelLimits, type Seat } from './flow-control.ts';
+import { FlowControl, priorityLevelLimits } from './flow-control.ts';
 
 const info = (verb: string, resource: string, more: Partial<RequestInfo> = {}): RequestInfo =>
   ({
@@ -181,21 +181,20 @@ test('a new level limits the concurrent requests of its flows, and does not dela
   const control = new FlowControl(configuration, { totalSeats: 100, maxWaitMs: 20 });
   const greedy = user('greedy');
   const ask = () => control.acquire(greedy, info('list', 'pods'), () => new AbortController().signal);
-  const first = ask() as Seat;
-  expect(first).not.toBeInstanceOf(Promise);
-  const [second, third, fourth] = [ask(), ask(), ask()].map((seat) => Promise.resolve(seat));
+  const first = await ask();
+  const [second, third, fourth] = [ask(), ask(), ask()];
   await expect(fourth).rejects.toThrow('Too many requests, please try again later.');
   const node = user('system:node:n1', 'system:nodes');
-  const lease = control.acquire(
+  const lease = await control.acquire(
     node,
     info('update', 'leases', { group: 'coordination.k8s.io' }),
     () => new AbortController().signal,
   );
-  expect(lease).not.toBeInstanceOf(Promise);
+  lease.release();
   first.release();
-  (await second)?.release();
-  (await third)?.release();
-  const holder = ask() as Seat;
+  (await second).release();
+  (await third).release();
+  const holder = await ask();
   await expect(ask()).rejects.toThrow('Too many requests');
   holder.release();
 });

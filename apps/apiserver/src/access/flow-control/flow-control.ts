@@ -9,6 +9,7 @@ import {
 import { findServed, type Registry } from '../../registry/registry.ts';
 import type { User } from '../../request/context.ts';
 import type { RequestInfo } from '../../request/request-info.ts';
+import { measureWait } from '../../request/waiting-time.ts';
 import { classifyRequest, sortFlowSchemas } from './classify.ts';
 import { FairQueues, type PriorityLevelLimits } from './fair-queues.ts';
 import { overloadError } from './overload-error.ts';
@@ -69,9 +70,9 @@ export class FlowControl {
 
   /**
    * Returns a seat for the request, immediately or after waiting in a queue. Throws 429 if the queue is full, the wait
-   * exceeds maxWaitMs or the signal is aborted.
+   * exceeds maxWaitMs or `timeoutMs`, or the signal is aborted.
    */
-  acquire(user: User, info: RequestInfo, signal: () => AbortSignal): Seat | Promise<Seat> {
+  async acquire(user: User, info: RequestInfo, signal: () => AbortSignal, timeoutMs = Infinity): Promise<Seat> {
     this.#refresh();
     const flow = classifyRequest(this.#schemas, user, info);
     const level = flow && this.#levels.get(flow.schema.spec.priorityLevelConfiguration.name);
@@ -87,10 +88,11 @@ export class FlowControl {
       queues.take();
       return seat;
     }
-    return this.#wait(queues, hashOf(flow.schema.metadata.name, flow.distinguisher), seat, signal());
+    const hash = hashOf(flow.schema.metadata.name, flow.distinguisher);
+    return measureWait(info, this.#wait(queues, hash, seat, signal(), timeoutMs));
   }
 
-  #wait(queues: FairQueues, hash: number, seat: Seat, signal: AbortSignal): Promise<Seat> {
+  #wait(queues: FairQueues, hash: number, seat: Seat, signal: AbortSignal, timeoutMs: number): Promise<Seat> {
     return new Promise((resolve, reject) => {
       const waiter = {
         run: () => {
@@ -103,7 +105,7 @@ export class FlowControl {
         end();
         reject(overloadError());
       };
-      const timer = setTimeout(giveUp, this.#options.maxWaitMs);
+      const timer = setTimeout(giveUp, Math.min(this.#options.maxWaitMs, timeoutMs));
       const end = () => {
         clearTimeout(timer);
         signal.removeEventListener('abort', giveUp);

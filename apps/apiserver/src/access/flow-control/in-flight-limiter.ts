@@ -1,36 +1,30 @@
+import type { RequestInfo } from '../../request/request-info.ts';
 import { overloadError } from './overload-error.ts';
+
+const mutatingVerbs = new Set(['create', 'update', 'patch', 'delete', 'deletecollection']);
 
 /** Limits the number of running requests (--max-requests-inflight and --max-mutating-requests-inflight). */
 export class InFlightLimiter {
   readonly #limits: { reading: number; mutating: number };
-  #reading = 0;
-  #mutating = 0;
+  readonly #running = { reading: 0, mutating: 0 };
 
   constructor(limits: { reading: number; mutating: number }) {
     this.#limits = limits;
   }
 
   get reading(): number {
-    return this.#reading;
+    return this.#running.reading;
   }
 
   get mutating(): number {
-    return this.#mutating;
+    return this.#running.mutating;
   }
 
-  /** Counts a request. Throws 429 if the limit is reached. Call leave with the same argument when the request ends. */
-  enter(mutating: boolean): void {
-    if (mutating) {
-      if (this.#limits.mutating > 0 && this.#mutating >= this.#limits.mutating) throw overloadError();
-      this.#mutating++;
-    } else {
-      if (this.#limits.reading > 0 && this.#reading >= this.#limits.reading) throw overloadError();
-      this.#reading++;
-    }
-  }
-
-  leave(mutating: boolean): void {
-    if (mutating) this.#mutating--;
-    else this.#reading--;
+  /** Counts a request until it is released. Throws 429 if the limit is reached. */
+  enter({ verb }: RequestInfo): { release(): void } {
+    const kind = mutatingVerbs.has(verb) ? 'mutating' : 'reading';
+    if (this.#limits[kind] > 0 && this.#running[kind] >= this.#limits[kind]) throw overloadError();
+    this.#running[kind]++;
+    return { release: () => this.#running[kind]-- };
   }
 }

@@ -1,0 +1,180 @@
+import { randomUUID } from 'node:crypto';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { timeout } from '@wherry/apimachinery';
+import type { FlowControl } from '../access/flow-control/flow-control.ts';
+import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
+import { isOverloadError } from '../access/flow-control/overload-error.ts';
+import type { IdentifiedRequest } from '../access/identify.ts';
+import type { ServerRegistry } from '../admission/plugin.ts';
+import type { Aggregator } from '../aggregation/aggregator.ts';
+import type { Auditor } from '../audit/auditor.ts';
+import type { RequestAudit } from '../audit/request-audit.ts';
+import type { DeliveryObserver } from '../cache/watcher.ts';
+import { findServed } from '../registry/registry.ts';
+import { abortResponse } from '../request/connection.ts';
+import type { Answer, RequestContext, Response, User } from '../request/context.ts';
+import type { DisconnectSignals } from '../request/disconnect-signals.ts';
+import { errorAnswer, isUnexpectedError } from '../request/error-status.ts';
+import type { FaultInjector } from '../request/faults.ts';
+import type { RequestInfo } from '../request/request-info.ts';
+import type { RequestTrace, Tracer } from '../trace/tracer.ts';
+import type { RequestLog } from './request-log.ts';
+import { sendAnswer, type ResponseHeaders } from './respond.ts';
+
+export interface PipelineOptions {
+  readonly registry: ServerRegistry;
+  readonly aggregator: Aggregator;
+  readonly inFlight: InFlightLimiter;
+  /** API priority and fairness; undefined if only the limits of `inFlight` apply. */
+  readonly flowControl: FlowControl | undefined;
+  readonly auditor: Auditor | undefined;
+  readonly tracer: Tracer;
+  readonly log: RequestLog;
+  readonly signals: DisconnectSignals;
+  /** The requests that have not been answered completely. The server waits for them when it stops. */
+  readonly unanswered: Set<RequestState>;
+  /** Timeout of all requests except watches and streams. */
+  readonly requestTimeoutMs: number;
+  /** Injects faults into requests; only in tests of clients. */
+  readonly faults: FaultInjector | undefined;
+}
+
+/** The longest delay that setTimeout() accepts. */
+const maxTimerMs = 2 ** 31 - 1;
+
+/** A request, and the results of its stages. Handlers see it as their RequestContext. */
+export class RequestState implements RequestContext {
+  readonly incoming: IncomingMessage;
+  readonly method: string;
+  readonly headers: IncomingHttpHeaders;
+  readonly clock: () => Date;
+  readonly auditId: string;
+  /** A value of performance.now(), like `deadlineMs`. */
+  readonly arrivedAt = performance.now();
+  readonly responseHeaders: ResponseHeaders;
+  readonly warnings: string[] = [];
+  /** The seats are released when the answer is known, so that a slow reader does not keep them. */
+  readonly seats: { release(): void }[] = [];
+  seen: IdentifiedRequest | undefined;
+  audit: RequestAudit | undefined;
+  trace: RequestTrace | undefined;
+  fault: 'reset' | 'reset-after' | undefined;
+  deadlineMs: number | undefined;
+  body: Buffer | undefined;
+  now!: Date;
+  readonly #response: Response;
+  readonly #options: PipelineOptions;
+  #signal: AbortSignal | undefined;
+  #deliveryObserver: DeliveryObserver | undefined;
+  #onAnswered: (() => void) | undefined;
+
+  constructor(request: IncomingMessage, response: Response, options: PipelineOptions) {
+    this.incoming = request;
+    this.method = request.method ?? 'GET';
+    this.headers = request.headers;
+    this.clock = options.registry.now;
+    this.auditId = auditIdOf(request);
+    this.responseHeaders = { 'audit-id': this.auditId };
+    this.#response = response;
+    this.#options = options;
+    options.unanswered.add(this);
+  }
+
+  /** The result of authentication, for the stages after it. */
+  get identified(): IdentifiedRequest {
+    return this.seen!;
+  }
+
+  get info(): RequestInfo {
+    return this.identified.info;
+  }
+
+  get query(): URLSearchParams {
+    return this.identified.query;
+  }
+
+  /** Authorization has rejected all requests without a user. */
+  get user(): User {
+    return this.identified.user!;
+  }
+
+  /** Whether the handler receives the body. Proxies and the aggregator forward it unread. */
+  get needsBody(): boolean {
+    const { method, info } = this;
+    if (method === 'GET' || method === 'HEAD' || (info.subresource === 'proxy' && info.group === '')) return false;
+    return this.#options.aggregator.find(info.path) === undefined;
+  }
+
+  get signal(): AbortSignal {
+    return (this.#signal ??= this.#options.signals.of(this.#response));
+  }
+
+  get deliveryObserver(): DeliveryObserver {
+    return (this.#deliveryObserver ??= this.#options.tracer.watch(this));
+  }
+
+  get faults(): RequestContext['faults'] {
+    const { faults: injector, registry } = this.#options;
+    if (injector === undefined) return undefined;
+    const { info, user, headers } = this;
+    const kind = findServed(registry, info.group, info.version, info.resource)?.resource.kind ?? '';
+    return { injector, request: { user: user.name, userAgent: headers['user-agent'] ?? '', info, kind } };
+  }
+
+  /** Sends 504 at the deadline. The handler keeps its seat until it ends, and its answer is then ignored. */
+  startTimeout(): NodeJS.Timeout | undefined {
+    if (this.deadlineMs === undefined) return undefined;
+    const expire = (): void => {
+      const answer = errorAnswer(timeout('request did not complete within the allotted timeout'));
+      sendAnswer(this.#response, answer, this.responseHeaders, []).catch((error: unknown) => this.#abort(error));
+    };
+    // Node keeps a list of timers for each delay, so the delay is a whole number.
+    const delayMs = Math.max(0, Math.ceil(this.deadlineMs - performance.now()));
+    return setTimeout(expire, Math.min(delayMs, maxTimerMs)).unref();
+  }
+
+  /** Converts the error of a stage or a handler to a response, and records it. */
+  answerFor(error: unknown): Answer {
+    const { log } = this.#options;
+    const answer = errorAnswer(error);
+    if (this.seen !== undefined && isOverloadError(error)) log.refused(this.seen);
+    if ('status' in answer && answer.status >= 500) log.failed(this.method, this.incoming.url ?? '', error);
+    if (isUnexpectedError(error)) this.audit?.panicked(error);
+    return answer;
+  }
+
+  /** Ends the request: releases its seats, sends the answer, and records it in the audit log, trace and metrics. */
+  async respond(answer: Answer): Promise<void> {
+    const response = this.#response;
+    for (const seat of this.seats) seat.release();
+    try {
+      const recorded = this.audit === undefined ? answer : await this.audit.answer(answer);
+      await sendAnswer(response, recorded, this.responseHeaders, this.warnings);
+    } catch (error) {
+      this.#abort(error);
+    }
+    this.#options.unanswered.delete(this);
+    this.#onAnswered?.();
+    this.audit?.complete(response);
+    this.trace?.complete(response.statusCode);
+    const durationMs = performance.now() - this.arrivedAt;
+    this.#options.log.answered(this.seen, this.incoming, response.statusCode, durationMs, this.auditId);
+  }
+
+  /** Resolves when respond() has sent the answer. */
+  answered(): Promise<void> {
+    return new Promise((resolve) => (this.#onAnswered = resolve));
+  }
+
+  #abort(error: unknown): void {
+    this.#options.log.failed(this.method, this.incoming.url ?? '', error);
+    this.audit?.panicked(error);
+    abortResponse(this.#response);
+  }
+}
+
+/** Returns the audit ID that the client has sent, or a new one. */
+export function auditIdOf(request: IncomingMessage): string {
+  const sent = request.headers['audit-id'];
+  return typeof sent === 'string' && sent.length <= 64 && /^[\w-]+$/.test(sent) ? sent : randomUUID();
+}

@@ -1,7 +1,7 @@
 import { clusterRoles, type PolicyRule } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clusterRoleAggregationController } from './clusterrole-aggregation/controller.ts';
-import { eventually, startTestCluster, type TestCluster } from './testing.ts';
+import { eventually, startTestCluster, type TestCluster } from './testing/cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {

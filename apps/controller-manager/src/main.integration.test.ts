@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { configMaps, deployments, events, leases, pods, replicaSets, type Deployment } from '@wherry/api';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
-import { eventually, listItems } from './testing.ts';
+import { eventually, listItems } from './testing/cluster.ts';
 
 let api: TestApiserver;
 let dir: string;

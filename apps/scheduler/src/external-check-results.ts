@@ -1,8 +1,8 @@
-import type { ClusterView } from './framework/cluster-state.ts';
+import type { ClusterView } from './state/cluster-state.ts';
 import type { ExternalCheck } from './framework/external-check.ts';
-import type { NodeInfo } from './framework/node-info.ts';
+import type { NodeInfo } from './state/node-info.ts';
 import type { Plugin, PodRejection } from './framework/plugin.ts';
-import type { PodInfo } from './framework/pod-info.ts';
+import type { PodInfo } from './state/pod-info.ts';
 import type { Profile } from './framework/profile.ts';
 import type { NoNodeFound } from './framework/schedule-pod.ts';
 import { selectPreemptionCandidate } from './plugins/preemption-victims.ts';

@@ -12,8 +12,8 @@ import {
 } from '@wherry/api';
 import { Informer, keyOf, type Handler, type InformerOptions, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import type { ClusterStorage } from './cluster-storage.ts';
-import type { WorkloadController } from './framework/workload-selectors.ts';
+import type { ClusterStorage } from './binding/cluster-storage.ts';
+import type { WorkloadController } from './state/workload-selectors.ts';
 import type { Scheduler } from './scheduler.ts';
 
 export interface SchedulerInformers {

@@ -17,7 +17,7 @@ import { defaultProfiles } from './create-profile.ts';
 import { createSchedulerInformers } from './informers.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { Scheduler } from './scheduler.ts';
-import { createSchedulerWriter } from './scheduler-writer.ts';
+import { createSchedulerWriter } from './binding/scheduler-writer.ts';
 
 let cluster: TestApiserver;
 let stop: AbortController;

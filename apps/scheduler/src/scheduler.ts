@@ -2,19 +2,19 @@ import { isNotFound } from '@wherry/apimachinery';
 import { isPodBeingResized, isPodTerminal, type Node, type Pod } from '@wherry/api';
 import { keyOf, systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { BindError, bindPod, prepareBinding } from './binding-cycle.ts';
+import { BindError, bindPod, prepareBinding } from './binding/binding-cycle.ts';
 import { ExternalCheckResults } from './external-check-results.ts';
 import { isSamePodSpec, nodeChanges, type ClusterEvent } from './framework/cluster-event.ts';
-import { ClusterState } from './framework/cluster-state.ts';
+import { ClusterState } from './state/cluster-state.ts';
 import { fitErrorMessage } from './framework/diagnosis.ts';
-import { createPodInfo, type PodInfo } from './framework/pod-info.ts';
+import { createPodInfo, type PodInfo } from './state/pod-info.ts';
 import type { Profile, Profiles } from './framework/profile.ts';
 import { schedulePod, type NodeFound, type NoNodeFound } from './framework/schedule-pod.ts';
 import { SchedulingQueue, type QueuedPod, type QueueTiming } from './framework/scheduling-queue.ts';
 import type { SchedulerMetrics } from './metrics.ts';
 import { PodSlots } from './pod-slots.ts';
-import { evictVictims } from './evict-victims.ts';
-import type { UnscheduledReason, SchedulerWriter } from './scheduler-writer.ts';
+import { evictVictims } from './binding/evict-victims.ts';
+import type { UnscheduledReason, SchedulerWriter } from './binding/scheduler-writer.ts';
 
 export interface SchedulerOptions {
   readonly profiles: Profiles;

@@ -2,7 +2,7 @@ import { certificateSigningRequests, clusterRoleBindings, configMaps, namespaces
 import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, startTestCluster, type TestCluster } from '../testing.ts';
+import { eventually, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { certificateApprovingController } from './approve.ts';
 
 let cluster: TestCluster;

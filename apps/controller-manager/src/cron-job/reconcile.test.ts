@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { CronJob, CronJobSpec, Job } from '@wherry/api';
-import { printPlan } from '../print-plan.ts';
+import { printPlan } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileCronJob } from './reconcile.ts';
 
@@ -75,5 +75,5 @@ test('the plans for CronJobs match the golden file', async () => {
     '@every counts from the last scheduled time': run(cron({ schedule: '@every 7m' }, { lastScheduleTime: at(1_000) })),
   };
   const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  await expect(text.join('\n')).toMatchFileSnapshot('../testdata/cron-job.txt');
+  await expect(text.join('\n')).toMatchFileSnapshot('./testdata/cron-job.txt');
 });

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ObjectMeta } from '@wherry/apimachinery';
 import type { Pod, PodDisruptionBudget, PodDisruptionBudgetSpec } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { printPlan } from '../print-plan.ts';
+import { printPlan } from '../testing/print-plan.ts';
 import { reconcileDisruption, type DisruptionView } from './reconcile.ts';
 import { reconcileStaleTarget } from './stale-target.ts';
 
@@ -62,7 +62,7 @@ test('the plans for PodDisruptionBudgets match the golden file', async () => {
     ),
   };
   const text = Object.entries(scenarios).map(([title, printed]) => `# ${title}\n${printed}`);
-  await expect(text.join('\n')).toMatchFileSnapshot('../testdata/disruption.txt');
+  await expect(text.join('\n')).toMatchFileSnapshot('./testdata/disruption.txt');
 });
 
 test('an unchanged status is not written again', () => {

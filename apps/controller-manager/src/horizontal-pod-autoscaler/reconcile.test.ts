@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ObjectMeta } from '@wherry/apimachinery';
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec, MetricSpec, Pod, PodSpec } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { printPlan } from '../print-plan.ts';
+import { printPlan } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import type { ScalingHistory } from './history.ts';
 import type { MetricResult } from './metric-result.ts';

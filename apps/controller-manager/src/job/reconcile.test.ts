@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Job, JobCondition, JobSpec, JobStatus, Pod, PodStatus } from '@wherry/api';
-import { printPlan } from '../print-plan.ts';
+import { printPlan } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import type { JobMemory } from './back-off.ts';
 import { reconcileJob } from './reconcile.ts';

@@ -1,6 +1,6 @@
 import { volumeAnnotations, type PersistentVolume, type PersistentVolumeClaim, type StorageClass } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { printPlan } from '../print-plan.ts';
+import { printPlan } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileClaim, type ClaimView } from './claim.ts';
 import { reconcileVolume } from './volume.ts';

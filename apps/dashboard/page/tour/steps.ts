@@ -57,7 +57,7 @@ export const tourSteps: readonly TourStep[] = [
   {
     title: 'It writes the name of a node into the pod',
     text: 'This is all that the scheduler does: it tells the API server the name of the best node. It does not talk to the node, and starts nothing.',
-    source: 'apps/scheduler/src/binding-cycle.ts',
+    source: 'apps/scheduler/src/binding/binding-cycle.ts',
     isShownBy: ({ message }) => message.type === 'REQUEST' && message.subresource === 'binding',
   },
   {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { NodeInfo } from '../framework/node-info.ts';
-import { createPodInfo } from '../framework/pod-info.ts';
+import { NodeInfo } from '../state/node-info.ts';
+import { createPodInfo } from '../state/pod-info.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import {
   createBindingArgs,

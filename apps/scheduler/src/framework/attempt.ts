@@ -1,8 +1,8 @@
-import type { ClusterView } from './cluster-state.ts';
+import type { ClusterView } from '../state/cluster-state.ts';
 import type { CycleState } from './cycle-state.ts';
-import type { NodeInfo } from './node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import type { SchedulingAttempt, NodeRejection, Plugin } from './plugin.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 /** Runs the Filter plugins for one pod, on current nodes or on copies with hypothetical changes. */
 export class FilterAttempt implements SchedulingAttempt {

@@ -1,7 +1,7 @@
 import { deepEqual } from '@wherry/apimachinery';
 import type { Node, Pod } from '@wherry/api';
-import type { NodeInfo } from './node-info.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 export type NodeChange = 'allocatable' | 'features' | 'labels' | 'taints' | 'unschedulable';
 

@@ -1,7 +1,7 @@
-import type { ClusterView } from './cluster-state.ts';
-import type { NodeInfo } from './node-info.ts';
+import type { ClusterView } from '../state/cluster-state.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import type { PreemptionCandidate, PodRejection } from './plugin.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 /**
  * A plugin file (a plugin that a user has written) or an HTTP extender of a profile. It answers asynchronously, and the

@@ -1,8 +1,8 @@
 import type { ClusterEvent } from './cluster-event.ts';
-import type { ClusterView } from './cluster-state.ts';
+import type { ClusterView } from '../state/cluster-state.ts';
 import type { CycleState } from './cycle-state.ts';
-import type { NodeInfo } from './node-info.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 export const maxNodeScore = 100;
 

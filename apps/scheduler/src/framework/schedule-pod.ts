@@ -1,7 +1,7 @@
 import { FilterAttempt } from './attempt.ts';
-import type { ClusterView } from './cluster-state.ts';
+import type { ClusterView } from '../state/cluster-state.ts';
 import { CycleState } from './cycle-state.ts';
-import type { NodeInfo } from './node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import {
   maxNodeScore,
   type SchedulingAttempt,
@@ -10,7 +10,7 @@ import {
   type PostFilterResult,
   type PodRejection,
 } from './plugin.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import type { Profile } from './profile.ts';
 
 export interface NoNodeFound {

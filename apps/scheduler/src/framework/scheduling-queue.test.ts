@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { defaultProfiles } from '../testing/default-profile.ts';
-import { ClusterState } from './cluster-state.ts';
+import { ClusterState } from '../state/cluster-state.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
-import { createPodInfo, type PodInfo } from './pod-info.ts';
+import { createPodInfo, type PodInfo } from '../state/pod-info.ts';
 import { SchedulingQueue, type QueuedPod } from './scheduling-queue.ts';
 import { Heap } from './heap.ts';
 

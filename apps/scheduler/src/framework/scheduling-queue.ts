@@ -1,7 +1,7 @@
 import type { ClusterEvent } from './cluster-event.ts';
 import { Heap } from './heap.ts';
 import type { Plugin } from './plugin.ts';
-import type { PodInfo } from './pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import type { Profiles } from './profile.ts';
 
 export type QueueName = 'active' | 'backoff' | 'unschedulable' | 'gated';

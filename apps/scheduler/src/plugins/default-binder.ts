@@ -1,5 +1,5 @@
 import type { Plugin } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 export type BindPod = (info: PodInfo, nodeName: string, signal: AbortSignal) => Promise<void>;
 

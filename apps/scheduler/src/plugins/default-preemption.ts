@@ -1,6 +1,6 @@
 import { getCondition } from '@wherry/api';
 import { fitErrorMessage } from '../framework/diagnosis.ts';
-import type { NodeInfo } from '../framework/node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import type {
   SchedulingAttempt,
   SchedulingDiagnosis,
@@ -8,7 +8,7 @@ import type {
   PreemptionCandidate,
   PodRejection,
 } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import { selectPreemptionCandidate, selectVictims } from './preemption-victims.ts';
 
 const notHelpful: PodRejection = { unresolvable: true, reasons: ['Preemption is not helpful for scheduling'] };

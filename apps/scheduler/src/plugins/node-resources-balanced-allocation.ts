@@ -1,6 +1,6 @@
-import type { NodeInfo } from '../framework/node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import { maxNodeScore, type Plugin } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import { resourceUseWithPod } from './resource-score.ts';
 
 export interface BalancedAllocationOptions {

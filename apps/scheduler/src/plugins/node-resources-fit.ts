@@ -1,6 +1,6 @@
-import type { NodeInfo } from '../framework/node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import { createNodeScorer, type ScoringStrategy } from './scoring-strategy.ts';
 
 export interface FitOptions {

@@ -1,8 +1,8 @@
 import { labelSelectorRequirements, matchesLabelRequirements } from '@wherry/apimachinery';
 import type { PodDisruptionBudget } from '@wherry/api';
-import type { NodeInfo } from '../framework/node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import type { SchedulingAttempt, PreemptionCandidate, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 const noVictims: PodRejection = { unresolvable: true, reasons: ['No preemption victims found for incoming pod'] };
 

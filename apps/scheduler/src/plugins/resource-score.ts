@@ -1,5 +1,5 @@
-import type { NodeInfo, NodeResources } from '../framework/node-info.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { NodeInfo, NodeResources } from '../state/node-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 
 export interface WeightedResource {
   readonly name: string;

@@ -1,7 +1,7 @@
 import type { CycleState } from '../framework/cycle-state.ts';
-import type { NodeInfo } from '../framework/node-info.ts';
+import type { NodeInfo } from '../state/node-info.ts';
 import { maxNodeScore } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import { resourceUseWithPod, type WeightedResource } from './resource-score.ts';
 
 /** The strategy with which NodeResourcesFit scores nodes (field scoringStrategy of its arguments). */

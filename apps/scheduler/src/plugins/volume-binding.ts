@@ -13,7 +13,7 @@ import {
 import { keyOf } from '@wherry/client';
 import { createStateKey } from '../framework/cycle-state.ts';
 import type { Plugin, PodRejection } from '../framework/plugin.ts';
-import type { PodInfo } from '../framework/pod-info.ts';
+import type { PodInfo } from '../state/pod-info.ts';
 import { claimKeysOfPod, podClaimsOf, type ClaimLister, type PodClaims } from './pod-claims.ts';
 
 export interface VolumeStorage extends ClaimLister {

@@ -4,7 +4,7 @@ import { Registry } from '@wherry/daemon/metrics';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import type { ExtenderConfiguration, ProfileConfiguration } from '../configuration/schema.ts';
 import { createProfiles } from '../create-scheduler.ts';
-import { ClusterState } from '../framework/cluster-state.ts';
+import { ClusterState } from '../state/cluster-state.ts';
 import type { RunningPluginFile } from '../plugin-files/load-plugin-file.ts';
 import { emptyVolumeStorage } from '../plugins/index.ts';
 import { createSchedulerMetrics } from '../metrics.ts';

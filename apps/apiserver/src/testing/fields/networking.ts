@@ -4,11 +4,11 @@ const allocator = testsIn('apps/apiserver/src/registry/services/services.integra
 const rules = testsIn('apps/kube-proxy/src/testing/scenarios.ts');
 const proxiedPorts = testsIn('apps/kube-proxy/src/core/service-ports.test.ts');
 const dns = testsIn('apps/cluster-dns/src/core/answer.test.ts');
-const controllers = testsIn('apps/controller-manager/src/networking.integration.test.ts');
-const scenarios = testsIn('apps/controller-manager/src/scenarios.test.ts');
+const controllers = testsIn('apps/controller-manager/src/integration/networking.integration.test.ts');
+const scenarios = testsIn('apps/controller-manager/src/testing/scenarios.test.ts');
 const balancers = testsIn('apps/cloud-controller-manager/src/run.integration.test.ts');
 const pool = testsIn('apps/cloud-controller-manager/src/hosts/assign-addresses.test.ts');
-const nodes = testsIn('apps/controller-manager/src/nodes.integration.test.ts');
+const nodes = testsIn('apps/controller-manager/src/integration/nodes.integration.test.ts');
 
 const packets = testsIn('apps/kube-proxy/src/testing/packet-simulation.test.ts')('sends each packet to an endpoint');
 const protocols = { 'SCTP TCP UDP': proxiedPorts('sends each protocol of a port to the endpoint port') };

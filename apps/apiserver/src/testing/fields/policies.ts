@@ -2,8 +2,8 @@ import { common, testsIn, warns, withStatus, type Table } from './table.ts';
 
 const controllers = 'apps/controller-manager/src';
 const scaling = testsIn(`${controllers}/horizontal-pod-autoscaler/reconcile.test.ts`);
-const autoscaling = testsIn(`${controllers}/autoscaling.integration.test.ts`);
-const quotas = testsIn(`${controllers}/quota.integration.test.ts`);
+const autoscaling = testsIn(`${controllers}/integration/autoscaling.integration.test.ts`);
+const quotas = testsIn(`${controllers}/integration/quota.integration.test.ts`);
 const scopes = testsIn('packages/api/src/logic/quota-scopes.test.ts');
 const budgets = testsIn(`${controllers}/disruption/reconcile.test.ts`);
 const evictions = testsIn('apps/apiserver/src/verbs/subresources/eviction.integration.test.ts');

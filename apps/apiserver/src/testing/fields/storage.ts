@@ -1,9 +1,9 @@
 import { common, testsIn, warns, withStatus, type Table } from './table.ts';
 
 const binder = testsIn('apps/controller-manager/src/persistent-volume/reconcile.test.ts');
-const volumes = testsIn('apps/controller-manager/src/volumes.integration.test.ts');
+const volumes = testsIn('apps/controller-manager/src/integration/volumes.integration.test.ts');
 const localPath = testsIn('apps/controller-manager/src/local-path/claims.test.ts');
-const scheduler = testsIn('apps/scheduler/src/volume-binding.integration.test.ts');
+const scheduler = testsIn('apps/scheduler/src/binding/volume-binding.integration.test.ts');
 const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integration.test.ts');
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');

@@ -1,12 +1,11 @@
 import type { PluginFile, ProfileSettings } from './configuration/configuration.ts';
 import { enabledPlugins } from './configuration/enabled-plugins.ts';
 import { extensionPointsOf } from './configuration/extension-points.ts';
-import { createPluginOptions } from './configuration/plugin-options.ts';
 import type { ExtensionPoint } from './configuration/schema.ts';
 import type { ExternalCheck } from './framework/external-check.ts';
 import type { Plugin } from './framework/plugin.ts';
-import { defaultSchedulerName, Profiles, type Profile } from './framework/profile.ts';
-import { builtInPlugins, emptyVolumeStorage, type BindPod, type PluginHost } from './plugins/index.ts';
+import type { Profile } from './framework/profile.ts';
+import { builtInPlugins, type PluginHost } from './plugins/index.ts';
 
 /** A plugin that a user has written, after its file was loaded. */
 export interface LoadedPluginFile {
@@ -66,17 +65,4 @@ export function createProfile(
       ...extenders,
     ],
   };
-}
-
-const defaultSettings: ProfileSettings = {
-  schedulerName: defaultSchedulerName,
-  percentageOfNodesToScore: 0,
-  plugins: {},
-  options: createPluginOptions({}),
-  pluginFiles: [],
-};
-
-/** Returns the profiles of a scheduler without a configuration file: only the default one. */
-export function defaultProfiles(bind: BindPod, storage: Omit<PluginHost, 'bind'> = emptyVolumeStorage): Profiles {
-  return new Profiles([createProfile(defaultSettings, { bind, ...storage })]);
 }

@@ -20,7 +20,7 @@ import {
   type Pod,
   type TokenRequest,
 } from '@wherry/api';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
 
 let cluster: TestApiserver;
@@ -78,9 +78,7 @@ async function freePort(): Promise<number> {
   await new Promise((resolve) => server.close(resolve));
   return port;
 }
-async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await new Promise((resolve) => setTimeout(resolve, 20));
-}
+const until = <T>(read: () => T | Promise<T>) => vi.waitUntil(read, { timeout: 50_000, interval: 20 });
 
 test('schedules as the leader, hands over when stopped, and another instance goes on', async () => {
   const node = await cluster.client.resource(nodes).create({ metadata: { name: 'n' }, spec: {} });
@@ -230,11 +228,10 @@ extenders: [{ urlPrefix: 'http://127.0.0.1:${port}', filterVerb: filter, nodeCac
     await cluster.client
       .resource(pods)
       .create({ metadata: { name, namespace: 'default' }, spec: { containers, ...spec } });
-    for (;;) {
+    return until(async () => {
       const pod = await cluster.client.resource(pods).get(name, { namespace: 'default' });
-      if (getCondition(pod.status?.conditions, 'PodScheduled') !== undefined) return pod;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+      return getCondition(pod.status?.conditions, 'PodScheduled') && pod;
+    });
   };
   expect((await schedule('zoned', { schedulerName: 'zoned' })).spec.nodeName).toBe('cool');
   expect((await schedule('west', { nodeSelector: { zone: 'west' } })).spec.nodeName).toBe('west');

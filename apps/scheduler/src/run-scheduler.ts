@@ -1,13 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import {
-  LeaderElector,
-  RestClient,
-  followServers,
-  resolveKubeconfig,
-  readKubeconfig,
-  type ClientConfig,
-} from '@wherry/client';
+import { LeaderElector, RestClient, followServers, loadKubeconfig, type ClientConfig } from '@wherry/client';
 import type { DaemonContext } from '@wherry/daemon';
 import { leaderMetric, requestMetrics } from '@wherry/daemon/metrics';
 import type { SchedulerConfiguration } from './configuration/configuration.ts';
@@ -92,6 +85,5 @@ async function lead(
 }
 
 function clientConfig(flags: DaemonContext<typeof table>['flags']): ClientConfig {
-  const options = { path: flags.kubeconfig, server: flags.master };
-  return { ...resolveKubeconfig(readKubeconfig(options), options).config, userAgent: 'kube-scheduler' };
+  return { ...loadKubeconfig({ path: flags.kubeconfig, server: flags.master }).config, userAgent: 'kube-scheduler' };
 }

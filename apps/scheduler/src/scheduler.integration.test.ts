@@ -11,9 +11,9 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
-import { defaultProfiles } from './create-profile.ts';
+import { createDefaultProfiles } from './testing/default-profile.ts';
 import { createSchedulerInformers } from './informers.ts';
 import { createSchedulerMetrics } from './metrics.ts';
 import { Scheduler } from './scheduler.ts';
@@ -38,7 +38,7 @@ beforeEach(async () => {
   const write = createSchedulerWriter(client);
   registry = new Registry();
   const metrics = createSchedulerMetrics(registry, () => scheduler.queue.counts);
-  const profiles = defaultProfiles((info, nodeName, signal) => write.bind(info.pod, nodeName, signal));
+  const profiles = createDefaultProfiles((info, nodeName, signal) => write.bind(info.pod, nodeName, signal));
   recorder = new EventRecorder(client, 'default-scheduler', { onError: (error) => void errors.push(error) });
   scheduler = new Scheduler({ profiles, write, recorder, metrics, log });
   const informers = createSchedulerInformers(client, scheduler, log);
@@ -70,12 +70,13 @@ const pod = (name: string, cpu: string, spec: Partial<Pod['spec']> = {}): Pod =>
 });
 const get = (name: string): Promise<Pod> => cluster.client.resource(pods).get(name, { namespace: 'default' });
 
-async function until<T>(read: () => Promise<T>, holds: (value: T) => boolean): Promise<T> {
-  for (;;) {
+function until<T>(read: () => Promise<T>, holds: (value: T) => boolean): Promise<T> {
+  const attempt = async (): Promise<T> => {
     const value = await read();
-    if (holds(value)) return value;
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
+    expect(value).toSatisfy(holds);
+    return value;
+  };
+  return vi.waitFor(attempt, { timeout: 30_000, interval: 10 });
 }
 const bound = (name: string): Promise<Pod> =>
   until(

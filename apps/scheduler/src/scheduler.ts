@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { isNotFound } from '@wherry/apimachinery';
 import { isPodBeingResized, isPodTerminal, type Node, type Pod } from '@wherry/api';
 import { keyOf, systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
@@ -80,10 +81,7 @@ export class Scheduler {
     this.#flushLater();
     this.#clock.workers?.add(this);
     this.#kick();
-    await new Promise<void>((resolve) => {
-      if (signal.aborted) resolve();
-      signal.addEventListener('abort', () => resolve(), { once: true });
-    });
+    if (!signal.aborted) await once(signal, 'abort');
     this.#flusher?.cancel();
     this.#timer?.cancel();
     while (this.#writes.size > 0) await Promise.all(this.#writes);
@@ -219,22 +217,14 @@ export class Scheduler {
     if (profile === undefined || this.state.isPlaced(info.key)) return this.queue.delete(info.key);
     const attempt = { pod, profile, startMs };
     if (profile.external.some((check) => check.isInterested(info))) return this.#slotsOf(profile).add(attempt);
-    const decision = this.#try(attempt, () =>
-      schedulePod(profile, this.state, info, { startIndex: this.#startIndex, random: Math.random() }),
-    );
-    if (decision === undefined) return;
+    let decision: NodeFound | NoNodeFound;
+    try {
+      decision = schedulePod(profile, this.state, info, { startIndex: this.#startIndex, random: Math.random() });
+    } catch (error) {
+      return this.#failed(attempt, error);
+    }
     if ('diagnosis' in decision) this.#reject(attempt, decision);
     else this.#assign(attempt, decision);
-  }
-
-  /** Runs `decide`. If it throws, ends the attempt and returns undefined. */
-  #try(attempt: PodAttempt, decide: () => NodeFound | NoNodeFound): NodeFound | NoNodeFound | undefined {
-    try {
-      return decide();
-    } catch (error) {
-      this.#failed(attempt, error);
-      return undefined;
-    }
   }
 
   #slotsOf(profile: Profile): PodSlots<PodAttempt> {

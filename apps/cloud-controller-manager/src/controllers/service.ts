@@ -1,40 +1,18 @@
 import { isConflict, isNotFound } from '@wherry/apimachinery';
-import {
-  loadBalancer,
-  type LoadBalancerIngress,
-  type Node,
-  services as serviceResource,
-  type Service,
-} from '@wherry/api';
-import {
-  type EventRecorder,
-  type Informer,
-  keyOf,
-  type QueueObserver,
-  type RestClient,
-  runWorkers,
-  splitKey,
-  WorkQueue,
-} from '@wherry/client';
-import type { Logger } from '@wherry/daemon';
+import { loadBalancer, type LoadBalancerIngress, services as serviceResource, type Service } from '@wherry/api';
+import { type Informer, keyOf, runWorkers, WorkQueue } from '@wherry/client';
 import { hasNodeChanged } from '../node-state.ts';
-import type { CloudProvider, LoadBalancer } from '../provider.ts';
+import type { LoadBalancer } from '../provider.ts';
 import { hasServiceChanged, isOwnLoadBalancerClass, needsLoadBalancer } from '../service-state.ts';
+import type { NodeControllerOptions } from './node.ts';
 
 const { finalizer } = loadBalancer;
 const workers = 4;
 /** Time after which an unchanged problem is reported again, because Events expire. */
 const repeatProblemMs = 300_000;
 
-export interface ServiceControllerOptions {
-  readonly client: RestClient;
-  readonly provider: CloudProvider;
+export interface ServiceControllerOptions extends NodeControllerOptions {
   readonly services: Informer<Service>;
-  readonly nodes: Informer<Node>;
-  readonly events: Pick<EventRecorder, 'event'>;
-  readonly log: Logger;
-  /** Receives the events of the work queue, for metrics. */
-  readonly queueObserver?: QueueObserver | undefined;
 }
 
 /**
@@ -165,15 +143,14 @@ export class ServiceController {
    * whole list.
    */
   async #patch(service: Service, patch: { metadata: object }, signal: AbortSignal): Promise<Service> {
-    const { namespace, name } = splitKey(keyOf(service));
+    const { namespace, name, resourceVersion } = service.metadata;
     const resource = this.#options.client.resource(serviceResource);
-    const { resourceVersion } = service.metadata;
     const body = 'finalizers' in patch.metadata ? { metadata: { resourceVersion, ...patch.metadata } } : patch;
     return this.#remember(await resource.patch(name, body, { type: 'merge', namespace, signal }));
   }
 
   async #patchStatus(service: Service, ingress: readonly LoadBalancerIngress[], signal: AbortSignal): Promise<Service> {
-    const { namespace, name } = splitKey(keyOf(service));
+    const { namespace, name } = service.metadata;
     const resource = this.#options.client.resource(serviceResource);
     const status = { loadBalancer: { ingress: ingress.length > 0 ? ingress : null } };
     const options = { type: 'merge', namespace, subresource: 'status', signal } as const;

@@ -8,7 +8,7 @@ const reserved = [
 
 test('reads addresses, ranges and CIDRs, separated by commas or white space', () => {
   const { ranges, problems } = parseAddressPool('192.168.1.240 - 192.168.1.250, 192.168.2.0/28\n192.168.3.7', reserved);
-  expect(ranges.map(({ first, last }) => last - first + 1)).toEqual([11, 16, 1]);
+  expect(ranges.map(({ first, last }) => Number(last - first) + 1)).toEqual([11, 16, 1]);
   expect(problems).toEqual([]);
 });
 

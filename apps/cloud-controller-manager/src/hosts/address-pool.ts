@@ -1,4 +1,5 @@
-import { rangesContain, rangesOverlap, parseAddressRange, type AddressRange, formatIPv4Address } from './addresses.ts';
+import { formatIp } from '@wherry/basics';
+import { rangesContain, rangesOverlap, parseAddressRange, type AddressRange } from './addresses.ts';
 
 /**
  * The pool of addresses for load balancers, parsed from the configuration. The nodes announce assigned addresses to the
@@ -55,8 +56,8 @@ export function nodeAddressesInPool(
 export function findFreeAddress(pool: AddressPool, isFree: (address: string) => boolean): string | undefined {
   for (const { first, last } of pool.ranges) {
     for (let address = first; address <= last; address++) {
-      if (address % 256 === 0 || address % 256 === 255) continue;
-      const text = formatIPv4Address(address);
+      if (address % 256n === 0n || address % 256n === 255n) continue;
+      const text = formatIp({ family: 4, value: address });
       if (isFree(text)) return text;
     }
   }

@@ -1,26 +1,22 @@
-import { isIPv4 } from 'node:net';
+import { addressAt, cidrSize, parseCidr, parseIp } from '@wherry/basics';
 
 /** A range of IPv4 addresses, as numbers. It includes both ends. */
 export interface AddressRange {
-  readonly first: number;
-  readonly last: number;
+  readonly first: bigint;
+  readonly last: bigint;
   /** The text of the range in the configuration, for messages. */
   readonly text: string;
 }
 
 /** Parses an address, a range such as `10.0.0.5-10.0.0.9`, or a CIDR. Returns undefined if the text is invalid. */
 export function parseAddressRange(text: string): AddressRange | undefined {
-  const [from = '', bits] = text.split('/');
-  if (bits !== undefined) {
-    if (!isIPv4(from) || !/^([0-9]|[12][0-9]|3[0-2])$/.test(bits)) return undefined;
-    const size = 2 ** (32 - Number(bits));
-    const first = Math.floor(toNumber(from) / size) * size;
-    return { first, last: first + size - 1, text };
-  }
-  const [start = '', end = start, ...rest] = text.split('-').map((part) => part.trim());
-  if (!isIPv4(start) || !isIPv4(end) || rest.length > 0) return undefined;
-  const range = { first: toNumber(start), last: toNumber(end), text };
-  return range.first <= range.last ? range : undefined;
+  const cidr = parseCidr(text);
+  if (cidr?.family === 4)
+    return { first: addressAt(cidr, 0).value, last: addressAt(cidr, cidrSize(cidr) - 1n).value, text };
+  const ends = text.split('-').map((part) => parseIp(part.trim()));
+  const [first, last] = [ends[0], ends.at(-1)];
+  if (first?.family !== 4 || last?.family !== 4 || ends.length > 2 || first.value > last.value) return undefined;
+  return { first: first.value, last: last.value, text };
 }
 
 export function rangesOverlap(a: AddressRange, b: AddressRange): boolean {
@@ -28,15 +24,6 @@ export function rangesOverlap(a: AddressRange, b: AddressRange): boolean {
 }
 
 export function rangesContain(ranges: readonly AddressRange[], address: string): boolean {
-  if (!isIPv4(address)) return false;
-  const number = toNumber(address);
-  return ranges.some(({ first, last }) => first <= number && number <= last);
-}
-
-export function formatIPv4Address(address: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(address / 2 ** shift) % 256).join('.');
-}
-
-function toNumber(address: string): number {
-  return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  const ip = parseIp(address);
+  return ip?.family === 4 && ranges.some(({ first, last }) => first <= ip.value && ip.value <= last);
 }

@@ -115,6 +115,7 @@ export class ClusterIndex implements ClusterSnapshot {
   }
 
   setNamespace(namespace: Namespace): void {
+    if (this.#namespaces.has(namespace.metadata.name)) return;
     this.#namespaces.add(namespace.metadata.name);
     this.#incrementSerial();
   }
@@ -255,16 +256,9 @@ function mergeSlices(slices: Iterable<SliceView>): EndpointSet {
       merged.set(key, other === undefined ? endpoint : { ...other, ports: mergePorts(other.ports, endpoint.ports) });
     }
   }
-  const v4: EndpointView[] = [];
-  const v6: EndpointView[] = [];
-  const byLabel = new Map<string, EndpointView[]>();
-  for (const endpoint of merged.values()) {
-    (endpoint.ip.includes(':') ? v6 : v4).push(endpoint);
-    const same = byLabel.get(endpoint.label);
-    if (same === undefined) byLabel.set(endpoint.label, [endpoint]);
-    else same.push(endpoint);
-  }
-  return { v4, v6, byLabel };
+  const all = [...merged.values()];
+  const { v4 = [], v6 = [] } = Object.groupBy(all, ({ ip }) => (ip.includes(':') ? 'v6' : 'v4'));
+  return { v4, v6, byLabel: Map.groupBy(all, ({ label }) => label) };
 }
 
 function mergePorts(some: readonly PortView[], more: readonly PortView[]): readonly PortView[] {

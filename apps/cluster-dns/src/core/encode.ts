@@ -94,6 +94,11 @@ export function writeEdns(target: Buffer, at: number, rcode: number, dnssecOk: b
   return at + ednsRecordBytes;
 }
 
+/** Puts the length before a message, as DNS over TCP requires. */
+export function withLengthPrefix(message: Buffer): Buffer {
+  return Buffer.concat([Buffer.of(message.length >> 8, message.length & 255), message]);
+}
+
 /** Writes a record. @returns the position after it */
 function writeRecord(resourceRecord: ResourceRecord, start: number, compressor: NameCompressor): number {
   const at = compressor.write(resourceRecord.name, start);
@@ -107,28 +112,15 @@ function writeRecord(resourceRecord: ResourceRecord, start: number, compressor: 
 
 /** The positions of the names in a message, to which later equal names refer (name compression, RFC 1035, 4.1.4). */
 class NameCompressor {
-  readonly #fullNames = new Map<string, number>();
   readonly #suffixes = new Map<string, number>();
-  /**
-   * The labels of the name in the question, until its suffixes are indexed. They are only indexed when another name is
-   * written, because most responses contain no other name.
-   */
-  #unindexedQuestion: readonly string[];
 
   constructor(question: readonly string[]) {
-    this.#unindexedQuestion = question;
-    // A label may contain a dot. Joined labels would then be ambiguous.
-    if (question.every((label) => !label.includes('.'))) this.#fullNames.set(question.join('.'), headerBytes);
+    this.#indexSuffixes(question, question.length, headerBytes);
   }
 
   /** Writes a name, compressed if possible. @returns the position after it */
   write(name: string, start: number): number {
-    const same = this.#fullNames.get(name);
-    if (same !== undefined) return messageBuffer.writeUInt16BE(0xc0_00 | same, start);
-    this.#indexSuffixes(this.#unindexedQuestion, this.#unindexedQuestion.length, headerBytes);
-    this.#unindexedQuestion = [];
     const labels = name.split('.');
-    if (start <= maxPointer) this.#fullNames.set(name, start);
     let at = start;
     for (const [index, label] of labels.entries()) {
       const known = this.#suffixes.get(suffixKey(labels, index));

@@ -1,5 +1,6 @@
 import { createSocket } from 'node:dgram';
 import { connect, isIPv6 } from 'node:net';
+import { withLengthPrefix } from '../core/encode.ts';
 import type { UpstreamServer } from '../core/upstreams.ts';
 
 /**
@@ -15,73 +16,48 @@ const maxMessage = 65_535;
  * forged responses: the port is random, and the kernel drops messages from other hosts.
  * @throws {Error} after `timeoutMs`, or if the port is closed
  */
-export function exchangeUdp<T>(
+export async function exchangeUdp<T>(
   to: UpstreamServer,
   query: Buffer,
   parse: ParseResponse<T>,
   timeoutMs: number,
 ): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const socket = createSocket(isIPv6(to.host) ? 'udp6' : 'udp4');
-    const finish = (settle: () => void): void => {
-      clearTimeout(timer);
-      socket.removeAllListeners('message');
-      socket.close();
-      settle();
-    };
-    let ended = false;
-    const fail = (error: Error): void => {
-      if (ended) return;
-      ended = true;
-      finish(() => reject(error));
-    };
-    const timer = setTimeout(() => fail(new Error(`${to.host} did not answer within ${timeoutMs} ms`)), timeoutMs);
-    socket.on('error', fail);
-    socket.on('message', (message) => {
-      const answer = parse(message);
-      if (answer === undefined || ended) return;
-      ended = true;
-      finish(() => resolve(answer));
-    });
-    socket.connect(to.port, to.host, () => {
-      if (!ended) socket.send(query, (error) => error && fail(error));
-    });
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  await using socket = createSocket(isIPv6(to.host) ? 'udp6' : 'udp4');
+  using _timer = setTimeout(() => reject(new Error(`${to.host} did not answer within ${timeoutMs} ms`)), timeoutMs);
+  socket.on('error', reject);
+  socket.on('message', (message) => {
+    const answer = parse(message);
+    if (answer !== undefined) resolve(answer);
   });
+  socket.once('connect', () => socket.send(query, (error) => error && reject(error)));
+  socket.connect(to.port, to.host);
+  return await promise;
 }
 
 /**
  * Sends a query over TCP and waits for the response. @throws {Error} after `timeoutMs`, or if the connection is closed
  */
-export function exchangeTcp<T>(
+export async function exchangeTcp<T>(
   to: UpstreamServer,
   query: Buffer,
   parse: ParseResponse<T>,
   timeoutMs: number,
 ): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const socket = connect({ host: to.host, port: to.port, noDelay: true });
-    let received = Buffer.alloc(0);
-    const finish = (settle: () => void): void => {
-      clearTimeout(timer);
-      socket.destroy();
-      settle();
-    };
-    const timer = setTimeout(
-      () => finish(() => reject(new Error(`${to.host} did not answer within ${timeoutMs} ms by TCP`))),
-      timeoutMs,
-    );
-    socket.on('error', (error) => finish(() => reject(error)));
-    socket.on('close', () => finish(() => reject(new Error(`${to.host} closed the connection`))));
-    socket.on('data', (chunk) => {
-      received = Buffer.concat([received, chunk]);
-      const length = received.length < 2 ? maxMessage : received.readUInt16BE(0);
-      if (received.length < length + 2) return;
-      const answer = parse(received.subarray(2, length + 2));
-      finish(() => (answer === undefined ? reject(new Error(`${to.host} sent an invalid response`)) : resolve(answer)));
-    });
-    const message = Buffer.allocUnsafe(query.length + 2);
-    message.writeUInt16BE(query.length, 0);
-    query.copy(message, 2);
-    socket.write(message);
+  const { promise, resolve, reject } = Promise.withResolvers<T>();
+  const socket = connect({ host: to.host, port: to.port, noDelay: true });
+  using _timer = setTimeout(() => reject(new Error(`${to.host} did not answer within ${timeoutMs} ms`)), timeoutMs);
+  let received = Buffer.alloc(0);
+  socket.on('error', reject);
+  socket.on('close', () => reject(new Error(`${to.host} closed the connection`)));
+  socket.on('data', (chunk) => {
+    received = Buffer.concat([received, chunk]);
+    const length = received.length < 2 ? maxMessage : received.readUInt16BE(0);
+    if (received.length < length + 2) return;
+    const answer = parse(received.subarray(2, length + 2));
+    if (answer === undefined) reject(new Error(`${to.host} sent an invalid response`));
+    else resolve(answer);
   });
+  socket.write(withLengthPrefix(query));
+  return await promise.finally(() => socket.destroy());
 }

@@ -5,7 +5,7 @@ import { listenUdpAndTcp } from './listen-udp-and-tcp.ts';
 import { listenTcp } from './tcp-server.ts';
 import { listenUdp } from './udp-server.ts';
 
-const resolver = { answer: () => undefined };
+const resolver = { answer: () => Promise.resolve(undefined) };
 const options = { host: '127.0.0.1', port: 0, onError: () => {} };
 
 async function takenTcpPort(): Promise<number> {

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto';
+import { recordType } from '../core/codes.ts';
 import type { DnsRequest } from '../core/request.ts';
 import type { Forwarder } from './forwarder.ts';
-import { createLoopProbeRequest } from './resolver.ts';
+import { questionFor } from './resolver.ts';
 
 /**
  * Detects forwarding loops, like the plugin `loop` of CoreDNS. It forwards a question for a random name. If this server
@@ -23,6 +24,7 @@ export class LoopProbe {
   };
 
   async run(forwarder: Forwarder): Promise<void> {
-    await forwarder.forward(createLoopProbeRequest(this.#labels, 0));
+    // Clients normally never ask for this record type.
+    await forwarder.forward(questionFor(this.#labels.join('.'), { id: 0, flags: 0, type: recordType.HINFO }));
   }
 }

@@ -12,11 +12,6 @@ export interface DnsMetrics {
   readonly forward: ForwardObserver;
 }
 
-interface SizeHistograms {
-  readonly request: { observe(bytes: number): void };
-  readonly response: { observe(bytes: number): void };
-}
-
 /**
  * Registers metrics with the names and labels of CoreDNS. Label values never come from clients, which limits their
  * number.
@@ -28,7 +23,6 @@ export function createDnsMetrics(
 ): DnsMetrics {
   const registers = [registry];
   const { server, domain } = serverInfo;
-  const view = '';
   const zones = { cluster: `${domain}.`, '.': '.' } as const;
   const commonLabels = ['server', 'zone', 'view'] as const;
   const requests = new Counter({
@@ -59,21 +53,6 @@ export function createDnsMetrics(
       registers,
     });
   const sizeHistograms = { request: sizeOf('request'), response: sizeOf('response') };
-  // Looking up a metric by its labels takes longer than answering a question, so the results are cached.
-  const requestsOf = cachedByKey((key) => {
-    const [zone = '', proto = '', type = ''] = key.split(' ');
-    return requests.labels({ server, zone, view, proto, type });
-  });
-  const responsesOf = cachedByKey((key) => {
-    const [zone = '', rcode = ''] = key.split(' ');
-    return responses.labels({ server, zone, view, rcode, plugin: zone === '.' ? 'forward' : 'kubernetes' });
-  });
-  const durationOf = cachedByKey((zone) => duration.labels({ server, zone, view }));
-  const sizesOf = cachedByKey((key): SizeHistograms => {
-    const [zone = '', proto = ''] = key.split(' ');
-    const labels = { server, zone, view, proto };
-    return { request: sizeHistograms.request.labels(labels), response: sizeHistograms.response.labels(labels) };
-  });
   new Gauge({
     name: 'coredns_build_info',
     help: "A metric with a constant '1' value labeled by version.",
@@ -82,13 +61,13 @@ export function createDnsMetrics(
   }).set({ version: serverInfo.version }, 1);
   return {
     answered(answered) {
-      const zone = zones[answered.zone];
-      requestsOf(`${zone} ${answered.protocol} ${answered.type}`).inc();
-      responsesOf(`${zone} ${answered.rcode}`).inc();
-      durationOf(zone).observe(answered.seconds);
-      const bytes = sizesOf(`${zone} ${answered.protocol}`);
-      bytes.request.observe(answered.requestBytes);
-      bytes.response.observe(answered.responseBytes);
+      const { protocol: proto, type, rcode } = answered;
+      const labels = { server, zone: zones[answered.zone], view: '' };
+      requests.inc({ ...labels, proto, type });
+      responses.inc({ ...labels, rcode, plugin: answered.zone === '.' ? 'forward' : 'kubernetes' });
+      duration.observe(labels, answered.seconds);
+      sizeHistograms.request.observe({ ...labels, proto }, answered.requestBytes);
+      sizeHistograms.response.observe({ ...labels, proto }, answered.responseBytes);
     },
     forward: forwardMetrics(registry, server, state),
   };
@@ -141,18 +120,5 @@ function forwardMetrics(
         seconds,
       ),
     limitExceeded: () => rejects.inc(),
-  };
-}
-
-/** Returns a function that caches the results of `make`. There are few different keys, so the cache needs no limit. */
-function cachedByKey<V>(make: (key: string) => V): (key: string) => V {
-  const cache = new Map<string, V>();
-  return (key) => {
-    let value = cache.get(key);
-    if (value === undefined) {
-      value = make(key);
-      cache.set(key, value);
-    }
-    return value;
   };
 }

@@ -1,7 +1,7 @@
 import { decode } from 'dns-packet';
 import { answerQuestion } from '../core/answer.ts';
 import type { ClusterSnapshot } from '../core/cluster-index.ts';
-import { classIn, responseCodes, recordType, rcodeName, recordTypeName } from '../core/codes.ts';
+import { classIn, responseCodes, rcodeName, recordTypeName } from '../core/codes.ts';
 import { encodeResponse } from '../core/encode.ts';
 import type { ResourceRecord } from '../core/records.ts';
 import { emptySections } from '../core/records.ts';
@@ -48,11 +48,8 @@ export class Resolver {
     this.#options = options;
   }
 
-  /**
-   * Returns the response to a message, as a promise if the question must be forwarded. Returns undefined if the message
-   * is not a query. Never throws for invalid messages.
-   */
-  answer(message: Buffer, protocol: TransportProtocol): Buffer | undefined | Promise<Buffer | undefined> {
+  /** Returns the response to a message, or undefined if the message is not a query. Never rejects for invalid messages. */
+  async answer(message: Buffer, protocol: TransportProtocol): Promise<Buffer | undefined> {
     const startMs = performance.now();
     const read = parseRequest(message);
     if (read.kind === 'ignored') return undefined;
@@ -81,22 +78,13 @@ export class Resolver {
         'cluster',
       );
     }
-    if (result.kind === 'alias') {
-      return this.#resolveAlias(result.answers, result.target, request, maxBytes).then((response) =>
-        report(response, 'cluster'),
-      );
-    }
+    if (result.kind === 'alias')
+      return report(await this.#resolveAlias(result.answers, result.target, request, maxBytes), 'cluster');
     if (this.#options.isLoopProbe?.(request) === true)
       return report(errorResponse(request, responseCodes.SERVFAIL, maxBytes), '.');
-    const cached = forwarder.getCached(request);
-    const respond = (forwarded: ForwardedResponse | undefined): Buffer =>
-      report(
-        forwarded === undefined
-          ? errorResponse(request, responseCodes.SERVFAIL, maxBytes)
-          : adaptResponse(forwarded.upstreamResponse, request, forwarded.ageSeconds, maxBytes),
-        '.',
-      );
-    return cached === undefined ? forwarder.forward(request).then(respond) : respond(cached);
+    const forwarded = forwarder.getCached(request) ?? (await forwarder.forward(request));
+    if (forwarded === undefined) return report(errorResponse(request, responseCodes.SERVFAIL, maxBytes), '.');
+    return report(adaptResponse(forwarded.upstreamResponse, request, forwarded.ageSeconds, maxBytes), '.');
   }
 
   /** Resolves the target of an alias through upstream servers. The response code is that of the target (RFC 6604). */
@@ -124,8 +112,8 @@ function errorResponse(request: DnsRequest, rcode: number, maxBytes: number): Bu
   return encodeResponse({ ...emptySections, request, rcode, maxBytes, authoritative: false });
 }
 
-/** Creates a question with the same type for another name. */
-function questionFor(name: string, { type, flags, id }: DnsRequest): DnsRequest {
+/** Creates a question for a name. */
+export function questionFor(name: string, { type, flags, id }: Pick<DnsRequest, 'type' | 'flags' | 'id'>): DnsRequest {
   const labels = name.toLowerCase().split('.');
   const question = Buffer.concat([
     ...labels.map((label) => Buffer.concat([Buffer.of(label.length), Buffer.from(label, 'latin1')])),
@@ -150,18 +138,3 @@ function addressRecordsOf(forwarded: ForwardedResponse | undefined): ResourceRec
     return [{ name: record.name, type: record.type, ttl, data: record.data }];
   });
 }
-
-/** Creates the question for the loop probe. Clients normally never send this record type. */
-export function createLoopProbeRequest(labels: readonly string[], id: number): DnsRequest {
-  return { ...questionFor(labels.join('.'), { ...emptyRequest, id, type: recordType.HINFO }) };
-}
-
-const emptyRequest: DnsRequest = {
-  id: 0,
-  flags: 0,
-  labels: [],
-  type: 0,
-  class: classIn,
-  question: Buffer.alloc(0),
-  edns: undefined,
-};

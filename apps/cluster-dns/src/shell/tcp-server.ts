@@ -1,4 +1,6 @@
+import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
+import { withLengthPrefix } from '../core/encode.ts';
 import type { Resolver } from './resolver.ts';
 import type { DnsServer, ListenOptions } from './udp-server.ts';
 
@@ -27,13 +29,7 @@ export async function listenTcp(
     serve(socket, resolver, limits, options.onError);
   });
   server.maxConnections = limits.maxConnections;
-  await new Promise<void>((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(options.port, options.host, () => {
-      server.removeListener('error', reject);
-      resolve();
-    });
-  });
+  await once(server.listen(options.port, options.host), 'listening');
   server.on('error', options.onError);
   return {
     port: (server.address() as AddressInfo).port,
@@ -63,12 +59,7 @@ function serve(
     // The message was no query, so the rest of the data is probably invalid too.
     if (response === undefined) return void socket.destroy();
     if (!socket.writable) return;
-    const length = Buffer.allocUnsafe(2);
-    length.writeUInt16BE(response.length, 0);
-    socket.cork();
-    socket.write(length);
-    socket.write(response);
-    socket.uncork();
+    socket.write(withLengthPrefix(response));
   };
   /** Whether the server must stop reading, because the client has too many pending questions or unread responses. */
   const mustPause = (): boolean =>
@@ -80,9 +71,7 @@ function serve(
       const message = received.subarray(2, length + 2);
       received = received.subarray(length + 2);
       pendingQuestions++;
-      const response = resolver.answer(message, 'tcp');
-      if (response instanceof Promise) response.then(sendResponse, closeAfterError).then(readMore, onError);
-      else sendResponse(response);
+      resolver.answer(message, 'tcp').then(sendResponse).then(read).catch(closeAfterError);
     }
     if (mustPause()) socket.pause();
     else socket.resume();
@@ -92,14 +81,13 @@ function serve(
     onError(error);
     socket.destroy();
   };
-  const readMore = (): void => read();
-  socket.on('drain', readMore);
+  socket.on('drain', read);
   socket.on('end', () => {
     inputEnded = true;
     read();
   });
   socket.on('data', (chunk) => {
-    received = received.length === 0 ? chunk : Buffer.concat([received, chunk]);
+    received = Buffer.concat([received, chunk]);
     read();
   });
 }

@@ -1,4 +1,5 @@
 import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
 import { isIPv6 } from 'node:net';
 import type { Resolver } from './resolver.ts';
 
@@ -22,13 +23,8 @@ const receiveBufferBytes = 4 * 1_024 * 1_024;
 /** Serves DNS over UDP. @throws {Error} if the port is in use */
 export async function listenUdp(resolver: Pick<Resolver, 'answer'>, options: ListenOptions): Promise<DnsServer> {
   const socket = createSocket(isIPv6(options.host) ? 'udp6' : 'udp4');
-  await new Promise<void>((resolve, reject) => {
-    socket.once('error', reject);
-    socket.bind(options.port, options.host, () => {
-      socket.removeListener('error', reject);
-      resolve();
-    });
-  });
+  socket.bind(options.port, options.host);
+  await once(socket, 'listening');
   socket.setRecvBufferSize(receiveBufferBytes);
   socket.on('error', options.onError);
   let isOpen = true;
@@ -42,9 +38,7 @@ export async function listenUdp(resolver: Pick<Resolver, 'answer'>, options: Lis
     const send = (response: Buffer | undefined): void => {
       if (response !== undefined && isOpen) socket.send(response, from.port, from.address, sent);
     };
-    const response = resolver.answer(message, 'udp');
-    if (response instanceof Promise) response.then(send, options.onError);
-    else send(response);
+    resolver.answer(message, 'udp').then(send).catch(options.onError);
   });
   return {
     port: socket.address().port,

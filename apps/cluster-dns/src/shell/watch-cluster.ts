@@ -1,7 +1,18 @@
-import { endpointSlices, namespaces, pods, services } from '@wherry/api';
-import type { EndpointSlice, Namespace, Pod, Service } from '@wherry/api';
-import { Informer, type RestClient } from '@wherry/client';
+import {
+  endpointSlices,
+  namespaces,
+  pods,
+  services,
+  type EndpointSlice,
+  type Namespace,
+  type Pod,
+  type Resource,
+  type Service,
+} from '@wherry/api';
+import { Informer, type InformerOptions, type RestClient } from '@wherry/client';
 import type { ClusterIndex } from '../core/cluster-index.ts';
+
+type Watched = Service | EndpointSlice | Namespace | Pod;
 
 export interface ClusterWatchOptions {
   /** Whether to watch pods. They are only needed with --pods=verified, and there are many of them. */
@@ -16,44 +27,24 @@ export async function watchCluster(
   options: ClusterWatchOptions,
   signal: AbortSignal,
 ): Promise<void> {
-  const onError = (resource: string) => (error: unknown, delayMs: number) => options.onError(resource, error, delayMs);
-  const serviceInformer = new Informer<Service>(client, services, {
-    transform: withoutUnusedFields,
-    onError: onError('services'),
-  });
-  serviceInformer.addHandler({
-    onAdd: (service) => index.setService(service),
-    onUpdate: (_old, service) => index.setService(service),
-    onDelete: (service) => index.removeService(service),
-  });
-  const sliceInformer = new Informer<EndpointSlice>(client, endpointSlices, {
-    transform: withoutUnusedFields,
-    onError: onError('endpointslices'),
-  });
-  sliceInformer.addHandler({
-    onAdd: (slice) => index.setSlice(slice),
-    onUpdate: (_old, slice) => index.setSlice(slice),
-    onDelete: (slice) => index.removeSlice(slice),
-  });
-  const namespaceInformer = new Informer<Namespace>(client, namespaces, {
-    transform: withoutUnusedFields,
-    onError: onError('namespaces'),
-  });
-  namespaceInformer.addHandler({
-    onAdd: (namespace) => index.setNamespace(namespace),
-    onDelete: (namespace) => index.removeNamespace(namespace),
-  });
-  const podInformer = new Informer<Pod>(client, pods, {
-    fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed',
-    transform: withPodIpsOnly,
-    onError: onError('pods'),
-  });
-  podInformer.addHandler({
-    onAdd: (pod) => index.setPod(pod),
-    onUpdate: (_old, pod) => index.setPod(pod),
-    onDelete: (pod) => index.removePod(pod),
-  });
-  const informers = [serviceInformer, sliceInformer, namespaceInformer, ...(options.withPods ? [podInformer] : [])];
+  const follow = <T extends Watched>(
+    resource: Resource<T>,
+    set: (object: T) => void,
+    onDelete: (object: T) => void,
+    more: InformerOptions<T> = { transform: withoutUnusedFields },
+  ): Informer<T> => {
+    const onError = (error: unknown, delayMs: number) => options.onError(resource.plural, error, delayMs);
+    const informer = new Informer(client, resource, { ...more, onError });
+    informer.addHandler({ onAdd: set, onUpdate: (_old, object) => set(object), onDelete });
+    return informer;
+  };
+  const runningPods = { fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed', transform: withPodIpsOnly };
+  const informers = [
+    follow(services, index.setService.bind(index), index.removeService.bind(index)),
+    follow(endpointSlices, index.setSlice.bind(index), index.removeSlice.bind(index)),
+    follow(namespaces, index.setNamespace.bind(index), index.removeNamespace.bind(index)),
+    ...(options.withPods ? [follow(pods, index.setPod.bind(index), index.removePod.bind(index), runningPods)] : []),
+  ];
   const synced = Promise.all(informers.map((informer) => informer.waitForSync(signal))).then(
     () => {
       index.synced = true;
@@ -66,7 +57,7 @@ export async function watchCluster(
 }
 
 /** Removes fields that are not needed for answers. */
-function withoutUnusedFields<T extends Service | EndpointSlice | Namespace>(object: T): T {
+function withoutUnusedFields<T extends Watched>(object: T): T {
   object.metadata.managedFields = undefined;
   object.metadata.annotations = undefined;
   return object;

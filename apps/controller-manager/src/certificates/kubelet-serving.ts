@@ -1,5 +1,5 @@
-import { isIP } from 'node:net';
 import type { CertificateSigningRequest, Node } from '@wherry/api';
+import { formatIp, parseIp } from '@wherry/basics';
 import type { CertificateRequest } from '@wherry/pki/certificate-request';
 import { kubeletServingError } from './signers.ts';
 
@@ -63,8 +63,8 @@ function addressesOf({ metadata, status }: Node): ReadonlySet<string> {
 
 /** Returns the canonical form of an IP address or DNS name, so that equal ones can be compared as strings. */
 export function canonicalAddress(text: string): string {
-  if (isIP(text) === 6) return new URL(`http://[${text}]`).hostname.slice(1, -1);
-  return text.toLowerCase().replace(/\.$/, '');
+  const ip = parseIp(text);
+  return ip === undefined ? text.toLowerCase().replace(/\.$/, '') : formatIp(ip);
 }
 
 /**
@@ -72,8 +72,9 @@ export function canonicalAddress(text: string): string {
  * addresses, IPv4-mapped IPv6 addresses, which some clients treat as IPv4, and the DNS names of Services.
  */
 function isReserved(address: string): boolean {
-  if (isIP(address) === 4) return /^(?:0|127|169\.254|22[4-9]|23\d|2[45]\d)\./.test(address);
-  if (isIP(address) === 6) return /^(?:::$|::1$|::ffff:|fe[89ab]|ff)/.test(address);
+  const family = parseIp(address)?.family;
+  if (family === 4) return /^(?:0|127|169\.254|22[4-9]|23\d|2[45]\d)\./.test(address);
+  if (family === 6) return /^(?:::$|::1$|::ffff:|fe[89ab]|ff)/.test(address);
   return (
     address === 'localhost' ||
     address.includes('*') ||

@@ -1,10 +1,9 @@
-import { expect, test } from 'vitest';
+import { test } from 'vitest';
 import type { CronJob, CronJobSpec, Job } from '@wherry/api';
-import { printPlan } from '../testing/print-plan.ts';
+import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileCronJob } from './reconcile.ts';
 
-/** Golden files, as in scenarios.test.ts. */
 const now = Date.parse('2026-01-01T12:00:30Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
 
@@ -74,6 +73,5 @@ test('the plans for CronJobs match the golden file', async () => {
     'a date that does not exist': run(cron({ schedule: '0 0 30 2 *' })),
     '@every counts from the last scheduled time': run(cron({ schedule: '@every 7m' }, { lastScheduleTime: at(1_000) })),
   };
-  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  await expect(text.join('\n')).toMatchFileSnapshot('./testdata/cron-job.txt');
+  await golden('cron-job', plans);
 });

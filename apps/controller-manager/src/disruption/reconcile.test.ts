@@ -2,7 +2,8 @@ import { expect, test } from 'vitest';
 import type { ObjectMeta } from '@wherry/apimachinery';
 import type { Pod, PodDisruptionBudget, PodDisruptionBudgetSpec } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { printPlan } from '../testing/print-plan.ts';
+import type { Plan } from '../runner/plan.ts';
+import { golden } from '../testing/print-plan.ts';
 import { reconcileDisruption, type DisruptionView } from './reconcile.ts';
 import { reconcileStaleTarget } from './stale-target.ts';
 
@@ -29,13 +30,13 @@ function plan(
   spec: Partial<PodDisruptionBudgetSpec>,
   more: Partial<DisruptionView> = {},
   status?: PodDisruptionBudget['status'],
-): string {
+): Plan {
   const budget: PodDisruptionBudget = {
     metadata: { name: 'web', namespace: 'ns', generation: 2 },
     spec: { selector: { matchLabels: { app: 'web' } }, ...spec },
     status,
   };
-  return printPlan(reconcileDisruption({ budget, pods, expected: { count: 5, unmanaged: false }, ...more }, now));
+  return reconcileDisruption({ budget, pods, expected: { count: 5, unmanaged: false }, ...more }, now);
 }
 
 test('the plans for PodDisruptionBudgets match the golden file', async () => {
@@ -61,8 +62,7 @@ test('the plans for PodDisruptionBudgets match the golden file', async () => {
       { currentHealthy: 5, desiredHealthy: 4, expectedPods: 5, disruptionsAllowed: 1, observedGeneration: 2 },
     ),
   };
-  const text = Object.entries(scenarios).map(([title, printed]) => `# ${title}\n${printed}`);
-  await expect(text.join('\n')).toMatchFileSnapshot('./testdata/disruption.txt');
+  await golden('disruption', scenarios);
 });
 
 test('an unchanged status is not written again', () => {

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ObjectMeta } from '@wherry/apimachinery';
 import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec, MetricSpec, Pod, PodSpec } from '@wherry/api';
 import { formatTime } from '@wherry/client';
-import { printPlan } from '../testing/print-plan.ts';
+import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import type { ScalingHistory } from './history.ts';
 import type { MetricResult } from './metric-result.ts';
@@ -95,9 +95,8 @@ function planOf({ spec, replicas = 2, metrics = [], history, more, ...given }: G
   return reconcileAutoscaler(view, options, now);
 }
 
-function golden(name: string, scenarios: Readonly<Record<string, Given>>): Promise<void> {
-  const text = Object.entries(scenarios).map(([title, given]) => `# ${title}\n${printPlan(planOf(given))}`);
-  return expect(text.join('\n')).toMatchFileSnapshot(`../testdata/${name}.txt`);
+function goldenFor(name: string, scenarios: Readonly<Record<string, Given>>): Promise<void> {
+  return golden(name, Object.fromEntries(Object.entries(scenarios).map(([title, given]) => [title, planOf(given)])));
 }
 
 const old = { history: {} };
@@ -109,7 +108,7 @@ const failed: MetricResult = {
 test('the plans for each type of metric match the golden file', async () => {
   const container = { name: 'cpu', container: 'app', target: { type: 'Utilization', averageUtilization: 50 } };
   const average = (averageValue: string) => ({ type: 'AverageValue', averageValue });
-  await golden('autoscaler-metrics', {
+  await goldenFor('autoscaler-metrics', {
     'cpu above target: more pods': { metrics: [used(90, 90)], ...old },
     'cpu below target: fewer pods': { metrics: [used(10, 10, 10, 10)], replicas: 4, ...old },
     'within the tolerance: nothing': { metrics: [used(54, 54)] },
@@ -165,7 +164,7 @@ test('the plans for each type of metric match the golden file', async () => {
 
 test('the plans for unready pods and missing metrics match the golden file', async () => {
   const starting = { started: 60, changed: 5 };
-  await golden('autoscaler-pods', {
+  await goldenFor('autoscaler-pods', {
     'when scaling up, a pod without metrics counts as using nothing': { replicas: 3, metrics: [used(100, 100)] },
     'when scaling down, a pod without metrics counts as using its request': {
       replicas: 4,
@@ -217,7 +216,7 @@ test('the plans for replica limits and scaling policies match the golden file', 
   const recommended = (replicas: number, seconds: number) => ({
     history: { recommendations: [{ replicas, atMs: secondsAgo(seconds) }] },
   });
-  await golden('autoscaler-limits', {
+  await goldenFor('autoscaler-limits', {
     'scales up by at most a factor of two': {
       spec: { maxReplicas: 20 },
       replicas: 5,
@@ -299,7 +298,7 @@ test('the plans for failures match the golden file', async () => {
     type: 'Object',
     object: { describedObject: ingress, metric: { name: 'rps' }, target: { type: 'Value', value: '1' } },
   };
-  await golden('autoscaler-failures', {
+  await goldenFor('autoscaler-failures', {
     'no target': { more: { target: { error: 'deployments.apps "web" not found' } } },
     'no metrics': { metrics: [failed] },
     'one of two metrics is missing: scales up': {

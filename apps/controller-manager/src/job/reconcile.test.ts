@@ -1,18 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Job, JobCondition, JobSpec, JobStatus, Pod, PodStatus } from '@wherry/api';
-import { printPlan } from '../testing/print-plan.ts';
+import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import type { JobMemory } from './back-off.ts';
 import { reconcileJob } from './reconcile.ts';
 
-/** Golden files, as in scenarios.test.ts. */
 const now = Date.parse('2026-01-01T12:00:00Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
-
-function golden(name: string, plans: Readonly<Record<string, Plan>>): Promise<void> {
-  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  return expect(text.join('\n')).toMatchFileSnapshot(`../testdata/${name}.txt`);
-}
 
 const template = { spec: { restartPolicy: 'Never', containers: [{ name: 'c', image: 'one' }] } };
 const selector = { matchLabels: { job: 'work' } };

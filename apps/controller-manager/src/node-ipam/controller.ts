@@ -1,6 +1,6 @@
 import { nodes } from '@wherry/api';
+import { mustParseCidr } from '@wherry/basics';
 import { changeInput, type Controller } from '../runner/controller.ts';
-import { parseCidr } from './cidr.ts';
 import { reconcileNodeIpam, type NodeIpamView } from './reconcile.ts';
 
 /** Assigns pod CIDRs to nodes. @throws {Error} if a cluster CIDR does not fit the configured mask sizes */
@@ -9,7 +9,7 @@ export function nodeIpamController(
   maskSizes: { readonly 4: number; readonly 6: number },
 ): Controller<NodeIpamView> {
   const ranges = clusterCidrs.map((text) => {
-    const range = parseCidr(text);
+    const range = mustParseCidr(text);
     const nodePrefix = maskSizes[range.family];
     if (nodePrefix < range.prefix) {
       throw new Error(

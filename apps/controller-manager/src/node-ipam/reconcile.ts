@@ -1,6 +1,6 @@
 import type { Node } from '@wherry/api';
+import { addressAt, cidrSize, cidrsOverlap, formatCidr, mustParseCidr, networkOf, type Cidr } from '@wherry/basics';
 import type { PatchStep, Plan, PlannedEvent } from '../runner/plan.ts';
-import { firstFreeSubnet, formatCidr, parseCidr, type Cidr } from './cidr.ts';
 
 export interface NodeIpamView {
   readonly nodes: readonly Node[];
@@ -17,7 +17,7 @@ export function reconcileNodeIpam({ nodes, ranges }: NodeIpamView): Plan {
   const waiting: Node[] = [];
   for (const node of nodes) {
     const own = cidrsOf(node);
-    for (const text of own) used.push(parseCidr(text));
+    for (const text of own) used.push(mustParseCidr(text));
     if (own.length === 0 && node.metadata.deletionTimestamp === undefined) waiting.push(node);
   }
   const patch: PatchStep[] = [];
@@ -33,6 +33,18 @@ export function reconcileNodeIpam({ nodes, ranges }: NodeIpamView): Plan {
     patch.push(allocation(node, found.map(formatCidr)));
   }
   return { patch, events };
+}
+
+/** Returns the first subnet with the given prefix length that overlaps no used range, or undefined if there is none. */
+function firstFreeSubnet(range: Cidr, prefix: number, used: readonly Cidr[]): Cidr | undefined {
+  const ofFamily = used.filter(({ family }) => family === range.family);
+  const { small = [], large = [] } = Object.groupBy(ofFamily, (one) => (one.prefix >= prefix ? 'small' : 'large'));
+  const taken = new Set(small.map((one) => networkOf({ ...one, prefix }).value));
+  for (let position = 0n; position < cidrSize(range); position += cidrSize({ ...range, prefix })) {
+    const subnet = { ...addressAt(range, position), prefix };
+    if (!taken.has(subnet.value) && !large.some((one) => cidrsOverlap(one, subnet))) return subnet;
+  }
+  return undefined;
 }
 
 function cidrsOf({ spec: { podCIDR, podCIDRs } }: Node): string[] {

@@ -1,16 +1,11 @@
 import { volumeAnnotations, type PersistentVolume, type PersistentVolumeClaim, type StorageClass } from '@wherry/api';
-import { expect, test } from 'vitest';
-import { printPlan } from '../testing/print-plan.ts';
+import { test } from 'vitest';
+import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileClaim, type ClaimView } from './claim.ts';
 import { reconcileVolume } from './volume.ts';
 
 const { bindCompleted, boundByController } = volumeAnnotations;
-
-function golden(name: string, plans: Readonly<Record<string, Plan>>): Promise<void> {
-  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  return expect(text.join('\n')).toMatchFileSnapshot(`../testdata/${name}.txt`);
-}
 
 const claim = (spec: Partial<PersistentVolumeClaim['spec']> = {}, ...marks: string[]): PersistentVolumeClaim => ({
   metadata: {

@@ -1,6 +1,6 @@
 import { getCondition, type IPAddress, type ServiceCIDR } from '@wherry/api';
+import { cidrContains, mustParseCidr, mustParseIp, type Cidr } from '@wherry/basics';
 import { formatTime } from '@wherry/client';
-import { cidrsOverlap, parseCidr, type Cidr } from '../node-ipam/cidr.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileProtectionFinalizer } from '../storage-protection/controllers.ts';
 
@@ -35,13 +35,13 @@ export function reconcileServiceCidr(view: ServiceCidrView, now: number): Plan {
 
 /** Whether a cluster IP is in this ServiceCIDR, and in no other one that stays. */
 function isNeeded({ serviceCidr, all, addresses }: ServiceCidrView): boolean {
-  const rangesOf = ({ spec }: ServiceCIDR): Cidr[] => (spec.cidrs ?? []).map(parseCidr);
+  const rangesOf = ({ spec }: ServiceCIDR): Cidr[] => (spec.cidrs ?? []).map(mustParseCidr);
   const own = rangesOf(serviceCidr);
   const others = all.filter(({ metadata }) => metadata.deletionTimestamp === undefined).flatMap(rangesOf);
   return addresses.some(({ metadata: { name, labels } }) => {
     if (labels?.['ipaddress.kubernetes.io/managed-by'] !== 'ipallocator.k8s.io') return false;
-    const address = parseCidr(`${name}/${name.includes(':') ? 128 : 32}`);
-    const contains = (range: Cidr): boolean => cidrsOverlap(range, address);
+    const address = mustParseIp(name);
+    const contains = (range: Cidr): boolean => cidrContains(range, address);
     return own.some(contains) && !others.some(contains);
   });
 }

@@ -1,6 +1,7 @@
 import { PassThrough } from 'node:stream';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Deployment, Resource } from '@wherry/api';
+import { retry } from '@wherry/basics';
 import { RestClient, type ClientConfig, type RestRequest, type StreamResponse } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
@@ -69,19 +70,13 @@ class LaggingClient extends RestClient {
 }
 
 /** Repeats `probe` until it returns a value. After the timeout, throws the last error. */
-export async function eventually<T>(probe: () => Promise<T | undefined | false>, timeoutMs = 15_000): Promise<T> {
-  const deadline = Date.now() + timeoutMs;
-  for (;;) {
-    let last: unknown = new Error('the condition was never met');
-    try {
-      const value = await probe();
-      if (value !== undefined && value !== false) return value;
-    } catch (error) {
-      last = error;
-    }
-    if (Date.now() > deadline) throw last;
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
+export function eventually<T>(probe: () => Promise<T | undefined | false>, timeoutMs = 15_000): Promise<T> {
+  const attempt = async (): Promise<T> => {
+    const value = await probe();
+    if (value === undefined || value === false) throw new Error('the condition was never met');
+    return value;
+  };
+  return retry(attempt, { timeoutMs });
 }
 
 export async function listItems<T extends KubeObject>(

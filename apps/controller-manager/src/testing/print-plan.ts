@@ -1,8 +1,15 @@
+import { expect } from 'vitest';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Plan } from '../runner/plan.ts';
 
+/** Compares plans by title with `testdata/<name>.txt` beside the running test. `vitest run -u` rewrites the file. */
+export function golden(name: string, plans: Readonly<Record<string, Plan>>): Promise<void> {
+  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
+  return expect(text.join('\n')).toMatchFileSnapshot(`testdata/${name}.txt`);
+}
+
 /** Formats a plan for the golden files of tests, with one line for each step. Timestamps are replaced by `<time>`. */
-export function printPlan(plan: Plan): string {
+function printPlan(plan: Plan): string {
   const lines: string[] = [];
   for (const step of plan.patch ?? []) {
     const what = step.subresource === undefined ? 'patch' : `patch ${step.subresource}`;

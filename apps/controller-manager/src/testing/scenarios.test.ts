@@ -13,29 +13,23 @@ import {
   type ReplicaSet,
   type Service,
 } from '@wherry/api';
+import { mustParseCidr } from '@wherry/basics';
 import { reconcileDeployment } from '../deployment/reconcile.ts';
 import { reconcileEndpointSlices } from '../endpoint-slice/reconcile.ts';
 import { reconcileEndpoints } from '../endpoints/reconcile.ts';
 import { reconcileGarbage, type OwnerState } from '../garbage-collector/reconcile.ts';
 import { reconcileNamespace } from '../namespace/reconcile.ts';
-import { parseCidr } from '../node-ipam/cidr.ts';
 import { reconcileNodeIpam } from '../node-ipam/reconcile.ts';
 import { reconcileNodeLifecycle, type NodeLifecycleView } from '../node-lifecycle/reconcile.ts';
 import { reconcilePodGc } from '../pod-gc/reconcile.ts';
-import { printPlan } from './print-plan.ts';
+import { golden } from './print-plan.ts';
 import { reconcileReplicaSet } from '../replica-set/reconcile.ts';
 import { replicationControllerController } from '../replication-controller/controller.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileTaintEviction } from '../taint-eviction/reconcile.ts';
 
-/** The golden files hold the plan for each scenario. `vitest run -u` rewrites them; review the diff. */
 const now = Date.parse('2026-01-01T12:00:00Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
-
-function golden(name: string, plans: Readonly<Record<string, Plan>>): Promise<void> {
-  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  return expect(text.join('\n')).toMatchFileSnapshot(`testdata/${name}.txt`);
-}
 
 const template = (image: string) => ({
   metadata: { labels: { app: 'web' } } as unknown as ObjectMeta,
@@ -430,8 +424,8 @@ test('the plans for nodes, evictions and pod garbage collection match the golden
     }),
   });
 
-  const range = { range: parseCidr('10.244.0.0/23'), nodePrefix: 24 };
-  const six = { range: parseCidr('fd00:1::/48'), nodePrefix: 64 };
+  const range = { range: mustParseCidr('10.244.0.0/23'), nodePrefix: 24 };
+  const six = { range: mustParseCidr('fd00:1::/48'), nodePrefix: 64 };
   const has = (name: string, podCIDRs: string[]): Node =>
     node(name, 'True', { spec: { podCIDR: podCIDRs[0], podCIDRs } });
   await golden('node-ipam', {

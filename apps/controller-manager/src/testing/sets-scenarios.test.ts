@@ -13,18 +13,12 @@ import {
 } from '@wherry/api';
 import { revisionHistoryOf, type ExistingRevisions } from '../controller-revision/history.ts';
 import { reconcileDaemonSet, type DaemonSetView } from '../daemon-set/reconcile.ts';
-import { printPlan } from './print-plan.ts';
+import { golden } from './print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
 import { reconcileStatefulSet } from '../stateful-set/reconcile.ts';
 
-/** Golden files for StatefulSets and DaemonSets, as in scenarios.test.ts. */
 const now = Date.parse('2026-01-01T12:00:00Z');
 const at = (secondsAgo: number): string => `${new Date(now - secondsAgo * 1000).toISOString().slice(0, 19)}Z`;
-
-function golden(name: string, plans: Readonly<Record<string, Plan>>): Promise<void> {
-  const text = Object.entries(plans).map(([title, plan]) => `# ${title}\n${printPlan(plan)}`);
-  return expect(text.join('\n')).toMatchFileSnapshot(`testdata/${name}.txt`);
-}
 
 const selector = { matchLabels: { app: 'db' } };
 const template = (image: string) => ({

@@ -1,7 +1,6 @@
 import type { ObjectMeta } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { MetricsApi } from './metrics-api.ts';
-import { formatDuration } from './metrics-objects.ts';
 
 const nowMs = Date.parse('2026-03-01T12:00:00.700Z');
 const usage = { cpuCores: 0.25, memoryBytes: 64 * 2 ** 20, atMs: nowMs - 5_000, windowMs: 15_020 };
@@ -135,14 +134,4 @@ test('kubectl get receives a Table, and clients of other formats JSON', () => {
 test('discovery names the group, its version and its resources', () => {
   expect(get('')).toMatchObject({ kind: 'APIResourceList', resources: [{ name: 'nodes' }, { name: 'pods' }] });
   expect(api.answer('GET', new URL('https://x/apis/'), undefined)).toMatchObject({ kind: 'APIGroupList' });
-});
-
-test.each([
-  [0, '0s'],
-  [250, '250ms'],
-  [10_062, '10.062s'],
-  [60_000, '1m0s'],
-  [3_661_500, '1h1m1.5s'],
-])('%d ms are written as %s', (ms, text) => {
-  expect(formatDuration(ms)).toBe(text);
 });

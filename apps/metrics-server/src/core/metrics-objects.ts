@@ -1,4 +1,6 @@
 import { formatQuantity, quantityFromValue, type ListMeta, type ObjectMeta } from '@wherry/apimachinery';
+import { formatDuration } from '@wherry/basics';
+import { formatTime } from '@wherry/client';
 import type { MeasuredUsage } from './usage.ts';
 import type { ContainerUsage } from './usage-store.ts';
 
@@ -53,10 +55,10 @@ function measured({ name, namespace, labels }: Identity, { atMs, windowMs }: Mea
   const metadata = {
     name,
     ...(namespace === undefined ? {} : { namespace }),
-    creationTimestamp: formatSeconds(nowMs),
+    creationTimestamp: formatTime(nowMs),
     ...(labels === undefined ? {} : { labels }),
   };
-  return { metadata, timestamp: formatSeconds(atMs), window: formatDuration(windowMs) };
+  return { metadata, timestamp: formatTime(atMs), window: formatDuration(windowMs) };
 }
 
 function resourceUsage({ cpuCores, memoryBytes }: MeasuredUsage): ResourceUsage {
@@ -64,18 +66,4 @@ function resourceUsage({ cpuCores, memoryBytes }: MeasuredUsage): ResourceUsage 
     cpu: formatQuantity({ nano: BigInt(Math.floor(cpuCores * 1e9)), format: 'DecimalSI' }),
     memory: formatQuantity(quantityFromValue(Math.floor(memoryBytes), 'BinarySI')),
   };
-}
-
-function formatSeconds(ms: number): string {
-  return `${new Date(ms).toISOString().slice(0, 19)}Z`;
-}
-
-/** Formats a duration like Go, for example `1m0.5s`. */
-export function formatDuration(ms: number): string {
-  const rounded = Math.round(ms);
-  if (rounded < 1000) return rounded === 0 ? '0s' : `${rounded}ms`;
-  const [hours, minutes] = [Math.floor(rounded / 3_600_000), Math.floor(rounded / 60_000) % 60];
-  const seconds = `${(rounded % 60_000) / 1000}s`;
-  if (hours > 0) return `${hours}h${minutes}m${seconds}`;
-  return minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }

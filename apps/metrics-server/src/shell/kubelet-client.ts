@@ -48,11 +48,9 @@ export class KubeletClient {
   }
 
   async #request(address: KubeletAddress, headers: Awaited<ReturnType<Credentials['headers']>>, signal: AbortSignal) {
+    const sent = request({ ...address, agent: this.#agent, headers: { ...headers, accept: 'text/plain' }, signal });
     const response = await new Promise<IncomingMessage>((resolve, reject) => {
-      const sent = request({ ...address, agent: this.#agent, headers: { ...headers, accept: 'text/plain' }, signal });
-      sent.once('response', resolve);
-      sent.on('error', reject);
-      sent.end();
+      sent.once('response', resolve).on('error', reject).end();
     });
     const chunks: Buffer[] = [];
     let bytes = 0;

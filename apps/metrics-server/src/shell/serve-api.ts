@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { createServer, type Server } from 'node:https';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { internalError, StatusError } from '@wherry/apimachinery';
 import { type Health, keepAliveMs, type Logger, secureTls } from '@wherry/daemon';
@@ -53,7 +54,7 @@ export async function serveApi(options: ApiServerOptions): Promise<ApiServer> {
   server.requestTimeout = 30_000;
   server.keepAliveTimeout = keepAliveMs;
   server.maxConnections = maxConnections;
-  await listen(server, options);
+  await once(server.listen(options.port, options.host), 'listening');
   const close = (): Promise<void> =>
     new Promise((resolve) => {
       server.close(() => resolve());
@@ -64,16 +65,6 @@ export async function serveApi(options: ApiServerOptions): Promise<ApiServer> {
     useClientCa: (bundles) => server.setSecureContext({ ...tls, ca: [...bundles] }),
     [Symbol.asyncDispose]: close,
   };
-}
-
-function listen(server: Server, { host, port }: ApiServerOptions): Promise<void> {
-  return new Promise((resolve, reject) => {
-    server.once('error', reject);
-    server.listen(port, host, () => {
-      server.removeListener('error', reject);
-      resolve();
-    });
-  });
 }
 
 async function respond(options: ApiServerOptions, request: IncomingMessage, response: ServerResponse): Promise<void> {

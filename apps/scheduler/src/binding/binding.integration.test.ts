@@ -1,9 +1,9 @@
 import { conflict, notFound } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
-import { defaultProfiles } from '../create-profile.ts';
+import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { Scheduler } from '../scheduler.ts';
 
 /** Outcomes of the bindings to come; a binding without one waits. */
@@ -29,7 +29,7 @@ beforeEach(() => {
       await new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(signal.reason)));
   };
   scheduler = new Scheduler({
-    profiles: defaultProfiles((info, nodeName, signal) => bind(info.pod, nodeName, signal)),
+    profiles: createDefaultProfiles((info, nodeName, signal) => bind(info.pod, nodeName, signal)),
     write: {
       bind,
       async markUnscheduled(pod, { reason, nominatedNodeName }) {
@@ -63,9 +63,7 @@ afterEach(async () => {
   stop.abort();
   await running;
 });
-const until = async (holds: () => boolean): Promise<void> => {
-  while (!holds()) await new Promise((resolve) => setTimeout(resolve, 5));
-};
+const until = (holds: () => boolean): Promise<boolean> => vi.waitUntil(holds, { timeout: 30_000, interval: 5 });
 
 test('takes back what a failed binding had assumed, says so, and tries again after a pause', async () => {
   outcomes = [conflict({ group: '', resource: 'pods' }, 'a', 'no'), 'bound'];

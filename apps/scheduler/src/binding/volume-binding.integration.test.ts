@@ -12,10 +12,10 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { ClusterStorage } from './cluster-storage.ts';
-import { defaultProfiles } from '../create-profile.ts';
+import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { createSchedulerInformers } from '../informers.ts';
 import { createSchedulerMetrics } from '../metrics.ts';
 import { AssumedVolumes } from '../plugins/volume-binding.ts';
@@ -36,7 +36,7 @@ beforeEach(async () => {
   const write = createSchedulerWriter(client);
   const storage = new ClusterStorage(client, log);
   const scheduler: Scheduler = new Scheduler({
-    profiles: defaultProfiles((info, nodeName, signal) => write.bind(info.pod, nodeName, signal), {
+    profiles: createDefaultProfiles((info, nodeName, signal) => write.bind(info.pod, nodeName, signal), {
       storage,
       assumedVolumes: new AssumedVolumes(),
     }),
@@ -90,13 +90,7 @@ function createPod(name: string, ...claims: string[]): Promise<Pod> {
   return cluster.client.resource(pods).create({ metadata: { name, namespace }, spec });
 }
 
-async function until<T>(read: () => Promise<T | undefined | false>): Promise<T> {
-  for (;;) {
-    const value = await read();
-    if (value !== undefined && value !== false) return value;
-    await new Promise((resolve) => setTimeout(resolve, 10));
-  }
-}
+const until = <T>(read: () => Promise<T>) => vi.waitUntil(read, { timeout: 30_000, interval: 10 });
 const nodeOf = (name: string) =>
   until(async () => (await cluster.client.resource(pods).get(name, { namespace })).spec.nodeName);
 const refusal = (name: string, part: string) =>

@@ -104,7 +104,7 @@ class World {
   #addPod(made: Pod): void {
     const info = createPodInfo(made);
     const known = this.pods.get(info.key);
-    // What may change of a pod that waits, by an update: all that these pods have.
+    // An update can change all fields of these pods, but only while they wait for a node.
     if (known !== undefined && this.state.isPlaced(info.key)) return;
     this.pods.set(info.key, made);
     this.#withdraw(info);

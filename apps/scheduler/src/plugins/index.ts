@@ -20,8 +20,6 @@ import { schedulingGates } from './scheduling-gates.ts';
 import { taintToleration } from './taint-toleration.ts';
 import { AssumedVolumes, volumeBinding, type VolumeStorage, type VolumeBindingOptions } from './volume-binding.ts';
 
-export type { BindPod } from './default-binder.ts';
-
 /** The options of the built-in plugins, by plugin name. Options that are not configured have their default values. */
 export interface PluginOptions {
   readonly NodeAffinity: NodeAffinityOptions;

@@ -65,7 +65,7 @@ describe('built-in kinds', () => {
     );
   });
 
-  // The types of these fields say `number`, so only this test finds calculations that fail with a bigint.
+  // These fields have the type `number`, so only this test finds calculations that fail with a bigint.
   test('keep or reject a large integer in each field of 64 bits, without an internal error', async () => {
     let keptCount = 0;
     for (const resource of (resources as readonly Resource[]).filter(({ stored }) => stored !== false)) {

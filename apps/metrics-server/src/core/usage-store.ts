@@ -26,7 +26,7 @@ export class UsageStore {
   }
 
   add(name: string, samples: NodeSamples, nowMs: number): void {
-    // Outdated samples would give the average since a kubelet was last heard from.
+    // Outdated samples would give the average since the last response of the kubelet.
     const old = this.#currentEntry(name, nowMs);
     const pods = new Map<string, ReadonlyMap<string, SamplePair>>();
     for (const [key, containers] of samples.pods) {

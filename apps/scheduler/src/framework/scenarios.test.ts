@@ -38,7 +38,7 @@ function clusterOf({ nodes, namespaces = {}, services = {}, budgets = [] }: Scen
   return state;
 }
 
-/** Decides on the pods in turn, each on a cluster that has those before it, and tells what came out. */
+/** Schedules the pods one after another, and returns a description of the results. */
 function play(scenario: Scenario): string {
   const state = clusterOf(scenario);
   const lines = scenario.pods.map((options) => {

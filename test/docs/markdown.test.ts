@@ -54,6 +54,13 @@ test('a comment directly before a block sets how it is run, only for this block'
   expect(blocks.at(-1)).toMatchObject({ text: 'd', shownElsewhere: ['e', 'f'] });
 });
 
+test('a block can have several comments', () => {
+  const comments = ['<!-- on host2 -->', '<!-- repeat until it matches -->', '<!-- 2 seconds later -->'];
+  const [first, second] = page(...comments, '```sh', 'a', '```', '```sh', 'b', '```').blocks;
+  expect(first).toMatchObject({ mark: { kind: 'on', host: 'host2' }, repeats: true, delayMs: 2_000 });
+  expect(second).toEqual({ line: 7, language: 'sh', text: 'b', mark: { kind: 'run' }, section: '' });
+});
+
 test('blocks in lists lose the indentation of their fence', () => {
   expect(page('- so:', '  ```sh', '  if x', '    y', '  ```').blocks[0]?.text).toBe('if x\n  y');
 });

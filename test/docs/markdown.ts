@@ -16,6 +16,10 @@ export interface Block {
   readonly language: string;
   readonly text: string;
   readonly mark: Mark;
+  /** The result depends on the cluster's reaction to an earlier block, so the commands may have to be repeated. */
+  readonly repeats?: true;
+  /** The time that must pass before the block, for commands that read the clock. */
+  readonly delayMs?: number;
   /** The heading above the block. */
   readonly section: string;
   /** The expected output, from the text block directly after it. */
@@ -36,6 +40,13 @@ const onHost = /^<!-- on (host\d) -->$/;
 const exits = /^<!-- exits with (\d+) -->$/;
 const otherTerminal = '<!-- in another terminal -->';
 const shownThere = '<!-- the other terminal shows -->';
+const repeats = '<!-- repeat until it matches -->';
+const later = /^<!-- (\d+) seconds later -->$/;
+
+/** Whether a comment is one of those that set how a block runs. */
+export function isMark(comment: string): boolean {
+  return markOf(comment) !== undefined || [shownThere, repeats].includes(comment) || later.test(comment);
+}
 
 /** Reads the parts of a page that the tests need. Fences within lists may be indented. */
 export function parsePage(source: string): Page {
@@ -43,7 +54,7 @@ export function parsePage(source: string): Page {
   const blocks: Block[] = [];
   const prose: { line: number; text: string }[] = [];
   const lines = source.split('\n');
-  let comment = '';
+  let comments: string[] = [];
   let last: 'block' | 'prose' = 'prose';
   for (let at = 0; at < lines.length; at++) {
     const text = lines[at] ?? '';
@@ -53,8 +64,8 @@ export function parsePage(source: string): Page {
       if (title !== undefined) titles.push(title);
       prose.push({ line: at + 1, text });
       if (text.trim() === '') continue;
-      comment = text.trim().startsWith('<!--') ? text.trim() : '';
-      if (comment === '') last = 'prose';
+      comments = text.trim().startsWith('<!--') ? [...comments, text.trim()] : [];
+      if (comments.length === 0) last = 'prose';
       continue;
     }
     const [, indent = '', language = ''] = fence;
@@ -65,26 +76,36 @@ export function parsePage(source: string): Page {
       .map((line) => (line.startsWith(indent) ? line.slice(indent.length) : line))
       .join('\n');
     const before = blocks.at(-1);
-    if (language === 'text' && comment === shownThere && before !== undefined)
+    if (language === 'text' && comments.includes(shownThere) && before !== undefined)
       blocks[blocks.length - 1] = { ...before, shownElsewhere: [...(before.shownElsewhere ?? []), content] };
     else if (language === 'text' && last === 'block' && before?.language === 'sh')
       blocks[blocks.length - 1] = { ...before, output: content };
-    else blocks.push({ line: at + 1, language, text: content, mark: markOf(comment), section: titles.at(-1) ?? '' });
+    else blocks.push({ line: at + 1, language, text: content, ...marksOf(comments), section: titles.at(-1) ?? '' });
     last = 'block';
-    comment = '';
+    comments = [];
     at = end;
   }
   return { titles, blocks, prose };
 }
 
-function markOf(comment: string): Mark {
+function marksOf(comments: readonly string[]): Pick<Block, 'mark' | 'repeats' | 'delayMs'> {
+  const [seconds] = comments.flatMap((comment) => later.exec(comment)?.[1] ?? []);
+  const mark = comments.map(markOf).find((found) => found !== undefined) ?? { kind: 'run' };
+  return {
+    mark,
+    ...(comments.includes(repeats) && { repeats: true }),
+    ...(seconds !== undefined && { delayMs: Number(seconds) * 1_000 }),
+  };
+}
+
+function markOf(comment: string): Mark | undefined {
   const reason = notRun.exec(comment)?.[1];
   if (reason !== undefined) return { kind: 'not-run', reason };
   const host = onHost.exec(comment)?.[1];
   if (host !== undefined) return { kind: 'on', host };
   const code = exits.exec(comment)?.[1];
   if (code !== undefined) return { kind: 'exits', code: Number(code) };
-  return { kind: comment === otherTerminal ? 'other-terminal' : 'run' };
+  return comment === otherTerminal ? { kind: 'other-terminal' } : undefined;
 }
 
 /** Returns the anchors that GitHub creates for headings. */

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { flagsOf } from './command-flags.ts';
 import { lintBlock } from './lint.ts';
-import { anchorsOf, parsePage } from './markdown.ts';
+import { anchorsOf, isMark, parsePage } from './markdown.ts';
 
 const root = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
@@ -93,6 +93,12 @@ test.each(manual)('%s: its commands have no errors that can be found without run
   expect(problems).toEqual([]);
 });
 
+test.each(manual)('%s: its commands do not poll, sleep or discard their results', (path) => {
+  const scaffolding = /\/dev\/null|\b(until|while) .*; do|^sleep |[;&] sleep |--retry|\|\| true/m;
+  const blocks = parsePage(read(path)).blocks.filter(({ language, text }) => language === 'sh' && scaffolding.test(text));
+  expect(blocks.map(({ text }) => text)).toEqual([]);
+});
+
 const shownSources = manual.flatMap((path) =>
   [...read(path).matchAll(/```\w+\n\/\/ (docs\/\S+)\n([^]*?)```/g)].map(([, file = '', text = '']) => ({
     path,
@@ -113,12 +119,7 @@ test.each(shownSources)('$path shows the current content of $file', ({ file, tex
 test('all comments about running blocks are valid', () => {
   const unknown = manual.flatMap((path) =>
     parsePage(read(path)).prose.flatMap(({ line, text }) =>
-      /^\s*<!--/.test(text) &&
-      !/^\s*<!-- (\/?bench:.+|not run: .+|exits with \d+|on host\d|in another terminal|the other terminal shows) -->$/.test(
-        text,
-      )
-        ? [`${path}:${line}: ${text}`]
-        : [],
+      /^\s*<!--/.test(text) && !isMark(text.trim()) && !text.includes('bench:') ? [`${path}:${line}: ${text}`] : [],
     ),
   );
   expect(unknown).toEqual([]);
@@ -135,9 +136,9 @@ test('a test runs every page with commands', () => {
   expect(forgotten).toEqual([]);
 });
 
-test('the index of the manual lists all pages', () => {
-  const index = read('docs/README.md');
-  const missing = manual.filter((path) => /^docs\/(?!README)/.test(path) && !index.includes(`](${path.slice(5)})`));
+test('the README lists all pages', () => {
+  const index = read('README.md');
+  const missing = manual.filter((path) => /^docs\/(?!README)/.test(path) && !index.includes(`](${path})`));
   expect(missing).toEqual([]);
 });
 

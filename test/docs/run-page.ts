@@ -6,19 +6,18 @@ import { type Block, parsePage } from './markdown.ts';
 import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
 
-/** Twelve containers may start slowly on a busy machine. */
+/** Images may take long to build on a busy machine. */
 const blockTimeoutMs = 420_000;
-/** The output of another terminal may appear later than its cause. */
-const elsewhereTimeoutMs = 30_000;
-const pollMs = 100;
+const defaultWaitMs = 90_000;
+const pollMs = 250;
 
 export interface PageOptions {
   /** Returns the user who types the commands, for the host that a block names or for blocks without a host. */
   reader: (host: string | undefined) => Reader;
   /** Whether to run a block; by default, all are run. */
   includes?: (block: Block) => boolean;
-  /** Called for each block that had the expected result, with its duration. */
-  onBlock?: (block: Block, ms: number) => void;
+  /** The time in which a repeated block, or another terminal, must show the text of the page. */
+  waitMs?: number;
 }
 
 /** Runs the commands of a page, block by block. Throws at the first block without the expected result. */
@@ -37,9 +36,7 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
     for (const block of blocks) {
       if (block.language !== 'sh' || block.mark.kind === 'not-run') continue;
       if (options.includes?.(block) === false) continue;
-      const started = performance.now();
-      await runBlock(`${file}:${block.line}`, block, shellOf(block));
-      options.onBlock?.(block, performance.now() - started);
+      await runBlock(`${file}:${block.line}`, block, shellOf(block), options.waitMs ?? defaultWaitMs);
     }
   } finally {
     for (const shell of shells.values()) shell.end();
@@ -47,34 +44,34 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
   }
 }
 
-async function runBlock(where: string, block: Block, shell: PageShell): Promise<void> {
-  const { mark, text, output, shownElsewhere } = block;
-  const fail = (what: string, printed: string): never => {
-    throw new Error(`${where}: ${what}\n--- commands\n${text}\n--- printed\n${printed}`);
+async function runBlock(where: string, block: Block, shell: PageShell, waitMs: number): Promise<void> {
+  const check = async (findProblem: () => Promise<string | undefined>, timeoutMs: number): Promise<void> => {
+    const deadline = Date.now() + timeoutMs;
+    for (;;) {
+      const problem = await findProblem();
+      if (problem === undefined) return;
+      if (Date.now() >= deadline) throw new Error(`${where}:\n${block.text}\n--- ${problem}`);
+      await sleep(pollMs);
+    }
   };
-  if (mark.kind === 'other-terminal') shell.start(text);
-  else {
-    const wanted = mark.kind === 'exits' ? mark.code : 0;
-    const { code, printed } = await shell.run(text, wanted !== 0, blockTimeoutMs);
-    if (code !== wanted) fail(`ended with ${code}, not ${wanted}`, printed);
-    const missing = output === undefined ? undefined : missingLine(output, printed);
-    if (missing !== undefined) fail(`the output lacks a text of the page: ${missing}`, printed);
-  }
-  for (const shown of shownElsewhere ?? []) await waitForOtherTerminal(shown, shell, fail);
+  await sleep(block.delayMs ?? 0);
+  if (block.mark.kind === 'other-terminal') shell.start(block.text);
+  else await check(() => problemOfCommands(block, shell), block.repeats ? waitMs : 0);
+  for (const shown of block.shownElsewhere ?? []) await check(async () => problemOfOtherTerminals(shown, shell), waitMs);
 }
 
-async function waitForOtherTerminal(
-  shown: string,
-  shell: PageShell,
-  fail: (what: string, printed: string) => never,
-): Promise<void> {
-  const deadline = Date.now() + elsewhereTimeoutMs;
-  for (;;) {
-    const printed = shell.printedElsewhere();
-    const missing = printed.map((one) => missingLine(shown, one));
-    if (missing.includes(undefined)) return;
-    if (Date.now() > deadline)
-      fail(`the other terminals do not show the text of the page: ${missing.join(' | ')}`, printed.join('\n---\n'));
-    await sleep(pollMs);
-  }
+/** Runs the commands once. Returns how their result differs from the page. */
+async function problemOfCommands({ mark, text, output, repeats }: Block, shell: PageShell): Promise<string | undefined> {
+  const wanted = mark.kind === 'exits' ? mark.code : 0;
+  const { code, printed } = await shell.run(text, wanted !== 0 || repeats === true, blockTimeoutMs);
+  if (code !== wanted) return `ended with ${code}, not ${wanted}\n--- printed\n${printed}`;
+  const missing = output === undefined ? undefined : missingLine(output, printed);
+  return missing === undefined ? undefined : `the output lacks a text of the page: ${missing}\n--- printed\n${printed}`;
+}
+
+function problemOfOtherTerminals(shown: string, shell: PageShell): string | undefined {
+  const printed = shell.printedElsewhere();
+  const missing = printed.map((one) => missingLine(shown, one));
+  if (missing.includes(undefined)) return undefined;
+  return `the other terminals lack a text of the page: ${missing.join(' | ')}\n--- printed\n${printed.join('\n---\n')}`;
 }

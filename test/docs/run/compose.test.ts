@@ -6,6 +6,9 @@ import { runPage } from '../run-page.ts';
 import { readerHere } from './readers.ts';
 import { isInTurn } from './turns.ts';
 
+/** Twelve containers may start slowly on a busy machine. */
+const waitMs = 420_000;
+
 describe.runIf(isInTurn('docs/compose.md'))('docs/compose.md', () => {
   let host: ComposeHost;
   beforeAll(async () => {
@@ -13,16 +16,16 @@ describe.runIf(isInTurn('docs/compose.md'))('docs/compose.md', () => {
   });
   afterAll(() => host?.[Symbol.asyncDispose]());
 
-  test('does what it says', async () => {
+  test('the commands have the documented results', async () => {
     const here = readerHere(join(host.folder, 'bin'));
     // Variables that a separate machine would not need: the address of the Docker engine, and missing capabilities.
-    const told = (await host.run('env', [])).split('\n').filter((line) => /^(DOCKER_|COMPOSE_)/.test(line));
+    const variables = (await host.run('env', [])).split('\n').filter((line) => /^(DOCKER_|COMPOSE_)/.test(line));
     const environment = {
       ...here.environment,
-      ...Object.fromEntries(told.map((line) => line.split(/=(.*)/s).slice(0, 2))),
+      ...Object.fromEntries(variables.map((line) => line.split(/=(.*)/s).slice(0, 2))),
     };
     const enter = ['nsenter', `--net=/run/netns/${host.name}`];
-    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }) });
+    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }), waitMs });
     expect(await host.left()).toEqual([]);
   });
 });

@@ -18,7 +18,6 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
   ['docs/time-travel.md'],
   ['docs/writing-a-controller.md'],
   ['docs/load-balancers.md'],
-  ['docs/stock-clients.md'],
   ['docs/troubleshooting.md'],
   ['docs/settings.md'],
   ['docs/encryption-at-rest.md'],

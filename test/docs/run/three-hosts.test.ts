@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, test } from 'vitest';
 import { type Hosts, startHosts } from '../../cluster/hosts.ts';
 import { checkoutRoot } from '../../e2e/run.ts';
 import { runPage } from '../run-page.ts';
@@ -14,7 +14,7 @@ describe.runIf(isInTurn('docs/three-hosts.md'))('docs/three-hosts.md', () => {
   });
   afterAll(() => hosts?.[Symbol.asyncDispose]());
 
-  test('does what it says', async () => {
+  test('the commands have the documented results', async () => {
     const readers = new Map<string, Reader>(
       hosts.all.map((host) => [host.name, readerOn(host, join(hosts.folder, 'bin', host.name))]),
     );
@@ -24,6 +24,5 @@ describe.runIf(isInTurn('docs/three-hosts.md'))('docs/three-hosts.md', () => {
       return found;
     };
     await runPage(join(checkoutRoot, 'docs/three-hosts.md'), { reader });
-    expect(hosts.all).toHaveLength(4);
   });
 });

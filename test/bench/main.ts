@@ -4,33 +4,34 @@ import { cpus, totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { accessControl } from './apiserver/access-control.ts';
-import { addOnMemory } from './node/add-on-memory.ts';
 import { apiserverLoad } from './apiserver/apiserver-load.ts';
 import { auditLog } from './apiserver/audit-log.ts';
-import { clusterLoad } from './cluster/cluster-load.ts';
-import { compose } from './cluster/compose.ts';
 import { customResources } from './apiserver/custom-resources.ts';
-import { dns } from './node/dns.ts';
-import { etcdComparison } from './store/etcd-comparison.ts';
-import { failover } from './store/failover.ts';
-import { manyPods } from './node/many-pods.ts';
-import { memory } from './node/memory.ts';
 import { objectMemory } from './apiserver/object-memory.ts';
 import { overload } from './apiserver/overload.ts';
+import { readPath } from './apiserver/read-path.ts';
+import { readiness } from './apiserver/readiness.ts';
+import { serverSideApply } from './apiserver/server-side-apply.ts';
+import { trace } from './apiserver/trace.ts';
+import { clusterLoad } from './cluster/cluster-load.ts';
+import { compose } from './cluster/compose.ts';
 import { packageStart } from './cluster/package-start.ts';
+import { standalone, standaloneLoad } from './cluster/standalone.ts';
+import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
+import { addOnMemory } from './node/add-on-memory.ts';
+import { dns } from './node/dns.ts';
+import { manyPods } from './node/many-pods.ts';
+import { memory } from './node/memory.ts';
 import { podNetwork } from './node/pod-network.ts';
 import { podStart } from './node/pod-start.ts';
 import { proxySync } from './node/proxy-sync.ts';
-import { readPath } from './apiserver/read-path.ts';
-import { readiness } from './apiserver/readiness.ts';
 import type { Part } from './report.ts';
-import { serverSideApply } from './apiserver/server-side-apply.ts';
-import { standalone, standaloneLoad } from './cluster/standalone.ts';
-import { trace } from './apiserver/trace.ts';
+import { etcdComparison } from './store/etcd-comparison.ts';
+import { failover } from './store/failover.ts';
 
 /**
- * `npm run bench -- [--write] [part...]` measures and prints Markdown. With --write, it also inserts the results into
- * docs/benchmarks.md, between the markers of each part.
+ * `npm run bench -- [--write] [part...]` measures and prints Markdown. With --write, it also updates the tables in
+ * docs/benchmarks.md and in the README.
  */
 const parts: Record<string, Part> = {
   readiness,
@@ -60,7 +61,6 @@ const parts: Record<string, Part> = {
 };
 /** These parts use the cluster of scripts/up, so they run in a sandbox. */
 const withCluster = ['pod-start', 'many-pods', 'memory'];
-const documentPath = fileURLToPath(new URL('../../docs/benchmarks.md', import.meta.url));
 
 const { values, positionals } = parseArgs({
   options: { write: { type: 'boolean', default: false } },
@@ -69,31 +69,26 @@ const { values, positionals } = parseArgs({
 const chosen = positionals.length > 0 ? positionals : Object.keys(parts);
 for (const name of chosen) {
   const part = parts[name];
-  if (!part) throw new Error(`no part ${name}; there are ${Object.keys(parts).join(', ')}`);
+  if (!part) throw new Error(`unknown part ${name}; the parts are ${Object.keys(parts).join(', ')}`);
   if (withCluster.includes(name) && process.env['WHERRY_SANDBOX'] !== '1') {
     const command = [process.execPath, import.meta.filename, name, ...(values.write ? ['--write'] : [])];
     execFileSync(fileURLToPath(new URL('../../scripts/sandbox', import.meta.url)), command, { stdio: 'inherit' });
     continue;
   }
-  const text = `${(await part()).trim()}\n\n_Measured with \`npm run bench -- ${name}\` on ${machine()}._\n`;
-  process.stdout.write(`\n## ${name}\n\n${text}`);
-  if (values.write) replaceSection(name, text);
+  const table = await part();
+  process.stdout.write(`\n${markdownOf(table, [`\`${name}\``])}`);
+  if (!values.write) continue;
+  const date = new Date().toISOString().slice(0, 10);
+  update('docs/benchmarks.md', (page) => withMeasurement(page, { part: name, table, date, machine: machine() }));
+  update('README.md', (readme) => withHeadlines(readme, table));
 }
 
-function replaceSection(name: string, text: string): void {
-  const document = readFileSync(documentPath, 'utf8');
-  const [open, close] = [`<!-- bench:${name} -->\n`, `<!-- /bench:${name} -->`];
-  const [from, to] = [document.indexOf(open), document.indexOf(close)];
-  if (from < 0 || to < from) {
-    // The other parts are still measured, which takes long.
-    process.stderr.write(`not written: ${documentPath} has no section ${open}`);
-    process.exitCode = 1;
-    return;
-  }
-  writeFileSync(documentPath, document.slice(0, from + open.length) + text + document.slice(to));
+function update(path: string, change: (text: string) => string): void {
+  const file = new URL(`../../${path}`, import.meta.url);
+  writeFileSync(file, change(readFileSync(file, 'utf8')));
 }
 
 function machine(): string {
   const gib = Math.round(totalmem() / 2 ** 30);
-  return `${cpus().length} cores (${cpus()[0]?.model.trim()}), ${gib} GiB, Node ${process.versions.node}, ${new Date().toISOString().slice(0, 10)}`;
+  return `${cpus().length} cores (${cpus()[0]?.model.trim()}), ${gib} GiB, Node ${process.versions.node}`;
 }

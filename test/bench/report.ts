@@ -1,25 +1,42 @@
-import { loadavg } from 'node:os';
+export type Row = readonly string[];
 
-/** Measures one part, and returns the results as Markdown. */
-export type Part = () => Promise<string>;
-
-export function table(header: string[], rows: (string | number)[][]): string {
-  const line = (cells: (string | number)[]): string => `| ${cells.join(' | ')} |`;
-  return [line(header), line(header.map(() => '---')), ...rows.map(line)].join('\n');
+export interface Table {
+  /** The first cell is the title of the table. */
+  readonly header: Row;
+  readonly rows: readonly Row[];
 }
 
-/** The value that the share `q` of the samples does not exceed. */
-export function quantile(samples: number[], q: number): number {
+/** Measures one part of the benchmarks. */
+export type Part = () => Promise<Table>;
+
+type Format = (value: number) => string;
+
+export const count: Format = (value) => Math.round(value).toLocaleString('en-US');
+export const perSecond: Format = (value) => `${count(value)}/s`;
+export const mebibytes: Format = (bytes) => `${count(bytes / 2 ** 20)} MiB`;
+export const ratio: Format = (value) => value.toFixed(2);
+
+export function duration(ms: number): string {
+  if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;
+  return `${ms < 10 ? ms.toFixed(1) : Math.round(ms)} ms`;
+}
+
+/** Returns the cells for a rate, its reference and their ratio. The last two are empty without a reference. */
+export function compareRate(rate: number, reference: number | undefined): Row {
+  if (reference === undefined) return [perSecond(rate), '', ''];
+  return [perSecond(rate), perSecond(reference), ratio(rate / reference)];
+}
+
+/** Returns the same cells for a time or a size. The ratio is above 1 if the cost is below the reference. */
+export function compareCost(cost: number, reference: number | undefined, format: Format = duration): Row {
+  if (reference === undefined) return [format(cost), '', ''];
+  return [format(cost), format(reference), ratio(reference / cost)];
+}
+
+/** Returns the value that the share `q` of the samples does not exceed. */
+export function quantile(samples: readonly number[], q: number): number {
   const sorted = samples.toSorted((a, b) => a - b);
   return sorted[Math.min(sorted.length - 1, Math.ceil(q * sorted.length) - 1)] ?? Number.NaN;
 }
 
-export const milliseconds = (value: number): string =>
-  value < 0.1 ? `${Math.round(value * 1000)} us` : `${value < 10 ? value.toFixed(1) : Math.round(value)} ms`;
-export const mebibytes = (bytes: number): string => `${Math.round(bytes / 2 ** 20)} MiB`;
-
-/** Other work on the machine makes figures worse. */
-export function loadAverages(): string {
-  const averages = loadavg().map((load) => load.toFixed(1));
-  return `Load averages of the machine: ${averages.join(', ')}.`;
-}
+export const median = (samples: readonly number[]): number => quantile(samples, 0.5);

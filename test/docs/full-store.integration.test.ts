@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { configMaps, namespaces, pods, secrets, serviceAccounts } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { expect, test } from 'vitest';
-import { peakBytes } from '../bench/processes/apiserver-process.ts';
+import { peakBytes } from '../bench/processes/usage.ts';
 import { ControlPlaneProcesses } from './control-plane-processes.ts';
 import { parsePage } from './markdown.ts';
 import { missingLine } from './shown-output.ts';

@@ -95,7 +95,9 @@ test.each(manual)('%s: its commands have no errors that can be found without run
 
 test.each(manual)('%s: its commands do not poll, sleep or discard their results', (path) => {
   const scaffolding = /\/dev\/null|\b(until|while) .*; do|^sleep |[;&] sleep |--retry|\|\| true/m;
-  const blocks = parsePage(read(path)).blocks.filter(({ language, text }) => language === 'sh' && scaffolding.test(text));
+  const blocks = parsePage(read(path)).blocks.filter(
+    ({ language, text }) => language === 'sh' && scaffolding.test(text),
+  );
   expect(blocks.map(({ text }) => text)).toEqual([]);
 });
 
@@ -119,7 +121,7 @@ test.each(shownSources)('$path shows the current content of $file', ({ file, tex
 test('all comments about running blocks are valid', () => {
   const unknown = manual.flatMap((path) =>
     parsePage(read(path)).prose.flatMap(({ line, text }) =>
-      /^\s*<!--/.test(text) && !isMark(text.trim()) && !text.includes('bench:') ? [`${path}:${line}: ${text}`] : [],
+      /^\s*<!--/.test(text) && !isMark(text.trim()) ? [`${path}:${line}: ${text}`] : [],
     ),
   );
   expect(unknown).toEqual([]);

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '@wherry/basics';
 import { type Block, parsePage } from './markdown.ts';
 import { PageShell, type Reader } from './shell.ts';
 import { missingLine } from './shown-output.ts';
@@ -45,23 +46,25 @@ export async function runPage(file: string, options: PageOptions): Promise<void>
 }
 
 async function runBlock(where: string, block: Block, shell: PageShell, waitMs: number): Promise<void> {
-  const check = async (findProblem: () => Promise<string | undefined>, timeoutMs: number): Promise<void> => {
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
+  const check = (findProblem: () => Promise<string | undefined>, timeoutMs: number): Promise<void> => {
+    const attempt = async (): Promise<void> => {
       const problem = await findProblem();
-      if (problem === undefined) return;
-      if (Date.now() >= deadline) throw new Error(`${where}:\n${block.text}\n--- ${problem}`);
-      await sleep(pollMs);
-    }
+      if (problem !== undefined) throw new Error(`${where}:\n${block.text}\n--- ${problem}`);
+    };
+    return retry(attempt, { timeoutMs, intervalMs: pollMs });
   };
   await sleep(block.delayMs ?? 0);
   if (block.mark.kind === 'other-terminal') shell.start(block.text);
   else await check(() => problemOfCommands(block, shell), block.repeats ? waitMs : 0);
-  for (const shown of block.shownElsewhere ?? []) await check(async () => problemOfOtherTerminals(shown, shell), waitMs);
+  for (const shown of block.shownElsewhere ?? [])
+    await check(async () => problemOfOtherTerminals(shown, shell), waitMs);
 }
 
 /** Runs the commands once. Returns how their result differs from the page. */
-async function problemOfCommands({ mark, text, output, repeats }: Block, shell: PageShell): Promise<string | undefined> {
+async function problemOfCommands(
+  { mark, text, output, repeats }: Block,
+  shell: PageShell,
+): Promise<string | undefined> {
   const wanted = mark.kind === 'exits' ? mark.code : 0;
   const { code, printed } = await shell.run(text, wanted !== 0 || repeats === true, blockTimeoutMs);
   if (code !== wanted) return `ended with ${code}, not ${wanted}\n--- printed\n${printed}`;

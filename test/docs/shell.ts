@@ -1,9 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-
-const pollMs = 50;
+import { poll } from '@wherry/basics';
 
 export interface Outcome {
   code: number;
@@ -54,17 +52,14 @@ export class PageShell {
     const source = `source ${block} > ${out} 2>&1 < /dev/null`;
     const line = mayFail ? `( set -e; ${source} ); echo $? > ${done}` : `set -e; ${source}; set +e; echo 0 > ${done}`;
     this.#shell.stdin?.write(`${line}\n`);
-    const deadline = Date.now() + timeoutMs;
-    for (;;) {
-      const code = readIfPresent(done).trim();
-      if (code !== '') return { code: Number(code), printed: readIfPresent(out) };
-      if (this.#exited !== undefined) return { code: this.#exited, printed: readIfPresent(out) };
-      if (Date.now() > deadline) {
-        this.end();
-        return { code: 124, printed: `${readIfPresent(out)}\n(ended after ${timeoutMs / 1000} s)` };
-      }
-      await sleep(pollMs);
-    }
+    const exitCode = (): number | undefined => {
+      const written = readIfPresent(done).trim();
+      return written === '' ? this.#exited : Number(written);
+    };
+    const code = await poll(exitCode, { timeoutMs, intervalMs: 50 });
+    if (code !== undefined) return { code, printed: readIfPresent(out) };
+    this.end();
+    return { code: 124, printed: `${readIfPresent(out)}\n(ended after ${timeoutMs / 1000} s)` };
   }
 
   /** Starts a block in a separate terminal. */

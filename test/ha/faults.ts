@@ -19,11 +19,11 @@ export const faults: Readonly<Record<string, Fault>> = {
     strike: (cluster, host) => cluster.fabric.cut(host.index),
     mend: (cluster, host) => cluster.fabric.join(host.index),
   },
-  'a leader that the others do not hear, though clients do': {
+  'a leader whose messages to other members are lost': {
     strike: (cluster, host) => cluster.fabric.mute(host.index),
     mend: (cluster, host) => cluster.fabric.unmute(host.index),
   },
-  'a leader that stands still': {
+  'a paused leader': {
     strike: async (_, host) => host.process.pause(),
     mend: async (_, host) => host.process.resume(),
   },

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { beforeAll, expect, test } from 'vitest';
-import { cpuSeconds } from '../bench/processes/cpu-time.ts';
+import { cpuSeconds } from '../bench/processes/usage.ts';
 import { pidOf } from '../e2e/daemons.ts';
 import { kubectl, ok, up } from '../e2e/run.ts';
 import { installPrometheus, scrapedTargets } from './prometheus.ts';

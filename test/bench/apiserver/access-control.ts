@@ -1,7 +1,7 @@
 import { clusterRoleBindings, clusterRoles, pods, serviceAccounts, type Pod, type PolicyRule } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { startTestApiserver, type TestApiserver } from '../../fixture/cluster-fixture.ts';
-import { quantile, table } from '../report.ts';
+import { compareCost, count, median, type Table } from '../report.ts';
 
 const roles = 200;
 const rulesPerRole = 10;
@@ -33,7 +33,7 @@ const plugins = [
  * Measures the CPU time that authorization and admission add to a request, by comparison with a server without them.
  * Client and server run in this process, so the difference contains only what the servers do not have in common.
  */
-export async function accessControl(): Promise<string> {
+export async function accessControl(): Promise<Table> {
   const open = await startTestApiserver({ authorizationMode: ['AlwaysAllow'], disableAdmissionPlugins: plugins });
   const guarded = await startTestApiserver({ disableAdmissionPlugins: [] });
   const servers = [open, guarded];
@@ -46,17 +46,19 @@ export async function accessControl(): Promise<string> {
   const read = await compare(clients, (client, n) => client.resource(pods).get(`p-${n}`, { namespace }));
   for (const client of clients) client.close();
   for (const server of servers) await server.close();
-  const row = (name: string, [without = 0, withAll = 0]: number[]) => [
-    name,
-    show(without),
-    show(withAll),
-    show(withAll - without),
-    'under 0.15 ms',
-  ];
-  return table(
-    [`CPU per request, ${roles * rulesPerRole} rules of the user`, 'open to all', 'guarded', 'difference', 'aim'],
-    [row('create a pod', created), row('get a pod', read)],
-  );
+  const cells = ([without, withAll]: number[]) => compareCost(withAll!, without, (ms) => `${ms.toFixed(2)} ms`);
+  return {
+    header: [
+      'CPU time of a request',
+      `with admission and ${count(roles * rulesPerRole)} RBAC rules`,
+      'without',
+      'ratio',
+    ],
+    rows: [
+      ['Create a pod', ...cells(created)],
+      ['Get a pod', ...cells(read)],
+    ],
+  };
 }
 
 async function manyRules({ client }: TestApiserver): Promise<void> {
@@ -97,7 +99,7 @@ async function compare(
       samples[index]!.push((user + system) / 1_000 / requests);
     }
   }
-  return samples.map((times) => quantile(times, 0.5));
+  return samples.map(median);
 }
 
 function pod(n: number): Pod {
@@ -105,8 +107,4 @@ function pod(n: number): Pod {
     metadata: { name: `p-${n}`, namespace, labels: { app: 'bench' } },
     spec: { containers: [{ name: 'c', image: 'web', resources: { requests: { cpu: '100m', memory: '64Mi' } } }] },
   };
-}
-
-function show(milliseconds: number): string {
-  return `${milliseconds.toFixed(3)} ms`;
 }

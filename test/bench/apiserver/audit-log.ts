@@ -1,16 +1,16 @@
 import { readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '@wherry/basics';
 import { apiserverComponent } from '../../../apps/wherry/src/daemons/components.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { BenchClient, benchConfigMap, each, prepareNamespace } from '../load/bench-client.ts';
+import { BenchClient, createConfigMaps, prepareNamespace } from '../load/bench-client.ts';
 import { compareHttpRates, compareRates } from '../load/compare-rates.ts';
 import { HttpLoad } from '../load/http-load.ts';
-import { table } from '../report.ts';
 import { rollOut } from '../load/rollout-load.ts';
+import type { Table } from '../report.ts';
 
-const configMaps = 1_000;
 /** Events are written in batches, at least this often. */
 const batchMs = 1_000;
 const compressionLimitMs = 60_000;
@@ -23,7 +23,7 @@ interface Policy {
  * The throughput with the audit log of new clusters and without it. The requests of one user are audited, those of
  * another user are not. Two apiservers would differ by more than the log costs.
  */
-export async function auditLog(): Promise<string> {
+export async function auditLog(): Promise<Table> {
   await using server = await ApiserverProcess.prepare();
   const tokens = join(server.folder, 'tokens.csv');
   const users = ['audited', 'ignored'].map((name) => `${name},${name},${name},"system:masters"\n`);
@@ -31,9 +31,7 @@ export async function auditLog(): Promise<string> {
   await server.start({}, [`--token-auth-file=${tokens}`, ...(await auditFlags(server.folder))]);
   using client = new BenchClient(server.identity);
   await prepareNamespace(client, 'default');
-  const names = Array.from({ length: configMaps }, (_, n) => `c-${n}`);
-  const path = '/api/v1/namespaces/default/configmaps';
-  await each(names.length, 16, (n) => client.ask('POST', path, { body: benchConfigMap(names[n]!) }));
+  const names = await createConfigMaps(client);
 
   const log = join(server.folder, 'log/audit/apiserver.log');
   const settle = async (): Promise<void> => {
@@ -45,10 +43,10 @@ export async function auditLog(): Promise<string> {
     { server, token: 'audited', settle },
   ] as const;
   const load = await HttpLoad.prepare(server.folder, 'audited', names);
-  const rollout = await compareRates(setups, { name: 'requests/s of a rollout', rounds: 60, run: rollOut });
+  const rollout = await compareRates(setups, { name: 'Requests of a rollout', rounds: 60, run: rollOut });
   const rows = [rollout, ...(await compareHttpRates(setups, load))];
   if ((await stat(log)).size === 0) throw new Error('nothing was audited');
-  return table(['Requests over TLS', 'without', 'with audit log', 'ratio', 'aim', 'CPU for each request'], rows);
+  return { header: ['Cost of the audit log', 'with the log', 'without', 'ratio'], rows };
 }
 
 /** Returns the flags of `wherry up`, with a policy that ignores one user. */
@@ -71,10 +69,9 @@ async function auditFlags(folder: string): Promise<string[]> {
 
 /** Waits until the rotated files are compressed, which happens while the apiserver is idle. */
 async function waitForCompression(folder: string): Promise<void> {
-  for (const deadline = performance.now() + compressionLimitMs; ; ) {
+  const expectCompressed = async (): Promise<void> => {
     const plain = (await readdir(folder)).filter((name) => name.endsWith('.log'));
-    if (plain.length <= 1) return;
-    if (performance.now() > deadline) throw new Error(`not compressed: ${plain.join(', ')}`);
-    await sleep(100);
-  }
+    if (plain.length > 1) throw new Error(`these logs are not compressed: ${plain.join(', ')}`);
+  };
+  await retry(expectCompressed, { timeoutMs: compressionLimitMs, intervalMs: 100 });
 }

@@ -1,16 +1,13 @@
-import { execFile } from 'node:child_process';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { ApiserverProcess, peakBytes, writeIdentity } from '../processes/apiserver-process.ts';
+import { runProgram } from '@wherry/basics';
+import { ApiserverProcess } from '../processes/apiserver-process.ts';
 import { BenchClient, benchConfigMap, each } from '../load/bench-client.ts';
 import type { OverloadResult } from '../load/overload-generator.ts';
-import { ReadyProbe } from '../load/ready-probe-process.ts';
-import { loadAverages, mebibytes, milliseconds, quantile, table } from '../report.ts';
+import { ReadyProbe } from '../processes/ready-probe-process.ts';
+import { peakBytes } from '../processes/usage.ts';
+import { count, duration, mebibytes, perSecond, quantile, type Row, type Table } from '../report.ts';
 
-const run = promisify(execFile);
 const generator = fileURLToPath(new URL('../load/overload-generator.ts', import.meta.url));
 /** The defaults of --max-requests-inflight and --max-mutating-requests-inflight together. */
 const limit = 600;
@@ -19,14 +16,13 @@ const loadUser = 'load';
 const mapCount = 500;
 const renewMs = 100;
 
-/** Sends ten times as many requests as the apiserver processes at a time, and measures what must go on meanwhile. */
-export async function overload(): Promise<string> {
+/** Sends ten times as many requests as the apiserver processes at a time, and measures leases and health checks meanwhile. */
+export async function overload(): Promise<Table> {
   await using apiserver = await ApiserverProcess.prepare();
-  await apiserver.start(apiserver.probed());
+  await apiserver.start();
   using client = new BenchClient(apiserver.identity);
   await prepare(client);
-  const rows: (string | number)[][] = [];
-  const before = await apiserver.probe();
+  const rows: Row[] = [];
   await using probe = await ReadyProbe.start(apiserver);
   for (const times of [1, 10]) {
     const renewals = new AbortController();
@@ -37,35 +33,22 @@ export async function overload(): Promise<string> {
     const { statuses, withoutRetryAfter } = result;
     const rejected = statuses['429'] ?? 0;
     const succeeded = (statuses['200'] ?? 0) + (statuses['201'] ?? 0);
-    const others = Object.entries(statuses).filter(([status]) => !['200', '201', '429'].includes(status));
-    const { heldP99, heldMax } = await apiserver.probe();
+    const errors = Object.entries(statuses)
+      .filter(([status]) => !['200', '201', '429'].includes(status))
+      .map(([status, responses]) => `${count(responses)} with ${status === '0' ? 'no response' : `status ${status}`}`);
+    if (withoutRetryAfter > 0) errors.push(`${count(withoutRetryAfter)} without Retry-After`);
     rows.push([
-      `${times * limit}`,
-      `${Math.round(succeeded / runSeconds)}/s`,
-      `${rejected}, ${withoutRetryAfter} of them`,
-      others.map(([status, count]) => `${count} x ${status}`).join(', ') || 'none',
-      `${milliseconds(quantile(ready, 0.5))} / ${milliseconds(quantile(ready, 0.99))}`,
-      `${leases.failed} of ${leases.timesMs.length + leases.failed}, p99 ${milliseconds(quantile(leases.timesMs, 0.99))}`,
-      `${milliseconds(heldP99)} / ${milliseconds(heldMax)}`,
+      `${count(times * limit)} requests at once`,
+      perSecond(succeeded / runSeconds),
+      count(rejected),
+      errors.join(', ') || 'none',
+      duration(quantile(ready, 0.99)),
+      `${leases.failed} of ${leases.sent}`,
       mebibytes(await peakBytes(apiserver.pid!)),
     ]);
   }
-  const header = [
-    'requests in flight',
-    'successful',
-    '429, without Retry-After',
-    'other errors',
-    '/readyz p50 / p99',
-    'failed lease renewals',
-    'longest work p99 / max',
-    'peak RSS',
-  ];
-  return [
-    table(header, rows),
-    '',
-    `The aim is a /readyz p99 of 100 ms. RSS before the load: ${mebibytes(before.rss)}. Longest work: CPU time between ` +
-      `two turns of a timer of 5 ms. ${loadAverages()}`,
-  ].join('\n');
+  const columns = ['successful', 'status 429', 'other errors', '/readyz, 99th percentile', 'failed lease renewals'];
+  return { header: ['Overload', ...columns, 'peak memory'], rows };
 }
 
 /** The admin's requests are exempt from flow control, so the load comes from another user. */
@@ -87,31 +70,24 @@ async function prepare(client: BenchClient): Promise<void> {
 }
 
 async function generate(apiserver: ApiserverProcess, requests: number): Promise<OverloadResult> {
-  const folder = await mkdtemp('/tmp/wherry-bench-');
-  const file = join(folder, 'identity.json');
-  await writeIdentity(apiserver.identity, file);
-  const { stdout } = await run(process.execPath, [generator, file, loadUser, `${requests}`, `${runSeconds}`]);
-  await rm(folder, { recursive: true });
-  return JSON.parse(stdout) as OverloadResult;
+  const args = [generator, await apiserver.writeIdentity(), loadUser, `${requests}`, `${runSeconds}`];
+  return JSON.parse(await runProgram(process.execPath, args, { timeoutMs: 300_000 })) as OverloadResult;
 }
 
 /** Renews the Lease of a node as its kubelet does, but more often. */
-async function renewLease(client: BenchClient, signal: AbortSignal): Promise<{ timesMs: number[]; failed: number }> {
+async function renewLease(client: BenchClient, signal: AbortSignal): Promise<{ sent: number; failed: number }> {
   const path = '/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/bench';
   const user = { 'impersonate-user': 'system:node:bench', 'impersonate-group': 'system:nodes' };
   const headers = { ...user, 'content-type': 'application/merge-patch+json' };
-  const timesMs: number[] = [];
-  let failed = 0;
-  while (!signal.aborted) {
+  let [sent, failed] = [0, 0];
+  for (; !signal.aborted; sent++) {
     const renewTime = new Date().toISOString().replace('Z', '000Z');
-    const started = performance.now();
     try {
       await client.ask('PATCH', path, { body: JSON.stringify({ spec: { renewTime } }), headers });
-      timesMs.push(performance.now() - started);
     } catch {
       failed++;
     }
     await sleep(renewMs);
   }
-  return { timesMs, failed };
+  return { sent, failed };
 }

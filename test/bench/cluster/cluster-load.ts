@@ -1,17 +1,18 @@
 import { type ChildProcess, fork } from 'node:child_process';
-import { once } from 'node:events';
 import { openSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { configMaps, deployments } from '@wherry/api';
+import { retry } from '@wherry/basics';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { kubeconfigOf } from '../../../apps/standalone/src/cluster/kubeconfig.ts';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { ApiserverProcess, residentBytes } from '../processes/apiserver-process.ts';
-import { cpuSeconds } from '../processes/cpu-time.ts';
-import { mebibytes, milliseconds, quantile, table } from '../report.ts';
+import { ApiserverProcess, stopServer } from '../processes/apiserver-process.ts';
+import { residentBytes } from '../processes/usage.ts';
+import { count, duration, mebibytes, perSecond, quantile, type Table } from '../report.ts';
+import { deployment } from './standalone.ts';
 
 const nodes = 1_000;
 const pods = 10_000;
@@ -25,7 +26,7 @@ const namespace = 'default';
  * Measures how fast the pods of Deployments start to run, and the latency of other writes in the meantime. The control
  * plane runs in its usual processes, over TLS and with a store that syncs. The simulated nodes are one more process.
  */
-export async function clusterLoad(): Promise<string> {
+export async function clusterLoad(): Promise<Table> {
   const folder = await mkdtemp('/var/tmp/wherry-bench-cluster-');
   await using apiserver = await ApiserverProcess.prepare();
   await using daemons = new Daemons(folder);
@@ -38,7 +39,7 @@ export async function clusterLoad(): Promise<string> {
   daemons.start('scheduler', [`--kubeconfig=${kubeconfig}`, '--secure-port=0']);
 
   const startedNodes = performance.now();
-  await daemons.startNodes(kubeconfig, nodes);
+  await daemons.startNodes(kubeconfig);
   const nodesMs = performance.now() - startedNodes;
 
   await using client = new RestClient(config);
@@ -46,29 +47,19 @@ export async function clusterLoad(): Promise<string> {
   const names = Array.from({ length: pods / podsOfOne }, (_, index) => `web-${index}`);
   const started = performance.now();
   const probe = new WriteProbe(client);
-  for (const name of names) await client.resource(deployments).create(deployment(name));
-  await allAvailable(client, started);
+  for (const name of names) await client.resource(deployments).create(deployment(name, podsOfOne));
+  await retry(() => expectAllAvailable(client), { timeoutMs, intervalMs: pollMs });
   const podsMs = performance.now() - started;
   const writes = await probe.stop();
 
-  const processes: [name: string, pid: number][] = [['apiserver', apiserver.pid!], ...daemons.pids()];
-  const each = async (show: (pid: number) => Promise<string>): Promise<string> =>
-    (await Promise.all(processes.map(async ([name, pid]) => `${name} ${await show(pid)}`))).join(', ');
-  const rate = (count: number, ms: number): string => `${Math.round((count / ms) * 1000)}/s`;
-  return table(
-    ['separate processes, TLS, store on disk', '', 'aim'],
-    [
-      [`${nodes} simulated nodes registered`, rate(nodes, nodesMs), ''],
-      [`${pods} pods of ${names.length} Deployments to Running and available`, rate(pods, podsMs), '300/s'],
-      [
-        `somebody else's writes meanwhile, p50 / p99 of ${writes.length}`,
-        `${milliseconds(quantile(writes, 0.5))} / ${milliseconds(quantile(writes, 0.99))}`,
-        '',
-      ],
-      ['RSS with all pods', await each(async (pid) => mebibytes(await residentBytes(pid))), ''],
-      ['CPU time of all that', await each(async (pid) => `${(await cpuSeconds(pid)).toFixed(1)} s`), ''],
-    ],
-  );
+  const pids = [apiserver.pid!, daemons.pidOf('controller-manager'), daemons.pidOf('scheduler')];
+  const memory = (await Promise.all(pids.map(residentBytes))).map(mebibytes);
+  const rates = [(nodes * 1_000) / nodesMs, (pods * 1_000) / podsMs].map(perSecond);
+  const columns = ['new nodes', 'new pods', 'other writes meanwhile, 99th percentile'];
+  return {
+    header: ['Large cluster with separate daemons', ...columns, 'apiserver', 'controller-manager', 'scheduler'],
+    rows: [[`${count(nodes)} nodes, ${count(pods)} pods`, ...rates, duration(quantile(writes, 0.99)), ...memory]],
+  };
 }
 
 /** Writes at a regular interval, and records the latency of each write in ms. */
@@ -100,14 +91,10 @@ class WriteProbe {
   }
 }
 
-async function allAvailable(client: RestClient, started: number): Promise<void> {
-  for (;;) {
-    const { items } = await client.resource(deployments).list({ namespace });
-    const available = items.reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0);
-    if (available === pods) return;
-    if (performance.now() - started > timeoutMs) throw new Error(`${available} of ${pods} pods are available`);
-    await sleep(pollMs);
-  }
+async function expectAllAvailable(client: RestClient): Promise<void> {
+  const { items } = await client.resource(deployments).list({ namespace });
+  const available = items.reduce((sum, { status }) => sum + (status?.availableReplicas ?? 0), 0);
+  if (available !== pods) throw new Error(`${available} of ${pods} pods are available`);
 }
 
 /** Processes besides the apiserver. They are stopped when this object is disposed. */
@@ -123,9 +110,9 @@ class Daemons implements AsyncDisposable {
     this.#fork(app, fileURLToPath(new URL(`../../../apps/${app}/src/main.ts`, import.meta.url)), args);
   }
 
-  async startNodes(kubeconfig: string, count: number): Promise<void> {
+  async startNodes(kubeconfig: string): Promise<void> {
     const main = fileURLToPath(new URL('./hollow-nodes.ts', import.meta.url));
-    const child = this.#fork('nodes', main, [kubeconfig, String(count)]);
+    const child = this.#fork('nodes', main, [kubeconfig, String(nodes)]);
     await new Promise((resolve, reject) => {
       child.once('message', resolve);
       child.once('exit', (code) => reject(new Error(`the nodes ended with ${code}: see ${this.#folder}`)));
@@ -140,28 +127,12 @@ class Daemons implements AsyncDisposable {
     return child;
   }
 
-  pids(): [name: string, pid: number][] {
-    return [...this.#children].map(([name, { pid }]) => [name, pid!]);
+  pidOf(name: string): number {
+    return this.#children.get(name)!.pid!;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    const end = async (child: ChildProcess): Promise<void> => {
-      const exited = once(child, 'exit');
-      if (child.kill('SIGTERM')) await exited;
-    };
-    await Promise.all([...this.#children.values()].map(end));
+    await Promise.all([...this.#children.values()].map(stopServer));
     await rm(this.#folder, { recursive: true, force: true });
   }
-}
-
-function deployment(name: string) {
-  const labels = { app: name };
-  return {
-    metadata: { name, namespace },
-    spec: {
-      replicas: podsOfOne,
-      selector: { matchLabels: labels },
-      template: { metadata: { name: '', labels }, spec: { containers: [{ name: 'c', image: 'app:1' }] } },
-    },
-  };
 }

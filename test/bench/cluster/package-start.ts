@@ -1,10 +1,8 @@
-import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { milliseconds, quantile, table } from '../report.ts';
+import { runProgram } from '@wherry/basics';
+import { compareCost, median, type Row, type Table } from '../report.ts';
 import type { Start } from './start-once.ts';
 
-const run = promisify(execFile);
 const roundCount = 7;
 const buildTimeoutMs = 600_000;
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
@@ -13,8 +11,8 @@ const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
  * Compares the start of a cluster with the npm package and with the sources. They take turns, each time in a new
  * process.
  */
-export async function packageStart(): Promise<string> {
-  await run(`${checkoutRoot}scripts/npm-package`, [], { timeout: buildTimeoutMs });
+export async function packageStart(): Promise<Table> {
+  await runProgram(`${checkoutRoot}scripts/npm-package`, [], { timeoutMs: buildTimeoutMs });
   const rounds: { installed: Start; sources: Start }[] = [];
   for (let i = 0; i < roundCount; i++) {
     const installed = await startFrom(`${checkoutRoot}dist/index.cjs`, `${checkoutRoot}dist/api.cjs`);
@@ -24,29 +22,24 @@ export async function packageStart(): Promise<string> {
     );
     rounds.push({ installed, sources });
   }
-  const row = (name: string, part: keyof Start): string[] => {
-    const median = (of: (round: (typeof rounds)[number]) => number): number => quantile(rounds.map(of), 0.5);
-    return [
-      name,
-      milliseconds(median(({ installed }) => installed[part])),
-      milliseconds(median(({ sources }) => sources[part])),
-      median(({ installed, sources }) => installed[part] / sources[part]).toFixed(2),
-    ];
-  };
-  return table(
-    [`from the first import, p50 of ${roundCount} processes`, 'npm package', 'sources', 'ratio'],
-    [
-      row('to the first ConfigMap', 'created'),
-      row('to a Deployment of 3 available', 'available'),
-      row('CPU time of that', 'cpu'),
+  const cells = (step: keyof Start): Row =>
+    compareCost(
+      median(rounds.map(({ installed }) => installed[step])),
+      median(rounds.map(({ sources }) => sources[step])),
+    );
+  return {
+    header: ['startCluster() in a new process, with the imports', 'npm package', 'sources', 'ratio'],
+    rows: [
+      ['Until the first ConfigMap', ...cells('created')],
+      ['Until 3 pods are available', ...cells('available')],
     ],
-  );
+  };
 }
 
 /** Starts without a compile cache, like the first run of a program. */
 async function startFrom(main: string, api: string): Promise<Start> {
-  const env = { ...process.env, NODE_COMPILE_CACHE: undefined };
+  const env = { NODE_COMPILE_CACHE: undefined };
   const program = fileURLToPath(new URL('start-once.ts', import.meta.url));
-  const { stdout } = await run(process.execPath, [program, main, api], { env });
+  const stdout = await runProgram(process.execPath, [program, main, api], { env });
   return JSON.parse(stdout) as Start;
 }

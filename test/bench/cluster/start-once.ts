@@ -6,14 +6,12 @@ import type * as Standalone from '@wherry/standalone';
 export interface Start {
   created: number;
   available: number;
-  /** CPU time until the Deployment was available. */
-  cpu: number;
 }
 
 const replicas = 3;
 const namespace = 'default';
 const [main = '', api = ''] = process.argv.slice(2);
-const [startMs, cpuStart] = [performance.now(), process.cpuUsage()];
+const startMs = performance.now();
 const { startCluster } = (await import(main)) as typeof Standalone;
 const { configMaps, deployments } = (await import(api)) as typeof Api;
 const cluster = await startCluster({ nodes: 3 });
@@ -23,7 +21,7 @@ const labels = { app: 'web' };
 await cluster.client.resource(deployments).create({
   metadata: { name: 'web', namespace },
   spec: {
-    replicas: replicas,
+    replicas,
     selector: { matchLabels: labels },
     template: { metadata: { name: '', labels }, spec: { containers: [{ name: 'c', image: 'app:1' }] } },
   },
@@ -34,6 +32,5 @@ await cluster.waitFor(
   (found) => found?.status?.availableReplicas === replicas,
 );
 const available = performance.now() - startMs;
-const { user, system } = process.cpuUsage(cpuStart);
-process.stdout.write(JSON.stringify({ created, available, cpu: (user + system) / 1000 } satisfies Start));
+process.stdout.write(JSON.stringify({ created, available } satisfies Start));
 await cluster.stop();

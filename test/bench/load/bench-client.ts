@@ -2,7 +2,7 @@ import https from 'node:https';
 import { text } from 'node:stream/consumers';
 import type { Identity } from '../processes/apiserver-process.ts';
 
-/** A client with keep-alive connections over TLS and HTTP/1.1, as bare as can be. */
+/** A minimal client with keep-alive connections over TLS and HTTP/1.1. */
 export class BenchClient implements Disposable {
   readonly #identity: Identity;
   readonly #agent: https.Agent;
@@ -16,7 +16,7 @@ export class BenchClient implements Disposable {
     this.#agent = new https.Agent({ keepAlive: true, maxSockets, ...credentials, servername: 'localhost' });
   }
 
-  /** @returns the bytes of the answer; rejects for anything but 2xx. */
+  /** Returns the size of the response in bytes. Rejects unless the status is 2xx. */
   ask(method: string, path: string, more: { body?: string; headers?: Record<string, string> } = {}): Promise<number> {
     return new Promise((resolve, reject) => {
       const headers = { ...(more.body === undefined ? {} : { 'content-type': 'application/json' }), ...more.headers };
@@ -32,7 +32,7 @@ export class BenchClient implements Disposable {
     });
   }
 
-  /** The answer as text; rejects for anything but 2xx. */
+  /** Returns the response as text. Rejects unless the status is 2xx. */
   read(path: string): Promise<string> {
     return new Promise((resolve, reject) => {
       const request = this.#request('GET', path, {}, (response) => {
@@ -46,7 +46,7 @@ export class BenchClient implements Disposable {
     });
   }
 
-  /** A stream of its own; `onData` sees every piece. Resolves when the head of the answer is there. */
+  /** Opens a stream, and passes each chunk to `onData`. Resolves with a function that closes it. */
   open(path: string, onData: (data: Buffer) => void): Promise<() => void> {
     return new Promise((resolve, reject) => {
       const request = this.#request('GET', path, {}, (response) => {
@@ -83,7 +83,7 @@ export class BenchClient implements Disposable {
   }
 }
 
-/** Runs `task` for 0 to count - 1, so many at a time. */
+/** Runs `task` for 0 to count - 1, with `parallel` calls at a time. */
 export async function each(count: number, parallel: number, task: (n: number) => Promise<unknown>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {
@@ -92,7 +92,7 @@ export async function each(count: number, parallel: number, task: (n: number) =>
   await Promise.all(Array.from({ length: parallel }, worker));
 }
 
-/** A namespace that takes pods: without a controller-manager nobody else makes its service account. */
+/** Creates a namespace with the service account that pods need, because no controller-manager runs. */
 export async function prepareNamespace(client: BenchClient, name: string): Promise<void> {
   if (name !== 'default') {
     const body = JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } });
@@ -124,4 +124,12 @@ export function benchPod(n: number): string {
 
 export function benchConfigMap(name: string, value = 'v'.repeat(256)): string {
   return JSON.stringify({ apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: { key: value } });
+}
+
+/** Creates 1,000 ConfigMaps in the namespace `default`, and returns their names. */
+export async function createConfigMaps(client: BenchClient): Promise<string[]> {
+  const names = Array.from({ length: 1_000 }, (_, n) => `c-${n}`);
+  const path = '/api/v1/namespaces/default/configmaps';
+  await each(names.length, 16, (n) => client.ask('POST', path, { body: benchConfigMap(names[n]!) }));
+  return names;
 }

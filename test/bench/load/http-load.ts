@@ -1,9 +1,8 @@
-import { execFile } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 
-const run = promisify(execFile);
+const path = '/api/v1/namespaces/default/configmaps';
 
 export interface Load {
   verb: 'get' | 'create';
@@ -26,8 +25,8 @@ export class HttpLoad {
   }
 
   static async prepare(folder: string, token: string, names: readonly string[]): Promise<HttpLoad> {
-    await run('h2load', ['--version']).catch(() => {
-      throw new Error('no h2load: apt-get install nghttp2-client');
+    await runProgram('h2load', ['--version']).catch((cause: unknown) => {
+      throw new Error('h2load is missing; install it with: apt-get install nghttp2-client', { cause });
     });
     const metadata = { generateName: 'bench-' };
     const object = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { key: 'v'.repeat(256) } };
@@ -44,7 +43,7 @@ export class HttpLoad {
       verb === 'get'
         ? [`--base-uri=${base}`, `--input-file=${input}`]
         : [`--data=${join(this.#folder, 'body.json')}`, '--header=content-type: application/json', base + path];
-    const { stdout } = await run('h2load', [
+    const stdout = await runProgram('h2load', [
       `--duration=${seconds}`,
       `--clients=${connections}`,
       `--max-concurrent-streams=${streams}`,
@@ -57,5 +56,3 @@ export class HttpLoad {
     return Number(codes[1]);
   }
 }
-
-const path = '/api/v1/namespaces/default/configmaps';

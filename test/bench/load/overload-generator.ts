@@ -5,7 +5,7 @@ import type { Identity } from '../processes/apiserver-process.ts';
 import { benchConfigMap } from './bench-client.ts';
 
 /**
- * A separate process: `overload-generator.ts IDENTITY USER REQUESTS SECONDS` keeps so many requests in flight. Like
+ * A separate process: `overload-generator.ts IDENTITY USER REQUESTS SECONDS` keeps REQUESTS requests in flight. Like
  * client-go, it waits before it repeats a rejected request. Prints the result as JSON.
  */
 export interface OverloadResult {

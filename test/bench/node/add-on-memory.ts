@@ -15,8 +15,8 @@ import {
 import { bundlePodPrograms } from '../../../apps/wherry/src/bundle/bundle.ts';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
 import { freePort } from '../processes/apiserver-process.ts';
-import { cpuSeconds } from '../processes/cpu-time.ts';
-import { table } from '../report.ts';
+import { cpuSeconds } from '../processes/usage.ts';
+import type { Table } from '../report.ts';
 
 const { get: getHttp } = process.getBuiltinModule('node:http');
 
@@ -46,7 +46,7 @@ const settleMs = 15_000;
 const cpuIntervalMs = 30_000;
 
 /** Memory and CPU time of the default add-ons, as processes with the programs and the environment of their images. */
-export async function addOnMemory(): Promise<string> {
+export async function addOnMemory(): Promise<Table> {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-bench-add-ons-'));
   await using stack = new AsyncDisposableStack();
   stack.defer(() => rmSync(folder, { recursive: true }));
@@ -106,7 +106,7 @@ function probe(url: string): void {
   );
 }
 
-async function measure(pids: readonly number[]): Promise<string> {
+async function measure(pids: readonly number[]): Promise<Table> {
   await sleep(settleMs);
   const before = await Promise.all(pids.map(cpuSeconds));
   const startedMs = performance.now();
@@ -116,22 +116,21 @@ async function measure(pids: readonly number[]): Promise<string> {
   const memory = pids.map(memoryOf);
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);
   const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(0)} MB`;
-  const percent = (value: number): string => `${value.toFixed(2)} % of a core`;
-  const rows = memory.map(({ rss, pss, own }, i) => [
-    programs[i]!.name,
-    ...[rss, pss, own, rss - own].map(megabytes),
-    percent(cpu[i]!),
-  ]);
-  const shared = Math.max(...memory.map(({ rss, own }) => rss - own));
-  const owned = sum(memory.map(({ own }) => own));
-  const together = ['**together**', megabytes(owned + shared), '', megabytes(owned), megabytes(shared)];
-  const header = ['program', 'RSS', 'PSS', 'private', 'shared', 'CPU'];
-  return table(header, [...rows, [...together, percent(sum(cpu))]]);
+  const percent = (value: number): string => `${value.toFixed(2)} %`;
+  // The shared memory is mostly Node's program file, which takes memory only once.
+  const together = sum(memory.map(({ own }) => own)) + Math.max(...memory.map(({ rss, own }) => rss - own));
+  return {
+    header: ['Idle add-ons', ...programs.map(({ name }) => name), 'together, shared memory counted once'],
+    rows: [
+      ['Memory', ...[...memory.map(({ rss }) => rss), together].map(megabytes)],
+      ['Share of a core', ...[...cpu, sum(cpu)].map(percent)],
+    ],
+  };
 }
 
 /** Returns the memory of a process in bytes. */
-function memoryOf(pid: number): { rss: number; pss: number; own: number } {
+function memoryOf(pid: number): { rss: number; own: number } {
   const text = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8');
   const read = (field: string): number => 1024 * Number(new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(text)?.[1]);
-  return { rss: read('Rss'), pss: read('Pss'), own: read('Private_Clean') + read('Private_Dirty') };
+  return { rss: read('Rss'), own: read('Private_Clean') + read('Private_Dirty') };
 }

@@ -1,12 +1,9 @@
-import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import { RestClient, loadKubeconfig } from '@wherry/client';
-import { residentBytes } from '../processes/apiserver-process.ts';
-import { cpuSeconds } from '../processes/cpu-time.ts';
+import { cpuSeconds, residentBytes } from '../processes/usage.ts';
 
-const run = promisify(execFile);
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 export const daemons = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
 /** The image of the demo, which exists after scripts/up. */
@@ -17,12 +14,15 @@ export const testImage = 'wherry/demo:1';
  * benchmark. Returns a client.
  */
 export async function cluster(): Promise<RestClient> {
-  await run(`${checkoutRoot}scripts/up`, [], { timeout: 600_000 });
-  await run(`${checkoutRoot}apps/wherry/bin/wherry`, ['delete', '-f', `${checkoutRoot}deploy/demo`], {
-    timeout: 120_000,
+  await runProgram(`${checkoutRoot}scripts/up`, [], { timeoutMs: 600_000 });
+  await runProgram(`${checkoutRoot}apps/wherry/bin/wherry`, ['delete', '-f', `${checkoutRoot}deploy/demo`], {
+    timeoutMs: 120_000,
   });
   return new RestClient(loadKubeconfig({ path: '/etc/wherry/admin.kubeconfig' }).config);
 }
+
+/** Runs Docker's command line. Many calls at once can take minutes. */
+export const docker = (...args: string[]): Promise<string> => runProgram('docker', args, { timeoutMs: 300_000 });
 
 type Daemon = (typeof daemons)[number];
 

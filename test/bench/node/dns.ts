@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { residentBytes } from '../processes/apiserver-process.ts';
-import { mebibytes, milliseconds, quantile, table } from '../report.ts';
+import { residentBytes } from '../processes/usage.ts';
+import { count, mebibytes, perSecond, type Table } from '../report.ts';
 
 const main = fileURLToPath(new URL('../../../apps/cluster-dns/src/main.ts', import.meta.url));
 const serviceCount = 5_000;
@@ -18,7 +18,7 @@ const lostMs = 1_000;
 const recordTypes = { A: 1, SRV: 33 } as const;
 
 /** Measures cluster-dns on one core. The other core sends the UDP queries that pods usually send. */
-export async function dns(): Promise<string> {
+export async function dns(): Promise<Table> {
   const folder = await mkdtemp('/var/tmp/wherry-bench-dns-');
   try {
     const snapshot = join(folder, 'snapshot.json');
@@ -29,7 +29,7 @@ export async function dns(): Promise<string> {
   }
 }
 
-async function measure(snapshot: string): Promise<string> {
+async function measure(snapshot: string): Promise<Table> {
   const flags = ['health', 'ready', 'metrics'].map((name) => `--${name}-bind-address=`);
   const args = ['-c', '0', process.execPath, main, `--static-snapshot=${snapshot}`, '--bind-address=127.0.0.1'];
   const env = { ...process.env, ...daemonEnvironment([process.execPath, main]) };
@@ -40,21 +40,23 @@ async function measure(snapshot: string): Promise<string> {
   try {
     let port = 0;
     for await (const line of createInterface({ input: child.stderr })) {
-      const told = JSON.parse(line) as { msg: string; port?: number };
-      if (told.msg === 'serving DNS') port = told.port ?? 0;
-      if (told.msg === 'serving a static snapshot') break;
+      const entry = JSON.parse(line) as { msg: string; port?: number };
+      if (entry.msg === 'serving DNS') port = entry.port ?? 0;
+      if (entry.msg === 'serving a static snapshot') break;
     }
     child.stderr.resume();
     await load(port, 16);
-    const rows: string[][] = [];
+    const rates: string[] = [];
+    let allLost = 0;
     for (const window of windows) {
-      const { latenciesMs, lost } = await load(port, window);
-      const [p50, p99] = [0.5, 0.99].map((share) => milliseconds(quantile(latenciesMs, share)));
-      const rate = Math.round(latenciesMs.length / runSeconds).toLocaleString('en-US');
-      rows.push([String(window), `${rate}/s`, p50!, p99!, String(lost)]);
+      const { answered, lost } = await load(port, window);
+      rates.push(perSecond(answered / runSeconds));
+      allLost += lost;
     }
-    rows.push(['RSS', mebibytes(await residentBytes(child.pid!)), '', '', '']);
-    return table([`questions under way, of ${serviceCount} Services`, 'answers', 'p50', 'p99', 'lost'], rows);
+    return {
+      header: ['DNS queries on one core', ...windows.map((window) => `${window} at once`), 'lost', 'memory'],
+      rows: [[`${count(serviceCount)} Services`, ...rates, count(allLost), mebibytes(await residentBytes(child.pid!))]],
+    };
   } finally {
     child.kill('SIGTERM');
     await once(child, 'exit');
@@ -62,26 +64,25 @@ async function measure(snapshot: string): Promise<string> {
 }
 
 /** Keeps `window` queries in flight all the time. A query without a response after a second counts as lost. */
-async function load(port: number, window: number): Promise<{ latenciesMs: number[]; lost: number }> {
+async function load(port: number, window: number): Promise<{ answered: number; lost: number }> {
   const names = questions();
-  const latenciesMs: number[] = [];
+  let answered = 0;
   let lost = 0;
   let next = 0;
   const until = performance.now() + runSeconds * 1000;
-  const one = async (asker: Asker): Promise<void> => {
+  const one = async (client: DnsClient): Promise<void> => {
     while (performance.now() < until) {
-      const tookMs = await asker.ask(names[next++ % names.length]!);
-      if (tookMs === undefined) lost++;
-      else latenciesMs.push(tookMs);
+      if (await client.ask(names[next++ % names.length]!)) answered++;
+      else lost++;
     }
   };
-  const askers = await Promise.all(Array.from({ length: Math.min(sockets, window) }, () => Asker.open(port)));
-  await Promise.all(Array.from({ length: window }, (_, index) => one(askers[index % askers.length]!)));
-  for (const asker of askers) asker.close();
-  return { latenciesMs, lost };
+  const clients = await Promise.all(Array.from({ length: Math.min(sockets, window) }, () => DnsClient.open(port)));
+  await Promise.all(Array.from({ length: window }, (_, index) => one(clients[index % clients.length]!)));
+  for (const client of clients) client.close();
+  return { answered, lost };
 }
 
-class Asker {
+class DnsClient {
   readonly #socket: Socket;
   readonly #waiting = new Map<number, () => void>();
   #id = 0;
@@ -91,27 +92,26 @@ class Asker {
     socket.on('message', (answer) => this.#waiting.get(answer.readUInt16BE(0))?.());
   }
 
-  static async open(port: number): Promise<Asker> {
+  static async open(port: number): Promise<DnsClient> {
     const socket = createSocket('udp4');
     socket.connect(port, '127.0.0.1');
     await once(socket, 'connect');
-    return new Asker(socket);
+    return new DnsClient(socket);
   }
 
-  /** Returns the latency in ms, or undefined if there was no response. */
-  async ask(question: Buffer): Promise<number | undefined> {
+  /** Returns whether a response arrived. */
+  async ask(question: Buffer): Promise<boolean> {
     const id = (this.#id = (this.#id + 1) & 0xffff);
     const message = Buffer.from(question);
     message.writeUInt16BE(id, 0);
     const answered = Promise.withResolvers<boolean>();
     const timer = setTimeout(() => answered.resolve(false), lostMs);
     this.#waiting.set(id, () => answered.resolve(true));
-    const sent = performance.now();
     this.#socket.send(message);
     const came = await answered.promise;
     clearTimeout(timer);
     this.#waiting.delete(id);
-    return came ? performance.now() - sent : undefined;
+    return came;
   }
 
   close(): void {

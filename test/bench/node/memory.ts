@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Deployment, deployments } from '@wherry/api';
+import { poll } from '@wherry/basics';
 import { daemons, testImage, cluster, cpuSecondsOf, rssOf } from './cluster.ts';
-import { mebibytes, table } from '../report.ts';
+import { mebibytes, type Table } from '../report.ts';
 
 const pods = Number(process.env['BENCH_PODS'] ?? 50);
 const settleMs = 20_000;
@@ -9,7 +10,7 @@ const cpuIntervalMs = 30_000;
 const timeoutMs = 300_000;
 
 /** Measures the resident memory of each daemon, without pods and with idle ones, and its CPU time with idle pods. */
-export async function memory(): Promise<string> {
+export async function memory(): Promise<Table> {
   await using client = await cluster();
   const rss = async (): Promise<number[]> => {
     await sleep(settleMs);
@@ -18,25 +19,21 @@ export async function memory(): Promise<string> {
   const idle = await rss();
   const resource = client.resource(deployments);
   await resource.create(deployment());
-  const deadline = Date.now() + timeoutMs;
-  while (((await resource.get('bench-memory', { namespace: 'default' })).status?.readyReplicas ?? 0) < pods) {
-    if (Date.now() > deadline) throw new Error(`${pods} pods are not ready after ${timeoutMs / 1000} s`);
-    await sleep(500);
-  }
+  const areReady = async (): Promise<boolean> =>
+    (await resource.get('bench-memory', { namespace: 'default' })).status?.readyReplicas === pods;
+  if (!(await poll(areReady, { timeoutMs, intervalMs: 500 })))
+    throw new Error(`${pods} pods are not ready after ${timeoutMs / 1000} s`);
   const loaded = await rss();
   const cpu = await cpuPerCent();
   await resource.delete('bench-memory', { namespace: 'default', propagationPolicy: 'Foreground' });
-  return table(
-    ['RSS', 'without pods', `with ${pods} idle pods`, 'aim', 'CPU with these pods', 'aim'],
-    daemons.map((name, i) => [
-      name,
-      mebibytes(idle[i]!),
-      mebibytes(loaded[i]!),
-      name === 'kubelet' ? 'under 95 MiB (100 MB)' : 'under 90 MB',
-      `${cpu[i]!.toFixed(1)} % of a core`,
-      name === 'kubelet' ? 'under 1 %' : '',
-    ]),
-  );
+  return {
+    header: ['Idle daemons', ...daemons],
+    rows: [
+      ['Memory without pods', ...idle.map(mebibytes)],
+      [`Memory with ${pods} pods`, ...loaded.map(mebibytes)],
+      [`Share of a core with ${pods} pods`, ...cpu.map((share) => `${share.toFixed(1)} %`)],
+    ],
+  };
 }
 
 /** Returns the share of a core that each daemon uses, including the programs that it runs. */

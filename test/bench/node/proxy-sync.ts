@@ -1,9 +1,8 @@
-import { execFileSync } from 'node:child_process';
-import { loadavg } from 'node:os';
 import type { EndpointSlice, NetworkPolicy, Service } from '@wherry/api';
+import { runProgram } from '@wherry/basics';
 import { toPolicyPod, Proxier, type PolicyView, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
-import { type Difference, Iptables } from '@wherry/node-iptables';
-import { milliseconds, quantile, table } from '../report.ts';
+import { Iptables } from '@wherry/node-iptables';
+import { duration, median, type Table } from '../report.ts';
 
 const changes = 20;
 const netns = `bench-proxy-${process.pid}`;
@@ -16,23 +15,18 @@ const config: ProxyConfig = {
 };
 
 /** Measures how fast kube-proxy writes its rules in a network namespace: all rules at first, then single changes. */
-export async function proxySync(): Promise<string> {
+export async function proxySync(): Promise<Table> {
   const rows: string[][] = [];
   for (const count of [1_000, 10_000]) rows.push(await services(count));
   rows.push(await policies(1_000));
-  const load = loadavg().map((value) => value.toFixed(1));
-  return [
-    table(['', 'first sync', 'bytes', 'one change, p50', 'p99', 'bytes'], rows),
-    '',
-    `From the informers' objects to the kernel's rules; aim: one change in 50 ms. Load averages of the machine meanwhile: ${load.join(', ')}.`,
-  ].join('\n');
+  return { header: ['kube-proxy, until the kernel has the rules', 'first sync', 'one change'], rows };
 }
 
 /** Measures Services with two endpoints each, and then the replacement of single endpoints. */
 async function services(count: number): Promise<string[]> {
   const views = Array.from({ length: count }, (_, index) => serviceView(index, 0));
   return measure(
-    `${count} Services of two endpoints`,
+    `${count.toLocaleString('en-US')} Services with two endpoints each`,
     () => ({ views, policies: undefined }),
     (round) => {
       views[(round * 37) % count] = serviceView((round * 37) % count, round);
@@ -60,7 +54,7 @@ async function policies(count: number): Promise<string[]> {
     podCidr: '10.200.0.0/24',
   });
   return measure(
-    `${count} pods under ten NetworkPolicies, a hundred of them here`,
+    `10 NetworkPolicies for ${count.toLocaleString('en-US')} pods, 100 of them on the node`,
     () => ({ views: [], policies: view() }),
     (round) => {
       pods[100 + round * 17] = policyPod(100 + round * 17, apps[(round * 3) % 10] ?? '');
@@ -73,7 +67,7 @@ async function measure(
   state: () => { readonly views: readonly ServiceView[]; readonly policies: PolicyView | undefined },
   change: (round: number) => void,
 ): Promise<string[]> {
-  execFileSync('ip', ['netns', 'add', netns]);
+  await runProgram('ip', ['netns', 'add', netns]);
   try {
     const iptables = await Iptables.open({ prefix: ['nsenter', `--net=/run/netns/${netns}`] });
     const proxier = new Proxier(
@@ -83,28 +77,18 @@ async function measure(
       () => ({ policies: state().policies }),
     );
     const startMs = performance.now();
-    const first = await proxier.sync(true);
+    await proxier.sync(true);
     const firstMs = performance.now() - startMs;
     const samples: number[] = [];
-    let bytes = 0;
     for (let round = 1; round <= changes; round++) {
       change(round);
       const fromMs = performance.now();
-      const written = await proxier.sync(false);
+      await proxier.sync(false);
       samples.push(performance.now() - fromMs);
-      bytes += bytesOf(written);
     }
-    const [median, worst] = [0.5, 0.99].map((share) => milliseconds(quantile(samples, share)));
-    return [
-      name,
-      milliseconds(firstMs),
-      thousands(bytesOf(first)),
-      median ?? '',
-      worst ?? '',
-      thousands(bytes / changes),
-    ];
+    return [name, duration(firstMs), duration(median(samples))];
   } finally {
-    execFileSync('ip', ['netns', 'del', netns]);
+    await runProgram('ip', ['netns', 'del', netns]);
   }
 }
 
@@ -132,12 +116,4 @@ function policyPod(index: number, app: string): ReturnType<typeof toPolicyPod> {
     spec: { nodeName: index < 100 ? 'node1' : 'node2', containers: [] },
     status: { phase: 'Running', podIP: ip, podIPs: [{ ip }] },
   });
-}
-
-function bytesOf({ preparations, input }: Pick<Difference, 'preparations' | 'input'>): number {
-  return preparations.join('').length + input.length;
-}
-
-function thousands(bytes: number): string {
-  return Math.round(bytes).toLocaleString('en-US');
 }

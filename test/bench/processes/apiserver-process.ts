@@ -1,18 +1,18 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import tls from 'node:tls';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { poll } from '@wherry/basics';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
 
 const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
-const probe = fileURLToPath(new URL('./loop-probe.ts', import.meta.url));
 const daemonVariables = daemonEnvironment([process.execPath, main]);
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
+const startTimeoutMs = 300_000;
 
 /** The certificates with which a client connects to the apiserver under test as an administrator. */
 export interface Identity {
@@ -20,22 +20,6 @@ export interface Identity {
   cert: string;
   key: string;
   port: number;
-}
-
-export interface LoopProbe {
-  p50: number;
-  p99: number;
-  max: number;
-  /** CPU time of the main thread between two turns of a 5 ms timer, in ms. */
-  heldP99: number;
-  heldMax: number;
-  /** CPU time of the process since its start, in ms. */
-  cpuMs: number;
-  rss: number;
-  heapTotal: number;
-  heapUsed: number;
-  external: number;
-  files: number;
 }
 
 /** An apiserver in a separate process, with a store on the disk of /var/tmp. */
@@ -60,10 +44,6 @@ export class ApiserverProcess implements AsyncDisposable {
       usages: ['client'],
     });
     return new ApiserverProcess(folder, { ca: ca.cert, ...admin, port: await freePort() });
-  }
-
-  get #probeFile(): string {
-    return join(this.folder, 'probe.json');
   }
 
   /** Returns the flags that upstream's apiserver has too, so that both can serve the same clients. */
@@ -96,32 +76,15 @@ export class ApiserverProcess implements AsyncDisposable {
     return performance.now() - started;
   }
 
+  /** Writes the certificates for a client in another process. Returns the path of the file. */
+  async writeIdentity(): Promise<string> {
+    const path = join(this.folder, 'identity.json');
+    await writeFile(path, JSON.stringify(this.identity), { mode: 0o600 });
+    return path;
+  }
+
   get pid(): number | undefined {
     return this.#child?.pid;
-  }
-
-  /** Returns the resident memory in bytes. */
-  async residentBytes(): Promise<number> {
-    return residentBytes(this.#child!.pid!);
-  }
-
-  /** Returns the environment for a start in which probe() can be used. */
-  probed(): NodeJS.ProcessEnv {
-    return { NODE_OPTIONS: `${daemonVariables.NODE_OPTIONS} --import=${probe}`, LOOP_PROBE: this.#probeFile };
-  }
-
-  /**
-   * Returns the delays of the event loop since the last call, and the memory. The apiserver must have been started with
-   * `probed`.
-   */
-  async probe(): Promise<LoopProbe> {
-    await rm(this.#probeFile, { force: true });
-    this.#child!.kill('SIGUSR2');
-    for (;;) {
-      const text = await readFile(this.#probeFile, 'utf8').catch(() => '');
-      if (text.endsWith('}')) return JSON.parse(text) as LoopProbe;
-      await sleep(5);
-    }
   }
 
   async stop(): Promise<void> {
@@ -146,11 +109,13 @@ export async function startServer(
   const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: checkoutRoot });
   for (const stream of [child.stdout, child.stderr])
     stream.on('data', (data: Buffer) => void (log.push(data.toString()) > 200 && log.shift()));
-  while (!(await isReady(identity))) {
-    if (child.exitCode !== null) throw new Error(`the apiserver ended:\n${log.join('')}`);
-    await sleep(2);
-  }
-  return child;
+  const hasStarted = (): Promise<boolean> => {
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`the apiserver ended:\n${log.join('')}`);
+    return isReady(identity);
+  };
+  if (await poll(hasStarted, { timeoutMs: startTimeoutMs, intervalMs: 2 })) return child;
+  child.kill('SIGKILL');
+  throw new Error(`the apiserver did not become ready:\n${log.join('')}`);
 }
 
 export async function stopServer(child: ChildProcess): Promise<void> {
@@ -158,22 +123,6 @@ export async function stopServer(child: ChildProcess): Promise<void> {
   const exited = new Promise((resolve) => child.once('exit', resolve));
   child.kill('SIGTERM');
   await exited;
-}
-
-export async function residentBytes(pid: number): Promise<number> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8');
-  return Number(/VmRSS:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
-}
-
-/** The largest resident memory of a process since its start. */
-export async function peakBytes(pid: number): Promise<number> {
-  const status = await readFile(`/proc/${pid}/status`, 'utf8');
-  return Number(/VmHWM:\s+(\d+) kB/.exec(status)?.[1]) * 1024;
-}
-
-/** Writes the certificates for a load generator in another process. */
-export async function writeIdentity(identity: Identity, path: string): Promise<void> {
-  await writeFile(path, JSON.stringify(identity), { mode: 0o600 });
 }
 
 function isReady(identity: Identity): Promise<boolean> {

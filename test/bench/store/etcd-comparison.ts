@@ -1,13 +1,13 @@
-import { execFile } from 'node:child_process';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import { kvService } from '@wherry/store/etcd-proto';
 import { findEtcd } from '@wherry/store/etcd-process';
-import { EtcdMembers, type LoadResult } from './etcd-members.ts';
+import { residentBytes } from '../processes/usage.ts';
+import { EtcdMembers } from './etcd-members.ts';
 import { GrpcConnection } from './grpc-connection.ts';
-import { mebibytes, milliseconds, quantile, table } from '../report.ts';
+import { compareCost, compareRate, count, mebibytes, median, type Row, type Table } from '../report.ts';
 
-const run = promisify(execFile);
 const loadProgram = fileURLToPath(new URL('./etcd-load.ts', import.meta.url));
 const runSeconds = 4;
 const rounds = 2;
@@ -17,122 +17,69 @@ const atOnce = 64;
 const restartCount = 3;
 const settleMs = 12_000;
 
-/** The results of both stores. */
-interface Pair {
-  etcd: LoadResult[];
-  wherry: LoadResult[];
-}
-
 /**
  * Compares the embedded store with a real etcd in the same run. Both have the same load generator on the same cores,
  * fsync, no TLS, values of 256 bytes, and receive requests at the leader. They take turns, and the best round of each
  * counts.
  */
-export async function etcdComparison(): Promise<string> {
+export async function etcdComparison(): Promise<Table> {
   const program = findEtcd();
   if (program === undefined)
     throw new Error('no etcd: set WHERRY_CLIENTS to a folder with etcd-3.4, or put etcd in PATH');
-  const rates: (string | number)[][] = [];
-  for (const size of [1, 3]) {
-    await using etcd = await EtcdMembers.start(size, program);
-    await using wherry = await EtcdMembers.start(size, undefined);
-    rates.push(...(await compare(size, etcd, wherry)));
-  }
-  return [
-    table(['requests/s', 'etcd', 'p50 / p99', 'Wherry', 'p50 / p99', 'ratio', 'aim'], rates),
-    '',
-    table(['one member', 'etcd', 'Wherry', 'aim'], await large(program)),
-  ].join('\n');
-}
-
-async function compare(size: number, etcd: EtcdMembers, wherry: EtcdMembers): Promise<(string | number)[][]> {
-  const who = `${size} member${size === 1 ? '' : 's'}`;
-  const rows: (string | number)[][] = [];
-  const puts: Record<number, Pair> = {};
-  for (const clients of [1, atOnce]) {
-    puts[clients] = await takeTurns(etcd, wherry, (members) => load(members, 'put', clients));
-    rows.push(row(`puts, ${clients} clients, ${who}`, puts[clients], clients === 1 ? '1' : '0.7'));
-  }
-  for (const clients of [1, atOnce]) {
-    const pair = await takeTurns(etcd, wherry, (members) => load(members, 'range', clients));
-    rows.push(row(`linearizable ranges, ${clients} clients, ${who}`, pair, ''));
-  }
-  const watched = await takeTurns(etcd, wherry, (members) => load(members, 'watch', 1));
-  rows.push(row(`put to watch event, at 200/s, ${who}`, watched, ''));
-  const leader = await wherry.leader();
-  for (const clients of [1, atOnce]) {
-    const inProcess: LoadResult[] = [];
-    for (let n = 0; n < rounds; n++) inProcess.push(await wherry.writeInProcess(leader, clients, runSeconds));
-    const pair = { etcd: puts[clients]!.etcd, wherry: inProcess };
-    rows.push(row(`puts in process against gRPC, ${clients} clients, ${who}`, pair, 'above 1'));
-  }
-  return rows;
-}
-
-async function takeTurns(
-  etcd: EtcdMembers,
-  wherry: EtcdMembers,
-  measure: (members: EtcdMembers) => Promise<LoadResult>,
-): Promise<Pair> {
-  const pair: Pair = { etcd: [], wherry: [] };
-  for (let n = 0; n < rounds; n++) {
-    pair.etcd.push(await measure(etcd));
-    pair.wherry.push(await measure(wherry));
-  }
-  return pair;
-}
-
-async function load(members: EtcdMembers, what: string, clients: number): Promise<LoadResult> {
-  const address = members.addresses[await members.leader()]!;
-  const args = [loadProgram, address, what, `${clients}`, `${runSeconds}`];
-  const { stdout } = await run(process.execPath, args, { maxBuffer: 1 << 26, timeout: 120_000 });
-  return JSON.parse(stdout) as LoadResult;
-}
-
-function row(name: string, { etcd, wherry }: Pair, aim: string): (string | number)[] {
-  const [theirs, ours] = [best(etcd), best(wherry)];
-  return [
-    name,
-    Math.round(rateOf(theirs)),
-    latency(theirs),
-    Math.round(rateOf(ours)),
-    latency(ours),
-    `${(rateOf(ours) / rateOf(theirs)).toFixed(2)}x`,
-    aim,
-  ];
-}
-
-const rateOf = ({ requests, seconds }: LoadResult): number => requests / seconds;
-const best = (results: LoadResult[]): LoadResult => results.toSorted((a, b) => rateOf(b) - rateOf(a))[0]!;
-const latency = ({ latenciesMs }: LoadResult): string =>
-  `${milliseconds(quantile(latenciesMs, 0.5))} / ${milliseconds(quantile(latenciesMs, 0.99))}`;
-
-/** Measures memory and restart time with many keys. */
-async function large(program: string): Promise<string[][]> {
-  const found: { all: number; files: number; restartMs: number }[] = [];
-  for (const etcd of [program, undefined]) {
-    await using members = await EtcdMembers.start(1, etcd);
-    await fill(members.addresses[0]!);
-    await new Promise((resolve) => setTimeout(resolve, settleMs));
-    const { all, files } = await members.resident();
-    const restarts: number[] = [];
-    for (let n = 0; n < restartCount; n++) {
-      await members.stop();
-      restarts.push(await members.run());
-    }
-    found.push({ all, files, restartMs: quantile(restarts, 0.5) });
-  }
-  const [theirs, ours] = found as [(typeof found)[0], (typeof found)[0]];
-  const shown = ({ all, files }: { all: number; files: number }) => `${mebibytes(all)} (${mebibytes(files)} of files)`;
-  return [
-    [`RSS with ${keys} keys of 1 kB`, shown(theirs), shown(ours), 'no larger'],
-    [
-      'restart with them, to the first linearizable read',
-      milliseconds(theirs.restartMs),
-      milliseconds(ours.restartMs),
-      '',
+  const [one, three] = [await compare(1, program), await compare(3, program)];
+  const [theirs, ours] = [await withManyKeys(program), await withManyKeys(undefined)];
+  const notMeasured = ['', '', ''];
+  return {
+    header: ['Store', 'Wherry, 1 member', 'etcd', 'ratio', 'Wherry, 3 members', 'etcd', 'ratio'],
+    rows: [
+      ...Object.entries(one).map(([name, cells]) => [name, ...cells, ...three[name]!]),
+      [`Memory with ${count(keys)} keys of 1 kB`, ...compareCost(ours.bytes, theirs.bytes, mebibytes), ...notMeasured],
+      ['Restart with these keys', ...compareCost(ours.restartMs, theirs.restartMs), ...notMeasured],
     ],
-  ];
+  };
+}
+
+/** Returns the cells for a cluster of the given size, by the name of their row. */
+async function compare(size: number, program: string): Promise<Record<string, Row>> {
+  await using etcd = await EtcdMembers.start(size, program);
+  await using wherry = await EtcdMembers.start(size, undefined);
+  const inTurns = async (operation: 'put' | 'range', clients: number): Promise<[ours: number, theirs: number]> => {
+    let [ours, theirs] = [0, 0];
+    for (let n = 0; n < rounds; n++) {
+      theirs = Math.max(theirs, await rateOf(etcd, operation, clients));
+      ours = Math.max(ours, await rateOf(wherry, operation, clients));
+    }
+    return [ours, theirs];
+  };
+  const [single, many, reads] = [await inTurns('put', 1), await inTurns('put', atOnce), await inTurns('range', atOnce)];
+  let inProcess = 0;
+  for (let n = 0; n < rounds; n++) inProcess = Math.max(inProcess, await wherry.writeInProcess(atOnce, runSeconds));
+  return {
+    'Puts, 1 client': compareRate(...single),
+    [`Puts, ${atOnce} clients`]: compareRate(...many),
+    'The same inside the process, as the apiserver writes': compareRate(inProcess, many[1]),
+    [`Linearizable reads, ${atOnce} clients`]: compareRate(...reads),
+  };
+}
+
+async function rateOf(members: EtcdMembers, operation: string, clients: number): Promise<number> {
+  const address = members.addresses[await members.leader()]!;
+  const args = [loadProgram, address, operation, `${clients}`, `${runSeconds}`];
+  return Number(await runProgram(process.execPath, args, { timeoutMs: 120_000 }));
+}
+
+/** Measures the memory and the restart time of one member. */
+async function withManyKeys(etcd: string | undefined): Promise<{ bytes: number; restartMs: number }> {
+  await using members = await EtcdMembers.start(1, etcd);
+  await fill(members.addresses[0]!);
+  await sleep(settleMs);
+  const bytes = await residentBytes(members.pids[0]!);
+  const restarts: number[] = [];
+  for (let n = 0; n < restartCount; n++) {
+    await members.stop();
+    restarts.push(await members.run());
+  }
+  return { bytes, restartMs: median(restarts) };
 }
 
 async function fill(address: string): Promise<void> {

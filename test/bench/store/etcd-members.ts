@@ -1,11 +1,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { retry } from '@wherry/basics';
 import { kvService, maintenanceService } from '@wherry/store/etcd-proto';
 import { daemonCommandLine, daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { freePort } from '../processes/apiserver-process.ts';
+import { freePort, stopServer } from '../processes/apiserver-process.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 
 const server = fileURLToPath(new URL('./store-server.ts', import.meta.url));
@@ -14,12 +15,6 @@ const readyMs = 60_000;
 const environment = daemonEnvironment(
   daemonCommandLine({ name: 'apiserver', args: [], health: { url: '', path: '' } }),
 );
-
-export interface LoadResult {
-  requests: number;
-  seconds: number;
-  latenciesMs: number[];
-}
 
 /**
  * A cluster with one or three members, each in its own process. They are real etcds if their program is given, and
@@ -78,25 +73,17 @@ export class EtcdMembers implements AsyncDisposable {
         env: { NODE_COMPILE_CACHE: join(this.#folder, 'compiled'), ...process.env, ...environment },
       }),
     );
-    for (const deadline = started + readyMs; ; ) {
-      try {
-        using connection = new GrpcConnection(this.addresses[0]!);
-        await connection.call(kvService.range, { key: 'ready' });
-        return performance.now() - started;
-      } catch (error) {
-        const dead = this.#children.find((child) => child.exitCode !== null);
-        if (dead !== undefined || performance.now() > deadline) throw error;
-        await sleep(5);
-      }
-    }
+    const read = async (): Promise<void> => {
+      using connection = new GrpcConnection(this.addresses[0]!);
+      await connection.call(kvService.range, { key: 'ready' });
+    };
+    const allRun = (): boolean => this.#children.every((child) => child.exitCode === null);
+    await retry(read, { timeoutMs: readyMs, intervalMs: 5, isTemporary: allRun });
+    return performance.now() - started;
   }
 
   async stop(): Promise<void> {
-    const ended = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null;
-    const running = this.#children.filter((child) => !ended(child));
-    const exits = running.map((child) => new Promise((resolve) => child.once('exit', resolve)));
-    for (const child of running) child.kill('SIGTERM');
-    await Promise.all(exits);
+    await Promise.all(this.#children.map(stopServer));
   }
 
   /** Returns the index of the leader. */
@@ -106,26 +93,19 @@ export class EtcdMembers implements AsyncDisposable {
       const { leader, header } = await connection.call(maintenanceService.status, {});
       if (String(leader) === String(header?.memberId)) return index;
     }
-    throw new Error('no member leads');
+    throw new Error('the store has no leader');
   }
 
-  /** Measures writes of the member to itself. Only for the embedded store. */
-  async writeInProcess(member: number, clients: number, seconds: number): Promise<LoadResult> {
-    const child = this.#children[member]!;
-    const answer = new Promise<LoadResult>((resolve) => child.once('message', (value) => resolve(value as LoadResult)));
+  /** Returns the rate of the writes that the leader makes itself. Only for the embedded store. */
+  async writeInProcess(clients: number, seconds: number): Promise<number> {
+    const child = this.#children[await this.leader()]!;
     child.send({ clients, seconds });
-    return answer;
+    const [rate] = (await once(child, 'message')) as [number];
+    return rate;
   }
 
   get pids(): number[] {
     return this.#children.map((child) => child.pid!);
-  }
-
-  /** Returns the resident memory of the first member, and the part of it that is mapped files, in bytes. */
-  async resident(): Promise<{ all: number; files: number }> {
-    const status = await readFile(`/proc/${this.#children[0]!.pid}/status`, 'utf8');
-    const bytesOf = (name: string): number => Number(new RegExp(`${name}:\\s+(\\d+) kB`).exec(status)?.[1]) * 1024;
-    return { all: bytesOf('VmRSS'), files: bytesOf('RssFile') };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

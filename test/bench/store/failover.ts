@@ -2,26 +2,25 @@ import { findEtcd } from '@wherry/store/etcd-process';
 import { faults, type Fault } from '../../ha/faults.ts';
 import { Load } from '../../ha/load.ts';
 import { StoreCluster } from '../../ha/store-cluster.ts';
-import { milliseconds, quantile, table } from '../report.ts';
+import { compareCost, median, type Row, type Table } from '../report.ts';
 
 const rounds = 10;
 const clients = 8;
-const aimMs = 2_000;
 
 /**
  * Measures the time from a fault of the leader of three members to the first acknowledged write that started after it.
  * Eight clients write, read and swap values. A real etcd is measured too, if it is installed. Each member runs in its
  * own network namespace, which needs root.
  */
-export async function failover(): Promise<string> {
+export async function failover(): Promise<Table> {
   const etcd = findEtcd();
-  const rows: (string | number)[][] = [];
+  const rows: Row[] = [];
   for (const [name, fault] of Object.entries(faults)) {
     const ours = await measure(fault, undefined);
     const theirs = etcd === undefined ? undefined : await measure(fault, etcd);
-    rows.push([name, shown(ours), `${aimMs / 1000} s`, theirs === undefined ? '' : shown(theirs)]);
+    rows.push([`After ${name}`, ...compareCost(median(ours), theirs && median(theirs))]);
   }
-  return table(['writes go on after', 'Wherry, median / worst', 'aim (median)', 'etcd, median / worst'], rows);
+  return { header: ['Pause of writes', 'Wherry', 'etcd', 'ratio'], rows };
 }
 
 async function measure(fault: Fault, etcd: string | undefined): Promise<number[]> {
@@ -30,7 +29,7 @@ async function measure(fault: Fault, etcd: string | undefined): Promise<number[]
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const resumed: number[] = [];
   for (let round = 0; round < rounds; round++) {
-    const load = new Load({ addresses, tls: cluster.tls, clients: clients, keys: 4, prefix: `/bench/${round}/` });
+    const load = new Load({ addresses, tls: cluster.tls, clients, keys: 4, prefix: `/bench/${round}/` });
     load.start();
     await cluster.eventually('all clients write', async () => load.writes.length > 40);
     const leader = await cluster.leader();
@@ -43,8 +42,4 @@ async function measure(fault: Fault, etcd: string | undefined): Promise<number[]
     await load.stop();
   }
   return resumed;
-}
-
-function shown(samples: number[]): string {
-  return `${milliseconds(quantile(samples, 0.5))} / ${milliseconds(Math.max(...samples))}`;
 }

@@ -46,25 +46,15 @@ export class GrpcConnection implements Disposable {
         else resolve(method.responseDeserialize(answer));
       };
       this.#onError = reject;
-      this.#send(method.path, method.requestSerialize(message), true);
+      this.#send(method.path, method.requestSerialize(message));
     });
-  }
-
-  /** Uses the connection for a stream. The stream ends with the connection. */
-  stream<D, I>(method: GrpcMethod<unknown, I, D, unknown>, first: I, onMessage: (message: D) => void): void {
-    this.#onMessage = (data) => onMessage(method.responseDeserialize(data));
-    this.#onEnd = () => this.#onError(new Error(`${method.path} ended`));
-    this.#onError = (error) => {
-      if (!this.#socket.destroyed) throw error;
-    };
-    this.#send(method.path, method.requestSerialize(first), false);
   }
 
   [Symbol.dispose](): void {
     this.#socket.destroy();
   }
 
-  #send(path: string, message: Buffer, last: boolean): void {
+  #send(path: string, message: Buffer): void {
     const head = Buffer.alloc(5);
     head.writeUInt32BE(message.length, 1);
     const fields = [
@@ -76,7 +66,7 @@ export class GrpcConnection implements Disposable {
       ['te', 'trailers'],
     ] as const;
     if (this.#stream < 0) this.#socket.write(preface());
-    this.#socket.write(request((this.#stream += 2), fields, Buffer.concat([head, message]), last));
+    this.#socket.write(request((this.#stream += 2), fields, Buffer.concat([head, message])));
   }
 
   #take(data: Buffer): void {

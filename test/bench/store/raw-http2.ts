@@ -1,4 +1,7 @@
-/** The parts of HTTP/2 (RFC 9113) and HPACK that a load generator with one request at a time needs. */
+/**
+ * The parts of HTTP/2 (RFC 9113) and HPACK that the load generator of the store needs. A full client would take more of
+ * the shared cores from the servers under test.
+ */
 const frameTypes = { data: 0, headers: 1, reset: 3, settings: 4, ping: 6, goAway: 7, windowUpdate: 8 } as const;
 const endStream = 1;
 const ack = 1;
@@ -22,17 +25,17 @@ export function preface(): Buffer {
   ]);
 }
 
-/** Encodes a request. @param stream 1, 3, 5, ... @param last whether the client sends nothing more in this stream */
+/** Encodes a request. @param stream 1, 3, 5, ... */
 export function request(
   stream: number,
   fields: readonly (readonly [name: string, value: string])[],
-  body: Buffer | undefined,
-  last = true,
+  body: Buffer,
 ): Buffer {
   const block = Buffer.concat(fields.map(([name, value]) => literal(name, value)));
-  const end = last ? endStream : 0;
-  const headers = frame(frameTypes.headers, endHeaders | (body === undefined ? end : 0), stream, block);
-  return body === undefined ? headers : Buffer.concat([headers, frame(frameTypes.data, end, stream, body)]);
+  return Buffer.concat([
+    frame(frameTypes.headers, endHeaders, stream, block),
+    frame(frameTypes.data, endStream, stream, body),
+  ]);
 }
 
 export interface AnswerHandlers {
@@ -64,8 +67,10 @@ export class AnswerReader {
 
   #frame(type: number, flags: number, payload: Buffer): void {
     const { send, onData, onEnd } = this.#handlers;
-    if (type === frameTypes.goAway) throw new Error(`the server goes away: ${payload.toString('latin1', 8)}`);
-    if (type === frameTypes.reset) throw new Error(`the server resets the stream, code ${payload.readUInt32BE(0)}`);
+    if (type === frameTypes.goAway)
+      throw new Error(`the server has closed the connection: ${payload.toString('latin1', 8)}`);
+    if (type === frameTypes.reset)
+      throw new Error(`the server has reset the stream with code ${payload.readUInt32BE(0)}`);
     if (type === frameTypes.settings && (flags & ack) === 0) send(frame(frameTypes.settings, ack, 0, Buffer.alloc(0)));
     if (type === frameTypes.ping && (flags & ack) === 0) send(frame(frameTypes.ping, ack, 0, payload));
     if (type === frameTypes.data) onData(payload);

@@ -4,8 +4,8 @@ import { startEtcdApi } from '@wherry/store/etcd-api';
 
 /**
  * A member of the embedded store in a separate process, without TLS and with flags that etcd has too. After the message
- * {clients, seconds} from its parent it writes to itself, as an apiserver does, and replies with {requests, seconds,
- * latenciesMs}.
+ * {clients, seconds} from its parent it writes to itself, as an apiserver does, and replies with the writes per
+ * second.
  */
 const { values } = parseArgs({
   options: {
@@ -53,23 +53,13 @@ process.on('SIGTERM', () => {
     .then(() => process.exit(0));
 });
 
-async function writeInProcess(clients: number, seconds: number) {
-  const latenciesMs: number[] = [];
+async function writeInProcess(clients: number, seconds: number): Promise<number> {
   const started = performance.now();
-  let next = 0;
+  let writes = 0;
   const client = async (): Promise<void> => {
-    for (let sent = started; sent < started + seconds * 1000; ) {
-      await store.txn({ compares: [], success: [{ type: 'put', key: `bench/${next++ % keys}`, value: value }] });
-      const now = performance.now();
-      latenciesMs.push(now - sent);
-      sent = now;
-    }
+    while (performance.now() < started + seconds * 1000)
+      await store.txn({ compares: [], success: [{ type: 'put', key: `bench/${writes++ % keys}`, value }] });
   };
   await Promise.all(Array.from({ length: clients }, client));
-  const step = Math.max(1, Math.floor(latenciesMs.length / 10_000));
-  return {
-    requests: latenciesMs.length,
-    seconds: (performance.now() - started) / 1000,
-    latenciesMs: latenciesMs.filter((_, i) => i % step === 0),
-  };
+  return (writes * 1000) / (performance.now() - started);
 }

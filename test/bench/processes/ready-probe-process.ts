@@ -1,24 +1,21 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { writeIdentity, type ApiserverProcess } from '../processes/apiserver-process.ts';
+import { poll } from '@wherry/basics';
+import type { ApiserverProcess } from './apiserver-process.ts';
 
 const probeProgram = fileURLToPath(new URL('./ready-probe.ts', import.meta.url));
 const probeMs = 10;
+const timeoutMs = 60_000;
 
 /** A separate process that requests /readyz at a fixed interval. */
 export class ReadyProbe implements AsyncDisposable {
   readonly #process: ChildProcess;
-  readonly #folder: string;
   readonly #samples: { readonly sentMs: number; readonly tookMs: number }[] = [];
 
-  private constructor(process: ChildProcess, folder: string) {
+  private constructor(process: ChildProcess) {
     this.#process = process;
-    this.#folder = folder;
     createInterface({ input: process.stdout! }).on('line', (line) => {
       const [sentMs, tookMs] = line.split(' ').map(Number) as [number, number];
       this.#samples.push({ sentMs, tookMs });
@@ -26,11 +23,9 @@ export class ReadyProbe implements AsyncDisposable {
   }
 
   static async start(apiserver: ApiserverProcess): Promise<ReadyProbe> {
-    const folder = await mkdtemp('/tmp/wherry-bench-');
-    const file = join(folder, 'identity.json');
-    await writeIdentity(apiserver.identity, file);
+    const file = await apiserver.writeIdentity();
     const child = spawn(process.execPath, [probeProgram, file, `${probeMs}`], { stdio: ['pipe', 'pipe', 'inherit'] });
-    const probe = new ReadyProbe(child, folder);
+    const probe = new ReadyProbe(child);
     await probe.#reach(Date.now());
     return probe;
   }
@@ -46,13 +41,13 @@ export class ReadyProbe implements AsyncDisposable {
   }
 
   async #reach(timeMs: number): Promise<void> {
-    while ((this.#samples.at(-1)?.sentMs ?? 0) <= timeMs) await sleep(probeMs);
+    const isReached = (): boolean => (this.#samples.at(-1)?.sentMs ?? 0) > timeMs;
+    if (!(await poll(isReached, { timeoutMs, intervalMs: probeMs }))) throw new Error('/readyz does not answer');
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const ended = once(this.#process, 'exit');
     this.#process.stdin!.end();
     await ended;
-    await rm(this.#folder, { recursive: true });
   }
 }

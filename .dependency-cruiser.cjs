@@ -44,6 +44,38 @@ const apiserverLayers = [
 ];
 const apiserver = '^apps/apiserver/src/';
 
+/** The layers of the kubelet (apps/kubelet/README.md), in the same form. */
+const kubeletLayers = [
+  'server',
+  'node',
+  'options',
+  'eviction',
+  'garbage-collection',
+  'worker',
+  'metrics',
+  'stats',
+  'probes',
+  'images',
+  'volumes',
+  'network',
+  'bootstrap',
+  'runtime',
+  'cgroups',
+  'pod/status',
+  'pod/plan',
+  'pod/admission',
+  'pod/settings',
+  'pod/state',
+  'env',
+  'events',
+  'files',
+  'timers',
+  'size-budget',
+  'logger',
+];
+const kubelet = '^apps/kubelet/src/';
+const test = '\\.test\\.ts$';
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', comment: 'Type imports included.', severity: 'error', from: {}, to: { circular: true } },
@@ -67,6 +99,24 @@ module.exports = {
       from: { path: `${apiserver}${layer}[./]`, pathNot: '\\.(test|test-support)\\.ts$' },
       to: { path: `${apiserver}(?!(${apiserverLayers.slice(index).join('|')})[./])` },
     })),
+    ...kubeletLayers.map((layer, index) => ({
+      name: `kubelet-layer-${layer}`,
+      severity: 'error',
+      from: { path: `${kubelet}${layer}[./]`, pathNot: test },
+      to: { path: `${kubelet}(?!(${kubeletLayers.slice(index).join('|')})[./])` },
+    })),
+    {
+      name: 'only-the-docker-runtime-imports-dockerode',
+      severity: 'error',
+      from: { path: kubelet, pathNot: `${kubelet}runtime/docker/` },
+      to: { path: 'node_modules/(@types/)?docker(ode|-modem)/' },
+    },
+    {
+      name: 'only-the-composition-root-chooses-the-runtime',
+      severity: 'error',
+      from: { path: kubelet, pathNot: [`${kubelet}(runtime/docker/|open-local-node\\.ts)`, test] },
+      to: { path: `${kubelet}runtime/docker/` },
+    },
     {
       name: 'only-the-apiserver-defaults-and-validates',
       comment: "The kubelet's static pods are the one exception.",

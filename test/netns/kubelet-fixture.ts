@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { retry } from '@wherry/basics';
 import { nodes, pods, type Pod, type PodSpec } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { startTestApiserver, type TestApiserver } from '../fixture/cluster-fixture.ts';
@@ -161,16 +161,10 @@ async function removeDirectory(dir: string): Promise<void> {
 }
 
 /** Repeats `attempt` after errors, up to a time limit. */
-export async function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + waitMs;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (Date.now() > deadline) throw new Error(`not in time: ${what}`, { cause: error });
-      await sleep(50);
-    }
-  }
+export function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
+  return retry(attempt, { timeoutMs: waitMs, intervalMs: 50 }).catch((error: unknown) => {
+    throw new Error(`not in time: ${what}`, { cause: error });
+  });
 }
 
 async function makeNamespace(): Promise<void> {

@@ -1,10 +1,9 @@
-import type { Pod } from '@wherry/api';
-import { objectReference } from '@wherry/client';
-import type { KubeletComponents } from './worker/kubelet-components.ts';
+import type { Pod, ObjectReference } from '@wherry/api';
+import { objectReference, type EventRecorder } from '@wherry/client';
 
 /** Records an event about a pod. */
 export function recordPodEvent(
-  { recorder }: Pick<KubeletComponents, 'recorder'>,
+  { recorder }: { readonly recorder: EventRecorder },
   pod: Pod,
   type: 'Normal' | 'Warning',
   reason: string,
@@ -18,7 +17,7 @@ export function recordPodEvent(
  * shows it.
  */
 export function recordContainerEvent(
-  { recorder }: Pick<KubeletComponents, 'recorder'>,
+  { recorder }: { readonly recorder: EventRecorder },
   pod: Pod,
   container: string,
   type: 'Normal' | 'Warning',
@@ -35,4 +34,9 @@ export function recordContainerEvent(
 
 function typed(pod: Pod): Pod {
   return { ...pod, apiVersion: 'v1', kind: 'Pod' };
+}
+
+/** Returns the reference to the node for events. As in upstream's kubelet, its uid is the name of the node. */
+export function nodeReference(name: string): ObjectReference {
+  return { apiVersion: 'v1', kind: 'Node', name, uid: name };
 }

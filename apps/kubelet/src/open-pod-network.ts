@@ -1,14 +1,13 @@
 import type { Node } from '@wherry/api';
 import type { EventRecorder, Informer, RestClient } from '@wherry/client';
 import { Iptables } from '@wherry/node-iptables';
+import { nodeReference } from './events.ts';
 import type { Logger } from './logger.ts';
-import type { LocalNode } from './node/local-node.ts';
-import type { NodeObserver } from './node/node-observer.ts';
-import { nodeReference } from './node/node-reference.ts';
-import type { KubeletOptions } from './options.ts';
 import { followNodes } from './network/bridge/between-nodes/follow-nodes.ts';
 import { BridgeNetwork } from './network/bridge/bridge.ts';
 import type { NetworkSettings } from './network/bridge/network-settings.ts';
+import type { NodeObserver, LocalNode } from './node/node-observer.ts';
+import type { KubeletOptions } from './options.ts';
 
 export interface PodNetworkOptions {
   readonly options: KubeletOptions;

@@ -10,7 +10,7 @@ import {
   type FlagValues,
 } from '@wherry/daemon';
 import { defaultHardThresholds, parseThresholds } from './eviction/thresholds.ts';
-import { defaultPauseImage } from './runtime/docker/pause-image.ts';
+import { defaultPauseImage } from './runtime/container-config.ts';
 
 /**
  * The kubelet's flags. Names are the same as in upstream, and the keys are the field names in the configuration file.

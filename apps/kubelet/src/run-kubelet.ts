@@ -3,37 +3,40 @@ import { deepEqual } from '@wherry/apimachinery';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
 import { CertificateFiles } from './bootstrap/certificate-files.ts';
-import { openClientCredentials, type ClientCredentials } from './bootstrap/client-credentials.ts';
 import { registerCertificateMetrics } from './bootstrap/certificate-metrics.ts';
+import { openClientCredentials, type ClientCredentials } from './bootstrap/client-credentials.ts';
 import { keepServingCertificateRenewed, mayRenewServingCertificate } from './bootstrap/serving-renewal.ts';
 import { createPodManager } from './create-pod-manager.ts';
-import { followEngine } from './runtime/follow-runtime.ts';
-import { openPodNetwork } from './open-pod-network.ts';
-import { parseNetworkSettings } from './network/bridge/network-settings.ts';
-import { EngineAvailability } from './runtime/runtime-availability.ts';
-import { keepNodeLeaseRenewed } from './node/node-lease.ts';
-import { openLocalNode } from './node/local-node.ts';
+import { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
 import { registerVolumeMetrics } from './metrics/volume-metrics.ts';
+import { parseNetworkSettings } from './network/bridge/network-settings.ts';
 import { NodeAgent } from './node/node-agent.ts';
+import { keepNodeLeaseRenewed } from './node/node-lease.ts';
 import { parseTaint } from './node/node-object.ts';
 import { NodeObserver } from './node/node-observer.ts';
+import { openLocalNode } from './open-local-node.ts';
+import { openPodNetwork } from './open-pod-network.ts';
 import type { KubeletContext } from './options.ts';
-import type { PodManager } from './worker/pod-manager.ts';
 import { reclaimNodeResources } from './reclaim-node-resources.ts';
-import { runPeriodically } from './run-periodically.ts';
+import { followRuntime } from './runtime/follow-runtime.ts';
+import { RuntimeAvailability } from './runtime/runtime-availability.ts';
 import { readServingFiles } from './server/serving-certificate.ts';
 import { startServers } from './server/start-servers.ts';
+import { runPeriodically } from './timers.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
+import type { PodManager } from './worker/pod-manager.ts';
 
 /** Starts the kubelet and runs it until the signal is aborted. */
 export async function runKubelet(context: KubeletContext): Promise<void> {
   const { flags: options, log, signal, health } = context;
   const now = Date.now;
   const settings = parseNetworkSettings(options);
-  const local = await openLocalNode(options);
-  const { name: nodeName, address, patient: dockerWithoutTimeout } = local;
+  const metrics = new KubeletMetrics(context.metrics);
+  const local = await openLocalNode(context, metrics);
+  const { name: nodeName, address, runtime } = local;
+  const sandboxImage = runtime.prepareSandboxImage();
 
   const certDir = options.certDir || `${options.rootDir}/pki`;
   const credentials = await openCredentials(context, nodeName, certDir);
@@ -44,20 +47,14 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     onError: (error) => log.warn({ err: error }, 'event not written'),
   });
 
-  const engine = new EngineAvailability(now);
-  const observer = new NodeObserver(options, local, engine);
+  const availability = new RuntimeAvailability(now);
+  const observer = new NodeObserver(options, local, availability);
   const agent = createNodeAgent(context, client, observer);
   const changed = (): void => agent.changed();
-  const onEngineBack = (): void => {
-    const read = observer
-      .readEngine()
-      .catch((error: unknown) => log.warn({ err: error }, 'container runtime features not read'));
-    void read.then(changed);
-  };
   const serviceInformer = new Informer(client, services);
-  const shared = { client, recorder, local, observer, services: serviceInformer, now };
+  const shared = { client, recorder, local, observer, services: serviceInformer, metrics, now };
   const { manager, parts, pulled } = await createPodManager(context, shared);
-  const { containerCache, owner } = parts;
+  const { containerCache } = parts;
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
 
@@ -91,23 +88,19 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     { options, settings, client, recorder, local, ownNode, observer, log, changed },
     signal,
   );
-  // Pod workers need the existing containers, the pause image and the Services, so these are loaded before the first
-  // pod.
-  await Promise.all([containerCache.relist(), local.pauseReady, serviceInformer.waitForSync(signal)]);
+  // Pod workers need the existing containers, the sandbox image and the Services.
+  await Promise.all([containerCache.relist(), sandboxImage, serviceInformer.waitForSync(signal)]);
   const podInformer = createPodInformer(client, nodeName, manager);
-  const relist = () => Promise.all([parts.metrics.relist(() => containerCache.relist(), now), network.bridge.ensure()]);
+  const relist = () => Promise.all([metrics.relist(() => containerCache.relist(), now), network.bridge.ensure()]);
   running.push(
     podInformer.run(signal),
-    followEngine(
-      { docker: local.docker, patient: dockerWithoutTimeout, owner, containerCache, engine, log, onEngineBack },
-      signal,
-    ),
+    followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal),
     runPeriodically(options.relistPeriod, relist, (error) => log.warn({ err: error }, 'containers not listed'), signal),
     network.followNodes(signal),
   );
   await podInformer.waitForSync(signal);
   await manager.synced();
-  running.push(reclaimNodeResources(context, { parts, manager, pulled, observer, changed }, signal));
+  running.push(reclaimNodeResources(context, { parts, manager, pulled, observer, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
 }

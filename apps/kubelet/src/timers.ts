@@ -1,7 +1,32 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+
 /** Maximum delay of a timer, about 25 days. Node.js fires timers with a longer delay after one millisecond. */
 export const maxTimerMs = 2 ** 31 - 1;
 
 /** Limits a delay from the spec of a pod to the range that timers support. */
 export function timerDelayMs(delayMs: number): number {
   return delayMs > 0 ? Math.min(delayMs, maxTimerMs) : 0;
+}
+
+/**
+ * Runs a task periodically until the signal is aborted. Waits for `periodMs` before each run. Errors do not end the
+ * loop.
+ */
+export async function runPeriodically(
+  periodMs: number,
+  task: () => Promise<unknown>,
+  onError: (error: unknown) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    await pause(periodMs, signal);
+    if (signal.aborted) return;
+    await task().catch(onError);
+  }
+}
+
+/** Waits for a time, or until the signal is aborted. */
+export async function pause(delayMs: number, signal: AbortSignal): Promise<void> {
+  // sleep() rejects only if the signal is aborted.
+  await sleep(delayMs, undefined, { signal }).catch(() => undefined);
 }

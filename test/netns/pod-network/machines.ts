@@ -3,6 +3,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { retry } from '@wherry/basics';
 import { nodes } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
 import { startTestApiserver, type TestApiserver } from '../../fixture/cluster-fixture.ts';
@@ -134,14 +135,11 @@ export async function ip(command: string): Promise<string> {
 }
 
 /** Calls `ask` until the result is as wanted. Throws the last result after 20 s. */
-export async function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  const endMs = performance.now() + 20_000;
-  for (;;) {
-    const answer = await ask().catch((error: unknown) => error as Error);
-    if (!(answer instanceof Error) && wanted(answer)) return answer;
-    if (performance.now() > endMs) {
-      throw new Error(`not the expected result: ${answer instanceof Error ? answer.message : JSON.stringify(answer)}`);
-    }
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
+export function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
+  const attempt = async (): Promise<T> => {
+    const answer = await ask();
+    if (!wanted(answer)) throw new Error(`not the expected result: ${JSON.stringify(answer)}`);
+    return answer;
+  };
+  return retry(attempt, { timeoutMs: 20_000, intervalMs: 25 });
 }

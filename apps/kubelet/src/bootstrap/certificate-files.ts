@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { ignoreMissing } from '../files.ts';
 import { parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 
 /** Number of certificates to keep, including the current one. Old certificates help to investigate problems. */
@@ -23,14 +24,8 @@ export class CertificateFiles {
 
   /** @returns the newest certificate, or undefined if there is none or its file is damaged */
   async current(): Promise<CertificateWithKey | undefined> {
-    let text: string;
-    try {
-      text = await readFile(this.path, 'utf8');
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw error;
-    }
-    return parseCertificateFile(text);
+    const text = await readFile(this.path, 'utf8').catch(ignoreMissing);
+    return text === undefined ? undefined : parseCertificateFile(text);
   }
 
   /** Stores a certificate and then changes the link to it. Readers of the link never see an incomplete file. */

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '../logger.ts';
+import { pause } from '../timers.ts';
 import { certificateRenewalTime, type CertificateWithKey } from './certificate-with-key.ts';
 
 export interface CertificateRenewal {
@@ -34,9 +34,7 @@ export async function keepCertificateRenewed(renewal: CertificateRenewal, signal
   let dueMs = current === undefined ? now() : certificateRenewalTime(current, random());
   let failures = 0;
   const waitUntil = async (timeMs: number): Promise<void> => {
-    while (now() < timeMs && !signal.aborted)
-      // sleep() rejects only if the signal is aborted.
-      await sleep(Math.min(maxSleepMs, timeMs - now()), undefined, { signal }).catch(() => undefined);
+    while (now() < timeMs && !signal.aborted) await pause(Math.min(maxSleepMs, timeMs - now()), signal);
   };
   while (!signal.aborted) {
     await waitUntil(dueMs);

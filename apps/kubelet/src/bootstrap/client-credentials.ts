@@ -1,14 +1,14 @@
-import { randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdir, rename, writeFile } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { writeFileAtomically } from '@wherry/basics';
 import { ConnectionError, RestClient, clusterEntryOf, loadKubeconfig, type ClientConfig } from '@wherry/client';
 import type { Logger } from '../logger.ts';
-import { requestNodeCertificate } from './request-node-certificate.ts';
 import type { CertificateFiles } from './certificate-files.ts';
-import { parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';
+import { parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
+import { requestNodeCertificate } from './request-node-certificate.ts';
 
 export interface ClientCredentialsOptions {
   readonly kubeconfig: string;
@@ -193,7 +193,5 @@ async function writeKubeconfig(path: string, { servers, ca }: ClientConfig, cert
     'current-context': name,
   };
   await mkdir(dirname(path), { recursive: true, mode: 0o755 });
-  const temporary = `${path}.${randomBytes(6).toString('hex')}`;
-  await writeFile(temporary, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flag: 'wx', flush: true });
-  await rename(temporary, path);
+  await writeFileAtomically(path, `${JSON.stringify(file, null, 2)}\n`);
 }

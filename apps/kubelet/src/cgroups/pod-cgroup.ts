@@ -1,17 +1,17 @@
-import { access, readdir, rmdir, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readdir, rmdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
-import { runProgram } from '../network/bridge/ip-commands.ts';
-import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
+import { runProgram } from '@wherry/basics';
 import { cpuQuota } from '../pod/settings/resource-settings.ts';
 
-type Driver = EngineFeatures['cgroupDriver'];
+export type CgroupDriver = 'cgroupfs' | 'systemd';
 
 const root = '/sys/fs/cgroup';
 
 /**
- * Resource limits of a pod as a whole. Docker can limit only single containers, so the kubelet sets these limits on the
+ * Resource limits of a pod as a whole. Runtimes limit only single containers, so the kubelet sets these limits on the
  * parent cgroup of the pod's containers.
  */
 export interface PodLimits {
@@ -32,10 +32,9 @@ export function hasPodLimits(pod: Pod): boolean {
 }
 
 /**
- * Returns the parent cgroup for the containers of a pod. The name is upstream's, in the format that Docker requires for
- * the cgroup driver.
+ * Returns the parent cgroup for the containers of a pod. The name is upstream's, in the format of the cgroup driver.
  */
-export function podCgroupParent(pod: Pod, driver: Driver): string {
+export function podCgroupParent(pod: Pod, driver: CgroupDriver): string {
   const uid = pod.metadata.uid ?? '';
   return driver === 'systemd' ? `kubepods-pod${uid.replaceAll('-', '_')}.slice` : `/kubepods/pod${uid}`;
 }
@@ -44,14 +43,14 @@ export function podCgroupParent(pod: Pod, driver: Driver): string {
  * Sets the limits of a pod as a whole. The sandbox must run, because the cgroup is created together with the first
  * container.
  */
-export async function setPodCgroupLimits(pod: Pod, driver: Driver): Promise<void> {
+export async function setPodCgroupLimits(pod: Pod, driver: CgroupDriver): Promise<void> {
   const limits = podCgroupLimits(pod);
   const parent = podCgroupParent(pod, driver);
   if (driver === 'systemd') {
     await runProgram('systemctl', ['set-property', '--runtime', parent, ...systemdProperties(limits)]);
     return;
   }
-  const isV2 = await exists(`${root}/cgroup.controllers`);
+  const isV2 = existsSync(`${root}/cgroup.controllers`);
   for (const [file, value] of cgroupLimitFiles(limits, isV2)) {
     const [controller = '', name = ''] = file.split('/');
     await writeFile(join(root, controller, parent, name), value);
@@ -59,7 +58,7 @@ export async function setPodCgroupLimits(pod: Pod, driver: Driver): Promise<void
 }
 
 /** Removes the cgroup of a pod after its containers were removed. Does nothing if it does not exist. */
-export async function removePodCgroup(pod: Pod, driver: Driver): Promise<void> {
+export async function removePodCgroup(pod: Pod, driver: CgroupDriver): Promise<void> {
   const parent = podCgroupParent(pod, driver);
   if (driver === 'systemd') {
     await runProgram('systemctl', ['stop', parent]);
@@ -92,11 +91,4 @@ export function systemdProperties({ cpuQuotaUs, memoryBytes }: PodLimits): strin
     ...(memoryBytes === undefined ? [] : [`MemoryMax=${memoryBytes}`]),
     ...(cpuQuotaUs === undefined ? [] : [`CPUQuota=${cpuQuotaUs / 1000}%`]),
   ];
-}
-
-async function exists(path: string): Promise<boolean> {
-  return access(path).then(
-    () => true,
-    () => false,
-  );
 }

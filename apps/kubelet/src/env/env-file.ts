@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { open, type FileHandle } from 'node:fs/promises';
 import type { Container } from '@wherry/api';
-import { pathOnly } from '../open-flags.ts';
+import { pathOnly } from '../files.ts';
 import { processBudget } from './expand.ts';
 
 export interface EnvFile {

@@ -1,9 +1,9 @@
 import type { Pod } from '@wherry/api';
 import type { EventRecorder } from '@wherry/client';
+import { nodeReference } from '../events.ts';
 import type { Logger } from '../logger.ts';
-import { nodeReference } from '../node/node-reference.ts';
-import { isCritical } from '../pod/state/pod-properties.ts';
 import type { Eviction } from '../pod/state/pod-history.ts';
+import { isCritical } from '../pod/state/pod-properties.ts';
 import { evictionMessage } from './eviction-message.ts';
 import type { SignalMeasurement } from './measure-signals.ts';
 import type { PodUsage } from './pod-usage.ts';

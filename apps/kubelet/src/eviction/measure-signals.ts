@@ -1,5 +1,4 @@
-import type { FilesystemUsage } from '../stats/filesystem.ts';
-import { readFilesystem } from '../stats/filesystem.ts';
+import { type FilesystemUsage, readFilesystem } from '../stats/filesystem.ts';
 import { readNodeMemory, readProcessCount } from '../stats/node-usage.ts';
 import type { SignalAmounts } from './signals.ts';
 
@@ -12,14 +11,14 @@ export interface SignalMeasurement {
 /**
  * Measures the resources for all eviction signals.
  * @param rootDir root directory of the kubelet, with the volumes of pods
- * @param dataRoot directory with Docker's images and containers
+ * @param imageFsPath directory with the runtime's images and containers
  */
-export async function measureSignals(rootDir: string, dataRoot: string): Promise<SignalMeasurement> {
+export async function measureSignals(rootDir: string, imageFsPath: string): Promise<SignalMeasurement> {
   const [memory, processes, nodeFs, imageFs] = await Promise.all([
     readNodeMemory(),
     readProcessCount(),
     readFilesystem(rootDir),
-    readFilesystem(dataRoot),
+    readFilesystem(imageFsPath),
   ]);
   return {
     observations: {

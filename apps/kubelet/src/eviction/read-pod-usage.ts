@@ -1,9 +1,8 @@
 import type { Pod } from '@wherry/api';
-import { allContainers } from '../pod/state/pod-properties.ts';
-import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
 import { countProcesses, readCgroupUsage } from '../cgroups/cgroup-usage.ts';
-import { logBytes } from '../stats/disk-usage.ts';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
+import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
+import { allContainers } from '../pod/state/pod-properties.ts';
+import type { StatsSources } from '../stats/stats-sources.ts';
 import { sum, type ContainerUsage, type PodUsage } from './pod-usage.ts';
 
 /** The values to measure. All other values in the result are 0. */
@@ -11,9 +10,9 @@ export type MeasuredUsage = 'memory' | 'files' | 'processes' | 'inodes';
 
 /** Measures the resources that pods use. */
 export class PodUsageReader {
-  readonly #parts: KubeletComponents;
+  readonly #parts: StatsSources;
 
-  constructor(parts: KubeletComponents) {
+  constructor(parts: StatsSources) {
     this.#parts = parts;
   }
 
@@ -41,30 +40,27 @@ export class PodUsageReader {
   }
 
   async #readContainer(instance: ObservedContainer, measured: MeasuredUsage): Promise<ContainerUsage> {
-    const { id, name, pid, logPath } = instance;
+    const { id, name, pid } = instance;
     const usage = measured === 'memory' && pid > 0 ? readCgroupUsage(instance) : undefined;
     const readFiles = measured === 'files';
     return {
       name,
       memoryBytes: usage?.workingSetBytes ?? 0,
       rootfsBytes: readFiles ? ((await this.#parts.disk.writableLayers()).get(id) ?? 0) : 0,
-      logBytes: readFiles ? await logBytes(logPath ?? '', this.#parts.limits.logFiles) : 0,
+      logBytes: readFiles ? await this.#parts.runtime.logBytes(instance) : 0,
     };
   }
 
-  /** Counts the files of the volumes and, with the storage driver overlay2, those that the containers have written. */
+  /** Counts the files of the volumes and those that the containers have written. */
   async #inodes(instances: readonly ObservedContainer[], volumes: readonly string[]): Promise<number> {
-    const layers = instances.map(async ({ id }) => {
-      const { GraphDriver: driver } = await this.#parts.docker.getContainer(id).inspect();
-      return (driver as { Data?: { UpperDir?: string } } | undefined)?.Data?.UpperDir ?? [];
-    });
+    const layers = instances.map(async ({ id }) => (await this.#parts.runtime.writableLayerPath(id)) ?? []);
     const paths = [...volumes, ...(await Promise.all(layers)).flat()];
     return sum([...(await this.#parts.disk.inodes(paths)).values()]);
   }
 }
 
 /** Returns the directories of the pod's emptyDir volumes on disk, by the name of the volume. */
-export function emptyDirPaths({ volumes }: Pick<KubeletComponents, 'volumes'>, pod: Pod): ReadonlyMap<string, string> {
+export function emptyDirPaths({ volumes }: Pick<StatsSources, 'volumes'>, pod: Pod): ReadonlyMap<string, string> {
   const onDisk = (pod.spec.volumes ?? []).filter(({ emptyDir }) => emptyDir && emptyDir.medium !== 'Memory');
   return new Map(onDisk.map(({ name }) => [name, volumes.dirs(pod).volume('empty-dir', name)]));
 }

@@ -1,5 +1,5 @@
-import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
+import type { ImageService } from '../runtime/image-service.ts';
 import { ImageCollector, type ImageCollectorOptions } from './image-collector.ts';
 import type { PulledImages } from './pulled-images.ts';
 
@@ -15,11 +15,11 @@ function node(ages: Readonly<Record<string, number>>, options: Partial<ImageColl
     present.delete(id);
     state.availableBytes += 30;
   };
-  const docker = {
-    listImages: async () => [...present].map((Id) => ({ Id, RepoTags: null, Size: 30 })),
-    listContainers: async () => state.used.map((ImageID) => ({ ImageID })),
-    getImage: (id: string) => ({ remove: () => remove(id) }),
-  } as unknown as Docker;
+  const imageService = {
+    list: async () => [...present].map((id) => ({ id, tags: [], digests: [], sizeBytes: 30 })),
+    listUsed: async () => new Set(state.used),
+    remove,
+  } as unknown as ImageService;
   const records = new Map(Object.entries(ages).map(([id, pulledAtMs]) => [id, { id, tags: [], pulledAtMs }]));
   const pulled = {
     get all() {
@@ -28,7 +28,7 @@ function node(ages: Readonly<Record<string, number>>, options: Partial<ImageColl
     forget: async (id: string) => void records.delete(id),
   };
   const collector = new ImageCollector({
-    docker,
+    imageService,
     pulled: pulled as unknown as PulledImages,
     policy,
     nodeName: 'n',
@@ -58,7 +58,7 @@ test('the longest unused images are removed until the usage is at the low thresh
   expect([...present]).toEqual(['e']);
 });
 
-test('young images and images that the engine does not remove stay, and an event reports the lack of space', async () => {
+test('young images and images that the runtime does not remove stay, and an event reports the lack of space', async () => {
   const { collector, state, present } = node({ young: 950, broken: 1, old: 2 });
   state.broken = 'broken';
   await collector.collect();

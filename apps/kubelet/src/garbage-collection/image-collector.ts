@@ -1,7 +1,7 @@
 import type { EventRecorder } from '@wherry/client';
-import type Docker from 'dockerode';
+import { nodeReference } from '../events.ts';
 import type { Logger } from '../logger.ts';
-import { nodeReference } from '../node/node-reference.ts';
+import type { ImageService } from '../runtime/image-service.ts';
 import type { FilesystemUsage } from '../stats/filesystem.ts';
 import type { PulledImages } from './pulled-images.ts';
 import { bytesToFree, unusedImages, usedPercent, type ImageRemovalPolicy, type UnusedImage } from './unused-images.ts';
@@ -12,8 +12,7 @@ export const imageCollectionPeriodMs = 300_000;
 export type ImageRemovalReason = 'age' | 'space';
 
 export interface ImageCollectorOptions {
-  /** Docker client without a timeout, because removing a large image can take long. */
-  readonly docker: Docker;
+  readonly imageService: ImageService;
   readonly pulled: PulledImages;
   readonly policy: ImageRemovalPolicy;
   readonly nodeName: string;
@@ -64,10 +63,9 @@ export class ImageCollector {
   }
 
   async #unused(): Promise<UnusedImage[]> {
-    const { docker, pulled, now } = this.#options;
-    const [listed, containers] = await Promise.all([docker.listImages(), docker.listContainers({ all: true })]);
-    const used = new Set(containers.map(({ ImageID: id }) => id));
-    const existing = new Set(listed.map(({ Id: id }) => id));
+    const { imageService, pulled, now } = this.#options;
+    const [listed, used] = await Promise.all([imageService.list(), imageService.listUsed()]);
+    const existing = new Set(listed.map(({ id }) => id));
     for (const { id } of pulled.all) {
       if (used.has(id)) this.#lastUsed.set(id, now());
       else if (!existing.has(id)) await this.#forget(id);
@@ -99,10 +97,10 @@ export class ImageCollector {
   }
 
   async #remove({ id, tags }: UnusedImage, reason: ImageRemovalReason): Promise<boolean> {
-    const { docker, log, removed } = this.#options;
+    const { imageService, log, removed } = this.#options;
     try {
-      // Without `force`, Docker refuses to remove an image that a new container uses in the meantime.
-      for (const name of tags.length === 0 ? [id] : tags) await docker.getImage(name).remove();
+      // The runtime refuses to remove an image that a new container uses in the meantime.
+      for (const name of tags.length === 0 ? [id] : tags) await imageService.remove(name);
     } catch (error) {
       log.warn({ image: id, err: error }, 'image not removed');
       return false;

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
-import { bytesToFree, createPullRecord, unusedImages, type ListedImage, type PulledImage } from './unused-images.ts';
+import type { Image } from '../runtime/image-service.ts';
+import { bytesToFree, createPullRecord, unusedImages, type PulledImage } from './unused-images.ts';
 
-function image(id: string, ...tags: string[]): ListedImage {
-  return { Id: id, RepoTags: tags, Size: 10 };
+function image(id: string, ...tags: string[]): Image {
+  return { id, tags, digests: [], sizeBytes: 10 };
 }
 function record(id: string, ...tags: string[]): PulledImage {
   return { id, tags, pulledAtMs: 5 };
@@ -10,7 +11,7 @@ function record(id: string, ...tags: string[]): PulledImage {
 const none = new Set<string>();
 
 describe('images that may be removed', () => {
-  const idsOf = (pulled: PulledImage[], listed: ListedImage[], used = none): string[] =>
+  const idsOf = (pulled: PulledImage[], listed: Image[], used = none): string[] =>
     unusedImages(pulled, listed, used, new Map()).map(({ id }) => id);
 
   test('only images that this kubelet pulled are removed', () => {
@@ -23,12 +24,12 @@ describe('images that may be removed', () => {
 
   test('an image that a container uses or that another image is based on is kept', () => {
     expect(idsOf([record('ours', 'a:1')], [image('ours', 'a:1')], new Set(['ours']))).toEqual([]);
-    const child = { ...image('child', 'b:1'), ParentId: 'ours' };
+    const child = { ...image('child', 'b:1'), parentId: 'ours' };
     expect(idsOf([record('ours', 'a:1')], [image('ours', 'a:1'), child])).toEqual([]);
   });
 
   test('an image that lost its tag to a newer pull can be removed', () => {
-    expect(idsOf([record('old', 'a:1')], [{ ...image('old'), RepoTags: ['<none>:<none>'] }])).toEqual(['old']);
+    expect(idsOf([record('old', 'a:1')], [image('old')])).toEqual(['old']);
   });
 
   test('the image that is unused for the longest time comes first', () => {

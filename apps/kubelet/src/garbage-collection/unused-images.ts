@@ -1,3 +1,4 @@
+import type { Image } from '../runtime/image-service.ts';
 import type { FilesystemUsage } from '../stats/filesystem.ts';
 
 /** An image that this kubelet pulled, and that was not on the node before. `tags` are those that the pull created. */
@@ -5,14 +6,6 @@ export interface PulledImage {
   readonly id: string;
   readonly tags: readonly string[];
   readonly pulledAtMs: number;
-}
-
-/** The fields in Docker's list of images that are needed to decide whether an image can be removed. */
-export interface ListedImage {
-  readonly Id: string;
-  readonly ParentId?: string | undefined;
-  readonly RepoTags?: readonly string[] | null | undefined;
-  readonly Size: number;
 }
 
 export interface ImageRemovalPolicy {
@@ -31,33 +24,29 @@ export interface UnusedImage extends PulledImage {
   readonly lastUsedMs: number;
 }
 
-export function tagsOf({ RepoTags: tags }: Pick<ListedImage, 'RepoTags'>): string[] {
-  return (tags ?? []).filter((tag) => tag !== '<none>:<none>');
-}
-
 /**
  * Returns the images that may be removed. The one that has been unused for the longest time comes first. Images with a
- * tag that this kubelet did not create are kept, because another user of Docker needs them. Images from which other
+ * tag that this kubelet did not create are kept, because another user of the runtime needs them. Images from which other
  * images were built are kept too.
  * @param used ids of the images that any container on this host uses
  * @param lastUsed time of the last use by image id; images that were never used are missing
  */
 export function unusedImages(
   pulled: Iterable<PulledImage>,
-  listed: readonly ListedImage[],
+  listed: readonly Image[],
   used: ReadonlySet<string>,
   lastUsed: ReadonlyMap<string, number>,
 ): UnusedImage[] {
-  const byId = new Map(listed.map((image) => [image.Id, image]));
-  const parents = new Set(listed.map(({ ParentId }) => ParentId));
+  const byId = new Map(listed.map((image) => [image.id, image]));
+  const parents = new Set(listed.map(({ parentId }) => parentId));
   const found: UnusedImage[] = [];
   for (const record of pulled) {
     const { id, pulledAtMs } = record;
     const image = byId.get(id);
     if (image === undefined || used.has(id) || parents.has(id)) continue;
-    const tags = tagsOf(image);
+    const { tags } = image;
     if (!tags.every((tag) => record.tags.includes(tag))) continue;
-    found.push({ id, tags, pulledAtMs, sizeBytes: image.Size, lastUsedMs: lastUsed.get(id) ?? pulledAtMs });
+    found.push({ id, tags, pulledAtMs, sizeBytes: image.sizeBytes, lastUsedMs: lastUsed.get(id) ?? pulledAtMs });
   }
   return found.sort((a, b) => a.lastUsedMs - b.lastUsedMs || a.pulledAtMs - b.pulledAtMs);
 }
@@ -86,14 +75,14 @@ export function usedPercent({
  */
 export function createPullRecord(
   known: ReadonlyMap<string, PulledImage>,
-  before: readonly ListedImage[],
-  pulled: Pick<ListedImage, 'Id' | 'RepoTags'>,
+  before: readonly Image[],
+  pulled: Image,
   nowMs: number,
 ): PulledImage | undefined {
-  const { Id: id } = pulled;
+  const { id } = pulled;
   const record = known.get(id);
-  if (record === undefined && before.some((image) => image.Id === id)) return undefined;
-  const foreign = before.flatMap((image) => tagsOf(image).filter((tag) => !known.get(image.Id)?.tags.includes(tag)));
-  const tags = tagsOf(pulled).filter((tag) => !foreign.includes(tag));
+  if (record === undefined && before.some((image) => image.id === id)) return undefined;
+  const foreign = before.flatMap((image) => image.tags.filter((tag) => !known.get(image.id)?.tags.includes(tag)));
+  const tags = pulled.tags.filter((tag) => !foreign.includes(tag));
   return { id, tags, pulledAtMs: record?.pulledAtMs ?? nowMs };
 }

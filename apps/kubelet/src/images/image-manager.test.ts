@@ -1,10 +1,9 @@
 import { copyFile, mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Readable } from 'node:stream';
 import type { Secret } from '@wherry/api';
-import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { RegistryLogin, ImageService } from '../runtime/image-service.ts';
 import { ImageManager } from './image-manager.ts';
 import { PullRecords } from './pull-records.ts';
 import { findRegistryCredentials } from './registry-credentials.ts';
@@ -14,8 +13,8 @@ const image = 'r.example.com/team/web:1';
 const id = `sha256:${'1'.repeat(64)}`;
 const byDigest = `r.example.com/team/web@sha256:${'2'.repeat(64)}`;
 
-/** Fakes a Docker engine with a registry that has one image. */
-class FakeEngine {
+/** Fakes the images of a node, and a registry that has one image. */
+class FakeImages {
   /** Names of the image; empty while the node does not have it. */
   tags: string[] = [];
   /** The users that the registry accepts; undefined stands for anonymous pulls. */
@@ -25,53 +24,47 @@ class FakeEngine {
   /** Runs when the image is on the node, before the pull ends. */
   duringPull = (): Promise<unknown> => Promise.resolve();
 
-  async askRegistry({ authconfig }: { authconfig?: Docker.AuthConfigObject }): Promise<void> {
-    const user = authconfig?.username;
+  async verifyLogin(_: string, login: RegistryLogin | undefined): Promise<void> {
+    const user = login?.username;
     this.requested.push(user);
     if (!this.accepted.includes(user))
-      throw new Error(`${user ?? 'anonymous'}: ${authconfig?.password ?? 'no login'} is wrong`);
+      throw new Error(`${user ?? 'anonymous'}: ${login?.password ?? 'no login'} is wrong`);
   }
 
-  async pull(name: string, options: object): Promise<Readable> {
+  async pull(name: string, login: RegistryLogin | undefined): Promise<void> {
     // Like Docker, the fake has a copy of the manifest.
-    if (name !== byDigest || this.tags.length === 0) await this.askRegistry(options);
+    if (name !== byDigest || this.tags.length === 0) await this.verifyLogin(name, login);
     this.tags.push(name);
     await this.duringPull();
-    return Readable.from(['{"status":"Pulling"}\n']);
   }
 
-  async listImages(): Promise<{ Id: string }[]> {
-    return this.tags.length === 0 ? [] : [{ Id: id }];
+  async list(): Promise<{ id: string }[]> {
+    return this.tags.length === 0 ? [] : [{ id }];
   }
 
-  getImage(name: string): object {
+  async status(name: string): Promise<object | undefined> {
     const isPresent = this.tags.length > 0 && [id, id.slice(0, 12), byDigest, ...this.tags].includes(name);
-    const found = { Id: id, RepoTags: this.tags, RepoDigests: [byDigest] };
-    return {
-      inspect: () => (isPresent ? Promise.resolve(found) : Promise.reject(notFound)),
-      distribution: (options: object) => this.askRegistry(options),
-    };
+    return isPresent ? { id, tags: this.tags, digests: [byDigest] } : undefined;
   }
 }
-const notFound = Object.assign(new Error('no such image'), { statusCode: 404 });
 
 let file: string;
-let engine: FakeEngine;
+let engine: FakeImages;
 let images: ImageManager;
 beforeEach(async () => {
   file = join(await mkdtemp(join(tmpdir(), 'pulls-')), 'records.json');
-  engine = new FakeEngine();
+  engine = new FakeImages();
   images = await startManager();
 });
 afterEach(() => rm(join(file, '..'), { recursive: true }));
 
 async function startManager(path = file, pulledIds: string[] = []): Promise<ImageManager> {
-  const docker = engine as unknown as Docker;
+  const service = engine as unknown as ImageService;
   return new ImageManager(
-    docker,
+    service,
     () => 0,
     (_, run) => run(),
-    await PullRecords.open(docker, path, log, pulledIds),
+    await PullRecords.open(service, path, log, pulledIds),
   );
 }
 

@@ -1,17 +1,13 @@
-import type { Readable } from 'node:stream';
 import type { Secret } from '@wherry/api';
-import type Docker from 'dockerode';
-import { engineMessage, engineStatusCode, findStreamError } from '../runtime/docker/engine/engine-error.ts';
 import { nextBackOff, type BackOff } from '../pod/state/back-off.ts';
-import type { ImageAccounts } from '../runtime/docker/settings/container-groups.ts';
-import { pullOptions, type RegistryCredentials } from './registry-credentials.ts';
-import { readImageAccounts } from '../runtime/docker/image-accounts.ts';
-import { isImageName, pullPolicyOf, withDefaultTag } from './image-name.ts';
-import type { NamedImage, PullRecords } from './pull-records.ts';
+import { isImageName, pullPolicyOf } from '../runtime/image-name.ts';
+import type { ImageService, ImageStatus } from '../runtime/image-service.ts';
+import type { PullRecords } from './pull-records.ts';
+import type { RegistryCredentials } from './registry-credentials.ts';
 
 /** The result of findLocally(): the image can be used, must be pulled, or is not allowed. */
 export type LocalImageResult =
-  | { readonly outcome: 'present'; readonly id: string; readonly user: string }
+  | { readonly outcome: 'present'; readonly id: string }
   | { readonly outcome: 'pull'; readonly policy: string }
   | { readonly outcome: 'refused'; readonly reason: string; readonly message: string };
 
@@ -23,8 +19,6 @@ export interface PullFailure {
 /** Runs a pull and records that this kubelet pulled the image, so that it can be removed when it is no longer used. */
 export type RecordPull = (image: string, pull: () => Promise<void>) => Promise<void>;
 
-/** Time without progress after which a pull is aborted. */
-const maxIdleMs = 300_000;
 const maxBackOffs = 1_000;
 const maxKnownImages = 1_000;
 /** A shorter password is a part of many words, and hiding these parts would reveal it. */
@@ -32,22 +26,19 @@ const minHiddenLength = 6;
 
 /** Finds images on this node, and pulls missing images. */
 export class ImageManager {
-  readonly #docker: Docker;
+  readonly #service: ImageService;
   readonly #now: () => number;
   readonly #record: RecordPull;
   readonly #access: PullRecords;
   /** Delay before the next pull, by image name. It applies to all pods that use the image. */
   readonly #backOffs = new Map<string, BackOff>();
-  /**
-   * The user of each image, and its files /etc/passwd and /etc/group, by image id. They are cached, because they never
-   * change. The files are read only when a container needs them.
-   */
-  readonly #known = new Map<string, { readonly user: string; accounts?: Promise<ImageAccounts> }>();
+  /** The user of each image, by image id. */
+  readonly #users = new Map<string, string>();
   /** Pulls in progress. Pods with the same credentials share them. */
   readonly #pulls = new Map<string, Promise<void>>();
 
-  constructor(docker: Docker, now: () => number, record: RecordPull, access: PullRecords) {
-    this.#docker = docker;
+  constructor(service: ImageService, now: () => number, record: RecordPull, access: PullRecords) {
+    this.#service = service;
     this.#now = now;
     this.#record = record;
     this.#access = access;
@@ -70,24 +61,18 @@ export class ImageManager {
     const effective = pullPolicyOf(policy, image);
     if (effective === 'Always') return { outcome: 'pull', policy: effective };
     const found = await this.inspect(image);
-    if (found !== undefined && (await this.#access.allows(image, found.names, readSecrets)))
-      return { outcome: 'present', id: found.id, user: found.user };
+    if (found !== undefined && (await this.#access.allows(image, found, readSecrets)))
+      return { outcome: 'present', id: found.id };
     if (effective === 'IfNotPresent') return { outcome: 'pull', policy: effective };
     const message = `Container image "${image}" is not present with pull policy of Never`;
     return { outcome: 'refused', reason: 'ErrImageNeverPull', message };
   }
 
-  async inspect(image: string): Promise<{ id: string; user: string; names: NamedImage } | undefined> {
-    try {
-      const info = await this.#docker.getImage(withDefaultTag(image)).inspect();
-      const user = info.Config?.User ?? '';
-      if (this.#known.size >= maxKnownImages) this.#known.clear();
-      if (!this.#known.has(info.Id)) this.#known.set(info.Id, { user });
-      return { id: info.Id, user, names: info };
-    } catch (error) {
-      if (engineStatusCode(error) === 404) return undefined;
-      throw error;
-    }
+  async inspect(image: string): Promise<ImageStatus | undefined> {
+    const found = await this.#service.status(image);
+    if (this.#users.size >= maxKnownImages) this.#users.clear();
+    if (found !== undefined) this.#users.set(found.id, found.user);
+    return found;
   }
 
   /** Lets all pods use an image that was loaded from an archive, even if it was pulled with credentials before. */
@@ -97,22 +82,7 @@ export class ImageManager {
 
   /** Returns the user that an image defines (`USER` in its Dockerfile). The result is cached. */
   async userOf(imageId: string): Promise<string | undefined> {
-    return this.#known.get(imageId)?.user ?? (await this.inspect(imageId))?.user;
-  }
-
-  /**
-   * Returns /etc/passwd and /etc/group of an image. The result is cached.
-   * @param labels labels of the pod for the container that is created to read the files
-   */
-  async accountsOf(imageId: string, labels: Readonly<Record<string, string>>): Promise<ImageAccounts> {
-    const known = this.#known.get(imageId);
-    if (known?.accounts !== undefined) return known.accounts;
-    const accounts = readImageAccounts(this.#docker, imageId, labels);
-    if (known !== undefined) known.accounts = accounts;
-    return accounts.catch((error: unknown) => {
-      if (known !== undefined) delete known.accounts;
-      throw error;
-    });
+    return this.#users.get(imageId) ?? (await this.inspect(imageId))?.user;
   }
 
   /**
@@ -129,7 +99,7 @@ export class ImageManager {
       return undefined;
     } catch (error) {
       const entry = this.#backOffs.get(image) ?? { delayMs: 10_000, lastUpdateMs: this.#now() };
-      return { error: engineMessage(error), delayMs: entry.delayMs };
+      return { error: (error as Error).message, delayMs: entry.delayMs };
     }
   }
 
@@ -154,34 +124,13 @@ export class ImageManager {
     const failures = new Set<string>();
     for (const entry of credentials.length === 0 ? [undefined] : credentials) {
       try {
-        return await this.#access.record(image, entry, () => this.#fetch(image, entry));
+        return await this.#access.record(image, entry, () => this.#service.pull(image, entry));
       } catch (error) {
-        failures.add(hidePassword(engineMessage(error), entry));
+        failures.add(hidePassword((error as Error).message, entry));
       }
     }
     const messages = [...failures].join(', ');
     throw new Error(failures.size === 1 ? messages : `[${messages}]`);
-  }
-
-  async #fetch(image: string, credentials: RegistryCredentials | undefined): Promise<void> {
-    const stream = (await this.#docker.pull(withDefaultTag(image), pullOptions(credentials))) as Readable;
-    let tail = '';
-    let timer: NodeJS.Timeout | undefined;
-    const restartTimer = () => {
-      clearTimeout(timer);
-      timer = setTimeout(() => stream.destroy(new Error(`pull of ${image} made no progress`)), maxIdleMs);
-    };
-    try {
-      restartTimer();
-      for await (const chunk of stream) {
-        restartTimer();
-        tail = (tail + String(chunk)).slice(-8192);
-      }
-    } finally {
-      clearTimeout(timer);
-    }
-    const failure = findStreamError(tail);
-    if (failure !== undefined) throw new Error(failure);
   }
 }
 

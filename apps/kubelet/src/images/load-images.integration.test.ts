@@ -8,6 +8,7 @@ import { nodes } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { DockerImages } from '../runtime/docker/docker-images.ts';
 import { createDockerClient } from '../runtime/docker/engine/docker-client.ts';
 import { KubeletServer, type KubeletServerOptions } from '../server/server.ts';
 
@@ -42,7 +43,9 @@ beforeAll(async () => {
   await once(engine.listen(join(dir, 'socket')), 'listening');
   cluster = await startTestApiserver();
   const { cert, key } = cluster.serving;
-  const parts = { client: cluster.client, nodeName: 'here', patient: createDockerClient(join(dir, 'socket')) };
+  const docker = createDockerClient(join(dir, 'socket'));
+  const imageService = new DockerImages({ docker, dockerWithoutTimeout: docker });
+  const parts = { client: cluster.client, nodeName: 'here', imageService };
   const manager = { retryImages: () => retried++ };
   const common = { host: '127.0.0.1', port: 0, cert, key, clientCa: cluster.config.ca, log: createLogger('test') };
   const configuration = { streamingConnectionIdleTimeout: 0 };

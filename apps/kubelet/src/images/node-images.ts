@@ -1,12 +1,8 @@
-import type Docker from 'dockerode';
-import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
+import type { ImageService } from '../runtime/image-service.ts';
 
 /** The response to GET /images. `wherry image load` uses it to send only what this node lacks. */
 export interface NodeImages {
-  /**
-   * Whether Docker can load an archive that lacks layers which this node already has. With the containerd image store,
-   * it cannot.
-   */
+  /** Whether an archive may lack layers that this node already has. */
   readonly reusesLayers: boolean;
   readonly images: readonly NodeImage[];
 }
@@ -19,21 +15,13 @@ export interface NodeImage {
   readonly layers: readonly string[];
 }
 
-export async function listNodeImages(docker: Docker): Promise<NodeImages> {
-  const [{ DriverStatus }, found] = await Promise.all([
-    docker.info() as Promise<{ DriverStatus?: readonly (readonly string[])[] | null }>,
-    docker.listImages(),
-  ]);
+export async function listNodeImages(service: ImageService): Promise<NodeImages> {
+  const [reusesLayers, listed] = await Promise.all([service.reusesLayers(), service.list()]);
   const images: NodeImage[] = [];
-  for (const { Id: id } of found) {
-    try {
-      const { RepoTags, Size, RootFS } = await docker.getImage(id).inspect();
-      images.push({ id, names: RepoTags ?? [], sizeBytes: Size, layers: RootFS.Layers ?? [] });
-    } catch (error) {
-      // The image was removed in the meantime.
-      if (engineStatusCode(error) !== 404) throw error;
-    }
+  for (const { id } of listed) {
+    // The image may have been removed in the meantime.
+    const found = await service.status(id);
+    if (found !== undefined) images.push({ id, names: found.tags, sizeBytes: found.sizeBytes, layers: found.layers });
   }
-  const usesContainerd = (DriverStatus ?? []).some(([, value]) => value?.startsWith('io.containerd.snapshotter'));
-  return { reusesLayers: !usesContainerd, images };
+  return { reusesLayers, images };
 }

@@ -1,20 +1,14 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Secret } from '@wherry/api';
-import { readFileIfPresent, writeSecretFile } from '@wherry/pki';
-import type Docker from 'dockerode';
-import { engineStatusCode } from '../runtime/docker/engine/engine-error.ts';
+import { readFileIfPresent } from '@wherry/pki';
 import type { Logger } from '../logger.ts';
-import { withDefaultTag } from './image-name.ts';
+import { withDefaultTag } from '../runtime/image-name.ts';
+import type { ImageService, Image } from '../runtime/image-service.ts';
+import { RuntimeError } from '../runtime/runtime-error.ts';
+import { RecordFile } from './record-file.ts';
 import { fullImageName, repositoryOf } from './registry-address.ts';
-import { findRegistryCredentials, pullOptions, type RegistryCredentials } from './registry-credentials.ts';
-
-/** The part of Docker's description of an image that identifies it. */
-export interface NamedImage {
-  readonly Id: string;
-  readonly RepoTags?: readonly string[] | null | undefined;
-  readonly RepoDigests?: readonly string[] | null | undefined;
-}
+import { findRegistryCredentials, type RegistryCredentials } from './registry-credentials.ts';
 
 /** Credentials that a registry has accepted for a repository. Without `login`, it has answered an anonymous pull. */
 interface Grant {
@@ -51,18 +45,25 @@ const unknownLogin = { secret: '', hash: '' };
  * begins, so that its image is protected even if the kubelet is killed.
  */
 export class PullRecords {
-  readonly #docker: Docker;
-  readonly #file: string;
+  readonly #service: ImageService;
+  readonly #file: RecordFile;
   readonly #salt: string;
   readonly #grants: Map<string, readonly Grant[]>;
   readonly #running = new Set<PullIntent>();
   /** Pulls that have ended, possibly in an earlier run of the kubelet, and whose image was not looked up. */
   readonly #unsettled: Set<PullIntent>;
-  #writing: Promise<void> = Promise.resolve();
 
-  private constructor(docker: Docker, file: string, { salt, images, intents }: RecordsFile) {
-    this.#docker = docker;
-    this.#file = file;
+  private constructor(service: ImageService, file: string, { salt, images, intents }: RecordsFile) {
+    this.#service = service;
+    this.#file = new RecordFile(
+      file,
+      (): RecordsFile => ({
+        version: 1,
+        salt,
+        images: [...this.#grants].map(([id, grants]) => ({ id, grants })),
+        intents: [...this.#running, ...this.#unsettled],
+      }),
+    );
     this.#salt = salt;
     this.#grants = new Map(images.map(({ id, grants }) => [id, grants]));
     this.#unsettled = new Set(intents);
@@ -72,14 +73,19 @@ export class PullRecords {
    * Reads the records.
    * @param pulledIds all images that this kubelet has pulled. If the file is damaged, each must be verified again.
    */
-  static async open(docker: Docker, file: string, log: Logger, pulledIds: readonly string[]): Promise<PullRecords> {
+  static async open(
+    service: ImageService,
+    file: string,
+    log: Logger,
+    pulledIds: readonly string[],
+  ): Promise<PullRecords> {
     const empty: RecordsFile = { version: 1, salt: randomBytes(16).toString('hex'), images: [], intents: [] };
     const text = await readFileIfPresent(file);
     try {
-      return new PullRecords(docker, file, text === undefined ? empty : parseRecords(text));
+      return new PullRecords(service, file, text === undefined ? empty : parseRecords(text));
     } catch (error) {
       log.error({ path: file, err: error }, 'pull records not read, so pulled images are verified again');
-      return new PullRecords(docker, file, { ...empty, images: pulledIds.map((id) => ({ id, grants: [] })) });
+      return new PullRecords(service, file, { ...empty, images: pulledIds.map((id) => ({ id, grants: [] })) });
     }
   }
 
@@ -88,9 +94,9 @@ export class PullRecords {
    * @param reference the name of the image in the pod's spec
    * @param readSecrets returns the pod's imagePullSecrets; it is called only for protected images
    */
-  async allows(reference: string, image: NamedImage, readSecrets: () => Promise<readonly Secret[]>): Promise<boolean> {
+  async allows(reference: string, image: Image, readSecrets: () => Promise<readonly Secret[]>): Promise<boolean> {
     await this.#settle();
-    const grants = this.#grants.get(image.Id);
+    const grants = this.#grants.get(image.id);
     const intents = [...this.#running, ...this.#unsettled];
     if (grants === undefined) return !intents.some((intent) => mayHaveBrought(intent, image));
     const ofName = grants.filter(({ repository }) => repository === repositoryOf(reference));
@@ -108,7 +114,7 @@ export class PullRecords {
         known.some((grant) => grant.login?.hash === login?.hash || grant.login?.secret === login?.secret),
       );
       if (accepted === undefined) continue;
-      if (this.#add(image.Id, accepted)) await this.#write();
+      if (this.#add(image.id, accepted)) await this.#file.write();
       return true;
     }
     return false;
@@ -123,60 +129,60 @@ export class PullRecords {
     if (credentials === undefined) {
       await pull();
       const id = await this.#verify(image);
-      if (id !== undefined && this.#add(id, grant)) await this.#write();
+      if (id !== undefined && this.#add(id, grant)) await this.#file.write();
       return;
     }
     const intent = { image, before: await this.#listImages() };
     this.#running.add(intent);
     let isRefused = false;
     try {
-      await this.#write();
+      await this.#file.write();
       await pull().catch((error: unknown) => {
-        isRefused = engineStatusCode(error) !== undefined;
+        isRefused = error instanceof RuntimeError;
         throw error;
       });
       this.#protect(intent, await this.#verify(image, credentials, intent), grant);
     } catch (error) {
-      // Docker may have the image although its answer was lost.
+      // The runtime may have the image although its answer was lost.
       if (!isRefused) this.#unsettled.add(intent);
       throw error;
     } finally {
       this.#running.delete(intent);
-      await this.#write();
+      await this.#file.write();
       // An image with this name that is built or loaded later must not be taken for the result of the pull.
       await this.#settle();
     }
   }
 
-  /** Removes the protection of an image, because somebody has loaded it into Docker. */
+  /** Removes the protection of an image, because somebody has loaded it onto the node. */
   async forget(id: string): Promise<void> {
-    if (this.#grants.delete(id)) await this.#write();
+    if (this.#grants.delete(id)) await this.#file.write();
   }
 
   /**
-   * Returns the id of an image after its pull. Docker answers a pull by digest from its own copy of the manifest, so
-   * for a protected image the registry is asked separately.
+   * Returns the id of an image after its pull. The runtime may answer a pull by digest from its own copy of the manifest,
+   * so for a protected image the registry is asked separately.
    * @param own the intent of this pull
    */
   async #verify(image: string, credentials?: RegistryCredentials, own?: PullIntent): Promise<string | undefined> {
-    const found = await this.#inspect(image);
-    if (found === undefined || !image.includes('@')) return found?.Id;
+    const found = await this.#service.status(image);
+    if (found === undefined || !image.includes('@')) return found?.id;
     const others = [...this.#running, ...this.#unsettled].filter((intent) => intent !== own);
-    if (this.#grants.has(found.Id) || others.some((intent) => mayHaveBrought(intent, found))) {
-      await this.#docker.getImage(image).distribution(pullOptions(credentials));
+    if (this.#grants.has(found.id) || others.some((intent) => mayHaveBrought(intent, found))) {
+      await this.#service.verifyLogin(image, credentials);
     }
-    return found.Id;
+    return found.id;
   }
 
   async #settle(): Promise<void> {
     if (this.#unsettled.size === 0) return;
     for (const intent of this.#unsettled) {
-      const found = await this.#inspect(intent.image);
+      const found = await this.#service.status(intent.image);
       const grant = { repository: repositoryOf(intent.image), login: unknownLogin };
-      if (found !== undefined && mayHaveBrought(intent, found)) this.#protect(intent, found.Id, grant);
+      if (found !== undefined && mayHaveBrought(intent, found)) this.#protect(intent, found.id, grant);
       this.#unsettled.delete(intent);
     }
-    await this.#write();
+    await this.#file.write();
   }
 
   /** Creates the record of the image that a pull has brought. An image that was on the node before gets none. */
@@ -208,31 +214,9 @@ export class PullRecords {
   async #listImages(): Promise<string[]> {
     await this.#settle();
     const recorded = [...this.#grants.keys()];
-    const ids = new Set((await this.#docker.listImages({ all: true })).map(({ Id: id }) => id));
+    const ids = new Set((await this.#service.list({ all: true })).map(({ id }) => id));
     for (const id of recorded) if (!ids.has(id)) this.#grants.delete(id);
     return [...ids];
-  }
-
-  async #inspect(image: string): Promise<NamedImage | undefined> {
-    try {
-      return await this.#docker.getImage(withDefaultTag(image)).inspect();
-    } catch (error) {
-      if (engineStatusCode(error) === 404) return undefined;
-      throw error;
-    }
-  }
-
-  /** Writes the file. Writes run one after another, and each replaces the file atomically. */
-  #write(): Promise<void> {
-    const written = this.#writing.then(() => {
-      const images = [...this.#grants].map(([id, grants]) => ({ id, grants }));
-      const intents = [...this.#running, ...this.#unsettled];
-      const content: RecordsFile = { version: 1, salt: this.#salt, images, intents };
-      return writeSecretFile(this.#file, `${JSON.stringify(content)}\n`);
-    });
-    // The caller receives the error. The next write must still run.
-    this.#writing = written.catch(() => undefined);
-    return written;
   }
 }
 
@@ -242,12 +226,12 @@ function parseRecords(text: string): RecordsFile {
   return { ...found, version: 1 };
 }
 
-/** A pulled image has a digest in the repository of the pull. In Docker's classic store, other images have none. */
-function mayHaveBrought({ image, before }: PullIntent, { Id: id, RepoDigests }: NamedImage): boolean {
-  return !before.includes(id) && (RepoDigests ?? []).some((name) => repositoryOf(name) === repositoryOf(image));
+/** A pulled image has a digest in the repository of the pull. */
+function mayHaveBrought({ image, before }: PullIntent, { id, digests }: Image): boolean {
+  return !before.includes(id) && digests.some((name) => repositoryOf(name) === repositoryOf(image));
 }
 
-function hasTag({ RepoTags }: NamedImage, reference: string): boolean {
+function hasTag({ tags }: Image, reference: string): boolean {
   const name = fullImageName(withDefaultTag(reference));
-  return (RepoTags ?? []).some((tag) => fullImageName(tag) === name);
+  return tags.some((tag) => fullImageName(tag) === name);
 }

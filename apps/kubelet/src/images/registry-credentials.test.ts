@@ -33,7 +33,7 @@ test('all matching credentials are tried, ordered by how specific their address 
 test('the field auth has priority over username and password', () => {
   const auth = { auth: base64('c:d:e'), username: 'x', password: 'y' };
   expect(findRegistryCredentials('r.example.com/x', [secretOf({ 'r.example.com': auth })])).toEqual([
-    { username: 'c', password: 'd:e', serveraddress: 'r.example.com', secret: 'default/s/' },
+    { username: 'c', password: 'd:e', server: 'r.example.com', secret: 'default/s/' },
   ]);
 });
 
@@ -41,8 +41,8 @@ test.each([
   ['127.0.0.*:5000', '127.0.0.1:5000/private/x:1', '127.0.0.1:5000'],
   ['https://r.example.com/team', 'r.example.com/team/x', 'r.example.com'],
   ['docker.io', 'web:1', 'https://index.docker.io/v1/'],
-])('credentials for %s are sent with the registry of the image %s', (entry, image, serveraddress) => {
-  expect(findRegistryCredentials(image, [secretOf({ [entry]: entryOf('u') })])).toMatchObject([{ serveraddress }]);
+])('credentials for %s are sent with the registry of the image %s', (entry, image, server) => {
+  expect(findRegistryCredentials(image, [secretOf({ [entry]: entryOf('u') })])).toMatchObject([{ server }]);
 });
 
 test('entries of the older format .dockercfg are read', () => {

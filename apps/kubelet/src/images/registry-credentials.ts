@@ -1,5 +1,5 @@
 import type { Secret } from '@wherry/api';
-import type { AuthConfigObject } from 'dockerode';
+import type { RegistryLogin } from '../runtime/image-service.ts';
 import {
   matchesRegistryOfImage,
   parseImageAddress,
@@ -8,11 +8,7 @@ import {
 } from './registry-address.ts';
 
 /** Credentials from a Secret for the registry of an image. */
-export interface RegistryCredentials {
-  readonly username: string;
-  readonly password: string;
-  /** The image's registry. With its containerd image store, Docker sends credentials only to exactly this host. */
-  readonly serveraddress: string;
+export interface RegistryCredentials extends RegistryLogin {
   /** The Secret, as namespace/name/uid. */
   readonly secret: string;
 }
@@ -32,7 +28,7 @@ interface Entry {
 export function findRegistryCredentials(image: string, secrets: readonly Secret[]): RegistryCredentials[] {
   const found: { readonly address: RegistryAddress; readonly credentials: RegistryCredentials }[] = [];
   const { host } = parseImageAddress(image);
-  const serveraddress = host === 'docker.io' ? 'https://index.docker.io/v1/' : host;
+  const server = host === 'docker.io' ? 'https://index.docker.io/v1/' : host;
   for (const secret of secrets) {
     const { namespace = '', name, uid = '' } = secret.metadata;
     for (const [text, entry] of Object.entries(entriesOf(secret))) {
@@ -40,17 +36,10 @@ export function findRegistryCredentials(image: string, secrets: readonly Secret[
       if (!matchesRegistryOfImage(address, image)) continue;
       const login = loginOf(entry);
       if (login !== undefined)
-        found.push({ address, credentials: { ...login, serveraddress, secret: `${namespace}/${name}/${uid}` } });
+        found.push({ address, credentials: { ...login, server, secret: `${namespace}/${name}/${uid}` } });
     }
   }
   return found.toSorted((a, b) => compareSpecific(a.address, b.address)).map(({ credentials }) => credentials);
-}
-
-/** Returns the options with which Docker contacts a registry. */
-export function pullOptions(credentials: RegistryCredentials | undefined): { authconfig?: AuthConfigObject } {
-  if (credentials === undefined) return {};
-  const { username, password, serveraddress } = credentials;
-  return { authconfig: { username, password, serveraddress } };
 }
 
 function compareSpecific(a: RegistryAddress, b: RegistryAddress): number {

@@ -1,7 +1,5 @@
-import type Docker from 'dockerode';
 import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
-import { measureEngineRequests, criOperation } from '../runtime/docker/engine/engine-operations.ts';
 import { KubeletMetrics } from './kubelet-metrics.ts';
 
 /** Returns the lines with a count, without those of other metrics. */
@@ -37,29 +35,4 @@ test('the work of the kubelet has upstream’s names', async () => {
     'kubelet_image_garbage_collected_total{reason="age"} 1',
   ]);
   expect(await registry.metrics()).toContain('\nkubelet_pleg_last_seen_seconds 2\n');
-});
-
-test.each([
-  ['POST', '/containers/create?', 'create_container'],
-  ['POST', '/containers/abc/start?', 'start_container'],
-  ['DELETE', '/containers/abc?', 'remove_container'],
-  ['GET', '/containers/json?', 'list_containers'],
-  ['GET', '/containers/abc/json?', 'container_status'],
-  ['GET', '/images/host/team/web:1/json', 'image_status'],
-  ['GET', '/events?', undefined],
-])('%s %s is the operation %s', (method, path, operation) => {
-  expect(criOperation(method, path)).toBe(operation);
-});
-
-test('requests to the engine are measured, and a missing container is no error', () => {
-  const errors = [undefined, { statusCode: 404 }, { statusCode: 500 }];
-  const dial = (_: unknown, callback: (error: unknown) => void): void => callback(errors.shift());
-  const client = { modem: { dial } } as unknown as Docker;
-  const seen: unknown[] = [];
-  measureEngineRequests(client, (operation, _, hasFailed) => seen.push([operation, hasFailed]));
-  const answered: unknown[] = [];
-  const request = { method: 'GET', path: '/containers/a/json?', statusCodes: {} };
-  for (let index = 0; index < 3; index++) client.modem.dial(request, (error) => answered.push(error));
-  expect(seen).toEqual([false, false, true].map((hasFailed) => ['container_status', hasFailed]));
-  expect(answered).toEqual([undefined, { statusCode: 404 }, { statusCode: 500 }]);
 });

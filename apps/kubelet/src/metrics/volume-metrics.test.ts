@@ -2,7 +2,7 @@ import { tmpdir } from 'node:os';
 import type { Pod, Volume } from '@wherry/api';
 import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
+import type { StatsSources } from '../stats/stats-sources.ts';
 import { registerVolumeMetrics } from './volume-metrics.ts';
 
 test('the volumes of claims are measured, except those of a file server', async () => {
@@ -19,7 +19,7 @@ test('the volumes of claims are measured, except those of a file server', async 
     expect(measured).toEqual([]);
     return new Map();
   };
-  const parts = { volumes: { pathsOf: () => paths }, disk: { directories } } as unknown as KubeletComponents;
+  const parts = { volumes: { pathsOf: () => paths }, disk: { directories } } as unknown as StatsSources;
   const registry = new Registry();
   const pods = [pod];
   registerVolumeMetrics(registry, parts, () => pods);

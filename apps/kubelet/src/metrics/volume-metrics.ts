@@ -1,8 +1,8 @@
 import type { Pod } from '@wherry/api';
 import { Gauge, type Registry } from '@wherry/daemon/metrics';
+import type { StatsSources } from '../stats/stats-sources.ts';
 import { readClaimStats, type VolumeStats } from '../stats/volume-stats.ts';
 import { volumePluginName } from '../volumes/volume-manager.ts';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
 
 const values: Readonly<Record<string, readonly [help: string, value: (stats: VolumeStats) => number]>> = {
   capacity_bytes: ['Capacity in bytes of the volume', ({ filesystem }) => filesystem.capacityBytes],
@@ -14,7 +14,7 @@ const values: Readonly<Record<string, readonly [help: string, value: (stats: Vol
 };
 
 /** Registers upstream's metrics about volumes. Volumes of PersistentVolumeClaims are measured for each scrape. */
-export function registerVolumeMetrics(registry: Registry, parts: KubeletComponents, pods: () => readonly Pod[]): void {
+export function registerVolumeMetrics(registry: Registry, parts: StatsSources, pods: () => readonly Pod[]): void {
   registerVolumeCounts(registry, parts, pods);
   let measured: Promise<readonly (readonly [namespace: string, stats: VolumeStats])[]> | undefined;
   /** Measures the volumes once for all gauges of a scrape. */
@@ -38,7 +38,7 @@ export function registerVolumeMetrics(registry: Registry, parts: KubeletComponen
   }
 }
 
-function registerVolumeCounts(registry: Registry, { volumes }: KubeletComponents, pods: () => readonly Pod[]): void {
+function registerVolumeCounts(registry: Registry, { volumes }: StatsSources, pods: () => readonly Pod[]): void {
   new Gauge({
     name: 'volume_manager_total_volumes',
     help: 'Number of volumes in Volume Manager',
@@ -58,7 +58,7 @@ function registerVolumeCounts(registry: Registry, { volumes }: KubeletComponents
   });
 }
 
-async function readAll(parts: KubeletComponents, pods: readonly Pod[]): Promise<(readonly [string, VolumeStats])[]> {
+async function readAll(parts: StatsSources, pods: readonly Pod[]): Promise<(readonly [string, VolumeStats])[]> {
   const found = pods.map(async (pod) => {
     const stats = await readClaimStats(parts, pod);
     return stats.map((one) => [pod.metadata.namespace ?? '', one] as const);

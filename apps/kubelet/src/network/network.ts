@@ -1,3 +1,5 @@
+import type { HostPort } from '../pod/settings/host-ports.ts';
+
 /**
  * Identifies one sandbox of a pod. If the sandbox is replaced, `attempt` increases, and the new one gets another
  * address.
@@ -7,16 +9,18 @@ export interface SandboxKey {
   readonly attempt: number;
 }
 
-/** A host port: a port of the node that is forwarded to a port of a pod. */
-export interface HostPort {
-  readonly protocol: 'tcp' | 'udp' | 'sctp';
-  readonly hostPort: number;
-  /** Address of the node on which the port is open; undefined for all addresses. */
-  readonly hostIp: string | undefined;
-  readonly containerPort: number;
-}
-
-/** Connects the pods of this node to the pod network. The connections stay when the kubelet restarts. */
+/**
+ * Connects the sandboxes of this node to the pod network.
+ *
+ * - Addresses and interfaces stay when the kubelet restarts. Host ports must be exposed again.
+ * - Every call can be repeated.
+ * - An address is known before its sandbox exists, so that the pod's files can be written in the meantime.
+ *
+ * @example
+ * const ip = await network.reserve(key);
+ * await network.setUp(key, sandbox.pid);
+ * await network.expose(key, hostPorts(pod));
+ */
 export interface PodNetwork {
   /**
    * Reserves an IP address for a sandbox, or returns the one that it has.

@@ -1,8 +1,8 @@
 import { readFile, statfs } from 'node:fs/promises';
 import { arch, cpus, hostname, networkInterfaces, release } from 'node:os';
-import type Docker from 'dockerode';
-import { versionInfo, wherryVersion } from '@wherry/daemon';
 import type { NodeSystemInfo } from '@wherry/api';
+import { versionInfo, wherryVersion } from '@wherry/daemon';
+import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import { readNodeMemory } from '../stats/node-usage.ts';
 
 /** Properties and resources of this host. */
@@ -16,13 +16,12 @@ export interface HostInfo {
   readonly wherryVersion: string;
 }
 
-export async function readHostInfo(docker: Docker, rootDir: string): Promise<HostInfo> {
-  const [machineId, bootId, systemUuid, osImage, engine, disk, memory, version] = await Promise.all([
+export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promise<HostInfo> {
+  const [machineId, bootId, systemUuid, osImage, disk, memory, version] = await Promise.all([
     firstOf(['/etc/machine-id', '/var/lib/dbus/machine-id']),
     firstOf(['/proc/sys/kernel/random/boot_id']),
     firstOf(['/sys/class/dmi/id/product_uuid', '/etc/machine-id']),
     osName(),
-    docker.version(),
     statfs(rootDir),
     readNodeMemory(),
     wherryVersion(),
@@ -33,7 +32,7 @@ export async function readHostInfo(docker: Docker, rootDir: string): Promise<Hos
     bootID: bootId,
     kernelVersion: release(),
     osImage,
-    containerRuntimeVersion: `docker://${engine.Version}`,
+    containerRuntimeVersion: `${runtime.name}://${runtime.version}`,
     kubeletVersion: versionInfo.gitVersion,
     kubeProxyVersion: '',
     operatingSystem: 'linux',

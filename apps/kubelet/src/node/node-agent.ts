@@ -1,8 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { deepEqual, isAlreadyExists, isNotFound } from '@wherry/apimachinery';
 import { nodes, type Node, type NodeStatus, type Taint } from '@wherry/api';
+import { deepEqual, isAlreadyExists, isNotFound } from '@wherry/apimachinery';
 import { formatTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
+import { pause } from '../timers.ts';
 import {
   createNodeObject,
   nodeAnnotations,
@@ -148,8 +149,7 @@ export class NodeAgent {
     const waker = new AbortController();
     this.#wake = () => waker.abort();
     const either = AbortSignal.any([signal, waker.signal]);
-    // sleep() rejects only if a signal is aborted.
-    await sleep(this.#options.checkEveryMs, undefined, { signal: either }).catch(() => undefined);
+    await pause(this.#options.checkEveryMs, either);
   }
 }
 

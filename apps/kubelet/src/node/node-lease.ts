@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { leases, type Lease } from '@wherry/api';
+import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { formatMicroTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
+import { pause } from '../timers.ts';
 
 export interface NodeLeaseOptions {
   readonly client: RestClient;
@@ -32,8 +32,7 @@ export async function keepNodeLeaseRenewed(options: NodeLeaseOptions, signal: Ab
       lease = undefined;
       waitMs = retryMs;
     }
-    // sleep() rejects only if the signal is aborted.
-    await sleep(waitMs, undefined, { signal }).catch(() => undefined);
+    await pause(waitMs, signal);
   }
 }
 

@@ -6,16 +6,16 @@ import {
   type NodeStatus,
   type Taint,
 } from '@wherry/api';
-import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
-import { wherryConditionReasons, type NetworkCondition } from '../network/bridge/between-nodes/network-condition.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
+import { wherryConditionReasons, type NetworkCondition } from '../network/bridge/between-nodes/network-condition.ts';
+import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import type { HostInfo } from './host-info.ts';
 
 export interface NodeStatusInput {
   readonly name: string;
   readonly address: string;
   readonly host: HostInfo;
-  readonly engine?: EngineFeatures | undefined;
+  readonly runtime?: RuntimeInfo | undefined;
   readonly maxPods: number;
   readonly port: number;
   readonly images: readonly ContainerImage[];
@@ -90,7 +90,7 @@ export function computeNodeStatus(input: NodeStatusInput, old: NodeStatus | unde
     daemonEndpoints: { kubeletEndpoint: { Port: input.port } },
     declaredFeatures: [...declaredNodeFeatures],
     features: { supplementalGroupsPolicy: true },
-    runtimeHandlers: runtimeHandlers(input.engine),
+    runtimeHandlers: runtimeHandlers(input.runtime),
     nodeInfo: host.info,
     images: [...input.images],
   };
@@ -110,10 +110,10 @@ function extendedResources(old: NodeStatus | undefined): Record<string, string> 
 }
 
 /** Returns the runtime handlers that pods can select with a RuntimeClass. The default one has an empty name. */
-function runtimeHandlers(engine: EngineFeatures | undefined): NodeStatus['runtimeHandlers'] {
-  if (engine === undefined) return undefined;
-  const features = { recursiveReadOnlyMounts: engine.recursiveReadOnly, userNamespaces: engine.mapsUsers };
-  return ['', ...engine.runtimes].map((name) => ({ name, features }));
+function runtimeHandlers(runtime: RuntimeInfo | undefined): NodeStatus['runtimeHandlers'] {
+  if (runtime === undefined) return undefined;
+  const features = { recursiveReadOnlyMounts: runtime.recursiveReadOnly, userNamespaces: runtime.mapsUsers };
+  return ['', ...runtime.handlers].map((name) => ({ name, features }));
 }
 
 type Finding = Omit<NodeCondition, 'lastHeartbeatTime' | 'lastTransitionTime'>;

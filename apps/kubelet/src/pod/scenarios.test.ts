@@ -47,6 +47,7 @@ function sandbox(attempt = 0, more: Partial<ObservedSandbox> = {}): ObservedSand
 function instance(name: string, attempt = 0, more: Partial<ObservedContainer> = {}): ObservedContainer {
   return {
     id: `${name}-${attempt}`,
+    qualifiedId: `docker://${name}-${attempt}`,
     name,
     attempt,
     sandboxId: 'sandbox-0',
@@ -62,7 +63,7 @@ function instance(name: string, attempt = 0, more: Partial<ObservedContainer> = 
     image: 'web:1',
     imageId: 'docker://sha256:abc',
     specHash: specHash(container(name)),
-    resources: { CpuShares: 2 },
+    resources: { cpuShares: 2 },
     ...more,
   };
 }
@@ -81,7 +82,7 @@ const debuggerStatus = { name: 'debug', image: 'tools:1', imageID: '', ready: fa
 const limited = (cpu: string, more: Partial<Container> = {}): Container =>
   container('app', { resources: { requests: { cpu }, limits: { cpu } }, ...more });
 const rules = [{ action: 'Restart', exitCodes: { operator: 'In', values: [42] } }];
-const tenthOfCpu = { CpuShares: 102, CpuPeriod: 100_000, CpuQuota: 10_000 };
+const tenthOfCpu = { cpuShares: 102, cpuQuotaUs: 10_000 };
 
 const user = { linux: { uid: 1000, gid: 1000, supplementalGroups: [1000] } };
 

@@ -28,7 +28,7 @@ afterAll(() => server.close());
 async function probe(path: string, host?: string, timeoutSeconds = 30) {
   requested = [];
   const container = { name: 'c', image: 'i' };
-  const target = { docker: undefined as never, containerId: '', container, ip: '127.0.0.1' };
+  const target = { runtime: undefined as never, containerId: '', container, ip: '127.0.0.1' };
   return runProbe(target, { httpGet: { path, port, host }, timeoutSeconds });
 }
 
@@ -63,6 +63,11 @@ test('a probe sends at most ten requests', async () => {
 
 test('with an empty host, the address of the pod is used', async () => {
   expect(await probe('/', '')).toMatchObject({ ok: true });
-  const target = { docker: undefined as never, containerId: '', container: { name: 'c', image: 'i' }, ip: '127.0.0.1' };
+  const target = {
+    runtime: undefined as never,
+    containerId: '',
+    container: { name: 'c', image: 'i' },
+    ip: '127.0.0.1',
+  };
   expect(await runProbe(target, { tcpSocket: { host: '', port }, timeoutSeconds: 30 })).toMatchObject({ ok: true });
 });

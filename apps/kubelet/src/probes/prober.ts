@@ -1,7 +1,7 @@
 import type { Container, Pod, Probe } from '@wherry/api';
-import type Docker from 'dockerode';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import type { ProbeResults } from '../pod/state/pod-history.ts';
+import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import { maxTimerMs, timerDelayMs } from '../timers.ts';
 import { initialProbeState, isProbeDone, nextProbeState, type ProbeKind, type ProbeState } from './probe-state.ts';
 import { runProbe } from './run-probe.ts';
@@ -34,12 +34,12 @@ interface RunningProbes {
 
 /** Runs the probes of all containers periodically. The file probe-state.ts evaluates the outcomes. */
 export class Prober {
-  readonly #docker: Docker;
+  readonly #runtime: ContainerRuntime;
   readonly #events: ProbeEvents;
   readonly #byId = new Map<string, RunningProbes>();
 
-  constructor(docker: Docker, events: ProbeEvents) {
-    this.#docker = docker;
+  constructor(runtime: ContainerRuntime, events: ProbeEvents) {
+    this.#runtime = runtime;
     this.#events = events;
   }
 
@@ -121,7 +121,7 @@ export class Prober {
     const probe = probeOf(container, kind);
     const state = running.states.get(kind);
     if (probe === undefined || state === undefined) return;
-    const target = { docker: this.#docker, containerId: instance.id, container, ip };
+    const target = { runtime: this.#runtime, containerId: instance.id, container, ip };
     const beganMs = performance.now();
     const { ok, message, warning } = await runProbe(target, probe);
     if (!running.active.has(kind)) return;

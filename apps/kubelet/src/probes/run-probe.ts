@@ -1,13 +1,13 @@
 import { connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Container, HTTPGetAction, LifecycleHandler, Probe } from '@wherry/api';
-import type Docker from 'dockerode';
-import { execInContainer } from '../runtime/docker/streams/exec-sync.ts';
+import { varintSize, writeVarint } from '@wherry/basics';
+import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import { timerDelayMs } from '../timers.ts';
 import { formatDialError, sendHttpProbe } from './http-probe.ts';
 
 export interface ProbeTarget {
-  readonly docker: Docker;
+  readonly runtime: ContainerRuntime;
   readonly containerId: string;
   readonly container: Container;
   /** IP address of the pod. */
@@ -51,7 +51,7 @@ export function resolveContainerPort(container: Container, port: number | string
 }
 
 async function probeExec(target: ProbeTarget, command: readonly string[], timeoutMs: number): Promise<ProbeOutcome> {
-  const result = await execInContainer(target.docker, target.containerId, command, timeoutMs);
+  const result = await target.runtime.execSync(target.containerId, command, timeoutMs);
   if (result === 'timeout')
     return { ok: false, message: `command timed out: "${command.join(' ')}" timed out after ${timeoutMs / 1000}s` };
   return { ok: result.exitCode === 0, message: result.output };
@@ -116,11 +116,9 @@ async function probeGrpc(ip: string, port: number, service: string, timeoutMs: n
 function encodeHealthRequest(service: string): Buffer {
   const name = Buffer.from(service);
   if (name.length === 0) return name;
-  const length: number[] = [];
-  // Protobuf writes numbers in groups of 7 bits. All groups but the last one have the highest bit.
-  let rest = name.length;
-  for (; rest > 127; rest >>= 7) length.push((rest & 127) | 128);
-  return Buffer.concat([Buffer.from([0x0a, ...length, rest]), name]);
+  const header = Buffer.alloc(1 + varintSize(name.length), 0x0a);
+  writeVarint(header, 1, name.length);
+  return Buffer.concat([header, name]);
 }
 
 function probeHttp(target: ProbeTarget, action: HTTPGetAction, timeoutMs: number): Promise<ProbeOutcome> {

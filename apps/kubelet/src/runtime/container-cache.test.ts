@@ -1,71 +1,79 @@
-import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
-import { containerLabels } from './docker/settings/labels.ts';
+import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { ContainerCache } from './container-cache.ts';
+import type { RuntimeStatus, ContainerRuntime } from './container-runtime.ts';
 
-const podUid = 'u1';
-const owner = { home: '/h', node: 'n' };
+const pod = { uid: 'u1', name: 'p', namespace: 'default', graceSeconds: 30 };
 
-function inspected(id: string, running: boolean, type: 'podsandbox' | 'container') {
-  return {
-    Id: id,
-    Created: '2026-01-01T00:00:00Z',
-    Image: 'sha256:1',
-    Config: {
-      Image: 'i',
-      Labels: { [containerLabels.podUid]: podUid, [containerLabels.type]: type, [containerLabels.containerName]: 'c' },
-    },
-    HostConfig: { NetworkMode: 'host' },
-    State: { Running: running, Pid: 1, StartedAt: '', FinishedAt: '', ExitCode: 0, OOMKilled: false },
-  };
+function sandbox(running: boolean): RuntimeStatus {
+  return { kind: 'sandbox', pod, sandbox: { id: 's', attempt: 0, running, pid: 1, createdAtMs: 0, hostNetwork: true } };
+}
+
+function container(fields: Partial<ObservedContainer>): RuntimeStatus {
+  return { kind: 'container', pod, container: { id: 'c', startError: '', ...fields } as ObservedContainer };
+}
+
+function cacheOf(runtime: Partial<ContainerRuntime>, onChange = (): void => undefined): ContainerCache {
+  return new ContainerCache(runtime as ContainerRuntime, { address: () => undefined }, onChange);
 }
 
 test('an inspection that ends late does not replace a newer one', async () => {
-  const answers = [Promise.withResolvers(), Promise.withResolvers()];
+  const answers = [Promise.withResolvers<RuntimeStatus>(), Promise.withResolvers<RuntimeStatus>()];
   let calls = 0;
-  const docker = { getContainer: () => ({ inspect: () => answers[calls++]?.promise }) } as unknown as Docker;
-  const containerCache = new ContainerCache(docker, owner, { address: () => undefined }, () => undefined);
-  const refreshes = [containerCache.refresh('s'), containerCache.refresh('s')];
-  answers[1]?.resolve(inspected('s', true, 'podsandbox'));
+  const cache = cacheOf({ status: async () => answers[calls++]?.promise });
+  const refreshes = [cache.refresh('s'), cache.refresh('s')];
+  answers[1]?.resolve(sandbox(true));
   await refreshes[1];
-  answers[0]?.resolve(inspected('s', false, 'podsandbox'));
+  answers[0]?.resolve(sandbox(false));
   await refreshes[0];
-  expect(containerCache.pod(podUid).sandboxes[0]?.running).toBe(true);
+  expect(cache.pod(pod.uid).sandboxes[0]?.running).toBe(true);
 });
 
-test('after a restart of the engine, the end of a sandbox is known before that of its containers', async () => {
-  let isRunning = true;
-  const all = { c: 'container', s: 'podsandbox' } as const;
-  const docker = {
-    listContainers: () =>
-      Object.entries(all).map(([Id, type]) => ({
-        Id,
-        Labels: { [containerLabels.type]: type },
-        State: isRunning ? 'running' : 'exited',
-      })),
-    getContainer: (id: keyof typeof all) => ({ inspect: async () => inspected(id, isRunning, all[id]) }),
-  } as unknown as Docker;
+test('after a restart of the runtime, the end of a sandbox is known before that of its containers', async () => {
+  let state: 'running' | 'exited' = 'running';
+  const runtime = {
+    list: async () => ['c', 's'].map((id) => ({ id, isSandbox: id === 's', state })),
+    status: async (id: string) => (id === 's' ? sandbox(state === 'running') : container({ state })),
+  };
   const seen: unknown[] = [];
-  const containerCache: ContainerCache = new ContainerCache(docker, owner, { address: () => undefined }, () => {
-    const { sandboxes, containers } = containerCache.pod(podUid);
-    if (!isRunning) seen.push([sandboxes[0]?.running, containers[0]?.state]);
+  const cache: ContainerCache = cacheOf(runtime, () => {
+    const { sandboxes, containers } = cache.pod(pod.uid);
+    if (state === 'exited') seen.push([sandboxes[0]?.running, containers[0]?.state]);
   });
-  await containerCache.relist();
-  isRunning = false;
-  await containerCache.relist();
+  await cache.relist();
+  state = 'exited';
+  await cache.relist();
   expect(seen[0]).toEqual([false, 'running']);
 });
 
 test('a container that is newer than the list is kept, and one that is gone is forgotten', async () => {
-  let exists = true;
-  const gone = Object.assign(new Error('no such container'), { statusCode: 404 });
-  const inspect = async () => (exists ? inspected('c', true, 'container') : Promise.reject(gone));
-  const docker = { listContainers: () => [], getContainer: () => ({ inspect }) } as unknown as Docker;
-  const containerCache = new ContainerCache(docker, owner, { address: () => undefined }, () => undefined);
-  await containerCache.refresh('c');
-  await containerCache.relist();
-  expect(containerCache.pod(podUid).containers).toHaveLength(1);
-  exists = false;
-  await containerCache.relist();
-  expect(containerCache.pod(podUid).containers).toEqual([]);
+  let status: RuntimeStatus | undefined = container({ state: 'running' });
+  const cache = cacheOf({ list: async () => [], status: async () => status });
+  await cache.refresh('c');
+  await cache.relist();
+  expect(cache.pod(pod.uid).containers).toHaveLength(1);
+  status = undefined;
+  await cache.relist();
+  expect(cache.pod(pod.uid).containers).toEqual([]);
+});
+
+test('the user of a container is still known after the container has exited', async () => {
+  const user = { uid: 7, gid: 8 };
+  const answers = [container({ state: 'running', user }), container({ state: 'exited' })];
+  const cache = cacheOf({ status: async () => answers.shift() });
+  await cache.refresh('c');
+  await cache.refresh('c');
+  expect(cache.pod(pod.uid).containers).toMatchObject([{ state: 'exited', user }]);
+});
+
+test('sandboxes and containers are removed with their own calls, and leave the cache', async () => {
+  const calls: string[] = [];
+  const cache = cacheOf({
+    status: async (id) => (id === 's' ? sandbox(true) : container({})),
+    removeSandbox: async (id) => void calls.push(`sandbox ${id}`),
+    removeContainer: async (id) => void calls.push(`container ${id}`),
+  });
+  for (const id of ['s', 'c']) await cache.refresh(id);
+  for (const id of ['s', 'c']) await cache.remove(id);
+  expect([calls, cache.podUids()]).toEqual([['sandbox s', 'container c'], []]);
 });

@@ -1,16 +1,19 @@
-import type Docker from 'dockerode';
-import type { ContainerInfo, ContainerInspectInfo } from 'dockerode';
-import type { LinuxContainerUser } from '@wherry/api';
+import {
+  type ObservedContainer,
+  type ObservedPod,
+  type ObservedSandbox,
+  emptyObservedPod,
+} from '../pod/state/observed-pod.ts';
+import type {
+  ContainerRuntime,
+  RuntimeStatus,
+  PodIdentity,
+  SandboxStatus,
+  ListedContainer,
+} from './container-runtime.ts';
 import type { PodLogLinks } from './pod-logs.ts';
-import type { ObservedContainer, ObservedPod, ObservedSandbox } from '../pod/state/observed-pod.ts';
-import { emptyObservedPod } from '../pod/state/observed-pod.ts';
-import { engineStatusCode } from './docker/engine/engine-error.ts';
-import { containerLabels, ownerFilter, type ContainerOwner } from './docker/settings/labels.ts';
-import { parseInspection, type InspectedContainer, type InspectedLabels } from './docker/inspected-container.ts';
-import { readProcessUser } from './docker/process-user.ts';
-import { terminationMessage } from './docker/termination-message.ts';
 
-/** Provides the addresses of sandboxes in the pod network, which Docker does not manage. */
+/** Provides the addresses of sandboxes in the pod network. */
 export interface SandboxAddresses {
   /** Returns the address of a sandbox, or undefined if its network is not set up. */
   address(podUid: string, attempt: number): string | undefined;
@@ -20,16 +23,15 @@ export interface SandboxAddresses {
 export type ContainerLogs = Pick<PodLogLinks, 'add' | 'remove'>;
 
 /**
- * A cache with the state of all containers of this kubelet. A container is inspected again after each Docker event
+ * A cache with the state of all containers of this kubelet. A container is inspected again after each event
  * about it and after the kubelet changed it. relist() finds changes whose events were missed. `onChange` is called with
  * the uid of the pod after each change.
  */
 export class ContainerCache {
-  readonly #docker: Docker;
-  readonly #owner: ContainerOwner;
+  readonly #runtime: ContainerRuntime;
   readonly #addresses: SandboxAddresses;
-  readonly #byId = new Map<string, InspectedContainer>();
-  readonly #byPod = new Map<string, Map<string, InspectedContainer>>();
+  readonly #byId = new Map<string, RuntimeStatus>();
+  readonly #byPod = new Map<string, Map<string, RuntimeStatus>>();
   readonly #onChange: (podUid: string) => void;
   readonly #logs: ContainerLogs | undefined;
   /**
@@ -41,14 +43,12 @@ export class ContainerCache {
   readonly #applied = new Map<string, number>();
 
   constructor(
-    docker: Docker,
-    owner: ContainerOwner,
+    runtime: ContainerRuntime,
     addresses: SandboxAddresses,
     onChange: (podUid: string) => void,
     logs?: ContainerLogs,
   ) {
-    this.#docker = docker;
-    this.#owner = owner;
+    this.#runtime = runtime;
     this.#addresses = addresses;
     this.#onChange = onChange;
     this.#logs = logs;
@@ -58,12 +58,9 @@ export class ContainerCache {
     return [...this.#byPod.keys()];
   }
 
-  /**
-   * Returns the labels of one of the pod's containers. If the pod was deleted from the API, they are the only
-   * information about it.
-   */
-  labelsOf(podUid: string): InspectedLabels | undefined {
-    return this.#byPod.get(podUid)?.values().next().value?.labels;
+  /** Returns the identity of a pod that has a sandbox or a container. */
+  identityOf(podUid: string): PodIdentity | undefined {
+    return this.#byPod.get(podUid)?.values().next().value?.pod;
   }
 
   /** Returns the cached state of the pod's sandboxes and containers. */
@@ -81,7 +78,7 @@ export class ContainerCache {
     return { sandboxes, containers };
   }
 
-  #withNetwork(podUid: string, sandbox: Extract<InspectedContainer, { kind: 'sandbox' }>['sandbox']): ObservedSandbox {
+  #withNetwork(podUid: string, sandbox: SandboxStatus): ObservedSandbox {
     const { hostNetwork, ...rest } = sandbox;
     const address = hostNetwork ? '' : this.#addresses.address(podUid, sandbox.attempt);
     return { ...rest, ip: address ?? '', networkReady: sandbox.running && address !== undefined };
@@ -89,87 +86,75 @@ export class ContainerCache {
 
   /** Lists all containers of this kubelet, and inspects those whose state has changed. */
   async relist(): Promise<void> {
-    const listed = await this.#docker.listContainers({ all: true, filters: { label: ownerFilter(this.#owner) } });
-    const ids = new Set(listed.map((one) => one.Id));
+    const listed = await this.#runtime.list();
+    const ids = new Set(listed.map((one) => one.id));
     // A container that is missing from the list may be newer than the list. Only its inspection shows that it is gone.
     for (const id of new Set(this.#byId.keys()).difference(ids)) await this.refresh(id);
     // Sandboxes are inspected first. If the kubelet learnt about an exited container first, it would restart the
     // container in a sandbox that has ended too.
-    const isSandbox = (one: ContainerInfo): boolean => one.Labels[containerLabels.type] === 'podsandbox';
-    for (const one of listed.toSorted((a, b) => Number(isSandbox(b)) - Number(isSandbox(a)))) {
-      if (stateWord(this.#byId.get(one.Id)) !== one.State) await this.refresh(one.Id);
+    for (const one of listed.toSorted((a, b) => Number(b.isSandbox) - Number(a.isSandbox))) {
+      if (listedState(this.#byId.get(one.id)) !== one.state) await this.refresh(one.id);
     }
   }
 
   /**
-   * Returns the state of a pod after listing its containers in Docker. This also finds containers that are not in the
+   * Returns the state of a pod after listing its containers in the runtime. This also finds containers that are not in the
    * cache, because the call that created them failed.
    */
   async readPod(podUid: string): Promise<ObservedPod> {
-    const label = [...ownerFilter(this.#owner), `${containerLabels.podUid}=${podUid}`];
-    const listed = await this.#docker.listContainers({ all: true, filters: { label } });
-    for (const { Id: id } of listed) if (!this.#byId.has(id)) await this.refresh(id);
+    for (const { id } of await this.#runtime.list(podUid)) if (!this.#byId.has(id)) await this.refresh(id);
     return this.pod(podUid);
   }
 
   /** Inspects one container, and reports a change to `onChange`. */
   async refresh(id: string): Promise<void> {
     const inspection = ++this.#inspections;
-    try {
-      const info = await this.#docker.getContainer(id).inspect();
-      const ended = !info.State.Running && Date.parse(info.State.StartedAt) > 0;
-      const message = ended ? await terminationMessage(this.#docker, info) : '';
-      const user = await this.#userOf(info);
-      // Under load, this response can arrive after the response to a later inspection, whose result is newer.
-      if ((this.#applied.get(id) ?? 0) > inspection) return;
-      const found = parseInspection(info, message, user);
-      if (found === undefined) return;
-      this.#applied.set(id, inspection);
-      this.#put(id, found);
-    } catch (error) {
-      if (engineStatusCode(error) !== 404) throw error;
-      this.forget(id);
-    }
+    const found = await this.#runtime.status(id);
+    if (found === undefined) return this.#forget(id);
+    // Under load, this response can arrive after the response to a later inspection, whose result is newer.
+    if ((this.#applied.get(id) ?? 0) > inspection) return;
+    this.#applied.set(id, inspection);
+    this.#put(id, withKnownUser(found, this.#byId.get(id)));
   }
 
-  /** Returns the user of a container's first process. It never changes, so it is read only once. */
-  async #userOf({
-    Id: id,
-    State: state,
-    Config: config,
-  }: ContainerInspectInfo): Promise<LinuxContainerUser | undefined> {
-    const known = this.#byId.get(id);
-    if (known?.kind === 'container' && known.container.user !== undefined) return known.container.user;
-    const isRunning = state.Running && config.Labels[containerLabels.type] !== 'podsandbox';
-    return isRunning ? readProcessUser(state.Pid) : undefined;
+  /** Removes a sandbox or container from the runtime and from the cache. */
+  async remove(id: string): Promise<void> {
+    if (this.#byId.get(id)?.kind === 'sandbox') await this.#runtime.removeSandbox(id);
+    else await this.#runtime.removeContainer(id);
+    this.#forget(id);
   }
 
-  forget(id: string): void {
+  #forget(id: string): void {
     const known = this.#byId.get(id);
     if (known === undefined) return;
     this.#byId.delete(id);
     this.#applied.delete(id);
     this.#logs?.remove(id);
-    const members = this.#byPod.get(known.podUid);
+    const members = this.#byPod.get(known.pod.uid);
     members?.delete(id);
-    if (members?.size === 0) this.#byPod.delete(known.podUid);
-    this.#onChange(known.podUid);
+    if (members?.size === 0) this.#byPod.delete(known.pod.uid);
+    this.#onChange(known.pod.uid);
   }
 
-  #put(id: string, found: InspectedContainer): void {
+  #put(id: string, found: RuntimeStatus): void {
     const before = this.#byId.get(id);
     this.#byId.set(id, found);
-    if (found.kind === 'container')
-      this.#logs?.add({ id, labels: found.labels, logPath: found.container.logPath ?? '' });
-    const members = this.#byPod.get(found.podUid) ?? new Map<string, InspectedContainer>();
+    if (found.kind === 'container') this.#logs?.add(found.pod, found.container);
+    const members = this.#byPod.get(found.pod.uid) ?? new Map<string, RuntimeStatus>();
     members.set(id, found);
-    this.#byPod.set(found.podUid, members);
-    if (before === undefined || JSON.stringify(before) !== JSON.stringify(found)) this.#onChange(found.podUid);
+    this.#byPod.set(found.pod.uid, members);
+    if (before === undefined || JSON.stringify(before) !== JSON.stringify(found)) this.#onChange(found.pod.uid);
   }
 }
 
-/** Returns the state of a cached container in the terms of Docker's container list, such as `running`. */
-function stateWord(known: InspectedContainer | undefined): string | undefined {
+/** Keeps the user of a container, which the runtime reports only while the container runs. */
+function withKnownUser(found: RuntimeStatus, known: RuntimeStatus | undefined): RuntimeStatus {
+  if (found.kind !== 'container' || known?.kind !== 'container' || known.container.user === undefined) return found;
+  return { ...found, container: { ...found.container, user: known.container.user } };
+}
+
+/** Returns the state with which the runtime lists a container that has not changed since it was cached. */
+function listedState(known: RuntimeStatus | undefined): ListedContainer['state'] | undefined {
   if (known === undefined) return undefined;
   if (known.kind === 'container') return known.container.startError === '' ? known.container.state : 'created';
   return known.sandbox.running ? 'running' : 'exited';

@@ -1,55 +1,35 @@
-import type Docker from 'dockerode';
 import type { Logger } from '../logger.ts';
-import type { EngineAvailability } from './runtime-availability.ts';
-import { negotiateApiVersion } from './docker/engine/docker-client.ts';
-import { followEngineEvents } from './docker/engine/events.ts';
-import { ownerFilter, type ContainerOwner } from './docker/settings/labels.ts';
 import type { ContainerCache } from './container-cache.ts';
+import type { ContainerRuntime, RuntimeEventHandler } from './container-runtime.ts';
+import type { RuntimeAvailability } from './runtime-availability.ts';
 
-/**
- * Docker's events after which a container is inspected again. `oom` is one of them, because it can come after `die`.
- */
-const containerEvents = ['start', 'oom', 'die', 'destroy'];
-
-export interface FollowEngineOptions {
-  readonly docker: Docker;
-  /** Docker client without a timeout, because the event stream stays open. */
-  readonly patient: Docker;
-  readonly owner: ContainerOwner;
+export interface FollowRuntimeOptions {
+  readonly runtime: ContainerRuntime;
   readonly containerCache: ContainerCache;
-  readonly engine: EngineAvailability;
+  readonly availability: RuntimeAvailability;
+  readonly nodeName: string;
   readonly log: Logger;
-  /** Called when the engine responds again after an interruption. */
-  onEngineBack(): void;
+  /** Called when the runtime responds again after an interruption. */
+  changed(): void;
 }
 
-/** Updates the container cache after each event of the engine, until the signal is aborted. */
-export function followEngine(follower: FollowEngineOptions, signal: AbortSignal): Promise<void> {
-  const { docker, patient, owner, containerCache, engine, log, onEngineBack } = follower;
-  return followEngineEvents(
-    patient,
-    {
-      async connect() {
-        // The engine may have been upgraded since the last connection.
-        await negotiateApiVersion([docker, patient]);
-        return { filters: { type: ['container'], event: containerEvents, label: ownerFilter(owner) } };
-      },
-      received: ({ Actor: { ID: id } }) =>
-        void containerCache
-          .refresh(id)
-          .catch((error: unknown) => log.warn({ id, err: error }, 'container not inspected')),
-      opened: () => {
-        if (engine.markUp()) {
-          onEngineBack();
-          log.info({ node: owner.node }, 'container runtime is up again');
-        }
-        void containerCache.relist().catch((error: unknown) => log.warn({ err: error }, 'containers not listed'));
-      },
-      failed: (error) => {
-        // Only the first failed connection attempt is logged.
-        if (engine.markDown()) log.warn({ err: error }, 'container runtime is down');
-      },
+/** Updates the container cache after each event of the runtime, until the signal is aborted. */
+export function followRuntime(options: FollowRuntimeOptions, signal: AbortSignal): Promise<void> {
+  const { runtime, containerCache, availability, nodeName, log, changed } = options;
+  const warn = (message: string, id?: string) => (error: unknown) => log.warn({ id, err: error }, message);
+  const handler: RuntimeEventHandler = {
+    changed: (id) => void containerCache.refresh(id).catch(warn('container not inspected', id)),
+    opened() {
+      if (availability.markUp()) {
+        void runtime.refreshInfo().catch(warn('container runtime features not read')).then(changed);
+        log.info({ node: nodeName }, 'container runtime is up again');
+      }
+      containerCache.relist().catch(warn('containers not listed'));
     },
-    signal,
-  );
+    failed(error) {
+      // Only the first failed connection attempt is logged.
+      if (availability.markDown()) log.warn({ err: error }, 'container runtime is down');
+    },
+  };
+  return runtime.followEvents(handler, signal);
 }

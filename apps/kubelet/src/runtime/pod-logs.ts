@@ -1,18 +1,13 @@
 import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { containerLabels } from './docker/settings/labels.ts';
 import type { Logger } from '../logger.ts';
+import type { ObservedContainer } from '../pod/state/observed-pod.ts';
+import type { PodIdentity } from './container-runtime.ts';
 
-/** A container with its labels in Docker. */
-export interface LoggedContainer {
-  readonly id: string;
-  readonly labels: Readonly<Record<string, string>>;
-  /** Path of Docker's log file; empty if the container has none. */
-  readonly logPath: string;
-}
+export type LoggedContainer = Pick<ObservedContainer, 'id' | 'name' | 'attempt' | 'logPath'>;
 
 /**
- * Creates symbolic links to Docker's log files, with the same paths as in upstream, so that log collectors find them:
+ * Creates symbolic links to the runtime's log files, with the same paths as in upstream, so that log collectors find them:
  * `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log` and `/var/log/containers/POD_NAMESPACE_CONTAINER-ID.log`.
  *
  * All file operations are synchronous, so that a link is never created after its removal.
@@ -34,14 +29,14 @@ export class PodLogLinks {
   }
 
   /** Creates the links of a container unless they exist. */
-  add({ id, labels: found, logPath }: LoggedContainer): void {
-    // Docker may run in a virtual machine, so that this host has no access to its log files.
+  add(
+    { namespace, name: pod, uid }: PodIdentity,
+    { id, name: container, attempt, logPath = '' }: LoggedContainer,
+  ): void {
+    // The runtime may run in a virtual machine, so that this host has no access to its log files.
     if (logPath === '' || this.#links.has(id) || !existsSync(logPath)) return;
-    const namespace = found[containerLabels.podNamespace] ?? '';
-    const pod = found[containerLabels.podName] ?? '';
-    const container = found[containerLabels.containerName] ?? '';
-    const podDir = join(this.#podsDir, `${namespace}_${pod}_${found[containerLabels.podUid]}`, container);
-    const inPods = join(podDir, `${found[containerLabels.restartCount] ?? 0}.log`);
+    const podDir = join(this.#podsDir, `${namespace}_${pod}_${uid}`, container);
+    const inPods = join(podDir, `${attempt}.log`);
     const inContainers = join(this.#containersDir, `${pod}_${namespace}_${container}-${id}.log`);
     this.#attempt(() => {
       mkdirSync(podDir, { recursive: true, mode: 0o755 });

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
-import { EngineAvailability } from './runtime-availability.ts';
+import { RuntimeAvailability } from './runtime-availability.ts';
 
-test('an engine counts as down after 30 seconds, and each interruption is reported once', () => {
+test('a runtime counts as down after 30 seconds, and each interruption is reported once', () => {
   let now = 0;
-  const link = new EngineAvailability(() => now);
+  const link = new RuntimeAvailability(() => now);
   expect([link.isUp, link.isDown, link.markUp()]).toEqual([true, false, false]);
   expect([link.markDown(), link.markDown()]).toEqual([true, false]);
   now = 29_999;

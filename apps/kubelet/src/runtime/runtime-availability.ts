@@ -1,11 +1,11 @@
 /**
- * Time without a response after which the Docker engine counts as down, as in upstream. A shorter interruption does not
+ * Time without a response after which the runtime counts as down, as in upstream. A shorter interruption does not
  * matter, because containers continue to run.
  */
 const downAfterMs = 30_000;
 
-/** Records whether the Docker engine responds, and since when it does not. */
-export class EngineAvailability {
+/** Records whether the runtime responds, and since when it does not. */
+export class RuntimeAvailability {
   readonly #now: () => number;
   #downSinceMs: number | undefined;
 
@@ -17,19 +17,19 @@ export class EngineAvailability {
     return this.#downSinceMs === undefined;
   }
 
-  /** Whether the engine has not responded for so long that the node must become NotReady. */
+  /** Whether the runtime has not responded for so long that the node must become NotReady. */
   get isDown(): boolean {
     return this.#downSinceMs !== undefined && this.#now() - this.#downSinceMs >= downAfterMs;
   }
 
-  /** Records that the engine does not respond. Returns true if it responded before. */
+  /** Records that the runtime does not respond. Returns true if it responded before. */
   markDown(): boolean {
     if (this.#downSinceMs !== undefined) return false;
     this.#downSinceMs = this.#now();
     return true;
   }
 
-  /** Records that the engine responds. Returns true if it did not respond before. */
+  /** Records that the runtime responds. Returns true if it did not respond before. */
   markUp(): boolean {
     const wasLost = this.#downSinceMs !== undefined;
     this.#downSinceMs = undefined;

@@ -1,7 +1,7 @@
 import { parseFlags } from '@wherry/daemon';
 import { expect, test } from 'vitest';
 import { kubeletFlags } from '../options.ts';
-import { configz, formatDuration } from './configz.ts';
+import { configz } from './configz.ts';
 
 test('the configuration has upstream’s names, and durations in Go’s format', async () => {
   const argv = [
@@ -24,5 +24,4 @@ test('the configuration has upstream’s names, and durations in Go’s format',
       imageMaximumGCAge: '0s',
     },
   });
-  expect([500, 10_000, 3_600_000].map(formatDuration)).toEqual(['500ms', '10s', '1h0m0s']);
 });

@@ -1,11 +1,12 @@
-import type { EngineFeatures } from '../runtime/docker/engine/engine-features.ts';
+import { formatDuration } from '@wherry/basics';
 import type { KubeletOptions } from '../options.ts';
+import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 
 /**
  * Creates the response of /configz: the kubelet's configuration, with the field names of upstream's
  * KubeletConfiguration.
  */
-export function configz(options: KubeletOptions, { cgroupDriver }: Pick<EngineFeatures, 'cgroupDriver'>): object {
+export function configz(options: KubeletOptions, { cgroupDriver }: Pick<RuntimeInfo, 'cgroupDriver'>): object {
   return {
     kubeletconfig: {
       enableServer: true,
@@ -58,12 +59,4 @@ export function configz(options: KubeletOptions, { cgroupDriver }: Pick<EngineFe
       containerRuntimeEndpoint: options.containerRuntimeEndpoint,
     },
   };
-}
-
-/** Formats a duration as Go does: 5m0s, 1m30s, 500ms. */
-export function formatDuration(ms: number): string {
-  if (ms > 0 && ms < 1000) return `${ms}ms`;
-  const [hours, minutes, seconds] = [Math.floor(ms / 3_600_000), Math.floor(ms / 60_000) % 60, (ms % 60_000) / 1000];
-  if (hours > 0) return `${hours}h${minutes}m${seconds}s`;
-  return minutes > 0 ? `${minutes}m${seconds}s` : `${seconds}s`;
 }

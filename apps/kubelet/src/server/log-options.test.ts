@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
-import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
-import { parseLogOptions, readLogs } from './logs.ts';
+import { readLogs } from '../runtime/docker/streams/logs.ts';
+import { parseLogOptions } from './logs.ts';
 
 /** Returns the query that Docker receives for the query of a request for logs. */
 async function dockerQuery(query: string): Promise<unknown> {
@@ -11,7 +11,7 @@ async function dockerQuery(query: string): Promise<unknown> {
     done(null, Readable.from([]));
   };
   const options = parseLogOptions(new URLSearchParams(query), 100_000);
-  const docker = { modem: { dial } } as unknown as Docker;
+  const docker = { modem: { dial } } as never;
   await Array.fromAsync(readLogs(docker, 'id', false, options, new AbortController().signal));
   return sent;
 }

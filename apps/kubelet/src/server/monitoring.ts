@@ -67,7 +67,7 @@ export class MonitoringEndpoints {
         );
       }
       case '/configz':
-        return json(configz(configuration, parts.engine()));
+        return json(configz(configuration, parts.runtime.info));
       default:
         return undefined;
     }

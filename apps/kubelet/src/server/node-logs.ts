@@ -2,7 +2,7 @@ import { open, readdir, readlink, realpath, type FileHandle } from 'node:fs/prom
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { pathOnly } from '../open-flags.ts';
+import { pathOnly } from '../files.ts';
 import { HttpError } from './http-error.ts';
 
 export interface NodeLogsOptions {

@@ -1,5 +1,4 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
-import type { Socket } from 'node:net';
 import {
   forwardedPortHeader,
   requestIdHeader,
@@ -10,7 +9,7 @@ import {
 import { HttpError } from './http-error.ts';
 
 /** Connects to a port on localhost of the pod. */
-export type DialPod = (port: number) => Promise<Socket>;
+export type DialPod = (port: number) => Promise<Duplex>;
 
 export interface ForwardedPod {
   readonly name: string;
@@ -143,7 +142,7 @@ async function forwardPort(
  * Connects the client's streams to the socket. If the pod resets the connection, the streams end without an error,
  * because kubectl would close all other connections too after an error.
  */
-function connectStreams(socket: Socket, input: Readable, output: Writable): Promise<void> {
+function connectStreams(socket: Duplex, input: Readable, output: Writable): Promise<void> {
   return new Promise((resolve) => {
     // The connection to the pod ends when the client disconnects.
     for (const stream of new Set<Readable | Writable>([input, output])) {

@@ -10,25 +10,13 @@ import {
   type SpdyStream,
   type TerminalSize,
 } from '@wherry/streaming';
+import type { ClientStreams, StreamOptions } from '../runtime/container-runtime.ts';
 import { HttpError } from './http-error.ts';
-
-export interface StreamOptions {
-  readonly input: boolean;
-  readonly output: boolean;
-  readonly error: boolean;
-  readonly tty: boolean;
-}
 
 /**
  * The streams between a client and a command in a container. They are independent of the protocol (WebSocket or SPDY).
  */
-export interface RemoteSession {
-  readonly stdin: Readable | undefined;
-  readonly stdout: Writable | undefined;
-  readonly stderr: Writable | undefined;
-  /** Aborted when the client disconnects. */
-  readonly disconnected: AbortSignal;
-  onResize(listener: (size: TerminalSize) => void): void;
+export interface RemoteSession extends ClientStreams {
   /** Sends the final status and closes the connection. */
   finish(status: SessionStatus): Promise<void>;
 }

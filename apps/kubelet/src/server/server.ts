@@ -11,21 +11,19 @@ import {
   remoteCommandProtocols,
   spdyRemoteCommandProtocols,
 } from '@wherry/streaming';
-import { serveImageLoad } from '../images/load-images.ts';
 import { listNodeImages } from '../images/node-images.ts';
-import { allContainers } from '../pod/state/pod-properties.ts';
 import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
+import { allContainers, isHostNetwork } from '../pod/state/pod-properties.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';
-import { serveAttach, serveExec } from '../runtime/docker/streams/exec.ts';
+import { HttpError } from './http-error.ts';
 import { KubeletAuth } from './kubelet-auth.ts';
-import { parseLogOptions, readLogs } from './logs.ts';
+import { parseLogOptions } from './logs.ts';
 import { MonitoringEndpoints, type MonitoringOptions } from './monitoring.ts';
 import { serveNodeLogs } from './node-logs.ts';
-import { PodDialer } from '../runtime/docker/streams/pod-dialer.ts';
 import { forwardChannels, parseForwardedPorts, PortForwardPairs, type ForwardedPod } from './port-forward.ts';
-import { HttpError } from './http-error.ts';
 import { createChannelSession, SpdyStreams, parseStreamOptions, type RemoteSession } from './remote-session.ts';
 import { runningPods } from './running-pods.ts';
+import { serveSession } from './session-status.ts';
 import { upgradeKind, Upgrader } from './upgrade.ts';
 
 export interface KubeletServerOptions extends MonitoringOptions {
@@ -50,7 +48,6 @@ export class KubeletServer {
   readonly #options: KubeletServerOptions;
   readonly #server: Server;
   readonly #upgrader = new Upgrader();
-  readonly #dialer = new PodDialer();
   readonly #auth: KubeletAuth;
   readonly #monitoring: MonitoringEndpoints;
   readonly #upgraded = new Set<Duplex>();
@@ -101,7 +98,6 @@ export class KubeletServer {
       this.#server.closeAllConnections();
       this.#upgrader.close();
       for (const socket of this.#upgraded) socket.destroy();
-      this.#dialer.close();
     };
     signal.addEventListener('abort', close, { once: true });
   }
@@ -154,11 +150,13 @@ export class KubeletServer {
     if (verb !== 'exec' && verb !== 'attach') throw new HttpError(404, '404 page not found');
     if (instance?.state !== 'running') throw new HttpError(404, `container not found ("${name}")`);
     const options = parseStreamOptions(query);
-    const { patient } = this.#options.parts;
+    const { runtime } = this.#options.parts;
     const serve = (session: RemoteSession): Promise<void> =>
-      verb === 'exec'
-        ? serveExec(patient, instance.id, query.getAll('command'), options, session)
-        : serveAttach(patient, instance.id, tty, options, session);
+      serveSession(session, () =>
+        verb === 'exec'
+          ? runtime.exec(instance.id, query.getAll('command'), options, session)
+          : runtime.attach(instance.id, { ...options, tty }, session),
+      );
     if (upgradeKind(request) === 'websocket') {
       this.#upgrader.webSocket(request, socket, head, remoteCommandProtocols, (channels, protocol) => {
         this.#handleFailure(verb, socket, serve(createChannelSession(channels, protocol, options)));
@@ -206,7 +204,11 @@ export class KubeletServer {
         tty: false,
       });
       const { parts, manager } = this.#options;
-      const loaded = serveImageLoad(parts.patient, session, () => manager.retryImages());
+      const loaded = serveSession(session, async () => {
+        if (session.stdin === undefined) throw new Error('the image archive is missing');
+        await parts.imageService.load(session.stdin, session.disconnected);
+        manager.retryImages();
+      });
       this.#handleFailure('images', socket, loaded);
     });
   }
@@ -214,14 +216,11 @@ export class KubeletServer {
   #forwardedPod(namespace: string, name: string): ForwardedPod {
     const worker = this.#options.manager.find(namespace, name);
     if (worker === undefined) throw new HttpError(404, `pod "${name}" does not exist`);
-    const [sandbox] = this.#options.parts.containerCache.pod(worker.uid).sandboxes;
+    const { containerCache, runtime } = this.#options.parts;
+    const [sandbox] = containerCache.pod(worker.uid).sandboxes;
     if (sandbox === undefined || !sandbox.running) throw new HttpError(404, `pod "${name}" is not running`);
-    const onHost = worker.pod.spec.hostNetwork === true;
-    return {
-      name,
-      uid: worker.uid,
-      dial: (port) => (onHost ? this.#dialer.dialHost(port) : this.#dialer.dial(sandbox.id, sandbox.pid, port)),
-    };
+    const hostNetwork = isHostNetwork(worker.pod);
+    return { name, uid: worker.uid, dial: (port) => runtime.portForward({ ...sandbox, hostNetwork }, port) };
   }
 
   #handleFailure(verb: string, socket: Duplex, session: Promise<void>): void {
@@ -265,7 +264,7 @@ export class KubeletServer {
       return sendPods(response, runningPods(parts.containerCache));
     if (pathname === '/logs' || pathname.startsWith('/logs/')) return this.#nodeLogs(request, response);
     if (pathname === '/images') {
-      return send(response, 200, 'application/json', JSON.stringify(await listNodeImages(parts.patient)));
+      return send(response, 200, 'application/json', JSON.stringify(await listNodeImages(parts.imageService)));
     }
     const monitoring = await this.#monitoring.answer(url);
     if (monitoring !== undefined) {
@@ -295,16 +294,16 @@ export class KubeletServer {
   async #logs(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const { verb, query, worker, name, tty } = this.#findTarget(request);
     if (verb !== 'containerLogs') throw new HttpError(400, 'Upgrade request required');
-    const { patient, containerCache, now } = this.#options.parts;
+    const { runtime, containerCache, now } = this.#options.parts;
     const previous = ['1', 'true'].includes(query.get('previous') ?? '');
     const containerId = logSource(worker, name, previous);
-    const instance = containerCache.pod(worker.uid).containers.find((c) => `docker://${c.id}` === containerId);
+    const instance = containerCache.pod(worker.uid).containers.find((c) => c.qualifiedId === containerId);
     if (instance === undefined) throw new HttpError(400, whyNoLogs(worker, name, previous));
     const disconnected = new AbortController();
     response.once('close', () => disconnected.abort());
     response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8', 'transfer-encoding': 'chunked' });
     response.flushHeaders();
-    await sendPieces(response, readLogs(patient, instance.id, tty, parseLogOptions(query, now()), disconnected.signal));
+    await sendPieces(response, runtime.readLogs(instance.id, tty, parseLogOptions(query, now()), disconnected.signal));
   }
 }
 

@@ -1,5 +1,6 @@
-import { mkdir, readFile, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { writeFileAtomically } from '@wherry/basics';
 import { parseCertificate, type CertificateWithKey } from '../bootstrap/certificate-with-key.ts';
 
 export interface ServingCertificate {
@@ -45,7 +46,7 @@ export async function selfSignedCertificate(
     usages: ['server'],
   });
   await mkdir(dir, { recursive: true, mode: 0o700 });
-  await writeFile(files.key, created.key, { mode: 0o600 });
-  await writeFile(files.cert, created.cert);
+  await writeFileAtomically(files.key, created.key);
+  await writeFileAtomically(files.cert, created.cert, { mode: 0o644 });
   return created;
 }

@@ -41,7 +41,7 @@ const node: MeasuredNode = {
         io: new Map([['8:0', { readBytes: 1, writtenBytes: 2, reads: 3, writes: 4 }]]),
         pressure: [{ resource: 'cpu', some: 1.5, full: 0.5 }],
       },
-      resources: { CpuShares: 102, CpuQuota: 50_000, CpuPeriod: 100_000, Memory: 2048 },
+      resources: { cpuShares: 102, cpuQuotaUs: 50_000, memoryBytes: 2048 },
       rootfsBytes: 33,
     },
   ],

@@ -1,5 +1,6 @@
-import type { ResourceSettings } from '../pod/state/observed-pod.ts';
 import type { CgroupStats, IoStats } from '../cgroups/cgroup-stats.ts';
+import { cpuPeriodUs } from '../pod/settings/resource-settings.ts';
+import type { ResourceSettings } from '../pod/state/observed-pod.ts';
 import type { FilesystemUsage } from './filesystem.ts';
 import type { InterfaceStats } from './network-stats.ts';
 import type { NodeMemory } from './node-usage.ts';
@@ -130,13 +131,13 @@ const metrics: Readonly<Record<string, readonly Source[]>> = {
   ...pressureMetrics('memory'),
   ...pressureMetrics('io'),
 
-  container_spec_cpu_shares: [ofContainers(({ resources }) => resources.CpuShares)],
-  container_spec_cpu_quota: [ofContainers(({ resources }) => resources.CpuQuota)],
+  container_spec_cpu_shares: [ofContainers(({ resources }) => resources.cpuShares)],
+  container_spec_cpu_quota: [ofContainers(({ resources }) => resources.cpuQuotaUs)],
   container_spec_cpu_period: [
-    ofContainers(({ resources }) => (resources.CpuQuota === undefined ? undefined : (resources.CpuPeriod ?? 100_000))),
+    ofContainers(({ resources }) => (resources.cpuQuotaUs === undefined ? undefined : cpuPeriodUs)),
   ],
   container_spec_memory_limit_bytes: [
-    ofContainers(({ resources }) => resources.Memory ?? 0),
+    ofContainers(({ resources }) => resources.memoryBytes ?? 0),
     ofNode(({ memory }) => memory.totalBytes),
   ],
 

@@ -1,9 +1,10 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type Docker from 'dockerode';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { DiskUsage, logBytes } from './disk-usage.ts';
+import type { ContainerRuntime } from '../runtime/container-runtime.ts';
+import { logBytes } from '../runtime/docker/streams/logs.ts';
+import { DiskUsage } from './disk-usage.ts';
 
 let dir: string;
 beforeEach(async () => {
@@ -13,7 +14,7 @@ afterEach(() => rm(dir, { recursive: true }));
 
 test('directories are measured at most once a minute', async () => {
   let nowMs = 0;
-  const usage = new DiskUsage({} as Docker, { home: '', node: '' }, () => nowMs);
+  const usage = new DiskUsage({} as ContainerRuntime, () => nowMs);
   const paths = ['a', 'with\nline'].map((name) => join(dir, name));
   for (const path of paths) await mkdir(path);
   const sizes = async (): Promise<number[]> => [...(await usage.directories([...paths, join(dir, 'gone')])).values()];
@@ -29,11 +30,13 @@ test('directories are measured at most once a minute', async () => {
 });
 
 test('the sizes of containers are read again after an error', async () => {
-  const answers = [() => Promise.reject(new Error('no engine')), async () => [{ Id: 'a', SizeRw: 5 }, { Id: 'b' }]];
-  const docker = { listContainers: () => answers.shift()?.() } as unknown as Docker;
-  const usage = new DiskUsage(docker, { home: '', node: '' }, () => 0);
-  await expect(usage.writableLayers()).rejects.toThrow('no engine');
   const expected = new Map(Object.entries({ a: 5, b: 0 }));
+  const answers = [() => Promise.reject(new Error('no engine')), async () => expected];
+  const usage = new DiskUsage(
+    { writableLayerSizes: () => answers.shift()?.() } as unknown as ContainerRuntime,
+    () => 0,
+  );
+  await expect(usage.writableLayers()).rejects.toThrow('no engine');
   expect(await usage.writableLayers()).toEqual(expected);
   expect(await usage.writableLayers()).toEqual(expected);
 });

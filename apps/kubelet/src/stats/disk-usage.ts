@@ -1,10 +1,5 @@
-import { execFile } from 'node:child_process';
-import { stat } from 'node:fs/promises';
-import { promisify } from 'node:util';
-import type Docker from 'dockerode';
-import { ownerFilter, type ContainerOwner } from '../runtime/docker/settings/labels.ts';
-
-const run = promisify(execFile);
+import { runProgram, ProgramError } from '@wherry/basics';
+import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 
 /** Time for which measured sizes are cached, as in upstream. Measuring a large directory takes seconds. */
 const maxAgeMs = 60_000;
@@ -14,16 +9,14 @@ const timeoutMs = 600_000;
 
 /** Measures the disk usage of containers and volumes. Results are cached for a minute. */
 export class DiskUsage {
-  readonly #docker: Docker;
-  readonly #owner: ContainerOwner;
+  readonly #runtime: ContainerRuntime;
   readonly #now: () => number;
   #layers: { readonly atMs: number; readonly sizes: Promise<ReadonlyMap<string, number>> } | undefined;
   #latest: ReadonlyMap<string, number> = new Map();
   readonly #directories = new Map<string, { readonly atMs: number; readonly bytes: Promise<number> }>();
 
-  constructor(docker: Docker, owner: ContainerOwner, now: () => number) {
-    this.#docker = docker;
-    this.#owner = owner;
+  constructor(runtime: ContainerRuntime, now: () => number) {
+    this.#runtime = runtime;
     this.#now = now;
   }
 
@@ -31,7 +24,7 @@ export class DiskUsage {
   writableLayers(): Promise<ReadonlyMap<string, number>> {
     const nowMs = this.#now();
     if (this.#layers !== undefined && nowMs - this.#layers.atMs < maxAgeMs) return this.#layers.sizes;
-    const sizes = this.#readLayers();
+    const sizes = this.#runtime.writableLayerSizes();
     this.#layers = { atMs: nowMs, sizes };
     sizes.catch(() => {
       this.#layers = undefined;
@@ -85,12 +78,6 @@ export class DiskUsage {
   inodes(paths: readonly string[]): Promise<ReadonlyMap<string, number>> {
     return measure(paths.slice(0, maxDirectories), ['--inodes']);
   }
-
-  async #readLayers(): Promise<ReadonlyMap<string, number>> {
-    const options = { all: true, size: true, filters: { label: ownerFilter(this.#owner) } };
-    const listed = (await this.#docker.listContainers(options)) as unknown as { Id: string; SizeRw?: number }[];
-    return new Map(listed.map(({ Id: id, SizeRw: bytes }) => [id, bytes ?? 0]));
-  }
 }
 
 /**
@@ -99,10 +86,9 @@ export class DiskUsage {
 async function measure(paths: readonly string[], flags: readonly string[]): Promise<ReadonlyMap<string, number>> {
   if (paths.length === 0) return new Map();
   const args = ['--summarize', '--one-file-system', '--null', ...flags, '--', ...paths];
-  const options = { timeout: timeoutMs, maxBuffer: 2 ** 24 };
   // `du` fails if a file is deleted in the meantime, but still prints the sizes.
-  const { stdout } = await run('du', args, options).catch((error: Error & { stdout?: string; code?: unknown }) => {
-    if (error.stdout !== undefined && typeof error.code === 'number') return { stdout: error.stdout };
+  const stdout = await runProgram('du', args, { timeoutMs }).catch((error: unknown) => {
+    if (error instanceof ProgramError && error.reason === 'failed') return error.output;
     throw error;
   });
   const entries = stdout.split('\0').flatMap((line) => {
@@ -110,20 +96,4 @@ async function measure(paths: readonly string[], flags: readonly string[]): Prom
     return tab === -1 ? [] : [[line.slice(tab + 1), Number(line.slice(0, tab))] as const];
   });
   return new Map(entries);
-}
-
-/**
- * Returns the total size of a container's log file and its rotated files, to whose names Docker adds .1, .2 and so on.
- */
-export async function logBytes(path: string, maxFiles: number): Promise<number> {
-  let total = 0;
-  for (let index = 0; path !== '' && index < maxFiles; index++) {
-    try {
-      total += (await stat(index === 0 ? path : `${path}.${index}`)).size;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-      if (index > 0) break;
-    }
-  }
-  return total;
 }

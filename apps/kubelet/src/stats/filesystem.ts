@@ -15,7 +15,7 @@ const unavailableCodes = ['ENOENT', 'ESTALE', 'ENOTCONN', 'EIO'];
 
 /**
  * Reads the usage of the filesystem that contains a path. Returns undefined if the path does not exist on this host,
- * for example because Docker runs in a virtual machine, or if its mount is broken.
+ * for example because the runtime is in a virtual machine, or if its mount is broken.
  */
 export async function readFilesystem(path: string): Promise<FilesystemUsage | undefined> {
   try {

@@ -1,12 +1,12 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { CpuRates } from './cpu-rates.ts';
 import { SummaryReader } from './full-summary.ts';
 import { readCadvisorMetrics } from './read-cadvisor.ts';
+import type { StatsSources } from './stats-sources.ts';
 
 let dir: string;
 let nowMs = Date.now();
@@ -22,14 +22,20 @@ const pod: Pod = {
 };
 
 /** A node on which this process is the only container. */
-async function parts(): Promise<KubeletComponents> {
-  const logPath = join(dir, 'app-json.log');
-  await writeFile(logPath, '12345');
+function parts(): StatsSources {
   const pid = process.pid;
-  const running = { id: 'c1', name: 'app', state: 'running', pid, startedAtMs: 0, image: 'web:1', attempt: 2, logPath };
+  const running = {
+    id: 'c1',
+    name: 'app',
+    state: 'running',
+    pid,
+    startedAtMs: 0,
+    image: 'web:1',
+    runtimeName: 'k8s_app_web_shop_u1_2',
+  };
   const sandbox = { id: 's1', running: true, networkReady: true, attempt: 0, pid };
   const containers = [
-    { ...running, resources: { CpuShares: 2 } },
+    { ...running, resources: { cpuShares: 2 } },
     { id: 'c2', name: 'ended', state: 'exited' },
   ];
   return {
@@ -40,17 +46,15 @@ async function parts(): Promise<KubeletComponents> {
       latestLayers: () => new Map([['c1', 100]]),
       directories: async () => new Map([[dir, 1000]]),
     },
-    limits: { logFiles: 5 },
-    engine: () => ({ dataRoot: dir }),
+    runtime: { info: { name: 'docker', imageFsPath: dir, sandboxImage: 'pause:1' }, logBytes: async () => 5 },
     rootDir: dir,
-    pauseImage: 'pause:1',
     nodeName: 'n',
     now: () => nowMs,
-  } as unknown as KubeletComponents;
+  } as unknown as StatsSources;
 }
 
 test('the summary has the usage of the node, its pods, containers and volumes', async () => {
-  const reader = new SummaryReader(await parts());
+  const reader = new SummaryReader(parts());
   await reader.read([pod]);
   nowMs += 10_000;
   const { node, pods } = await reader.read([pod]);
@@ -70,7 +74,7 @@ test('the summary has the usage of the node, its pods, containers and volumes', 
 });
 
 test('the metrics of cAdvisor have the running containers of each pod', async () => {
-  const text = [...(await readCadvisorMetrics(await parts(), [pod]))].join('');
+  const text = [...(await readCadvisorMetrics(parts(), [pod]))].join('');
   const names = 'container="app",id="[^"]*",image="web:1",name="k8s_app_web_shop_u1_2",namespace="shop",pod="web"';
   expect(text).toMatch(new RegExp(`^container_memory_working_set_bytes{${names}} [1-9]\\d* ${nowMs}$`, 'm'));
   expect(text).toMatch(/^container_memory_usage_bytes{container="",id="\/",/m);

@@ -1,14 +1,13 @@
 import { uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
-import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { readCgroupStats, type CgroupStats } from '../cgroups/cgroup-stats.ts';
+import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
+import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
 import { CpuRates } from './cpu-rates.ts';
-import { logBytes } from './disk-usage.ts';
 import { readFilesystem, type FilesystemUsage } from './filesystem.ts';
 import { readNetworkStats, type InterfaceStats } from './network-stats.ts';
 import { readCpuSeconds, readNodeMemory, readPageFaults, readProcessCount } from './node-usage.ts';
+import type { StatsSources } from './stats-sources.ts';
 import type {
   ContainerSummary,
   FsUsage,
@@ -26,17 +25,17 @@ import { readVolumeStats } from './volume-stats.ts';
  * then.
  */
 export class SummaryReader {
-  readonly #parts: KubeletComponents;
+  readonly #parts: StatsSources;
   readonly #rates = new CpuRates();
 
-  constructor(parts: KubeletComponents) {
+  constructor(parts: StatsSources) {
     this.#parts = parts;
   }
 
   async read(pods: readonly Pod[]): Promise<StatsSummary> {
-    const { rootDir, engine, now } = this.#parts;
+    const { rootDir, runtime, now } = this.#parts;
     const nowMs = now();
-    const [nodeFs, imageFs] = await Promise.all([readFilesystem(rootDir), readFilesystem(engine().dataRoot)]);
+    const [nodeFs, imageFs] = await Promise.all([readFilesystem(rootDir), readFilesystem(runtime.info.imageFsPath)]);
     const layers = await this.#parts.disk.writableLayers();
     const measured = { nowMs, time: new Date(nowMs).toISOString(), nodeFs, imageFs, layers };
     const found: FullPodSummary[] = [];
@@ -105,10 +104,11 @@ export class SummaryReader {
   }
 
   async #readContainer(
-    { id, name, startedAtMs, logPath = '' }: ObservedContainer,
+    instance: ObservedContainer,
     { cpu, memory }: CgroupStats,
     { nowMs, time, nodeFs, imageFs, layers }: Measured,
   ): Promise<ContainerSummary> {
+    const { id, name, startedAtMs } = instance;
     const { usage, workingSet, rss, pageFaults, majorPageFaults, swap } = memory;
     return {
       name,
@@ -117,7 +117,7 @@ export class SummaryReader {
       memory: { time, usageBytes: usage, workingSetBytes: workingSet, rssBytes: rss, pageFaults, majorPageFaults },
       swap: { time, swapUsageBytes: swap },
       rootfs: fsUsage(imageFs, time, layers.get(id) ?? 0),
-      logs: fsUsage(nodeFs, time, await logBytes(logPath, this.#parts.limits.logFiles)),
+      logs: fsUsage(nodeFs, time, await this.#parts.runtime.logBytes(instance)),
     };
   }
 

@@ -1,23 +1,23 @@
 import { readFileSync } from 'node:fs';
 import { cpus, uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
-import { dockerName } from '../runtime/docker/settings/labels.ts';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { readCgroupStats } from '../cgroups/cgroup-stats.ts';
 import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/state/observed-pod.ts';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
+import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import {
   cadvisorMetrics,
   type ContainerLabels,
   type MeasuredContainer,
   type MeasuredNode,
 } from './cadvisor-metrics.ts';
-import { readCgroupStats } from '../cgroups/cgroup-stats.ts';
 import { findFilesystemDevice, readFilesystem, type FilesystemUsage } from './filesystem.ts';
 import { readNetworkStats } from './network-stats.ts';
 import { readCpuSeconds, readNodeMemory } from './node-usage.ts';
+import type { StatsSources } from './stats-sources.ts';
 
 /** Measures all containers, and creates the response of /metrics/cadvisor in pieces. */
-export async function readCadvisorMetrics(parts: KubeletComponents, pods: readonly Pod[]): Promise<Generator<string>> {
+export async function readCadvisorMetrics(parts: StatsSources, pods: readonly Pod[]): Promise<Generator<string>> {
   const containers: MeasuredContainer[] = [];
   const networks: MeasuredNode['pods'][number][] = [];
   const layers = parts.disk.latestLayers();
@@ -28,12 +28,12 @@ export async function readCadvisorMetrics(parts: KubeletComponents, pods: readon
       const found = instance?.state === 'running' ? measure(pod, instance, layers.get(instance.id)) : undefined;
       if (found !== undefined) containers.push(found);
     }
-    networks.push(...networkOf(pod, observed, parts.pauseImage));
+    networks.push(...networkOf(pod, observed, parts.runtime.info));
     // The files of one pod are read synchronously. Between two pods, the kubelet can process other requests.
     await new Promise(setImmediate);
   }
   const { rootDir, now } = parts;
-  const { dataRoot } = parts.engine();
+  const { imageFsPath } = parts.runtime.info;
   return cadvisorMetrics({
     timeMs: now(),
     cores: cpus().length,
@@ -41,8 +41,8 @@ export async function readCadvisorMetrics(parts: KubeletComponents, pods: readon
     bootedAtMs: now() - uptime() * 1000,
     memory: await readNodeMemory(),
     interfaces: readNetworkStats('self'),
-    filesystems: await readFilesystems([rootDir, dataRoot]),
-    containerDevice: findFilesystemDevice(dataRoot) ?? '',
+    filesystems: await readFilesystems([rootDir, imageFsPath]),
+    containerDevice: findFilesystemDevice(imageFsPath) ?? '',
     devices: parsePartitions(readFileSync('/proc/partitions', 'utf8')),
     containers,
     pods: networks,
@@ -56,24 +56,24 @@ function measure(
 ): MeasuredContainer | undefined {
   const stats = readCgroupStats(instance);
   if (stats === undefined) return undefined;
-  const { name, image, attempt, startedAtMs, resources } = instance;
-  const labels = labelsOf(pod, name, stats.path, image, attempt);
+  const { name, image, runtimeName, startedAtMs, resources } = instance;
+  const labels = labelsOf(pod, name, stats.path, image, runtimeName);
   return { labels, startedAtMs, stats, resources, rootfsBytes };
 }
 
 /**
  * Returns the traffic statistics of a pod, or none for pods in the host network, which have no interfaces of their own.
  */
-function networkOf(pod: Pod, observed: ObservedPod, image: string): MeasuredNode['pods'] {
+function networkOf(pod: Pod, observed: ObservedPod, runtime: RuntimeInfo): MeasuredNode['pods'] {
   const sandbox = readySandbox(observed);
   if (sandbox === undefined || isHostNetwork(pod)) return [];
-  const labels = labelsOf(pod, 'POD', `/docker/${sandbox.id}`, image, sandbox.attempt);
+  const labels = labelsOf(pod, 'POD', `/${runtime.name}/${sandbox.id}`, runtime.sandboxImage, sandbox.runtimeName);
   return [{ labels, interfaces: readNetworkStats(sandbox.pid) }];
 }
 
-function labelsOf(pod: Pod, container: string, id: string, image: string, attempt: number): ContainerLabels {
+function labelsOf(pod: Pod, container: string, id: string, image: string, runtimeName = ''): ContainerLabels {
   const { name, namespace = '' } = pod.metadata;
-  return { container, id, image, name: dockerName(pod, container, attempt), namespace, pod: name };
+  return { container, id, image, name: runtimeName, namespace, pod: name };
 }
 
 async function readFilesystems(paths: readonly string[]): Promise<Map<string, FilesystemUsage>> {

@@ -1,9 +1,9 @@
 import type { Pod } from '@wherry/api';
-import { allContainers } from '../pod/state/pod-properties.ts';
-import { newestInstance } from '../pod/state/observed-pod.ts';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { readCgroupUsage, type CgroupUsage } from '../cgroups/cgroup-usage.ts';
+import { newestInstance } from '../pod/state/observed-pod.ts';
+import { allContainers } from '../pod/state/pod-properties.ts';
 import { readCpuSeconds, readNodeMemory } from './node-usage.ts';
+import type { StatsSources } from './stats-sources.ts';
 
 /**
  * CPU and memory usage of the node and its pods: the part of upstream's stats/v1alpha1 Summary that a metrics-server
@@ -36,10 +36,10 @@ interface ResourceUsage {
 
 /**
  * Measures the CPU and memory usage of the node and its pods. It reads as few files as possible, because
- * metrics-servers request it often. Docker's own statistics are not used, because Docker needs a second for each
- * container.
+ * metrics-servers request it often. The runtime's own statistics are not used, because they can take a second for
+ * each container.
  */
-export async function readResourceSummary(parts: KubeletComponents, pods: readonly Pod[]): Promise<ResourceSummary> {
+export async function readResourceSummary(parts: StatsSources, pods: readonly Pod[]): Promise<ResourceSummary> {
   const time = new Date(parts.now()).toISOString();
   const summaries: PodSummary[] = [];
   for (const pod of pods) {
@@ -60,7 +60,7 @@ async function nodeSummary(nodeName: string, time: string): Promise<ResourceSumm
 }
 
 /** Reads the CPU and memory usage of a pod. Both are missing if no container runs. */
-function podSummary({ containerCache }: KubeletComponents, pod: Pod, time: string): PodSummary {
+function podSummary({ containerCache }: StatsSources, pod: Pod, time: string): PodSummary {
   const { name, namespace = '', uid = '' } = pod.metadata;
   const observed = containerCache.pod(uid);
   const containers: PodSummary['containers'][number][] = [];

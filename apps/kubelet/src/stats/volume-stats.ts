@@ -1,6 +1,6 @@
 import { volumeClaimNameOf, type Pod, type Volume } from '@wherry/api';
-import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import { readFilesystem, type FilesystemUsage } from './filesystem.ts';
+import type { StatsSources } from './stats-sources.ts';
 
 export interface VolumeStats {
   readonly name: string;
@@ -25,7 +25,7 @@ export function readClaimStats(parts: Measuring, pod: Pod): Promise<VolumeStats[
   return readStats(parts, pod, claimed);
 }
 
-type Measuring = Pick<KubeletComponents, 'volumes' | 'disk'>;
+type Measuring = Pick<StatsSources, 'volumes' | 'disk'>;
 
 async function readStats({ volumes, disk }: Measuring, pod: Pod, list: readonly Volume[]): Promise<VolumeStats[]> {
   const paths = volumes.pathsOf(pod.metadata.uid ?? '');

@@ -153,6 +153,7 @@ export class SimulatedPod {
     if (afterExitMs !== undefined) history.restarts[name] = nextBackOff(history.restarts[name], afterExitMs, nowMs);
     const instance: ObservedContainer = {
       id,
+      qualifiedId: `docker://${id}`,
       name,
       attempt,
       round,

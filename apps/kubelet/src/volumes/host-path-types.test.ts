@@ -4,7 +4,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { preparePersistentVolume } from './local.ts';
+import { setUpClaim } from '../testing/volumes.ts';
 
 test('a PersistentVolume with a hostPath accepts only files of its type, and can create them', async () => {
   const dir = await mkdtemp(join(tmpdir(), 'host-path-'));
@@ -14,8 +14,7 @@ test('a PersistentVolume with a hostPath accepts only files of its type, and can
     await rm(dir, { recursive: true, force: true });
   });
   await once(server, 'listening');
-  const prepare = (path: string, type: string) =>
-    preparePersistentVolume({ metadata: { name: 'v' }, spec: { hostPath: { path, type } } });
+  const prepare = (path: string, type: string) => setUpClaim(join(dir, 'home/kubelet'), { hostPath: { path, type } });
   const paths = [
     await prepare(join(dir, 'directory'), 'DirectoryOrCreate'),
     await prepare(join(dir, 'file'), 'FileOrCreate'),

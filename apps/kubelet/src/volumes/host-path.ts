@@ -1,5 +1,26 @@
-import { mkdir, open, stat } from 'node:fs/promises';
-import { VolumeError } from './volume-files.ts';
+import { existsSync } from 'node:fs';
+import { mkdir, open, stat, chmod, rename } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { type Volume, volumeAnnotations, localPath } from '@wherry/api';
+import { ignoreMissing } from '../files.ts';
+import { VolumeError } from './disk/volume-error.ts';
+import type { VolumePlugin } from './volume-plugin.ts';
+
+export const hostPathPlugin: VolumePlugin<NonNullable<Volume['hostPath']>> = {
+  name: 'host-path',
+  sourceOf: (volume, claimed) => (claimed?.spec ?? volume).hostPath,
+  async setUp({ path, type }, { claimed, records }) {
+    const { name = '', annotations = {} } = claimed?.metadata ?? {};
+    if (annotations[volumeAnnotations.provisionedBy] === localPath.provisioner)
+      await prepareProvisionedDirectory(
+        path,
+        annotations[localPath.usedAnnotation] === 'true' || (await records.has(name)),
+      );
+    else await prepareHostPath(path, type);
+    if (claimed !== undefined) await records.write(claimed, path);
+    return path;
+  },
+};
 
 /**
  * Checks the path of a hostPath volume, and creates it if its type requires this.
@@ -8,10 +29,7 @@ import { VolumeError } from './volume-files.ts';
 export async function prepareHostPath(path: string, type: string | undefined): Promise<void> {
   const wanted = type ?? '';
   if (wanted === '') return;
-  const found = await stat(path).catch((error: NodeJS.ErrnoException) => {
-    if (error.code === 'ENOENT') return undefined;
-    throw error;
-  });
+  const found = await stat(path).catch(ignoreMissing);
   if (found === undefined && wanted === 'DirectoryOrCreate')
     return void (await mkdir(path, { recursive: true, mode: 0o755 }));
   if (found === undefined && wanted === 'FileOrCreate') return (await open(path, 'a', 0o644)).close();
@@ -27,6 +45,29 @@ export async function createMissingHostPath(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: 0o755 }).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'EEXIST') throw error;
   });
+}
+
+/** Creates the directory of a new volume. A used volume gets no new one, because its pods would start without their data. */
+async function prepareProvisionedDirectory(path: string, isUsed: boolean): Promise<void> {
+  if (existsSync(path)) return prepareHostPath(path, 'Directory');
+  if (!isUsed) return createSharedDirectory(path);
+  throw new VolumeError(
+    `path "${path}" does not exist, but the volume was in use: mount its disk or restore the directory, or delete the claim and the pod to get an empty volume`,
+  );
+}
+
+/**
+ * Creates a directory to which every user in a container can write. Other users of this host cannot access it, because
+ * its parent directory is accessible only to root.
+ */
+async function createSharedDirectory(path: string): Promise<void> {
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 });
+  // The directory is renamed at the end. Otherwise, if the kubelet were killed before chmod, the directory would keep
+  // the wrong mode.
+  const temporary = `${path}.new`;
+  await mkdir(temporary, { recursive: true });
+  await chmod(temporary, 0o777);
+  await rename(temporary, path);
 }
 
 type Found = Awaited<ReturnType<typeof stat>> | undefined;

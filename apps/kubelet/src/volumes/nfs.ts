@@ -1,15 +1,23 @@
 import { mkdir, rmdir } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import type { Volume } from '@wherry/api';
-import { ProgramError } from '../network/bridge/ip-commands.ts';
+import { ProgramError } from '@wherry/basics';
 import { isMounted, mount } from './disk/mounts.ts';
-import { VolumeError } from './volume-files.ts';
+import { VolumeError } from './disk/volume-error.ts';
+import type { VolumePlugin } from './volume-plugin.ts';
 
 /**
  * Maximum time for a mount, so that a server that does not respond does not block the pod. The mount is tried again
  * later.
  */
 const timeoutMs = 30_000;
+
+export const nfsPlugin: VolumePlugin<NonNullable<Volume['nfs']>> = {
+  name: 'nfs',
+  sourceOf: (volume, claimed) => (claimed?.spec ?? volume).nfs,
+  isReadOnly: ({ readOnly }) => readOnly === true,
+  setUp: (source, { dir, claimed }) => mountNfs(source, dir, claimed?.spec.mountOptions ?? []),
+};
 
 /**
  * Mounts a directory of an NFS server at `dir`, unless it is a mount point already, and returns `dir`. This needs the
@@ -30,7 +38,7 @@ export async function mountNfs(
     await mount({ flags, source, dir, timeoutMs });
   } catch (error) {
     await rmdir(dir);
-    if (!(error instanceof ProgramError)) throw error;
+    if (!(error instanceof ProgramError) || error.reason === 'missing' || error.reason === 'not-started') throw error;
     const status = error.exitCode === null ? 'signal: killed' : `exit status ${error.exitCode}`;
     const command = `Mounting command: mount\nMounting arguments: ${[...flags, source, dir].join(' ')}`;
     throw new VolumeError(`mount failed: ${status}\n${command}\nOutput: ${error.errorOutput}\n`, { cause: error });

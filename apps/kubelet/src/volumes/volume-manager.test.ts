@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { localPath, volumeAnnotations, type PersistentVolume, type Pod, type Volume } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { volumeFiles } from '../testing/volumes.ts';
 import { isSafeVolumePath, writeVolumeFiles } from './disk/atomic-writer.ts';
-import { prepareHostPath } from './host-path.ts';
-import { overlayLayers } from './image.ts';
 import { mountsBelow, parseMounts } from './disk/mounts.ts';
-import { VolumeError, createVolumeFiles } from './volume-files.ts';
+import { VolumeError } from './disk/volume-error.ts';
+import { prepareHostPath } from './host-path.ts';
 import { VolumeManager } from './volume-manager.ts';
 
 let dir: string;
@@ -87,8 +87,8 @@ test('a projected volume has the files of all its sources', () => {
       ],
     },
   };
-  const files = createVolumeFiles(pod, volume, objects, context);
-  const texts = [...(files ?? [])].map(([path, { data }]) => [path, data.toString()]);
+  const files = volumeFiles(pod, volume, objects);
+  const texts = [...files].map(([path, { data }]) => [path, data.toString()]);
   expect(texts).toEqual([
     ['deep/k', 'v'],
     ['labels', 'a="1"\nb="2"'],
@@ -97,9 +97,9 @@ test('a projected volume has the files of all its sources', () => {
 
 test('the error names a required object or key that is missing', () => {
   const missing = { name: 'v', secret: { secretName: 'gone' } };
-  expect(() => createVolumeFiles(pod, missing, objects, context)).toThrow(new VolumeError('secret "gone" not found'));
+  expect(() => volumeFiles(pod, missing, objects)).toThrow(new VolumeError('secret "gone" not found'));
   const key = { name: 'v', configMap: { name: 'cm', items: [{ key: 'x', path: 'x' }] } };
-  expect(() => createVolumeFiles(pod, key, objects, context)).toThrow('references non-existent config key: x');
+  expect(() => volumeFiles(pod, key, objects)).toThrow('references non-existent config key: x');
 });
 
 test('the type of a hostPath decides whether it is created, accepted or rejected', async () => {
@@ -152,10 +152,7 @@ test('a subPath that leads out of its volume is refused without a word about the
   await expect(mounts).rejects.toThrow(/^failed to prepare subPath for volumeMount "v" of container "c"$/);
 });
 
-test('an engine without overlay2 mounts the image of a volume itself', async () => {
-  expect(overlayLayers({ Name: 'overlay2', Data: { UpperDir: '/3', LowerDir: '/2:/1' } })).toEqual(['/3', '/2', '/1']);
-  expect(overlayLayers({ Name: 'btrfs', Data: null })).toBeUndefined();
-  expect(overlayLayers(undefined)).toBeUndefined();
+test('the runtime mounts the image of a volume if it provides no layers', async () => {
   const container = { name: 'c', volumeMounts: [{ name: 'v', mountPath: '/v', subPath: 'bin' }] };
   const images = new Map([['v', { id: 'sha256:1', path: undefined }]]);
   const mounts = await new VolumeManager(dir).mounts(pod, container, new Map(), new Map(), images);

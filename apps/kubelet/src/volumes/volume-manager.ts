@@ -1,5 +1,4 @@
-import { existsSync } from 'node:fs';
-import { chmod, mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   volumeAnnotations,
@@ -10,23 +9,37 @@ import {
   type Volume,
   type VolumeMount,
 } from '@wherry/api';
-import type { BindMount } from '../runtime/docker/settings/container-config.ts';
 import { expandVariables, findMissingVariables, processBudget } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
+import type { ContainerMount } from '../runtime/container-config.ts';
 import type { SizeBudget } from '../size-budget.ts';
-import { writeVolumeFiles } from './disk/atomic-writer.ts';
-import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
-import { prepareEmptyDir } from './empty-dir.ts';
-import { createMissingHostPath, prepareHostPath } from './host-path.ts';
-import { mountLayers } from './image.ts';
-import { mountsBelow, mountTmpfs, unmount } from './disk/mounts.ts';
-import { mountNfs } from './nfs.ts';
-import { VolumeError, createVolumeFiles, volumeFilesBudget, type VolumeObjects } from './volume-files.ts';
-import { preparePersistentVolume } from './local.ts';
+import { configMapPlugin } from './config-map.ts';
+import { mountsBelow, unmount } from './disk/mounts.ts';
 import { PodPaths } from './disk/pod-paths.ts';
 import { bindSubPath, checkSubPath } from './disk/sub-path.ts';
-import { setVolumeGroup } from './disk/volume-group.ts';
+import { VolumeError } from './disk/volume-error.ts';
 import { VolumeRecords } from './disk/volume-records.ts';
+import { downwardApiPlugin } from './downward-api.ts';
+import { emptyDirPlugin } from './empty-dir.ts';
+import { createMissingHostPath, hostPathPlugin } from './host-path.ts';
+import { localPlugin } from './local.ts';
+import { nfsPlugin } from './nfs.ts';
+import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
+import { projectedPlugin } from './projected.ts';
+import { secretPlugin } from './secret.ts';
+import { volumeFilesBudget } from './volume-files.ts';
+import type { VolumePlugin, VolumeObjects, VolumeInputs } from './volume-plugin.ts';
+
+const plugins: readonly VolumePlugin[] = [
+  emptyDirPlugin,
+  hostPathPlugin,
+  localPlugin,
+  nfsPlugin,
+  configMapPlugin,
+  secretPlugin,
+  downwardApiPlugin,
+  projectedPlugin,
+];
 
 /** Thrown if a volume could not be set up. The message is upstream's. */
 export class VolumeSetupError extends Error {
@@ -44,7 +57,7 @@ export interface VolumeSources extends VolumeObjects {
 /** The image of a volume of type image. */
 export interface VolumeImage {
   readonly id: string;
-  /** Directory with the files of the image; undefined if Docker mounts the image itself. */
+  /** Directory with the files of the image; undefined if the runtime mounts the image itself. */
   readonly path: string | undefined;
 }
 
@@ -84,7 +97,7 @@ export class VolumeManager {
    */
   async setUp(pod: Pod, objects: VolumeSources, context: FieldContext): Promise<Map<string, string>> {
     const paths = new Map<string, string>();
-    const budget = volumeFilesBudget();
+    const inputs = { pod, objects, context, budget: volumeFilesBudget() };
     await mkdir(this.dirs(pod).root, { recursive: true, mode: 0o750 });
     await Promise.all(
       (pod.spec.volumes ?? []).map(async (volume) => {
@@ -94,7 +107,7 @@ export class VolumeManager {
         const observe = (hasFailed: boolean): void =>
           this.#mounted(volumePluginName(pod, volume), (performance.now() - beganMs) / 1000, hasFailed);
         try {
-          paths.set(volume.name, await this.#setUpVolume(pod, volume, objects, context, budget));
+          paths.set(volume.name, await this.#setUpVolume(inputs, volume, claimedVolume(pod, volume, objects)));
           observe(false);
         } catch (error) {
           observe(true);
@@ -113,67 +126,12 @@ export class VolumeManager {
     return this.#paths.get(podUid) ?? new Map();
   }
 
-  async #setUpVolume(
-    pod: Pod,
-    volume: Volume,
-    objects: VolumeSources,
-    context: FieldContext,
-    budget: SizeBudget,
-  ): Promise<string> {
-    const group = pod.spec.securityContext?.fsGroup;
-    if (volume.hostPath) {
-      await prepareHostPath(volume.hostPath.path, volume.hostPath.type);
-      return volume.hostPath.path;
-    }
-    if (volumeClaimNameOf(pod, volume) !== undefined)
-      return this.#setUpClaim(pod, volume, objects.persistentVolume(volume.name));
-    const dir = this.dirs(pod).volume(kindOf(volume), volume.name);
-    if (volume.nfs) return mountNfs(volume.nfs, dir, []);
-    if (volume.emptyDir) {
-      await prepareEmptyDir(volume.emptyDir, dir, group);
-      return dir;
-    }
-    const payload = createVolumeFiles(pod, volume, objects, context, budget);
-    if (payload === undefined) throw new VolumeError('this kind of volume is not supported');
-    const isNew = (await mkdir(dir, { recursive: true })) !== undefined;
-    // Secrets and tokens must not be written to the disk, so they are in a tmpfs.
-    const isNewMount = (volume.secret || volume.projected) && (await mountTmpfs(dir, 0));
-    if (isNew || isNewMount) await chmod(dir, 0o755);
-    await writeVolumeFiles(dir, payload, group);
-    return dir;
-  }
-
-  async #setUpClaim(pod: Pod, volume: Volume, found: PersistentVolume): Promise<string> {
-    const isReadOnly = volume.persistentVolumeClaim?.readOnly === true;
-    const { nfs, mountOptions = [] } = found.spec;
-    if (nfs !== undefined) return mountNfs(nfs, this.dirs(pod).volume('nfs', volume.name), mountOptions);
-    const path = await preparePersistentVolume(found, await this.#records.has(found.metadata.name));
-    if (found.spec.local && !isReadOnly) await this.#setGroup(pod, volume.name, path);
-    await this.#records.write(found, path);
-    return path;
-  }
-
-  /**
-   * Mounts an image volume.
-   * @param name name of the volume in the pod's spec
-   * @param layers directories of the image's layers, highest layer first
-   */
-  async mountImage(pod: Pod, name: string, layers: readonly string[]): Promise<string> {
-    const dir = this.dirs(pod).volume('image', name);
-    await mountLayers(dir, layers);
-    return dir;
-  }
-
-  /**
-   * Sets the group of a local volume before the first container of the pod starts. An empty directory (`marker`)
-   * records that this was done.
-   */
-  async #setGroup(pod: Pod, volume: string, path: string): Promise<void> {
-    const { fsGroup, fsGroupChangePolicy } = pod.spec.securityContext ?? {};
-    const marker = this.dirs(pod).volume('local-volume', volume);
-    if (fsGroup === undefined || existsSync(marker)) return;
-    await setVolumeGroup(path, fsGroup, fsGroupChangePolicy);
-    await mkdir(marker, { recursive: true });
+  #setUpVolume(inputs: VolumeInputs, volume: Volume, claimed: PersistentVolume | undefined): Promise<string> {
+    const plugin = findPlugin(volume, claimed);
+    if (claimed?.spec.volumeMode === 'Block') throw new VolumeError('volumes of volumeMode Block are not supported');
+    if (plugin === undefined) throw unsupportedError(claimed);
+    const dir = this.dirs(inputs.pod).volume(plugin.name, volume.name);
+    return plugin.setUp(plugin.sourceOf(volume, claimed), { ...inputs, volume, claimed, dir, records: this.#records });
   }
 
   /** Returns the volume mounts of one container. A symbolic link in a subPath cannot lead out of its volume. */
@@ -183,8 +141,8 @@ export class VolumeManager {
     paths: ReadonlyMap<string, string>,
     env: ReadonlyMap<string, string>,
     images: ReadonlyMap<string, VolumeImage>,
-  ): Promise<BindMount[]> {
-    const mounts: BindMount[] = [];
+  ): Promise<ContainerMount[]> {
+    const mounts: ContainerMount[] = [];
     const budget = processBudget('the subpaths');
     for (const [index, mount] of (container.volumeMounts ?? []).entries()) {
       const subPath = mount.subPathExpr === undefined ? mount.subPath : expandPath(mount.subPathExpr, env, budget);
@@ -241,9 +199,34 @@ async function removeTree(root: string): Promise<void> {
   await rm(root, { recursive: true, force: true });
 }
 
+function findPlugin(volume: Volume, claimed?: PersistentVolume): VolumePlugin | undefined {
+  return plugins.find((plugin) => plugin.sourceOf(volume, claimed) !== undefined);
+}
+
+function claimedVolume(pod: Pod, volume: Volume, objects: VolumeSources): PersistentVolume | undefined {
+  return volumeClaimNameOf(pod, volume) === undefined ? undefined : objects.persistentVolume(volume.name);
+}
+
+const commonFields = new Set([
+  'accessModes',
+  'capacity',
+  'claimRef',
+  'mountOptions',
+  'nodeAffinity',
+  'persistentVolumeReclaimPolicy',
+  'storageClassName',
+  'volumeAttributesClassName',
+  'volumeMode',
+]);
+
+function unsupportedError(claimed: PersistentVolume | undefined): VolumeError {
+  if (claimed === undefined) return new VolumeError('this kind of volume is not supported');
+  const type = Object.keys(claimed.spec).find((field) => !commonFields.has(field)) ?? 'unknown';
+  return new VolumeError(`no volume plugin matched: type ${type} is not supported`);
+}
+
 function isUntypedHostPath(pod: Pod, volume: Volume, objects: VolumeSources): boolean {
-  const isClaim = volumeClaimNameOf(pod, volume) !== undefined;
-  const found = isClaim ? objects.persistentVolume(volume.name) : undefined;
+  const found = claimedVolume(pod, volume, objects);
   // An empty directory must never replace the lost data of a provisioned volume.
   if (found?.metadata.annotations?.[volumeAnnotations.provisionedBy] !== undefined) return false;
   const { hostPath } = found?.spec ?? volume;
@@ -252,29 +235,15 @@ function isUntypedHostPath(pod: Pod, volume: Volume, objects: VolumeSources): bo
 
 /** Returns the name of upstream's volume plugin for a volume, for metrics. */
 export function volumePluginName(pod: Pod, volume: Volume): string {
-  if (volume.hostPath) return 'host-path';
-  return volumeClaimNameOf(pod, volume) === undefined ? kindOf(volume) : 'local-volume';
+  return (volumeClaimNameOf(pod, volume) === undefined ? (findPlugin(volume) ?? projectedPlugin) : localPlugin).name;
 }
 
-/** Returns the type of a volume as it appears in the name of its directory. */
-function kindOf(volume: Volume): string {
-  if (volume.emptyDir) return 'empty-dir';
-  if (volume.nfs) return 'nfs';
-  if (volume.configMap) return 'configmap';
-  if (volume.secret) return 'secret';
-  return volume.downwardAPI ? 'downward-api' : 'projected';
-}
-
-/**
- * Reports whether containers must not write to a volume: it is read-only in the pod's spec, it is an image, or its
- * files come from API objects.
- */
+/** Reports whether containers must not write to a volume, whatever their mounts specify. */
 function isReadOnly(pod: Pod, name: string): boolean {
-  const volume = pod.spec.volumes?.find((candidate) => candidate.name === name);
-  if (volume?.persistentVolumeClaim?.readOnly === true || volume?.nfs?.readOnly === true) return true;
-  return [volume?.image, volume?.configMap, volume?.secret, volume?.downwardAPI, volume?.projected].some(
-    (source) => source !== undefined,
-  );
+  const volume = pod.spec.volumes?.find((candidate) => candidate.name === name) ?? { name };
+  if (volume.image !== undefined || volume.persistentVolumeClaim?.readOnly === true) return true;
+  const plugin = findPlugin(volume);
+  return plugin?.isReadOnly?.(plugin.sourceOf(volume)) ?? false;
 }
 
 /**
@@ -294,7 +263,7 @@ function expandPath(path: string, env: ReadonlyMap<string, string>, budget: Size
   return expandVariables(path, env, budget);
 }
 
-function propagationOf(mode: string | undefined): BindMount['propagation'] {
+function propagationOf(mode: string | undefined): ContainerMount['propagation'] {
   if (mode === 'Bidirectional') return 'rshared';
   return mode === 'HostToContainer' ? 'rslave' : undefined;
 }

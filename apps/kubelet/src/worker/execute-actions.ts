@@ -1,8 +1,7 @@
 import type { Pod } from '@wherry/api';
-import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
 import type { PodAction } from '../pod/plan/action.ts';
-import { readySandbox } from '../pod/state/pod-properties.ts';
 import type { ObservedPod } from '../pod/state/observed-pod.ts';
+import { readySandbox } from '../pod/state/pod-properties.ts';
 import { killContainer } from './kill-container.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { resizeContainer, resizePod } from './resize-container.ts';
@@ -29,7 +28,7 @@ export async function executeActions(
     switch (action.type) {
       case 'removeContainer':
       case 'stopSandbox':
-        await removeContainer(worker, action.id);
+        await worker.parts.containerCache.remove(action.id);
         break;
       case 'killContainer':
         killContainer(worker, pod, action);
@@ -57,9 +56,4 @@ export async function executeActions(
   const creates = actions.some((action) => action.type === 'createSandbox');
   if (sandbox === undefined || (starts.length === 0 && !creates)) return;
   await startContainers(worker, pod, observed, sandbox, starts);
-}
-
-async function removeContainer({ parts }: PodHandle, id: string): Promise<void> {
-  await ignoreIfGone(parts.docker.getContainer(id).remove({ force: true, v: true }));
-  parts.containerCache.forget(id);
 }

@@ -1,5 +1,4 @@
 import type { Pod, Secret } from '@wherry/api';
-import { engineMessage } from '../runtime/docker/engine/engine-error.ts';
 import { findRegistryCredentials } from '../images/registry-credentials.ts';
 import type { PodHandle } from './pod-handle.ts';
 
@@ -47,7 +46,12 @@ export async function findImage(worker: PodHandle, pod: Pod, wanted: WantedImage
   pull(worker, pod, wanted, now).catch((error: unknown) => {
     parts.log.error({ image, err: error }, 'image pull failed');
     const sinceMs = parts.now();
-    history.holds[key] = { reason: 'ErrImagePull', message: engineMessage(error), sinceMs, untilMs: sinceMs + retryMs };
+    history.holds[key] = {
+      reason: 'ErrImagePull',
+      message: (error as Error).message,
+      sinceMs,
+      untilMs: sinceMs + retryMs,
+    };
   });
   return undefined;
 }

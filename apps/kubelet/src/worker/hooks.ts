@@ -55,7 +55,7 @@ async function runHook(
     return undefined;
   }
   try {
-    const target = { docker: worker.parts.patient, containerId: id, container, ip };
+    const target = { runtime: worker.parts.runtime, containerId: id, container, ip };
     const { ok, message } = await runLifecycleHandler(target, handler, timeoutMs);
     return ok ? undefined : message;
   } catch (error) {

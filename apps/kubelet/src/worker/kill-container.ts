@@ -1,16 +1,12 @@
 import type { Pod } from '@wherry/api';
-import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import { recordContainerEvent } from '../events.ts';
 import type { PodAction } from '../pod/plan/action.ts';
 import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
 import { timerDelayMs } from '../timers.ts';
 import { runPreStop } from './hooks.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent } from '../events.ts';
 
 type Kill = Extract<PodAction, { type: 'killContainer' }>;
-
-/** 68 years. Docker converts the timeout to nanoseconds, and much longer ones overflow. */
-const maxStopSeconds = 2 ** 31 - 1;
 
 /**
  * Stops a container in the background: runs the preStop hook, sends the stop signal, and sends SIGKILL when the grace
@@ -42,9 +38,9 @@ async function stop(worker: PodHandle, pod: Pod, action: Kill, isRepeated: boole
   // As in upstream, a container gets at least two seconds after its preStop hook, even if the hook has used up the
   // grace period.
   const left = Math.max(Math.ceil(action.graceSeconds - (parts.now() - began) / 1000), isRepeated ? 1 : 2);
-  const seconds = Math.min(left, Math.max(action.graceSeconds, 1), maxStopSeconds);
+  const seconds = Math.min(left, Math.max(action.graceSeconds, 1));
   const deadlineMs = history.kills[action.id]?.deadlineMs;
-  await ignoreIfGone(parts.patient.getContainer(action.id).stop({ t: seconds }));
+  await parts.runtime.stopContainer(action.id, seconds);
   await parts.containerCache.refresh(action.id);
   parts.log.debug({ container: action.name, id: action.id, deadlineMs }, 'container stopped');
   worker.wake();

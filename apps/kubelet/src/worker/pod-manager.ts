@@ -1,13 +1,12 @@
 import { isPodTerminal, nodes, type Node, type Pod } from '@wherry/api';
-import { containerLabels } from '../runtime/docker/settings/labels.ts';
+import { recordPodEvent } from '../events.ts';
+import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
 import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
+import { checkResize, resizeEventMessage } from '../pod/plan/resize.ts';
 import { changedResources, needsRestart, resizableContainers, findPendingAllocation } from '../pod/state/allocation.ts';
 import { newestInstance } from '../pod/state/observed-pod.ts';
-import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
-import { checkResize, resizeEventMessage } from '../pod/plan/resize.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { PodWorker } from './pod-worker.ts';
-import { recordPodEvent } from '../events.ts';
 
 /** Manages the pods of this node. It admits new pods, grants resizes, and runs one worker for each pod. */
 export class PodManager {
@@ -102,7 +101,7 @@ export class PodManager {
       this.#workers.delete(uid);
       this.#retryResizes();
       // Another container of the pod may have been found in the meantime. It must be removed too.
-      if (this.#parts.containerCache.labelsOf(uid) !== undefined) this.wake(uid);
+      if (this.#parts.containerCache.identityOf(uid) !== undefined) this.wake(uid);
     });
     this.#workers.set(uid, worker);
     return worker;
@@ -129,7 +128,7 @@ export class PodManager {
   }
 
   #check(pod: Pod, node: Node): AdmissionRejection | undefined {
-    const { appArmor } = this.#parts.engine();
+    const { appArmor } = this.#parts.runtime.info;
     const pressure = this.#parts.pressure();
     return admitPod({
       pod,
@@ -213,17 +212,13 @@ export class PodManager {
 
   /**
    * Removes the containers, volumes and address of a pod that no longer exists in the API. Its name is only known from
-   * the labels of its containers.
+   * its containers.
    */
   #removeOrphan(podUid: string): void {
-    const found = this.#parts.containerCache.labelsOf(podUid) ?? {};
+    const { name = 'unknown', namespace = '', graceSeconds = 30 } = this.#parts.containerCache.identityOf(podUid) ?? {};
     const pod: Pod = {
-      metadata: {
-        name: found[containerLabels.podName] ?? 'unknown',
-        namespace: found[containerLabels.podNamespace] ?? '',
-        uid: podUid,
-      },
-      spec: { containers: [], terminationGracePeriodSeconds: Number(found[containerLabels.grace] ?? 30) },
+      metadata: { name, namespace, uid: podUid },
+      spec: { containers: [], terminationGracePeriodSeconds: graceSeconds },
     };
     this.#parts.log.info({ podUid, pod: pod.metadata.name }, 'removing orphaned pod');
     this.#begin(pod).remove(pod);

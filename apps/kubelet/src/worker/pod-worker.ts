@@ -161,7 +161,7 @@ export class PodWorker implements PodHandle {
     const { parts } = this;
     const observed = parts.containerCache.pod(this.uid);
     const pod = { ...this.granted, status: this.#knownStatus() };
-    const { recursiveReadOnly } = parts.engine();
+    const { recursiveReadOnly } = parts.runtime.info;
     const input = { pod, observed, history: this.history, nowMs: parts.now(), recursiveReadOnly };
     return computePodStatus(input, { hostIPs: parts.hostIPs });
   }
@@ -260,7 +260,7 @@ export class PodWorker implements PodHandle {
       const container = containers.get(instance.name);
       if (container === undefined || history.hooks[instance.id] === 'running') continue;
       const reported = reportedStatus(pod, instance.name);
-      const wasReady = reported?.containerID === `docker://${instance.id}` && reported.ready;
+      const wasReady = reported?.containerID === instance.qualifiedId && reported.ready;
       if (ip !== undefined) parts.prober.ensure({ pod, container, instance, ip }, parts.now(), wasReady);
       if (isEnding(pod, history) || history.kills[instance.id] !== undefined)
         parts.prober.keepReadinessOnly(instance.id);

@@ -1,11 +1,10 @@
 import type { Pod } from '@wherry/api';
-import { engineMessage } from '../runtime/docker/engine/engine-error.ts';
+import { readCgroupUsage } from '../cgroups/cgroup-usage.ts';
 import { setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
+import { recordPodEvent } from '../events.ts';
 import type { PodAction } from '../pod/plan/action.ts';
 import { resizeEventMessage } from '../pod/plan/resize.ts';
-import { readCgroupUsage } from '../cgroups/cgroup-usage.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordPodEvent } from '../events.ts';
 
 type Resize = Extract<PodAction, { type: 'resizeContainer' }>;
 
@@ -16,10 +15,10 @@ const retryMs = 10_000;
  * tried again later.
  */
 export async function resizeContainer(worker: PodHandle, pod: Pod, action: Resize): Promise<void> {
-  const { docker, containerCache } = worker.parts;
+  const { runtime, containerCache } = worker.parts;
   await reportFailure(worker, pod, async () => {
     checkMemory(action);
-    await docker.getContainer(action.id).update(action.settings);
+    await runtime.updateContainerResources(action.id, action.settings);
   });
   await containerCache.refresh(action.id);
   worker.wake();
@@ -29,7 +28,7 @@ export async function resizeContainer(worker: PodHandle, pod: Pod, action: Resiz
 export async function resizePod(worker: PodHandle, pod: Pod): Promise<void> {
   const { parts, history } = worker;
   await reportFailure(worker, pod, async () => {
-    await setPodCgroupLimits(pod, parts.engine().cgroupDriver);
+    await setPodCgroupLimits(pod, parts.runtime.info.cgroupDriver);
     history.resize.isPodStale = false;
   });
   worker.wake();
@@ -40,7 +39,7 @@ async function reportFailure({ parts, history }: PodHandle, pod: Pod, resize: ()
     await resize();
     history.resize.error = undefined;
   } catch (error) {
-    const message = engineMessage(error);
+    const message = (error as Error).message;
     if (message !== history.resize.error?.message) {
       recordPodEvent(parts, pod, 'Warning', 'ResizeError', resizeEventMessage('Pod resize error', pod, message));
     }
@@ -53,9 +52,9 @@ async function reportFailure({ parts, history }: PodHandle, pod: Pod, resize: ()
  * enforce it.
  */
 function checkMemory({ name, pid, settings }: Resize): void {
-  if (settings.Memory === undefined) return;
+  if (settings.memoryBytes === undefined) return;
   const usage = readCgroupUsage({ pid });
-  if (usage === undefined || usage.memoryBytes < settings.Memory) return;
-  const numbers = `memory limit (${settings.Memory}) below current usage (${usage.memoryBytes})`;
+  if (usage === undefined || usage.memoryBytes < settings.memoryBytes) return;
+  const numbers = `memory limit (${settings.memoryBytes}) below current usage (${usage.memoryBytes})`;
   throw new Error(`cannot decrease memory limits: attempting to set container "${name}" ${numbers}`);
 }

@@ -1,21 +1,19 @@
+import { runtimeClasses, type Pod, resourceClaims } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
-import { runtimeClasses, type Pod } from '@wherry/api';
-import type { SandboxPlacement } from '../runtime/docker/settings/container-config.ts';
-import { engineMessage } from '../runtime/docker/engine/engine-error.ts';
 import { podCgroupParent, hasPodLimits } from '../cgroups/pod-cgroup.ts';
-import { rejectResourceClaims } from './resource-claims.ts';
+import type { SandboxPlacement } from '../runtime/container-config.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
- * Returns the Docker runtime and the parent cgroup for a pod's containers. The handler of a RuntimeClass never changes,
+ * Returns the runtime handler and the parent cgroup for a pod's containers. The handler of a RuntimeClass never changes,
  * so it is read only once for each pod.
  */
 export async function sandboxPlacement(worker: PodHandle, pod: Pod): Promise<SandboxPlacement> {
   const { runtimeClassName } = pod.spec;
-  const parent = hasPodLimits(pod) ? podCgroupParent(pod, worker.parts.engine().cgroupDriver) : undefined;
+  const parent = hasPodLimits(pod) ? podCgroupParent(pod, worker.parts.runtime.info.cgroupDriver) : undefined;
   if (!runtimeClassName) return { cgroupParent: parent };
-  worker.history.runtime ??= await handlerOf(worker, runtimeClassName);
-  return { runtime: worker.history.runtime, cgroupParent: parent };
+  worker.history.runtimeHandler ??= await handlerOf(worker, runtimeClassName);
+  return { handler: worker.history.runtimeHandler, cgroupParent: parent };
 }
 
 async function handlerOf({ parts }: PodHandle, name: string): Promise<string> {
@@ -28,20 +26,45 @@ async function handlerOf({ parts }: PodHandle, name: string): Promise<string> {
 }
 
 /**
- * Checks that Docker can create the sandbox that the pod requires.
+ * Checks that the runtime can create the sandbox that the pod requires.
  * @throws {Error} with upstream's message
  */
 export async function checkSandboxSupport(worker: PodHandle, pod: Pod): Promise<void> {
   if (pod.spec.resourceClaims?.length) await rejectResourceClaims(worker, pod);
-  if (pod.spec.hostUsers !== false || worker.parts.engine().mapsUsers) return;
-  const { runtime } = await sandboxPlacement(worker, pod);
-  const handler = runtime === undefined ? 'runtime' : `RuntimeClass handler "${runtime}"`;
-  throw new Error(`can't set \`spec.hostUsers: false\`, ${handler} does not support user namespaces`);
+  if (pod.spec.hostUsers !== false || worker.parts.runtime.info.mapsUsers) return;
+  const { handler } = await sandboxPlacement(worker, pod);
+  const subject = handler === undefined ? 'runtime' : `RuntimeClass handler "${handler}"`;
+  throw new Error(`can't set \`spec.hostUsers: false\`, ${subject} does not support user namespaces`);
 }
 
-/** Returns upstream's error if Docker does not know the runtime. Other errors are returned unchanged. */
-export function translateRuntimeError(error: unknown, runtime: string | undefined): unknown {
-  if (runtime === undefined || !/unknown.*runtime/i.test(engineMessage(error))) return error;
-  const message = `failed to get sandbox runtime: no runtime for "${runtime}" is configured`;
-  return new Error(message, { cause: error });
+/**
+ * Thrown if the resource claims of a pod cannot be prepared. The event then has the reason
+ * FailedPrepareDynamicResources.
+ */
+export class DynamicResourcesError extends Error {}
+
+/**
+ * Rejects a pod with resource claims, because this kubelet has no drivers for dynamic resource allocation (DRA).
+ * @throws {DynamicResourcesError} always, with the message that upstream's kubelet has if the driver is not installed
+ */
+async function rejectResourceClaims(worker: PodHandle, pod: Pod): Promise<never> {
+  throw new DynamicResourcesError(`prepare dynamic resources: ${await describeProblem(worker, pod)}`);
+}
+
+async function describeProblem({ parts }: PodHandle, pod: Pod): Promise<string> {
+  const { name: podName, namespace = '', uid } = pod.metadata;
+  const [claim] = pod.spec.resourceClaims ?? [];
+  const generated = pod.status?.resourceClaimStatuses?.find(({ name }) => name === claim?.name)?.resourceClaimName;
+  const name = claim?.resourceClaimName ?? generated;
+  if (name === undefined) return `pod "${namespace}/${podName}": ResourceClaim not created yet`;
+  try {
+    const { metadata, status } = await parts.client.resource(resourceClaims).get(name, { namespace });
+    if (!status?.reservedFor?.some((consumer) => consumer.uid === uid)) {
+      return `pod ${podName} (${uid}) is not allowed to use ResourceClaim ${name} (${metadata.uid})`;
+    }
+    return `DRA driver ${status.allocation?.devices?.results?.[0]?.driver} is not registered`;
+  } catch (error) {
+    if (!isNotFound(error)) throw error;
+    return `fetch ResourceClaim ${name}: resourceclaims.resource.k8s.io "${name}" not found`;
+  }
 }

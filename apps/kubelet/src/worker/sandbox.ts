@@ -1,19 +1,15 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
-import { engineMessage, engineStatusCode, ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
-import { createSandboxConfig } from '../runtime/docker/settings/container-config.ts';
-import { ensurePauseImage } from '../runtime/docker/pause-image.ts';
 import { hasPodLimits, setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
+import { recordPodEvent } from '../events.ts';
 import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-files.ts';
 import { createPodResolvConf } from '../network/resolv-conf.ts';
-import { isHostNetwork } from '../pod/state/pod-properties.ts';
 import { podNames } from '../pod/settings/hostname.ts';
 import type { ObservedSandbox } from '../pod/state/observed-pod.ts';
+import { isHostNetwork } from '../pod/state/pod-properties.ts';
 import { PodPaths } from '../volumes/disk/pod-paths.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordPodEvent } from '../events.ts';
-import { DynamicResourcesError } from './resource-claims.ts';
-import { checkSandboxSupport, sandboxPlacement, translateRuntimeError } from './sandbox-support.ts';
+import { checkSandboxSupport, sandboxPlacement, DynamicResourcesError } from './sandbox-support.ts';
 import { releaseAddresses } from './tear-down.ts';
 
 /**
@@ -49,7 +45,7 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
     recordPodEvent(worker.parts, pod, 'Normal', 'SandboxChanged', message);
   }
   const ip = reserveAddress(worker, pod, attempt);
-  // The files are written while Docker creates the sandbox. Containers that mount them wait for both.
+  // The files are written while the runtime creates the sandbox. Containers that mount them wait for both.
   const files = ip.then((address) => writeFiles(worker, pod, address));
   const id = Promise.all([ip.then(() => createContainer(worker, pod, attempt)), files]).then(([created]) => created);
   const ready = Promise.all([ip, id]).then(([, sandboxId]) => startSandbox(worker, pod, attempt, sandboxId));
@@ -72,31 +68,20 @@ async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Pro
 }
 
 async function createContainer(worker: PodHandle, pod: Pod, attempt: number): Promise<string> {
-  const { docker, owner, pauseImage, dns } = worker.parts;
-  const { kernelHostname } = podNames(pod, dns.clusterDomain);
+  const { runtime, dns } = worker.parts;
+  const hostname = podNames(pod, dns.clusterDomain).kernelHostname;
   await checkSandboxSupport(worker, pod);
-  const placement = await sandboxPlacement(worker, pod);
-  const config = createSandboxConfig(owner, pod, attempt, pauseImage, kernelHostname, placement);
-  try {
-    return (await docker.createContainer(config)).id;
-  } catch (error) {
-    const status = engineStatusCode(error);
-    // 409: a container with this name exists, because a kubelet was killed. 404: the image was removed.
-    if (status === 409) await ignoreIfGone(docker.getContainer(config.name ?? '').remove({ force: true }));
-    else if (status === 404) await ensurePauseImage(docker, pauseImage);
-    else throw translateRuntimeError(error, placement.runtime);
-    return (await docker.createContainer(config)).id;
-  }
+  return runtime.createSandbox({ pod, attempt, hostname, placement: await sandboxPlacement(worker, pod) });
 }
 
 async function startSandbox(worker: PodHandle, pod: Pod, attempt: number, id: string): Promise<void> {
-  const { docker, containerCache } = worker.parts;
-  const container = docker.getContainer(id);
-  await container.start();
-  if (hasPodLimits(pod)) await setPodCgroupLimits(pod, worker.parts.engine().cgroupDriver);
+  const { runtime, containerCache } = worker.parts;
+  await runtime.startSandbox(id);
+  if (hasPodLimits(pod)) await setPodCgroupLimits(pod, runtime.info.cgroupDriver);
   if (!isHostNetwork(pod)) {
-    const { State: state } = await container.inspect();
-    await worker.parts.network()?.setUp({ podUid: worker.uid, attempt }, state.Pid);
+    const status = await runtime.status(id);
+    if (status?.kind !== 'sandbox') throw new Error(`sandbox ${id} was removed`);
+    await worker.parts.network()?.setUp({ podUid: worker.uid, attempt }, status.sandbox.pid);
   }
   await containerCache.refresh(id);
 }
@@ -117,7 +102,7 @@ async function writeFiles(worker: PodHandle, pod: Pod, address: string): Promise
 
 function reportFailure(worker: PodHandle, pod: Pod, error: unknown): void {
   const now = worker.parts.now();
-  const message = engineMessage(error);
+  const message = (error as Error).message;
   const before = worker.history.sandboxHold;
   const delayMs = before === undefined ? retryMs : Math.min((before.untilMs - before.sinceMs) * 2, 60_000);
   worker.history.sandboxHold = { reason: 'FailedCreatePodSandBox', message, sinceMs: now, untilMs: now + delayMs };

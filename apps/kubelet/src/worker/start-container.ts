@@ -1,34 +1,30 @@
 import { chmod, mkdir, writeFile } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { dirname, join } from 'node:path';
 import type { Container, Pod } from '@wherry/api';
-import { createContainerConfig } from '../runtime/docker/settings/container-config.ts';
-import {
-  engineMessage,
-  engineStatusCode,
-  isConnectionError,
-  ignoreIfGone,
-} from '../runtime/docker/engine/engine-error.ts';
-import { MountError } from '../runtime/docker/settings/mount-settings.ts';
 import { containerEnv, EnvError, envReferences } from '../env/container-env.ts';
 import { readEnvFiles } from '../env/env-file.ts';
 import type { FieldContext } from '../env/field-ref.ts';
+import { serviceEnv } from '../env/service-env.ts';
+import { recordContainerEvent, recordPodEvent } from '../events.ts';
 import type { PodAction } from '../pod/plan/action.ts';
+import { determineContainerUser } from '../pod/settings/container-user.ts';
+import { localSeccompProfile } from '../pod/settings/security-profiles.ts';
 import { nextBackOff } from '../pod/state/back-off.ts';
-import { allContainers, ephemeralContainers, isHostNetwork } from '../pod/state/pod-properties.ts';
 import { findLastRuns } from '../pod/state/lost-containers.ts';
 import { newestInstance, type ObservedPod } from '../pod/state/observed-pod.ts';
+import { allContainers, ephemeralContainers, isHostNetwork, formatPodName } from '../pod/state/pod-properties.ts';
+import type { ContainerConfig } from '../runtime/container-config.ts';
+import { isConnectionError, MountError } from '../runtime/runtime-error.ts';
 import { TooLargeError } from '../size-budget.ts';
-import { VolumeError, findVolumeReferences } from '../volumes/volume-files.ts';
+import { VolumeError } from '../volumes/disk/volume-error.ts';
+import { findVolumeReferences } from '../volumes/objects/config-objects.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
-import { determineContainerSettings } from './container-settings.ts';
-import { runPostStart } from './hooks.ts';
 import { findImage } from './find-image.ts';
+import { runPostStart } from './hooks.ts';
 import { findImageVolumes, hasImageVolumes, type ImageVolumes } from './image-volumes.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { recordContainerEvent, recordPodEvent } from '../events.ts';
+import { sandboxPlacement } from './sandbox-support.ts';
 import type { PendingSandbox } from './sandbox.ts';
-import { ContainerStartError } from './start-error.ts';
-import { serviceEnv } from '../env/service-env.ts';
 
 type Start = Extract<PodAction, { type: 'startContainer' }>;
 /** Paths of a pod's volumes on the host, by name. */
@@ -38,7 +34,7 @@ export type VolumePaths = ReadonlyMap<string, string>;
 const startFailed = 'RunContainerError';
 const retryMs = 10_000;
 const volumeRetryMs = 2_000;
-/** Limits the memory for the settings of a pod's containers, and the calls that one pod makes to Docker at once. */
+/** Limits the memory for the settings of a pod's containers, and the calls that one pod makes to the runtime at once. */
 const maxParallelStarts = 8;
 /** Time for which the status shows the start error, before it shows CrashLoopBackOff. */
 const startErrorShownMs = 2_000;
@@ -144,7 +140,7 @@ async function createAndStart(
   action: Start,
   imageId: string,
 ): Promise<void> {
-  const { volumes, objects, owner, limits } = worker.parts;
+  const { runtime, volumes, objects, rootDir } = worker.parts;
   const found = await objects.fetch(pod.metadata.namespace ?? '', envReferences(container));
   const context = fieldContext(worker, await sandbox.ip);
   const links = serviceEnv(
@@ -154,7 +150,8 @@ async function createAndStart(
   );
   const file = await readEnvFiles(container, paths);
   const env = containerEnv(pod, container, { ...found, file }, links, context);
-  const settings = await determineContainerSettings(worker, pod, container, imageId);
+  const users = await determineUsers(worker, pod, container, imageId);
+  const profile = localSeccompProfile(pod, container);
   const dirs = volumes.dirs(pod);
   const messageFile = dirs.messageFile(container.name, action.attempt);
   await mkdir(dirname(messageFile), { recursive: true });
@@ -173,8 +170,7 @@ async function createAndStart(
     if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, readOnly: false });
   }
   const sandboxId = await sandbox.id;
-  const config = createContainerConfig({
-    owner,
+  const id = await runtime.createContainer({
     pod,
     container,
     attempt: action.attempt,
@@ -182,13 +178,13 @@ async function createAndStart(
     sandboxId,
     targetId: targetOf(worker, pod, container),
     imageId,
-    ...settings,
+    ...users,
+    seccompFile: profile && join(rootDir, 'seccomp', profile),
+    placement: await sandboxPlacement(worker, pod),
     env,
     mounts,
     messageFile,
-    limits,
   });
-  const id = await create(worker, config);
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Created', 'Container created');
   // The container was created while the sandbox was starting. It can start when the sandbox is ready.
   await sandbox.ready;
@@ -204,17 +200,17 @@ async function startCreated(
   id: string,
 ): Promise<void> {
   const { history, parts } = worker;
-  const { docker, containerCache } = parts;
+  const { runtime, containerCache } = parts;
   if (container.lifecycle?.postStart !== undefined) history.hooks[id] = 'running';
   try {
-    await docker.getContainer(id).start();
+    await runtime.startContainer(id);
   } catch (error) {
     if (isConnectionError(error)) throw error;
     await failIfSandboxEnded(worker, sandboxId, id);
     await containerCache.refresh(id);
     // The cached message has no values of variables.
     const failed = containerCache.pod(worker.uid).containers.find((one) => one.id === id);
-    throw new ContainerStartError(startFailed, failed?.startError || engineMessage(error));
+    throw new ContainerStartError(startFailed, failed?.startError || (error as Error).message);
   }
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Started', 'Container started');
   await containerCache.refresh(id);
@@ -223,15 +219,14 @@ async function startCreated(
 }
 
 /**
- * Removes a container that could not start because its sandbox has ended, for example because Docker was restarted.
+ * Removes a container that could not start because its sandbox has ended, for example because the runtime was restarted.
  * This must not count as a restart of the container. It starts in the next sandbox.
  */
 async function failIfSandboxEnded({ parts, uid }: PodHandle, sandboxId: string, id: string): Promise<void> {
-  const { docker, containerCache } = parts;
+  const { containerCache } = parts;
   await containerCache.refresh(sandboxId);
   if (containerCache.pod(uid).sandboxes.some((sandbox) => sandbox.id === sandboxId && sandbox.running)) return;
-  await ignoreIfGone(docker.getContainer(id).remove({ force: true, v: true }));
-  containerCache.forget(id);
+  await containerCache.remove(id);
   throw new SandboxFailed('the sandbox has ended');
 }
 
@@ -244,16 +239,28 @@ function targetOf(worker: PodHandle, pod: Pod, container: Container): string | u
   throw new ContainerStartError('CreateContainerConfigError', `unable to find target container ${name}`);
 }
 
-async function create(worker: PodHandle, config: ReturnType<typeof createContainerConfig>): Promise<string> {
-  const { docker } = worker.parts;
-  try {
-    return (await docker.createContainer(config)).id;
-  } catch (error) {
-    if (isConnectionError(error)) throw error;
-    if (engineStatusCode(error) !== 409) throw new ContainerStartError('CreateContainerError', engineMessage(error));
-    // 409: a container with this name exists, because a kubelet was killed before it started the container.
-    await ignoreIfGone(docker.getContainer(config.name ?? '').remove({ force: true }));
-    return (await docker.createContainer(config)).id;
+/** Returns the user of the image and the user that replaces it, and enforces runAsNonRoot. */
+async function determineUsers(
+  { parts }: PodHandle,
+  pod: Pod,
+  container: Container,
+  imageId: string,
+): Promise<Pick<ContainerConfig, 'user' | 'imageUser'>> {
+  const imageUser = await parts.images.userOf(imageId);
+  if (imageUser === undefined) throw new ContainerStartError('CreateContainerError', `No such image: ${imageId}`);
+  const found = determineContainerUser(pod.spec.securityContext, container.securityContext, imageUser);
+  if ('user' in found) return { user: found.user, imageUser };
+  const where = `pod: "${formatPodName(pod)}", container: ${container.name}`;
+  throw new ContainerStartError('CreateContainerConfigError', `${found.refused} (${where})`);
+}
+
+/** Thrown if a container could not be started. The container's status shows `reason` and the message. */
+class ContainerStartError extends Error {
+  readonly reason: string;
+
+  constructor(reason: string, message: string) {
+    super(message);
+    this.reason = reason;
   }
 }
 
@@ -291,7 +298,7 @@ function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: un
       : [EnvError, TooLargeError, VolumeError, MountError].some((type) => error instanceof type)
         ? 'CreateContainerConfigError'
         : 'CreateContainerError';
-  const message = engineMessage(error);
+  const message = (error as Error).message;
   recordContainerEvent(parts, pod, container.name, 'Warning', 'Failed', `Error: ${message}`);
   const names = { pod: pod.metadata.name, container: container.name };
   parts.log.warn({ ...names, reason, err: error }, 'container not started');

@@ -1,12 +1,11 @@
-import { isConflict, isNotFound } from '@wherry/apimachinery';
 import { pods, type Pod } from '@wherry/api';
-import { ignoreIfGone } from '../runtime/docker/engine/engine-error.ts';
+import { isConflict, isNotFound } from '@wherry/apimachinery';
 import { hasPodLimits, removePodCgroup } from '../cgroups/pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
  * Releases the resources of a pod that has ended but still exists in the API: its sandbox, address and volumes. The
- * containers stay, because Docker stores their logs.
+ * containers stay, because the runtime stores their logs.
  */
 export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   const { parts, history } = worker;
@@ -17,7 +16,7 @@ export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   await releaseAddresses(worker);
   parts.objects.unwatch(worker.uid);
   parts.tokens.forget(worker.uid);
-  if (hasPodLimits(pod)) await removePodCgroup(pod, parts.engine().cgroupDriver);
+  if (hasPodLimits(pod)) await removePodCgroup(pod, parts.runtime.info.cgroupDriver);
   await parts.volumes.release(worker.uid);
   await parts.statuses.flush(pod);
 }
@@ -27,29 +26,25 @@ export async function tearDownPod(worker: PodHandle, pod: Pod): Promise<void> {
   const { parts, history } = worker;
   history.released = true;
   worker.report();
-  const { docker, containerCache, volumes, statuses } = parts;
+  const { containerCache, volumes, statuses } = parts;
   const observed = await containerCache.readPod(worker.uid);
   await Promise.all(observed.sandboxes.map((sandbox) => removeSandbox(worker, sandbox.id, sandbox.attempt)));
   await releaseAddresses(worker);
-  if (worker.removed || hasPodLimits(pod)) await removePodCgroup(pod, parts.engine().cgroupDriver);
+  if (worker.removed || hasPodLimits(pod)) await removePodCgroup(pod, parts.runtime.info.cgroupDriver);
   await volumes.remove(worker.uid);
   await statuses.flush(pod);
-  for (const { id } of observed.containers) {
-    await ignoreIfGone(docker.getContainer(id).remove({ force: true, v: true }));
-    containerCache.forget(id);
-  }
+  for (const { id } of observed.containers) await containerCache.remove(id);
   if (!worker.removed) await finishDeletion(worker, pod);
   worker.end();
 }
 
 async function removeSandbox(worker: PodHandle, id: string, attempt: number): Promise<void> {
-  const { docker, containerCache, network } = worker.parts;
+  const { containerCache, network } = worker.parts;
   await network()?.tearDown({ podUid: worker.uid, attempt });
-  await ignoreIfGone(docker.getContainer(id).remove({ force: true, v: true }));
-  containerCache.forget(id);
+  await containerCache.remove(id);
 }
 
-/** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed from Docker. */
+/** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed from the runtime. */
 export async function releaseAddresses(worker: PodHandle): Promise<void> {
   const network = worker.parts.network();
   for (const holder of network?.holders() ?? []) {

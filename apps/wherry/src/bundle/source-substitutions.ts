@@ -10,12 +10,10 @@ const leveldbAddons: Readonly<Record<string, string>> = {
 };
 
 /**
- * Source files that are replaced in a bundle, by the end of their path. In the source tree, special loaders import
- * fastify and dockerode without their unused parts. In a bundle, plain imports are sufficient, because the unused parts
- * are replaced by modules that throw an error. classic-level gets a fixed path to its compiled addon.
+ * Source files that are replaced in a bundle, by the end of their path. dockerode's modules for BuildKit and SSH are
+ * unused, and need files that cannot be bundled. classic-level gets a fixed path to its compiled addon.
  */
 const substitutes: readonly [ending: string, contents: string][] = [
-  ['/apps/kubelet/src/docker/load-dockerode.ts', reexportModule('loadDockerode', 'dockerode')],
   ['/node_modules/dockerode/lib/session.js', throwingModule('BuildKit is not supported')],
   ['/node_modules/docker-modem/lib/ssh.js', throwingModule('connecting to Docker over SSH is not supported')],
   [
@@ -62,10 +60,6 @@ export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>): Plugin {
  */
 function toAscii(source: string): string {
   return source.replace(/[^\0-\x7f]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`);
-}
-
-function reexportModule(name: string, from: string): string {
-  return `import exported from '${from}';\nexport const ${name} = () => exported;`;
 }
 
 function throwingModule(message: string): string {

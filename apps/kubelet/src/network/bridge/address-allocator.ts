@@ -1,7 +1,8 @@
-import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { nextFreeAddress, type Cidr } from './cidr.ts';
+import { type Cidr, writeFileAtomically } from '@wherry/basics';
 import type { SandboxKey } from '../network.ts';
+import { nextFreeAddress } from './pod-range.ts';
 
 /**
  * Assigns an IP address to each sandbox. Each assignment is recorded in its own file, so a crash during a write cannot
@@ -48,10 +49,7 @@ export class AddressAllocator {
     if (address === undefined) throw new Error('no free IP address in the pod CIDR range of this node');
     this.#last = address;
     this.#remember(address, key);
-    // The file is renamed after it is complete, so that an incomplete one is never read.
-    const draft = join(this.#dir, `.${address}`);
-    await writeFile(draft, JSON.stringify({ podUid: key.podUid, attempt: key.attempt }));
-    await rename(draft, join(this.#dir, address));
+    await writeFileAtomically(join(this.#dir, address), JSON.stringify({ podUid: key.podUid, attempt: key.attempt }));
     return address;
   }
 

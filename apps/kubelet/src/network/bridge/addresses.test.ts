@@ -4,8 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { AddressAllocator } from './address-allocator.ts';
 import { hostInterfaceName } from './bridge.ts';
-import { gatewayOf, nextFreeAddress, parseCidr, podAddressCount } from './cidr.ts';
-import { macFromIp } from './mac.ts';
+import { mustParsePodRange, gatewayOf, nextFreeAddress, macFromIp } from './pod-range.ts';
 
 let dir: string;
 beforeEach(async () => {
@@ -14,9 +13,8 @@ beforeEach(async () => {
 afterEach(() => rm(dir, { recursive: true }));
 
 test('the first address is the gateway, and pods get all others except the broadcast address', () => {
-  const cidr = parseCidr('10.244.3.0/29');
+  const cidr = mustParsePodRange('10.244.3.0/29');
   expect(gatewayOf(cidr)).toBe('10.244.3.1');
-  expect(podAddressCount(cidr)).toBe(5);
   const taken = new Set<string>();
   for (
     let address = nextFreeAddress(cidr, taken, undefined);
@@ -29,17 +27,17 @@ test('the first address is the gateway, and pods get all others except the broad
 });
 
 test('a released address is reused only after all other free ones', () => {
-  const cidr = parseCidr('10.244.3.0/29');
+  const cidr = mustParsePodRange('10.244.3.0/29');
   expect(nextFreeAddress(cidr, new Set(['10.244.3.3']), '10.244.3.3')).toBe('10.244.3.4');
   expect(nextFreeAddress(cidr, new Set(['10.244.3.2']), '10.244.3.6')).toBe('10.244.3.3');
 });
 
 test.each(['10.244.0.0', '10.244.0.0/31', '10.244.0/24', 'x/24'])('%s is rejected as a pod range', (text) => {
-  expect(() => parseCidr(text)).toThrow(RangeError);
+  expect(() => mustParsePodRange(text)).toThrow(RangeError);
 });
 
 test('an address survives a restart, is returned again for the same sandbox, and can be released', async () => {
-  const cidr = parseCidr('10.244.3.0/29');
+  const cidr = mustParsePodRange('10.244.3.0/29');
   const key = { podUid: 'a', attempt: 1 };
   const first = await AddressAllocator.open(dir);
   const address = await first.reserve(key, cidr);
@@ -53,7 +51,7 @@ test('an address survives a restart, is returned again for the same sandbox, and
 
 test('a reservation fails if no address is left', async () => {
   const addresses = await AddressAllocator.open(dir);
-  const cidr = parseCidr('10.244.3.0/30');
+  const cidr = mustParsePodRange('10.244.3.0/30');
   await addresses.reserve({ podUid: 'a', attempt: 0 }, cidr);
   await expect(addresses.reserve({ podUid: 'b', attempt: 0 }, cidr)).rejects.toThrow('no free IP address');
 });

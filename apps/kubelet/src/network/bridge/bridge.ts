@@ -1,13 +1,14 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { type Cidr, runProgram } from '@wherry/basics';
 import type { Iptables } from '@wherry/node-iptables';
 import type { Logger } from '../../logger.ts';
+import type { HostPort } from '../../pod/settings/host-ports.ts';
+import type { PodNetwork, SandboxKey } from '../network.ts';
 import { AddressAllocator } from './address-allocator.ts';
-import { gatewayOf, parseCidr, type Cidr } from './cidr.ts';
-import { runIpBatch, runProgram } from './ip-commands.ts';
-import { macFromIp } from './mac.ts';
-import type { HostPort, PodNetwork, SandboxKey } from '../network.ts';
+import { runIpBatch } from './ip-commands.ts';
+import { mustParsePodRange, gatewayOf, macFromIp } from './pod-range.ts';
 import { bridgeName, podNetworkRules, syncRules, type NodeNetworkBackend, type PortMapping } from './rules.ts';
 import { setSysctl } from './sysctl.ts';
 
@@ -40,7 +41,7 @@ export class BridgeNetwork implements PodNetwork {
 
   private constructor(options: BridgeOptions, addresses: AddressAllocator) {
     this.#options = options;
-    this.#cidr = parseCidr(options.podCidr);
+    this.#cidr = mustParsePodRange(options.podCidr);
     this.#addresses = addresses;
     for (const key of addresses.holders()) if (linkExists(hostInterfaceName(key))) this.#connected.add(keyText(key));
   }

@@ -1,4 +1,5 @@
-import { formatCidr, parseCidr } from './cidr.ts';
+import { formatCidr } from '@wherry/basics';
+import { parsePodRange } from './pod-range.ts';
 import type { NodeNetworkBackend } from './rules.ts';
 
 export interface NetworkSettings {
@@ -36,10 +37,7 @@ export function parseNetworkSettings({ podNetworkBackend, clusterCidr, networkMt
 /** Returns the IPv4 CIDR range in --cluster-cidr, which can also contain an IPv6 range, as in kube-proxy. */
 function firstIPv4Range(ranges: string): string {
   const found = ranges.split(',').find((range) => !range.includes(':'));
-  try {
-    return formatCidr(parseCidr((found ?? '').trim()));
-  } catch (error) {
-    if (!(error instanceof RangeError)) throw error;
-    throw new RangeError(`--cluster-cidr: expected an IPv4 range such as 10.244.0.0/16, not ${JSON.stringify(ranges)}`);
-  }
+  const cidr = parsePodRange((found ?? '').trim());
+  if (cidr !== undefined) return formatCidr(cidr);
+  throw new RangeError(`--cluster-cidr: expected an IPv4 range such as 10.244.0.0/16, not ${JSON.stringify(ranges)}`);
 }

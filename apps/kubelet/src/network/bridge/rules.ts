@@ -23,8 +23,8 @@ import {
   source,
   comment,
 } from '@wherry/node-iptables';
+import type { HostPort } from '../../pod/settings/host-ports.ts';
 import { podNetworkNames } from './pod-network-names.ts';
-import type { HostPort } from '../network.ts';
 
 /** Name of the bridge that connects the pods of this node. */
 export const bridgeName = 'wherry0';

@@ -1,8 +1,8 @@
 import { findUntoleratedTaint, matchesNodeAffinity, podQosClass, type Node, type Pod } from '@wherry/api';
-import { requiresAppArmor } from '../../runtime/docker/settings/security-options.ts';
 import { envReferences } from '../../env/container-env.ts';
-import { allContainers, initContainers, isCritical, maxContainers } from '../state/pod-properties.ts';
 import { hostPorts, hostPortsConflict } from '../settings/host-ports.ts';
+import { requiresAppArmor } from '../settings/security-profiles.ts';
+import { allContainers, initContainers, isCritical, maxContainers } from '../state/pod-properties.ts';
 import type { AdmissionRejection } from './admission-rejection.ts';
 import { findResourceShortage, shortageMessage } from './resource-fit.ts';
 import { forbiddenSysctl } from './sysctls.ts';

@@ -4,7 +4,7 @@ import type { ResourceSettings } from '../state/observed-pod.ts';
 export type ContainerKind = 'init' | 'app' | 'ephemeral';
 
 /**
- * A step that changes the containers of a pod in Docker. The steps of a plan are executed in order, but several
+ * A step that changes the containers of a pod in the runtime. The steps of a plan are executed in order, but several
  * containers can start at the same time.
  */
 export type PodAction =
@@ -41,7 +41,7 @@ export type PodAction =
   /** Sets the resource limits of the pod as a whole again. */
   | { readonly type: 'resizePod' }
   /**
-   * Releases the address, volumes and sandboxes of a pod that has ended. Its containers stay, because Docker stores
+   * Releases the address, volumes and sandboxes of a pod that has ended. Its containers stay, because the runtime stores
    * their logs.
    */
   | { readonly type: 'release' }

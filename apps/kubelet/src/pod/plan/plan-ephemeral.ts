@@ -11,7 +11,7 @@ export function planEphemeral(builder: PlanBuilder): void {
   for (const container of ephemeralContainers(pod)) {
     const instance = newestInstance(observed, container.name);
     if (instance !== undefined && instance.state !== 'created') continue;
-    // The container has exited and was removed from Docker.
+    // The container has exited and was removed from the runtime.
     if (reportedStatus(pod, container.name)?.state?.terminated !== undefined) continue;
     // The kubelet was killed after it created this container and before it started it.
     if (instance !== undefined) builder.actions.push({ type: 'removeContainer', id: instance.id });

@@ -46,7 +46,7 @@ test('a running init container is resized in place', () => {
   const before = pod.settle().pod;
   pod.change('init', cpu('200m'));
   expect(findPendingAllocation(before, pod.pod)?.containers.get('init')).toEqual(cpu('100m').resources);
-  expect(pod.sync()).toMatchObject([{ type: 'resizeContainer', name: 'init', settings: { CpuQuota: 20_000 } }]);
+  expect(pod.sync()).toMatchObject([{ type: 'resizeContainer', name: 'init', settings: { cpuQuotaUs: 20_000 } }]);
   expect(pod.status('init')).toMatchObject({ allocatedResources: { cpu: '200m' }, ...cpu('100m') });
   expect(pod.pod.status?.conditions?.map(({ type }) => type)).toContain('PodResizeInProgress');
   expect(pod.settle().status('init')).toMatchObject({ restartCount: 0, ...cpu('200m') });

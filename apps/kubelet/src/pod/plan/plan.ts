@@ -22,11 +22,17 @@ import { createKillAction, PlanBuilder } from './plan-builder.ts';
  * computePodActions.
  * @param removed whether the pod no longer exists in the API, so that everything of it must be removed
  */
-export function planPod(pod: Pod, inDocker: ObservedPod, history: PodHistory, nowMs: number, removed = false): PodPlan {
-  if (removed) return planEnd(pod, inDocker, history, nowMs, 'removed');
+export function planPod(
+  pod: Pod,
+  inRuntime: ObservedPod,
+  history: PodHistory,
+  nowMs: number,
+  removed = false,
+): PodPlan {
+  if (removed) return planEnd(pod, inRuntime, history, nowMs, 'removed');
   const deleted = pod.metadata.deletionTimestamp !== undefined;
-  if (isEnding(pod, history)) return planEnd(pod, inDocker, history, nowMs, deleted ? 'deleted' : 'ended');
-  const observed = completeObservation(pod, inDocker, history, nowMs);
+  if (isEnding(pod, history)) return planEnd(pod, inRuntime, history, nowMs, deleted ? 'deleted' : 'ended');
+  const observed = completeObservation(pod, inRuntime, history, nowMs);
   // As in upstream, containers get no grace period when all of them restart.
   const superseded = runningContainers(observed).filter(({ isSuperseded }) => isSuperseded);
   if (superseded.length > 0) return { actions: superseded.flatMap((one) => planStop(one, history, 0, nowMs)) };

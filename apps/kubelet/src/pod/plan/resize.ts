@@ -1,11 +1,10 @@
 import { podRequests, type Container, type Pod } from '@wherry/api';
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
+import { findResourceShortage, shortageMessage } from '../admission/resource-fit.ts';
 import { createResourceSettings } from '../settings/resource-settings.ts';
 import { needsRestart, resizableContainers, type ResizableResource } from '../state/allocation.ts';
-import type { ConditionState } from '../status/conditions.ts';
-import type { PendingResize, PodHistory } from '../state/pod-history.ts';
 import type { ObservedContainer, ObservedPod, ResourceSettings } from '../state/observed-pod.ts';
-import { findResourceShortage, shortageMessage } from '../admission/resource-fit.ts';
+import type { PendingResize, PodHistory, ConditionState } from '../state/pod-history.ts';
 
 /** Checks whether the node has enough free resources to resize a pod. Returns undefined if it has. */
 export function checkResize(
@@ -41,10 +40,10 @@ export function requiredResizeStep(
   return changed.length > 0 ? 'update' : 'none';
 }
 
-/** Returns the resource settings to update in Docker. The memory settings are left out if the limit stays the same. */
+/** Returns the resource settings to update. The memory limit is left out if it stays the same. */
 export function changedResourceSettings(actual: ResourceSettings, wanted: ResourceSettings): ResourceSettings {
-  const { Memory, MemorySwap, ...cpu } = wanted;
-  return Memory === actual.Memory ? cpu : { ...cpu, Memory, MemorySwap };
+  const { memoryBytes, ...cpu } = wanted;
+  return memoryBytes === actual.memoryBytes ? cpu : wanted;
 }
 
 /** Reports whether a running container of the pod does not have its granted limits yet. */
@@ -88,10 +87,11 @@ export function resizeConditions({
  * limit.
  */
 function differences(actual: ResourceSettings, wanted: ResourceSettings): ResizableResource[] {
-  const differs = (name: 'CpuQuota' | 'Memory'): boolean => wanted[name] !== undefined && wanted[name] !== actual[name];
+  const differs = (name: 'cpuQuotaUs' | 'memoryBytes'): boolean =>
+    wanted[name] !== undefined && wanted[name] !== actual[name];
   return [
-    ...(wanted.CpuShares !== actual.CpuShares || differs('CpuQuota') ? (['cpu'] as const) : []),
-    ...(differs('Memory') ? (['memory'] as const) : []),
+    ...(wanted.cpuShares !== actual.cpuShares || differs('cpuQuotaUs') ? (['cpu'] as const) : []),
+    ...(differs('memoryBytes') ? (['memory'] as const) : []),
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { Container, Pod } from '@wherry/api';
 
-/** The user to run a container as, in Docker's format. If undefined, the user of the image is used. */
+/** The user to run a container as, as USER or USER:GROUP. If undefined, the user of the image is used. */
 export interface ContainerUser {
   readonly user: string | undefined;
 }
@@ -65,7 +65,7 @@ function refusedImageUser(name: string): string | undefined {
   return `container has runAsNonRoot and image has an invalid user id (${uid}). (Must be 1-(${maxUid})): ${range}`;
 }
 
-/** Parses a uid as Docker does: "00" and "+0" are root too. */
+/** Parses a uid as runtimes do: "00" and "+0" are root too. */
 function parseUid(text: string): bigint | undefined {
   const [, sign, digits] = /^([+-]?)(\d+)$/.exec(text) ?? [];
   if (digits === undefined) return undefined;

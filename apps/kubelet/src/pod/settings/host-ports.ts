@@ -1,5 +1,13 @@
 import type { Pod } from '@wherry/api';
-import type { HostPort } from '../../network/network.ts';
+
+/** A host port: a port of the node that is forwarded to a port of a pod. */
+export interface HostPort {
+  readonly protocol: 'tcp' | 'udp' | 'sctp';
+  readonly hostPort: number;
+  /** Address of the node on which the port is open; undefined for all addresses. */
+  readonly hostIp: string | undefined;
+  readonly containerPort: number;
+}
 
 /** Returns the host ports of a pod: the ports of the node that are forwarded to it. */
 export function hostPorts(pod: Pod): HostPort[] {

@@ -46,16 +46,14 @@ test('a container without limits has those of its pod', () => {
   const pod = podOf({ resources: { limits: { cpu: '500m', memory: '64Mi' } } });
   const mebibyte = 2 ** 20;
   expect(createResourceSettings(pod, { name: 'c' })).toEqual({
-    CpuShares: 512,
-    CpuPeriod: 100_000,
-    CpuQuota: 50_000,
-    Memory: 64 * mebibyte,
-    MemorySwap: 64 * mebibyte,
+    cpuShares: 512,
+    cpuQuotaUs: 50_000,
+    memoryBytes: 64 * mebibyte,
   });
   const resources = { requests: { cpu: '100m' }, limits: { memory: '32Mi' } };
   expect(createResourceSettings(pod, { name: 'c', resources })).toMatchObject({
-    CpuShares: 102,
-    Memory: 32 * mebibyte,
+    cpuShares: 102,
+    memoryBytes: 32 * mebibyte,
   });
 });
 

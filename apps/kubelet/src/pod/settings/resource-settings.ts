@@ -2,11 +2,11 @@ import { podQosClass, podRequests, type Container, type Pod } from '@wherry/api'
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
 import type { ResourceSettings } from '../state/observed-pod.ts';
 
-const cpuPeriodUs = 100_000;
+export const cpuPeriodUs = 100_000;
 const minCpuQuotaUs = 1000;
 
 /**
- * Converts the resources of a container to Docker's settings, as upstream does: requests to CPU shares, and limits to
+ * Converts the resources of a container to cgroup settings, as upstream does: requests to CPU shares, and limits to
  * quotas. If a container has no limit, the limit of its pod is used.
  */
 export function createResourceSettings(pod: Pod, container: Container): ResourceSettings {
@@ -16,9 +16,9 @@ export function createResourceSettings(pod: Pod, container: Container): Resource
   const memory = quantityValue(limits?.memory ?? ofPod?.memory ?? '0');
   const cpuMilli = quantityMilliValue(cpuLimit ?? '0');
   return {
-    CpuShares: cpuShares(quantityMilliValue(requests?.cpu ?? cpuLimit ?? '0')),
-    ...(cpuMilli > 0 ? { CpuPeriod: cpuPeriodUs, CpuQuota: cpuQuota(cpuMilli) } : {}),
-    ...(memory > 0 ? { Memory: memory, MemorySwap: memory } : {}),
+    cpuShares: cpuShares(quantityMilliValue(requests?.cpu ?? cpuLimit ?? '0')),
+    ...(cpuMilli > 0 ? { cpuQuotaUs: cpuQuota(cpuMilli) } : {}),
+    ...(memory > 0 ? { memoryBytes: memory } : {}),
   };
 }
 

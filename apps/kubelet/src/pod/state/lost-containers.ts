@@ -13,8 +13,8 @@ export const unknownTermination = {
 } as const;
 
 /**
- * Returns the state in Docker together with the containers that have vanished from it, for example by `docker rm` or a
- * prune. They count as exited, so that their restart policy, back-off and restart count apply as after any exit.
+ * Returns the state in the runtime together with the containers that have vanished from it, for example because an administrator removed
+ * them. They count as exited, so that their restart policy, back-off and restart count apply as after any exit.
  */
 export function completeObservation(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs: number): ObservedPod {
   const existing = new Set(observed.containers.map(({ id }) => id));
@@ -24,7 +24,7 @@ export function completeObservation(pod: Pod, observed: ObservedPod, history: Po
 }
 
 /**
- * Returns the last run of each container that has ever been started. If Docker no longer has it, it is taken from the
+ * Returns the last run of each container that has ever been started. If the runtime no longer has it, it is taken from the
  * pod's history or, after a restart of the kubelet, from the pod's status.
  */
 export function findLastRuns(
@@ -53,7 +53,7 @@ function asExited(instance: ObservedContainer, nowMs: number): ObservedContainer
     ...unknownTermination,
     startedAt: formatTime(instance.startedAtMs),
     finishedAt: formatTime(nowMs),
-    containerID: `docker://${instance.id}`,
+    containerID: instance.qualifiedId,
   };
   return { ...instance, state: 'exited', pid: 0, exitCode: lostState.exitCode, finishedAtMs: nowMs, lostState };
 }
@@ -72,6 +72,7 @@ function fromStatus(
   const sandbox = observed.sandboxes.find(({ createdAtMs }) => createdAtMs < startedAtMs + 1000);
   return {
     id: status.containerID.replace(/^[^:]*:\/\//, ''),
+    qualifiedId: status.containerID,
     name: status.name,
     attempt: status.restartCount,
     round: status.state?.waiting?.reason === restartingAllContainers.reason ? -1 : latestRound(observed),
@@ -88,7 +89,7 @@ function fromStatus(
     image: status.image,
     imageId: status.imageID,
     specHash: '',
-    resources: { CpuShares: 0 },
+    resources: { cpuShares: 0 },
     ...(exit && { lostState: exit }),
   };
 }

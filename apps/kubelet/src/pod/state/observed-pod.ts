@@ -1,6 +1,6 @@
 import type { ContainerStateTerminated, LinuxContainerUser } from '@wherry/api';
 
-/** The state of one pod in Docker. The next steps and the status of the pod are computed from it. */
+/** The state of one pod in the runtime. The next steps and the status of the pod are computed from it. */
 export interface ObservedPod {
   /** Sandboxes of the pod, newest first. */
   readonly sandboxes: readonly ObservedSandbox[];
@@ -12,6 +12,7 @@ export interface ObservedPod {
 
 export interface ObservedSandbox {
   readonly id: string;
+  readonly runtimeName?: string;
   readonly attempt: number;
   readonly running: boolean;
   readonly pid: number;
@@ -22,19 +23,21 @@ export interface ObservedSandbox {
   readonly networkReady: boolean;
 }
 
-/**
- * Resource settings of a container, with the field names of Docker's API. They can be changed while the container runs.
- */
+/** The cgroup settings of a container, which can change while it runs. A missing value means no limit. */
 export interface ResourceSettings {
-  readonly CpuShares: number;
-  readonly CpuPeriod?: number | undefined;
-  readonly CpuQuota?: number | undefined;
-  readonly Memory?: number | undefined;
-  readonly MemorySwap?: number | undefined;
+  readonly cpuShares: number;
+  /** CPU time in each period of `cpuPeriodUs`. */
+  readonly cpuQuotaUs?: number | undefined;
+  /** Limit of memory and swap together. */
+  readonly memoryBytes?: number | undefined;
 }
 
 export interface ObservedContainer {
   readonly id: string;
+  /** The id in the format of a pod's status: RUNTIME://ID. */
+  readonly qualifiedId: string;
+  /** The runtime's own name for the container, for metrics. */
+  readonly runtimeName?: string;
   readonly name: string;
   /** Number of earlier instances of this container, which is upstream's restartCount. */
   readonly attempt: number;
@@ -46,12 +49,12 @@ export interface ObservedContainer {
   readonly finishedAtMs: number;
   readonly exitCode: number;
   readonly oomKilled: boolean;
-  /** Error message of Docker if the container could not be started; otherwise ''. */
+  /** Error message of the runtime if the container could not be started; otherwise ''. */
   readonly startError: string;
   /** Termination message, after the container has exited. */
   readonly message: string;
   readonly image: string;
-  /** Id of the image, such as docker://sha256:... */
+  /** Id of the image in the format of a pod's status. */
   readonly imageId: string;
   /**
    * Hash of the container's spec when it was created (see specHash()). If it differs from the current hash, the
@@ -60,7 +63,7 @@ export interface ObservedContainer {
   readonly specHash: string;
   /** Resource limits that are currently in force. */
   readonly resources: ResourceSettings;
-  /** Path of Docker's log file; empty if the container has none. */
+  /** Path of the log file; empty if the container has none. */
   readonly logPath?: string;
   /** User of the container's first process; undefined if this kubelet has never seen the container running. */
   readonly user?: LinuxContainerUser | undefined;
@@ -68,7 +71,7 @@ export interface ObservedContainer {
   readonly round?: number | undefined;
   /** Whether the container belongs to an earlier round, so that it must be stopped and run again. */
   readonly isSuperseded?: boolean;
-  /** The state to report for a container that has vanished from Docker. */
+  /** The state to report for a container that has vanished from the runtime. */
   readonly lostState?: ContainerStateTerminated;
 }
 

@@ -1,10 +1,10 @@
-import type { Container } from '@wherry/api';
+import type { Container, PodCondition } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
 import type { ResourceAllocation } from './allocation.ts';
 import type { BackOff } from './back-off.ts';
 import type { ObservedContainer } from './observed-pod.ts';
 
-/** The state of one pod that the kubelet keeps in memory, because Docker does not store it. */
+/** The state of one pod that the kubelet keeps in memory, because the runtime does not store it. */
 export interface PodHistory {
   /** Time at which the kubelet accepted the pod (status.startTime). */
   readonly acceptedAtMs: number;
@@ -15,7 +15,7 @@ export interface PodHistory {
   failed?: { readonly reason: string; readonly message: string } | undefined;
   /** The eviction, if the pod was evicted. `failed` is then set too. */
   eviction?: (Eviction & { readonly atMs: number }) | undefined;
-  /** The last run of each container, by name. It stays here if the container vanishes from Docker. */
+  /** The last run of each container, by name. It stays here if the container vanishes from the runtime. */
   lastRuns: ReadonlyMap<string, ObservedContainer>;
   /** The image and resources that the back-off and the pull of a container refer to, by container name. */
   readonly definitions: Map<string, { readonly image: string | undefined; readonly resources: unknown }>;
@@ -43,8 +43,8 @@ export interface PodHistory {
   /** The granted resources, if the pod's spec requests other ones. Undefined if all requested resources are granted. */
   allocation?: ResourceAllocation | undefined;
   readonly resize: ResizeState;
-  /** Name of the Docker runtime that the pod's RuntimeClass selects, after it was read from the API. */
-  runtime?: string | undefined;
+  /** The handler of the pod's RuntimeClass, after it was read from the API. */
+  runtimeHandler?: string | undefined;
   /** Whether the pod has ended and its resources were released. Only its containers remain. */
   released: boolean;
 }
@@ -146,3 +146,6 @@ export function forgetChangedContainers(history: PodHistory, containers: readonl
 function recordByName<T>(): Record<string, T> {
   return Object.create(null) as Record<string, T>;
 }
+
+/** A condition without the times that are added when it is written. */
+export type ConditionState = Pick<PodCondition, 'type' | 'status' | 'reason' | 'message' | 'observedGeneration'>;

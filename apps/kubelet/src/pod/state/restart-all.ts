@@ -1,7 +1,6 @@
 import { canRestartAllContainers, type Container, type Pod } from '@wherry/api';
-import type { ConditionState } from '../status/conditions.ts';
 import { lastRun, type ObservedContainer, type ObservedPod } from './observed-pod.ts';
-import type { PodHistory } from './pod-history.ts';
+import type { PodHistory, ConditionState } from './pod-history.ts';
 import {
   hasEndedForGood,
   initContainers,

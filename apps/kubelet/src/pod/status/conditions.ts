@@ -1,4 +1,5 @@
 import type { ContainerStatus, Pod, PodCondition } from '@wherry/api';
+import type { ConditionState } from '../state/pod-history.ts';
 import { isSidecar } from '../state/pod-properties.ts';
 
 export interface ConditionInput {
@@ -12,9 +13,6 @@ export interface ConditionInput {
   /** The condition DisruptionTarget, if the pod was evicted because of its node. */
   readonly disruption?: PodCondition | undefined;
 }
-
-/** A condition without the times that are added when it is written. */
-export type ConditionState = Pick<PodCondition, 'type' | 'status' | 'reason' | 'message' | 'observedGeneration'>;
 
 /** Types of the conditions that the kubelet removes when they are no longer True. */
 export const resizeConditionTypes: readonly string[] = ['PodResizePending', 'PodResizeInProgress'];

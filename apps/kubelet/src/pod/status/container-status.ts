@@ -1,4 +1,5 @@
 import type { Container, ContainerState, ContainerStatus, ContainerUser, Pod, VolumeMount } from '@wherry/api';
+import { formatDuration } from '@wherry/basics/duration';
 import { formatTime } from '@wherry/client';
 import type { ContainerKind } from '../plan/action.ts';
 import { restartTimeMs } from '../state/back-off.ts';
@@ -23,7 +24,7 @@ export interface PodStatusInput {
   readonly observed: ObservedPod;
   readonly history: PodHistory;
   readonly nowMs: number;
-  /** Whether Docker supports recursive read-only mounts. */
+  /** Whether the runtime supports recursive read-only mounts. */
   readonly recursiveReadOnly?: boolean | undefined;
 }
 
@@ -67,7 +68,7 @@ export function containerStatus(
     restartCount: Math.max(newest.attempt, old?.restartCount ?? 0),
     image: newest.image,
     imageID: newest.imageId,
-    containerID: `docker://${newest.id}`,
+    containerID: newest.qualifiedId,
     started,
     ...resourcesOf(input, container, newest, old),
     user: userOf(newest, old),
@@ -82,7 +83,7 @@ function neverStarted(
   old: ContainerStatus | undefined,
 ): ContainerStatus {
   const { history, nowMs } = input;
-  // The exited container was removed from Docker. Its last reported status is still correct.
+  // The exited container was removed from the runtime. Its last reported status is still correct.
   if (old?.state?.terminated !== undefined) return old;
   return {
     name: container.name,
@@ -114,7 +115,7 @@ function whyWaiting(
   if (held !== undefined) return held;
   const entry = needsBackOff(container, exited, history) ? history.restarts[container.name] : undefined;
   if (entry !== undefined && restartTimeMs(entry, exited.finishedAtMs, nowMs) > 0) {
-    const words = `back-off ${formatBackOffDelay(entry.delayMs)} restarting failed container=${container.name}`;
+    const words = `back-off ${formatDuration(entry.delayMs)} restarting failed container=${container.name}`;
     return { reason: 'CrashLoopBackOff', message: `${words} pod=${formatPodName(pod)}` };
   }
   if (exited.isSuperseded === true) return restartingAllContainers;
@@ -141,7 +142,7 @@ export function containerState(instance: ObservedContainer): ContainerState {
       message: failedToStart ? instance.startError : instance.message === '' ? undefined : instance.message,
       startedAt: formatTime(instance.startedAtMs),
       finishedAt: formatTime(instance.finishedAtMs),
-      containerID: `docker://${instance.id}`,
+      containerID: instance.qualifiedId,
     },
   };
 }
@@ -152,9 +153,9 @@ function reasonOf(instance: ObservedContainer): string {
 }
 
 /**
- * Returns the state of the previous instance of a container. If that instance was removed from Docker, the state is
+ * Returns the state of the previous instance of a container. If that instance was removed from the runtime, the state is
  * taken from the pod's status in the API.
- * @param before the newest instance in Docker that is older than `newest`
+ * @param before the newest instance in the runtime that is older than `newest`
  */
 function lastStateOf(
   old: ContainerStatus | undefined,
@@ -165,14 +166,8 @@ function lastStateOf(
     return containerState(before);
   if (old === undefined || newest.attempt === 0) return {};
   const terminated = old.state?.terminated;
-  if (old.containerID !== `docker://${newest.id}`) return terminated ? { terminated } : (old.lastState ?? {});
+  if (old.containerID !== newest.qualifiedId) return terminated ? { terminated } : (old.lastState ?? {});
   return old.lastState?.terminated?.containerID === old.containerID ? {} : (old.lastState ?? {});
-}
-
-/** Formats a duration as Go does: 10s, 2m40s, 5m0s. */
-export function formatBackOffDelay(ms: number): string {
-  const seconds = Math.round(ms / 1000);
-  return seconds < 60 ? `${seconds}s` : `${Math.floor(seconds / 60)}m${seconds % 60}s`;
 }
 
 /**
@@ -187,7 +182,7 @@ function resourcesOf(
 ): Partial<ContainerStatus> {
   const { requests, limits } = container.resources ?? {};
   if (requests === undefined && limits === undefined) return { resources: {} };
-  const isSame = newest.state === 'running' && old?.containerID === `docker://${newest.id}`;
+  const isSame = newest.state === 'running' && old?.containerID === newest.qualifiedId;
   const isResizing = isSame && requiredResizeStep(pod, container, newest, history) !== 'none';
   const resources = isResizing ? old.resources : undefined;
   return { allocatedResources: requests, resources: resources ?? { limits, requests } };
@@ -197,9 +192,9 @@ function resourcesOf(
  * Returns the user of a container's first process. If the container exited before this kubelet started, the user is
  * taken from the pod's status in the API.
  */
-function userOf({ id, user }: ObservedContainer, old: ContainerStatus | undefined): ContainerUser | undefined {
+function userOf({ qualifiedId, user }: ObservedContainer, old: ContainerStatus | undefined): ContainerUser | undefined {
   if (user !== undefined) return { linux: user };
-  return old?.containerID === `docker://${id}` ? old.user : undefined;
+  return old?.containerID === qualifiedId ? old.user : undefined;
 }
 
 function volumeMountsOf({ recursiveReadOnly }: PodStatusInput, container: Container): Partial<ContainerStatus> {

@@ -35,15 +35,15 @@ export interface HostAddresses {
   readonly hostIPs: readonly string[];
 }
 
-/** Computes the status of a pod from its state in Docker, with upstream's reasons and messages. */
-export function computePodStatus(inDocker: PodStatusInput, host: HostAddresses): PodStatus {
-  const { pod, history, nowMs } = inDocker;
-  const observed = completeObservation(pod, inDocker.observed, history, nowMs);
-  const input = { ...inDocker, observed };
+/** Computes the status of a pod from its state in the runtime, with upstream's reasons and messages. */
+export function computePodStatus(inRuntime: PodStatusInput, host: HostAddresses): PodStatus {
+  const { pod, history, nowMs } = inRuntime;
+  const observed = completeObservation(pod, inRuntime.observed, history, nowMs);
+  const input = { ...inRuntime, observed };
   if (history.failed !== undefined && observed.containers.length === 0) return refused(input, host);
   // The pod ended before this kubelet started, and its containers were removed. Its last reported status is still
   // correct.
-  if (isPodTerminal(pod) && inDocker.observed.containers.length === 0) return { ...pod.status };
+  if (isPodTerminal(pod) && inRuntime.observed.containers.length === 0) return { ...pod.status };
   const hasInit = initContainers(pod).length > 0;
   const initial = hasInit ? 'PodInitializing' : 'ContainerCreating';
   const ended = isOver(input);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { isImageName, pullPolicyOf, withDefaultTag } from '../../images/image-name.ts';
-import { splitLogFrames, LogFrameSplitter } from './streams/log-frames.ts';
+import { isImageName, pullPolicyOf, withDefaultTag } from '../image-name.ts';
 import { createPauseProgram } from './pause-elf.ts';
+import { splitLogFrames, LogFrameSplitter } from './streams/log-frames.ts';
 import { readTarEntry, createTar } from './tar.ts';
 
 function frame(stream: number, text: string): Buffer {

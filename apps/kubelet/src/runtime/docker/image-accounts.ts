@@ -2,8 +2,8 @@ import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
+import { ignoreIfGone, ignoreNotFound } from './engine/engine-error.ts';
 import type { ImageAccounts } from './settings/container-groups.ts';
-import { engineStatusCode, ignoreIfGone } from './engine/engine-error.ts';
 import { readTarEntry } from './tar.ts';
 
 const maxLinks = 5;
@@ -39,15 +39,10 @@ export async function readImageAccounts(
 
 /** Reads a file of the container, and follows symbolic links. Returns '' if it does not exist. */
 async function readFile(container: Docker.Container, path: string, links = 0): Promise<string> {
-  try {
-    const archive = await readArchive((await container.getArchive({ path })) as Readable, path);
-    const entry = readTarEntry(archive);
-    if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
-    return await readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
-  } catch (error) {
-    if (engineStatusCode(error) === 404) return '';
-    throw error;
-  }
+  const archive = await container.getArchive({ path }).catch(ignoreNotFound);
+  const entry = archive && readTarEntry(await readArchive(archive as Readable, path));
+  if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
+  return readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
 }
 
 async function readArchive(stream: Readable, path: string): Promise<Buffer> {

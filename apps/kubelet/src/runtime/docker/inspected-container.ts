@@ -1,36 +1,19 @@
 import type { LinuxContainerUser } from '@wherry/api';
 import type { ContainerInspectInfo } from 'dockerode';
+import type Docker from 'dockerode';
 import type { ObservedContainer, ResourceSettings } from '../../pod/state/observed-pod.ts';
+import type { RuntimeStatus } from '../container-runtime.ts';
+import { readProcessUser } from './process-user.ts';
 import { containerLabels } from './settings/labels.ts';
 import { startErrorMessage } from './settings/start-error-message.ts';
+import { terminationMessage } from './termination-message.ts';
 
-/**
- * The state in Docker of a container that this kubelet created: the sandbox of a pod, or one of its containers. The
- * address of a sandbox is not included, because Docker does not manage the pod network.
- */
-export type InspectedContainer =
-  | {
-      readonly kind: 'sandbox';
-      readonly podUid: string;
-      readonly sandbox: InspectedSandbox;
-      readonly labels: InspectedLabels;
-    }
-  | {
-      readonly kind: 'container';
-      readonly podUid: string;
-      readonly container: ObservedContainer;
-      readonly labels: InspectedLabels;
-    };
-
-export type InspectedLabels = Readonly<Record<string, string>>;
-
-export interface InspectedSandbox {
-  readonly id: string;
-  readonly attempt: number;
-  readonly running: boolean;
-  readonly pid: number;
-  readonly createdAtMs: number;
-  readonly hostNetwork: boolean;
+export async function inspectContainer(docker: Docker, id: string): Promise<RuntimeStatus | undefined> {
+  const info = await docker.getContainer(id).inspect();
+  const { Running: isRunning, StartedAt: startedAt, Pid: pid } = info.State;
+  const message = !isRunning && timeMs(startedAt) > 0 ? await terminationMessage(docker, info) : '';
+  const hasUser = isRunning && info.Config.Labels[containerLabels.type] !== 'podsandbox';
+  return parseInspection(info, message, hasUser ? await readProcessUser(pid) : undefined);
 }
 
 /**
@@ -42,24 +25,28 @@ export function parseInspection(
   info: ContainerInspectInfo,
   message: string,
   user: LinuxContainerUser | undefined,
-): InspectedContainer | undefined {
+): RuntimeStatus | undefined {
   const found = info.Config.Labels ?? {};
-  const podUid = found[containerLabels.podUid];
-  if (podUid === undefined) return undefined;
+  const uid = found[containerLabels.podUid];
+  if (uid === undefined) return undefined;
+  const [name = '', namespace = ''] = [found[containerLabels.podName], found[containerLabels.podNamespace]];
+  const pod = { uid, name, namespace, graceSeconds: Number(found[containerLabels.grace] ?? 30) };
+  const ids = { id: info.Id, runtimeName: info.Name.slice(1) };
   const attempt = Number(found[containerLabels.restartCount] ?? 0);
   const { State: state } = info;
   const running = state.Running;
   const createdAtMs = timeMs(info.Created);
   if (found[containerLabels.type] === 'podsandbox') {
     const hostNetwork = info.HostConfig.NetworkMode === 'host';
-    const sandbox = { id: info.Id, attempt, running, pid: state.Pid, createdAtMs, hostNetwork };
-    return { kind: 'sandbox', podUid, sandbox, labels: found };
+    const sandbox = { ...ids, attempt, running, pid: state.Pid, createdAtMs, hostNetwork };
+    return { kind: 'sandbox', pod, sandbox };
   }
   const startError = startErrorMessage(info);
   const startedAtMs = timeMs(state.StartedAt);
   const neverStarted = startedAtMs === 0 && startError === '';
   const container: ObservedContainer = {
-    id: info.Id,
+    ...ids,
+    qualifiedId: `docker://${info.Id}`,
     name: found[containerLabels.containerName] ?? '',
     attempt,
     round: Number(found[containerLabels.round] ?? 0),
@@ -80,16 +67,12 @@ export function parseInspection(
     logPath: info.LogPath ?? '',
     user,
   };
-  return { kind: 'container', podUid, container, labels: found };
+  return { kind: 'container', pod, container };
 }
 
 /** Returns the resource limits of a container. In Docker, 0 means no limit. */
-function resourcesOf({ CpuShares, CpuPeriod, CpuQuota, Memory }: ContainerInspectInfo['HostConfig']): ResourceSettings {
-  return {
-    CpuShares: CpuShares ?? 0,
-    ...(CpuQuota ? { CpuPeriod, CpuQuota } : {}),
-    ...(Memory ? { Memory } : {}),
-  };
+function resourcesOf({ CpuShares, CpuQuota, Memory }: ContainerInspectInfo['HostConfig']): ResourceSettings {
+  return { cpuShares: CpuShares ?? 0, cpuQuotaUs: CpuQuota || undefined, memoryBytes: Memory || undefined };
 }
 
 /** Converts a time to milliseconds since the epoch. Returns 0 for the year 1, with which Docker marks missing times. */

@@ -1,8 +1,9 @@
 import { open } from 'node:fs/promises';
 import type Docker from 'dockerode';
 import type { ContainerInspectInfo } from 'dockerode';
-import { splitLogFrames } from './streams/log-frames.ts';
+import { ignoreMissing } from '../../files.ts';
 import { containerLabels } from './settings/labels.ts';
+import { splitLogFrames } from './streams/log-frames.ts';
 
 const maxMessageBytes = 4096;
 const maxLogBytes = 2048;
@@ -27,13 +28,8 @@ export async function terminationMessage(docker: Docker, info: ContainerInspectI
 }
 
 async function readStart(path: string, bytes: number): Promise<string> {
-  try {
-    await using file = await open(path, 'r');
-    const { bytesRead, buffer } = await file.read(Buffer.alloc(bytes), 0, bytes, 0);
-    return buffer.subarray(0, bytesRead).toString();
-  } catch (error) {
-    // The file does not exist if the pod's directory was removed.
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return '';
-    throw error;
-  }
+  // The file does not exist if the pod's directory was removed.
+  await using file = await open(path, 'r').catch(ignoreMissing);
+  const read = await file?.read(Buffer.alloc(bytes), 0, bytes, 0);
+  return read?.buffer.toString('utf8', 0, read.bytesRead) ?? '';
 }

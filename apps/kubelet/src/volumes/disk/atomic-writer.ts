@@ -12,6 +12,7 @@ import {
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { ignoreMissing } from '../../files.ts';
 
 export interface VolumeFile {
   readonly data: Buffer;
@@ -88,9 +89,4 @@ async function linkNames(dir: string, payload: VolumeFiles): Promise<void> {
   for (const entry of await readdir(dir)) {
     if (!entry.startsWith('..') && !names.has(entry)) await rm(join(dir, entry), { recursive: true, force: true });
   }
-}
-
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT') return undefined;
-  throw error;
 }

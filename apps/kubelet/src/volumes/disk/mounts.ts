@@ -1,16 +1,14 @@
 import { readFile, realpath } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { runProgram } from '../../network/bridge/ip-commands.ts';
-import { VolumeError } from '../volume-files.ts';
+import { runProgram } from '@wherry/basics';
+import { ignoreMissing } from '../../files.ts';
+import { VolumeError } from './volume-error.ts';
 
 /** Returns the mount points at or below a directory, deepest first. */
 export async function mountsBelow(dir: string): Promise<string[]> {
   // The kernel lists paths without symbolic links. The directory itself is not resolved, because that would block if it
   // is on an NFS server that does not respond.
-  const parent = await realpath(dirname(dir)).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'ENOENT') throw error;
-    return dirname(dir);
-  });
+  const parent = (await realpath(dirname(dir)).catch(ignoreMissing)) ?? dirname(dir);
   const real = join(parent, basename(dir));
   const table = await readFile('/proc/self/mountinfo', 'utf8');
   return parseMounts(table)
@@ -29,7 +27,7 @@ export interface Mount {
   readonly source: string;
   readonly dir: string;
   /** Directory to which relative paths in the options refer. */
-  readonly relativeTo?: string;
+  readonly cwd?: string;
   readonly timeoutMs?: number;
 }
 
@@ -38,12 +36,10 @@ export interface Mount {
  * @throws {ProgramError} if the program fails
  * @throws {VolumeError} if the source looks like an option, or if nothing is mounted afterwards
  */
-export async function mount({ flags, source, dir, relativeTo, timeoutMs }: Mount): Promise<void> {
+export async function mount({ flags, source, dir, ...options }: Mount): Promise<void> {
   // `--` is not enough, because mount passes the source on to programs such as mount.nfs without it.
   if (source.startsWith('-')) throw new VolumeError(`invalid source of a mount: ${JSON.stringify(source)}`);
-  const args = [...flags, '--', source, dir];
-  if (relativeTo === undefined) await runProgram('mount', args, '', timeoutMs);
-  else await runProgram('env', ['-C', relativeTo, 'mount', ...args], '', timeoutMs);
+  await runProgram('mount', [...flags, '--', source, dir], options);
   if (!(await isMounted(dir))) throw new VolumeError(`mount succeeded, but nothing is mounted at ${dir}`);
 }
 

@@ -13,9 +13,9 @@ import {
   type FileHandle,
 } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { ignoreMissing, pathOnly } from '../../files.ts';
 import { isMounted, mount, unmount } from './mounts.ts';
-import { pathOnly } from '../../open-flags.ts';
-import { VolumeError } from '../volume-files.ts';
+import { VolumeError } from './volume-error.ts';
 
 export interface SubPathOptions {
   /** Whether to create missing directories. They get the mode and the group of the volume's root directory. */
@@ -119,9 +119,4 @@ async function openWithoutLinks(root: string, parts: readonly string[], create: 
 async function setPermissions(directory: string, mode: number, group: number): Promise<void> {
   if ((await stat(directory)).gid !== group) await chown(directory, 0, group);
   await chmod(directory, mode);
-}
-
-function ignoreMissing(error: NodeJS.ErrnoException): undefined {
-  if (error.code === 'ENOENT') return undefined;
-  throw error;
 }

@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { chmod, chown, lstat, open, readdir, type FileHandle } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
-import { pathOnly } from '../../open-flags.ts';
+import { pathOnly, ignoreMissing } from '../../files.ts';
 
 type GroupPolicy = NonNullable<Pod['spec']['securityContext']>['fsGroupChangePolicy'];
 
@@ -33,8 +33,10 @@ async function setGroupOfTree(handle: FileHandle, group: number, depth: number):
   if (depth > maxDepth) throw new Error(`the volume has more than ${maxDepth} levels of directories`);
   const path = `/proc/self/fd/${handle.fd}`;
   const found = await handle.stat();
-  for (const name of found.isDirectory() ? await ifPresent(readdir(path), []) : []) {
-    await using entry = await ifPresent(open(`${path}/${name}`, pathOnly | constants.O_NOFOLLOW), undefined);
+  // Other pods that use the volume can delete its files at any time.
+  const names = found.isDirectory() ? await readdir(path).catch(ignoreMissing) : [];
+  for (const name of names ?? []) {
+    await using entry = await open(`${path}/${name}`, pathOnly | constants.O_NOFOLLOW).catch(ignoreMissing);
     if (entry !== undefined) await setGroupOfTree(entry, group, depth + 1);
   }
   // For the handle of a symbolic link, this changes the link itself.
@@ -44,17 +46,4 @@ async function setGroupOfTree(handle: FileHandle, group: number, depth: number):
   const wanted = mode | (found.isDirectory() ? folderAccess : groupAccess);
   // Changing the group can clear the setuid and setgid bits.
   if (wanted !== mode || found.gid !== group) await chmod(path, wanted);
-}
-
-/**
- * Waits for a file operation. Returns `otherwise` if the file does not exist, because other pods that use the volume
- * can delete its files at any time.
- */
-async function ifPresent<T>(result: Promise<T>, otherwise: T): Promise<T> {
-  try {
-    return await result;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return otherwise;
-    throw error;
-  }
 }

@@ -1,4 +1,4 @@
-import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, rm } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import {
   localPath,
@@ -7,6 +7,8 @@ import {
   type PersistentVolume,
   type VolumeRecord,
 } from '@wherry/api';
+import { writeFileAtomically } from '@wherry/basics';
+import { readFileIfPresent } from '@wherry/pki';
 
 /**
  * Records in a file which claim each PersistentVolume on this host belongs to. `wherry reset` reads these files before
@@ -29,13 +31,13 @@ export class VolumeRecords {
     const record: VolumeRecord = { path: resolve(path), claim: `${namespace}/${name}` };
     const text = `${JSON.stringify(record)}\n`;
     const file = this.#file(metadata.name);
-    if ((await readIfPresent(file)) === text) return;
+    if ((await readFileIfPresent(file)) === text) return;
     await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-    await writeFile(file, text, { mode: 0o600 });
+    await writeFileAtomically(file, text);
   }
 
   async has(volume: string): Promise<boolean> {
-    return (await readIfPresent(this.#file(volume))) !== undefined;
+    return (await readFileIfPresent(this.#file(volume))) !== undefined;
   }
 
   async remove(volume: string): Promise<void> {
@@ -44,14 +46,5 @@ export class VolumeRecords {
 
   #file(volume: string): string {
     return join(this.#rootDir, volumeRecordsFolder, volume);
-  }
-}
-
-async function readIfPresent(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, 'utf8');
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
   }
 }

@@ -7,7 +7,7 @@ import {
   type Pod,
 } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { VolumeError } from '../volume-files.ts';
+import { VolumeError } from '../disk/volume-error.ts';
 
 /** Returns the PersistentVolume for a volume of the pod, by the name of the volume in the pod's spec. */
 export type PersistentVolumeLookup = (name: string) => PersistentVolume;

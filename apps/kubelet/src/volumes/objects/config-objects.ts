@@ -1,5 +1,5 @@
+import { configMaps, secrets, type ConfigMap, type Secret, type Volume } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
-import { configMaps, secrets, type ConfigMap, type Secret } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
 
@@ -117,4 +117,19 @@ async function orUndefined<T>(get: Promise<T>): Promise<T | undefined> {
     if (isNotFound(error)) return undefined;
     throw error;
   }
+}
+
+/** Returns the names of the ConfigMaps and Secrets in the volumes. */
+export function findVolumeReferences(volumes: readonly Volume[]): { configMaps: Set<string>; secrets: Set<string> } {
+  const configMaps = new Set<string>();
+  const secrets = new Set<string>();
+  for (const volume of volumes) {
+    if (volume.configMap?.name) configMaps.add(volume.configMap.name);
+    if (volume.secret?.secretName) secrets.add(volume.secret.secretName);
+    for (const source of volume.projected?.sources ?? []) {
+      if (source.configMap?.name) configMaps.add(source.configMap.name);
+      if (source.secret?.name) secrets.add(source.secret.name);
+    }
+  }
+  return { configMaps, secrets };
 }

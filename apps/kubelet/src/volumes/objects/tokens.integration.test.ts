@@ -1,18 +1,17 @@
-import { nodes, pods, serviceAccounts, type Pod } from '@wherry/api';
-import { createLogger } from '@wherry/daemon';
 import { mkdir, mkdtemp, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { nodes, pods, serviceAccounts, type Pod } from '@wherry/api';
+import { RestClient } from '@wherry/client';
+import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
-import { RestClient } from '@wherry/client';
+import { volumeFiles } from '../../testing/volumes.ts';
 import { writeVolumeFiles } from '../disk/atomic-writer.ts';
-import { createVolumeFiles } from '../volume-files.ts';
 import { parseExpiryMs, ServiceAccountTokens, tokenRenewalTimeMs } from './tokens.ts';
 
 const log = createLogger('test-tokens');
 log.level = 'silent';
-const context = { podIp: '', hostIp: '', nodeName: 'n', allocatable: {} };
 const projection = { path: 'token', expirationSeconds: 3607 };
 const volume = { name: 'access', projected: { sources: [{ serviceAccountToken: projection }] } };
 let cluster: TestApiserver;
@@ -90,7 +89,7 @@ test.runIf(process.getuid?.() === 0)('only the user of the containers can read a
     const containers = [{ name: 'app', image: 'web', securityContext: { runAsUser: containerUser } }];
     const subject = { ...pod, spec: { ...pod.spec, securityContext, containers } };
     const group = securityContext?.fsGroup;
-    await writeVolumeFiles(dir, createVolumeFiles(subject, volume, objects, context)!, group);
+    await writeVolumeFiles(dir, volumeFiles(subject, volume, objects), group);
     const { mode, uid, gid } = await stat(join(dir, 'token'));
     expect(await readFile(join(dir, 'token'), 'utf8')).toBe('secret');
     await rm(dir, { recursive: true });

@@ -1,7 +1,7 @@
 import { serviceAccounts, type Pod, type ServiceAccountTokenProjection, type TokenRequest } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import type { Logger } from '../../logger.ts';
-import { VolumeError } from '../volume-files.ts';
+import { VolumeError } from '../disk/volume-error.ts';
 
 interface CachedToken {
   readonly podUid: string;

@@ -1,4 +1,4 @@
-import { ipToNumber } from '../cidr.ts';
+import { mustParseCidr, cidrContains, mustParseIp } from '@wherry/basics';
 import { podNetworkNames } from '../pod-network-names.ts';
 
 /** A route in the main routing table, as `ip -json route` prints it. */
@@ -96,8 +96,6 @@ export function findUnderlay(
 /** Returns the prefix length of a route's destination if it contains the address, otherwise undefined. */
 function matchingPrefix(dst: string, address: string): number | undefined {
   if (dst === 'default') return 0;
-  const [network = '', bits = '32'] = dst.split('/');
-  const size = 2 ** (32 - Number(bits));
-  const inside = Math.floor(ipToNumber(network) / size) === Math.floor(ipToNumber(address) / size);
-  return inside ? Number(bits) : undefined;
+  const cidr = mustParseCidr(dst.includes('/') ? dst : `${dst}/32`);
+  return cidrContains(cidr, mustParseIp(address)) ? cidr.prefix : undefined;
 }

@@ -1,5 +1,6 @@
-import { runProgram, runNetworkBatch } from '../ip-commands.ts';
-import type { NetworkChanges } from './network-changes.ts';
+import { runProgram } from '@wherry/basics';
+import { runNetworkBatch } from '../ip-commands.ts';
+import { podNetworkNames } from '../pod-network-names.ts';
 import {
   parseJsonList,
   type KernelState,
@@ -8,7 +9,7 @@ import {
   type ObservedNeighbour,
   type ObservedRoute,
 } from './kernel-state.ts';
-import { podNetworkNames } from '../pod-network-names.ts';
+import type { NetworkChanges } from './network-changes.ts';
 
 /** Reads all network devices with their addresses. */
 export async function readLinks(): Promise<ObservedLink[]> {

@@ -1,8 +1,8 @@
-import { macFromIp } from '../mac.ts';
-import { formatCidr, cidrsOverlap, parseCidr, isCidrWithin, type Cidr } from '../cidr.ts';
-import type { RouteBackend } from './network-annotations.ts';
-import { findDeviceOnLink, type ObservedRoute } from './kernel-state.ts';
+import { formatIp, type Cidr, cidrContains, cidrsOverlap, formatCidr, mustParseIp } from '@wherry/basics';
 import { podNetworkNames, vxlanNetworkId } from '../pod-network-names.ts';
+import { macFromIp, mustParsePodRange, parsePodRange } from '../pod-range.ts';
+import { findDeviceOnLink, type ObservedRoute } from './kernel-state.ts';
+import type { RouteBackend } from './network-annotations.ts';
 import type { Peer } from './peer.ts';
 
 export interface OwnNode {
@@ -78,7 +78,7 @@ export function vtepMacOf(podCidr: string): string {
  * range, which no pod gets.
  */
 export function tunnelAddressOf(podCidr: string): string {
-  return formatCidr(parseCidr(podCidr)).split('/')[0] ?? '';
+  return formatIp(mustParsePodRange(podCidr));
 }
 
 /**
@@ -86,7 +86,9 @@ export function tunnelAddressOf(podCidr: string): string {
  * @param routes the main routing table, which shows which nodes are in the same network segment
  */
 export function planPodRoutes(self: OwnNode, peers: readonly Peer[], routes: readonly ObservedRoute[]): NetworkPlan {
-  const taken: { readonly name: string; readonly cidr: Cidr }[] = [{ name: self.name, cidr: parseCidr(self.podCidr) }];
+  const taken: { readonly name: string; readonly cidr: Cidr }[] = [
+    { name: self.name, cidr: mustParsePodRange(self.podCidr) },
+  ];
   const macs = new Map([[vtepMacOf(self.podCidr), self.name]]);
   const connections: PeerConnection[] = [];
   const problems: NetworkProblem[] = ownRange(self, peers);
@@ -100,7 +102,7 @@ export function planPodRoutes(self: OwnNode, peers: readonly Peer[], routes: rea
       continue;
     }
     connections.push(found);
-    taken.push({ name: peer.name, cidr: parseCidr(found.route.dst) });
+    taken.push({ name: peer.name, cidr: mustParsePodRange(found.route.dst) });
     if (found.mac !== undefined) macs.set(found.mac, peer.name);
   }
   return {
@@ -131,9 +133,9 @@ function rangeFault(
   taken: readonly { readonly name: string; readonly cidr: Cidr }[],
 ): Fault | undefined {
   if (podCidr === undefined) return { kind: 'waiting', message: `node ${name} has no podCIDR yet` };
-  const cidr = tryParse(podCidr);
+  const cidr = parsePodRange(podCidr);
   if (cidr === undefined) return { kind: 'range', message: `the podCIDR ${podCidr} of node ${name} is invalid` };
-  if (!isCidrWithin(cidr, parseCidr(self.clusterCidr))) {
+  if (!cidrContains(mustParsePodRange(self.clusterCidr), cidr)) {
     const message = `the podCIDR ${podCidr} of node ${name} is outside the cluster CIDR ${self.clusterCidr}: start all kubelets and the controller-manager with the same --cluster-cidr`;
     return { kind: 'range', message };
   }
@@ -170,7 +172,7 @@ function gatewayTo(
     const message = `node ${name} (${address}) is behind a router, which host-gw does not support: connect all nodes to one network segment, or start all kubelets with --pod-network-backend=vxlan`;
     return { kind: 'off-link', message };
   }
-  return { route: { dst: formatCidr(parseCidr(podCidr)), via: address, dev, onlink: false } };
+  return { route: { dst: formatCidr(mustParsePodRange(podCidr)), via: address, dev, onlink: false } };
 }
 
 function tunnelTo(
@@ -193,7 +195,7 @@ function tunnelTo(
     const message = `node ${name} has the same MAC address ${mac} for its tunnel as node ${other}: if one was cloned, restart its kubelet (or flannel)`;
     return { kind: 'announcement', message };
   }
-  const dst = formatCidr(parseCidr(podCidr));
+  const dst = formatCidr(mustParsePodRange(podCidr));
   const route = { dst, via: tunnelAddressOf(podCidr), dev: podNetworkNames.vxlanDevice, onlink: true };
   return { route, mac, tunnelEnd: address };
 }
@@ -207,7 +209,7 @@ function addressFault(self: OwnNode, name: string, address: string): Fault | und
     const message = `node ${name} has the address ${address}, which belongs to this node: start each kubelet with its own --node-ip`;
     return { kind: 'announcement', message };
   }
-  if (!isCidrWithin(parseCidr(`${address}/30`), parseCidr(self.clusterCidr))) return undefined;
+  if (!cidrContains(mustParsePodRange(self.clusterCidr), mustParseIp(address))) return undefined;
   const message = `node ${name} has the address ${address}, which is in the cluster CIDR ${self.clusterCidr} of pods: start its kubelet with another --node-ip`;
   return { kind: 'announcement', message };
 }
@@ -219,15 +221,6 @@ function addressFault(self: OwnNode, name: string, address: string): Fault | und
 function isHost(address: string): boolean {
   const first = Number(address.split('.')[0]);
   return first !== 0 && first !== 127 && first < 224;
-}
-
-function tryParse(text: string): Cidr | undefined {
-  try {
-    return parseCidr(text);
-  } catch (error) {
-    if (error instanceof RangeError) return undefined;
-    throw error;
-  }
 }
 
 function compare(a: string, b: string): number {

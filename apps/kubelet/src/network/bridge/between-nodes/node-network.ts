@@ -1,19 +1,19 @@
 import { existsSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '@wherry/api';
 import type { Logger } from '../../../logger.ts';
+import { pause } from '../../../timers.ts';
 import { runIpBatch } from '../ip-commands.ts';
+import { podNetworkNames, vxlanOverhead } from '../pod-network-names.ts';
 import type { NodeNetworkBackend } from '../rules.ts';
 import { setSysctl } from '../sysctl.ts';
-import { annotationChange, createNetworkAnnotations } from './network-annotations.ts';
-import { computeNetworkCondition, type NetworkCondition } from './network-condition.ts';
-import { computeNetworkChanges, type NetworkChanges } from './network-changes.ts';
-import { NetworkStateWatcher } from './network-state-watcher.ts';
-import { applyNetworkChanges, readLinks, readRoutes, readKernelState } from './kernel.ts';
 import { findUnderlay, type ObservedLink } from './kernel-state.ts';
-import { podNetworkNames, vxlanOverhead } from '../pod-network-names.ts';
-import { toPeer } from './peer.ts';
+import { applyNetworkChanges, readLinks, readRoutes, readKernelState } from './kernel.ts';
+import { annotationChange, createNetworkAnnotations } from './network-annotations.ts';
+import { computeNetworkChanges, type NetworkChanges } from './network-changes.ts';
+import { computeNetworkCondition, type NetworkCondition } from './network-condition.ts';
 import { planPodRoutes, tunnelAddressOf, vtepMacOf, type NetworkPlan, type NetworkProblem } from './network-plan.ts';
+import { NetworkStateWatcher } from './network-state-watcher.ts';
+import { toPeer } from './peer.ts';
 import { vxlanDeviceCommands } from './vxlan-device.ts';
 
 export interface NodeNetworkOptions {
@@ -259,8 +259,7 @@ export class NodeNetwork {
   async #pause(ms: number, signal: AbortSignal): Promise<void> {
     const waker = new AbortController();
     this.#wake = () => waker.abort();
-    // sleep() rejects only if a signal is aborted.
-    await sleep(ms, undefined, { signal: AbortSignal.any([signal, waker.signal]) }).catch(() => undefined);
+    await pause(ms, AbortSignal.any([signal, waker.signal]));
   }
 }
 

@@ -1,5 +1,6 @@
-import type Docker from 'dockerode';
-import { loadDockerode } from '../../../docker/load-dockerode.ts';
+import type { Readable } from 'node:stream';
+import Docker from 'dockerode';
+import { type OperationObserver, interceptRequests } from './engine-operations.ts';
 
 /** The newest version of Docker's API that the kubelet is tested with (Docker 28). */
 const newestTested = '1.51';
@@ -8,30 +9,52 @@ const newestTested = '1.51';
  * Creates a client for the Docker engine. Calls fail if the engine does not respond within `timeoutMs`. By default,
  * there is no limit.
  */
-export function createDockerClient(endpoint: string, timeoutMs?: number): Docker {
-  const Engine = loadDockerode();
+export function createDockerClient(endpoint: string, timeoutMs?: number, observe?: OperationObserver): Docker {
   // An engine that is shutting down still serves open connections. The kubelet would restart the stopped containers
   // through them, and the next engine would have to stop these again. An Agent without keep-alive is no alternative:
   // for each call, the library formats it with all its sockets for a debug message.
   const headers = { Connection: 'close' };
-  const client = new Engine({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
+  const client = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
   // The library would repeat all settings of a new container in the URL, which Docker and proxies write to their logs.
   // The environment variables contain values of Secrets.
   const create = client.createContainer.bind(client) as (options: object) => Promise<Docker.Container>;
   client.createContainer = ({ name, ...settings }: Docker.ContainerCreateOptions) =>
     create({ _query: name === undefined ? {} : { name }, _body: settings });
+  interceptRequests(client, observe);
   return client;
+}
+
+/** The connections to a Docker engine. */
+export interface DockerClients {
+  readonly docker: Docker;
+  /** For streams, image pulls, stopping containers and other calls that can take long. */
+  readonly dockerWithoutTimeout: Docker;
+}
+
+/** Makes a call that dockerode has no fitting method for, and returns its stream. */
+export function openStream<T extends Readable>(
+  docker: Docker,
+  call: Parameters<Docker['modem']['dial']>[0],
+): Promise<T> {
+  const statusCodes = { 200: true, 101: true, 404: 'no such container', 500: 'server error' };
+  return new Promise((resolve, reject) => {
+    docker.modem.dial({ ...call, isStream: true, statusCodes }, (error, stream) =>
+      error ? reject(error) : resolve(stream as T),
+    );
+  });
 }
 
 /**
  * Selects a version of Docker's API that the engine supports, and sets it for all clients. Call this again after the
  * engine may have been upgraded, because engines reject versions that are too new or too old for them.
  */
-export async function negotiateApiVersion(clients: readonly [Docker, ...Docker[]]): Promise<void> {
-  const modems = clients.map((client) => client.modem as unknown as { version: string | undefined });
+export async function negotiateApiVersion({ docker, dockerWithoutTimeout }: DockerClients): Promise<void> {
+  const modems = [docker, dockerWithoutTimeout].map(
+    (client) => client.modem as unknown as { version: string | undefined },
+  );
   // Every engine accepts requests without a version.
   for (const modem of modems) modem.version = undefined;
-  const { ApiVersion: newest, MinAPIVersion: oldest } = await clients[0].version();
+  const { ApiVersion: newest, MinAPIVersion: oldest } = await docker.version();
   for (const modem of modems) modem.version = `v${selectApiVersion(newest, oldest)}`;
 }
 

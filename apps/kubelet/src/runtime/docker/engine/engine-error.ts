@@ -1,21 +1,31 @@
+import type { Readable } from 'node:stream';
+import { RuntimeError } from '../../runtime-error.ts';
+
+/** An error response of Docker. */
+class EngineError extends RuntimeError {
+  readonly statusCode: number;
+
+  constructor(message: string, statusCode: number) {
+    super(message);
+    this.statusCode = statusCode;
+  }
+}
+
+/** Converts an error response, and removes the text that dockerode adds to it. Other errors are returned unchanged. */
+export function toEngineError(error: Error & { statusCode?: number; json?: { message?: string } | null }): Error {
+  if (error.statusCode === undefined) return error;
+  const message = error.json?.message ?? error.message.replace(/^\(HTTP code \d+\) [^-]* - /, '').trim();
+  return new EngineError(message, error.statusCode);
+}
+
 /** Returns the HTTP status code of an error response from Docker, or undefined if there was no response. */
 export function engineStatusCode(error: unknown): number | undefined {
-  const status = (error as { statusCode?: unknown } | undefined)?.statusCode;
-  return typeof status === 'number' ? status : undefined;
+  return (error as Partial<EngineError> | null | undefined)?.statusCode;
 }
 
-/** Reports whether the error means that there was no connection to Docker, for example because it is restarting. */
-export function isConnectionError(error: unknown): boolean {
-  const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
-  return code === 'ECONNRESET' || syscall === 'connect';
-}
-
-/** Returns the error message of Docker, without the text that the client library adds. */
-export function engineMessage(error: unknown): string {
-  const json = (error as { json?: { message?: unknown } } | undefined)?.json;
-  if (typeof json?.message === 'string') return json.message;
-  const text = error instanceof Error ? error.message : String(error);
-  return text.replace(/^\(HTTP code \d+\) [^-]* - /, '').trim();
+/** Handles the rejection of a call. Returns undefined if the container, image or file does not exist. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (engineStatusCode(error) !== 404) throw error;
 }
 
 /**
@@ -31,14 +41,24 @@ export async function ignoreIfGone(call: Promise<unknown>): Promise<void> {
   }
 }
 
+/** Time without progress after which a pull, load or import is aborted. */
+const maxIdleMs = 300_000;
+
 /**
- * Finds the error message in the output of an image pull or load. Docker reports the error there, because the HTTP
- * status is 200 even if the operation fails later. Returns undefined after a success.
+ * Reads the progress of a pull, load or import to its end.
+ * @throws {Error} if the progress reports a failure. Docker has already sent the status 200 by then.
  */
-export function findStreamError(output: string): string | undefined {
-  for (const line of output.split('\n')) {
-    const failure = /"error":\s*("(?:[^"\\]|\\.)*")/.exec(line)?.[1];
-    if (failure !== undefined) return JSON.parse(failure) as string;
+export async function waitForSuccess(progress: Readable, operation: string): Promise<void> {
+  const timer = setTimeout(() => progress.destroy(new Error(`${operation} made no progress`)), maxIdleMs);
+  let tail = '';
+  try {
+    for await (const chunk of progress) {
+      timer.refresh();
+      tail = (tail + String(chunk)).slice(-8192);
+    }
+  } finally {
+    clearTimeout(timer);
   }
-  return undefined;
+  const failure = /"error":\s*("(?:[^"\\]|\\.)*")/.exec(tail)?.[1];
+  if (failure !== undefined) throw new Error(JSON.parse(failure) as string);
 }

@@ -10,21 +10,24 @@ test('the features of an engine are read from its description', () => {
     Runtimes: { runc: {}, 'io.containerd.runc.v2': {} },
     SecurityOptions: ['name=seccomp,profile=default'],
   };
-  expect(parseEngineFeatures(old)).toEqual({
-    runtimes: ['io.containerd.runc.v2', 'runc'],
+  expect(parseEngineFeatures(old, 'pause')).toEqual({
+    name: 'docker',
+    version: '20.10.24+dfsg1',
+    sandboxImage: 'pause',
+    handlers: ['io.containerd.runc.v2', 'runc'],
     mapsUsers: false,
     appArmor: false,
     recursiveReadOnly: false,
     cgroupDriver: 'cgroupfs',
-    dataRoot: '/data/docker',
+    imageFsPath: '/data/docker',
   });
   const options = ['name=apparmor', 'name=userns'];
   const current = { ...old, ServerVersion: '28.1.1', CgroupDriver: 'systemd', SecurityOptions: options };
-  expect(parseEngineFeatures(current)).toMatchObject({
+  expect(parseEngineFeatures(current, 'pause')).toMatchObject({
     mapsUsers: true,
     appArmor: true,
     recursiveReadOnly: true,
     cgroupDriver: 'systemd',
   });
-  expect(parseEngineFeatures({ ...current, KernelVersion: '5.10.0-28-amd64' }).recursiveReadOnly).toBe(false);
+  expect(parseEngineFeatures({ ...current, KernelVersion: '5.10.0-28-amd64' }, 'pause').recursiveReadOnly).toBe(false);
 });

@@ -1,5 +1,5 @@
 import type Docker from 'dockerode';
-import { engineStatusCode } from './engine-error.ts';
+import { engineStatusCode, toEngineError } from './engine-error.ts';
 
 /** Requests of Docker's API, and the operation of the Container Runtime Interface (CRI) that each corresponds to. */
 const operations: readonly (readonly [method: string, path: RegExp, operation: string])[] = [
@@ -28,28 +28,21 @@ export function criOperation(method: string, path: string): string | undefined {
   return operations.find(([wanted, pattern]) => wanted === method && pattern.test(path))?.[2];
 }
 
-interface Modem {
-  dial(options: { readonly method: string; readonly path: string }, callback: DialCallback): void;
-}
-type DialCallback = (error: unknown, result: unknown) => void;
+/** Called after each request that corresponds to an operation. */
+export type OperationObserver = (operation: string, seconds: number, hasFailed: boolean) => void;
 
-/** Measures the requests of a Docker client: calls `observe` after each of them. */
-export function measureEngineRequests(
-  client: Docker,
-  observe: (operation: string, seconds: number, hasFailed: boolean) => void,
-): void {
-  const modem = client.modem as Modem;
-  const dial = modem.dial.bind(modem);
-  modem.dial = (options, callback) => {
-    const operation = criOperation(options.method, options.path);
-    if (operation === undefined) return dial(options, callback);
+/** Makes a client report its requests to `observe`, and fail with a RuntimeError after an error response. */
+export function interceptRequests(client: Docker, observe?: OperationObserver): void {
+  const dial = client.modem.dial.bind(client.modem);
+  client.modem.dial = (options, callback) => {
+    const operation = criOperation(options.method ?? '', options.path ?? '');
     const beganMs = performance.now();
-    return dial(options, (error, result) => {
+    dial(options, (error, result) => {
       // 304 and 404 are expected: the kubelet stops containers that have just exited, and inspects containers that have
       // just been removed.
       const hasFailed = Boolean(error) && ![304, 404].includes(engineStatusCode(error) ?? 0);
-      observe(operation, (performance.now() - beganMs) / 1000, hasFailed);
-      callback(error, result);
+      if (operation !== undefined) observe?.(operation, (performance.now() - beganMs) / 1000, hasFailed);
+      callback?.(error && toEngineError(error), result);
     });
   };
 }

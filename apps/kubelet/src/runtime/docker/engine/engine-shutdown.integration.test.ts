@@ -4,8 +4,8 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { isConnectionError } from '../../runtime-error.ts';
 import { createDockerClient } from './docker-client.ts';
-import { isConnectionError } from './engine-error.ts';
 
 test('no container is started in an engine that is shutting down', async () => {
   await using folder = await mkdtempDisposable(join(tmpdir(), 'engine-'));

@@ -1,25 +1,25 @@
 import { addAbortSignal, type Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
 import type { GetEventsOptions } from 'dockerode';
+import { pause } from '../../../timers.ts';
 
 const reconnectMs = 1_000;
 const maxLineBytes = 1 << 20;
 
 /** The fields of Docker's events that the kubelet reads. */
-export interface EngineEvent {
+interface EngineEvent {
   readonly Action: string;
   readonly Actor: { readonly ID: string };
   readonly timeNano: number;
 }
 
-export interface EngineEventHandler {
+interface EngineEventHandler {
   /** Called before each connection to the event stream. Returns the filters for the events. */
   connect(): Promise<GetEventsOptions>;
   /** Called for each event. */
   received(event: EngineEvent): void;
   /** Called when the event stream is open. Events before this time may have been missed. */
-  opened(): void;
+  opened?(): void;
   failed(error: unknown): void;
 }
 
@@ -33,7 +33,7 @@ export async function followEngineEvents(
     try {
       const stream = (await docker.getEvents(await events.connect())) as Readable;
       addAbortSignal(signal, stream);
-      events.opened();
+      events.opened?.();
       let rest = '';
       for await (const chunk of stream) {
         const lines = (rest + String(chunk)).split('\n');
@@ -45,7 +45,6 @@ export async function followEngineEvents(
       if (signal.aborted) return;
       events.failed(error);
     }
-    // sleep() rejects only if the signal is aborted.
-    await sleep(reconnectMs, undefined, { signal }).catch(() => undefined);
+    await pause(reconnectMs, signal);
   }
 }

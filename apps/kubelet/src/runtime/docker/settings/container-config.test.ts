@@ -1,23 +1,22 @@
 import type { Container, Pod, PodSpec } from '@wherry/api';
 import type { ContainerInspectInfo } from 'dockerode';
 import { expect, test } from 'vitest';
-import {
-  createContainerConfig,
-  createSandboxConfig,
-  type ContainerInput,
-  type NodeContainerSettings,
-} from './container-config.ts';
-import type { EngineFeatures } from '../engine/engine-features.ts';
+import type { NodeContainerSettings } from '../../container-config.ts';
+import type { RuntimeInfo } from '../../container-runtime.ts';
 import { parseInspection } from '../inspected-container.ts';
+import { createContainerConfig, createSandboxConfig, type ContainerInput } from './container-config.ts';
 
 const owner = { home: '/h', node: 'n' };
-const engine: EngineFeatures = {
-  runtimes: ['runc'],
+const engine: RuntimeInfo = {
+  name: 'docker',
+  version: '28.1.1',
+  sandboxImage: 'pause',
+  handlers: ['runc'],
   mapsUsers: false,
   appArmor: true,
   recursiveReadOnly: true,
   cgroupDriver: 'cgroupfs',
-  dataRoot: '/var/lib/docker',
+  imageFsPath: '/var/lib/docker',
 };
 
 const limits: NodeContainerSettings = {
@@ -90,7 +89,9 @@ test('the fields of a container become Docker settings', () => {
       NetworkMode: 'container:s1',
       CpuShares: 256,
       CpuQuota: 100_000,
+      CpuPeriod: 100_000,
       Memory: 128 * 2 ** 20,
+      MemorySwap: 128 * 2 ** 20,
       ReadonlyRootfs: true,
       GroupAdd: ['7'],
       SecurityOpt: ['no-new-privileges', 'seccomp=unconfined'],
@@ -184,10 +185,12 @@ test('the namespaces of the host are used if the pod asks for them', () => {
 });
 
 test('sandbox and containers have the runtime and the cgroup of their pod', () => {
-  const placement = { runtime: 'runsc', cgroupParent: '/kubepods/podu1' };
+  const placement = { handler: 'runsc', cgroupParent: '/kubepods/podu1' };
   const settings = { Runtime: 'runsc', CgroupParent: '/kubepods/podu1' };
   expect(hostOf({}, {}, { placement })).toMatchObject(settings);
-  expect(createSandboxConfig(owner, podOf({}), 0, 'pause', 'p', placement).HostConfig).toMatchObject(settings);
+  expect(
+    createSandboxConfig(owner, 'pause', { pod: podOf({}), attempt: 0, hostname: 'p', placement }).HostConfig,
+  ).toMatchObject(settings);
 });
 
 test('sysctls are set in the sandbox, under names with dots', () => {
@@ -195,7 +198,12 @@ test('sysctls are set in the sandbox, under names with dots', () => {
     { name: 'net/ipv4/tcp_syncookies', value: '0' },
     { name: 'kernel.shm_rmid_forced', value: '1' },
   ];
-  const config = createSandboxConfig(owner, podOf({ securityContext: { sysctls } }), 0, 'pause', 'p');
+  const config = createSandboxConfig(owner, 'pause', {
+    pod: podOf({ securityContext: { sysctls } }),
+    attempt: 0,
+    hostname: 'p',
+    placement: {},
+  });
   expect(config.HostConfig?.Sysctls).toEqual({ 'net.ipv4.tcp_syncookies': '0', 'kernel.shm_rmid_forced': '1' });
 });
 
@@ -217,7 +225,7 @@ test.each([
 ])('the start error names a program without values of variables, if a variable is in %s', (_, fields, ofImage, end) => {
   const { Labels, Entrypoint = ofImage } = configOf(fields);
   const State = { Error: 'runc create failed: exec: "y": stat y: no such file or directory: unknown' };
-  const info = { State, Config: { Labels, Entrypoint }, HostConfig: {} } as ContainerInspectInfo;
+  const info = { Name: '/c', State, Config: { Labels, Entrypoint }, HostConfig: {} } as ContainerInspectInfo;
   expect(parseInspection(info, '', undefined)).toMatchObject({
     container: { startError: `runc create failed: ${end}` },
   });

@@ -1,78 +1,38 @@
-import type { Container, Pod } from '@wherry/api';
+import type { Pod } from '@wherry/api';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
 import { EnvError } from '../../../env/container-env.ts';
 import { expandVariables, processBudget } from '../../../env/expand.ts';
-import { specHash } from '../../../pod/state/pod-properties.ts';
 import { sysctlName } from '../../../pod/admission/sysctls.ts';
-import type { EngineFeatures } from '../engine/engine-features.ts';
+import { oomScore, createResourceSettings, cpuPeriodUs } from '../../../pod/settings/resource-settings.ts';
+import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
+import { specHash } from '../../../pod/state/pod-properties.ts';
+import type {
+  ContainerConfig,
+  NodeContainerSettings,
+  SandboxConfig,
+  SandboxPlacement,
+} from '../../container-config.ts';
+import type { RuntimeInfo } from '../../container-runtime.ts';
 import { dockerName, containerLabels, podLabels, type ContainerOwner } from './labels.ts';
-import { createMountSettings, type BindMount } from './mount-settings.ts';
-import { oomScore, createResourceSettings } from '../../../pod/settings/resource-settings.ts';
+import { createMountSettings } from './mount-settings.ts';
 import { securityOptions } from './security-options.ts';
 import { programLabels } from './start-error-message.ts';
 
-export type { BindMount } from './mount-settings.ts';
-
-/** Settings of this node that apply to all containers. They are determined when the kubelet starts. */
-export interface NodeContainerSettings {
-  /** Memory of the node. The OOM scores of containers depend on it. */
-  readonly memoryBytes: number;
-  /** The lowest OOM score adjustment that the Docker engine may set: -1000 unless CAP_SYS_RESOURCE is missing. */
-  readonly lowestOomScore: number;
-  /** Size at which Docker rotates the log file of a container. */
-  readonly logFileBytes: number;
-  /** Maximum number of log files for each container. */
-  readonly logFiles: number;
-  /** Maximum number of processes and threads of a container; -1 for no limit. */
-  readonly pids: number;
-  /** Whether containers without a seccomp profile get Docker's default profile. */
-  readonly seccompDefault: boolean;
-}
-
-export interface ContainerInput {
+export interface ContainerInput extends Omit<ContainerConfig, 'imageUser' | 'seccompFile'> {
   readonly owner: ContainerOwner;
-  readonly pod: Pod;
-  readonly container: Container;
-  readonly attempt: number;
-  /** Number of times that a rule has restarted all containers of the pod. */
-  readonly round?: number | undefined;
-  readonly sandboxId: string;
-  /** Id of the container whose process namespace this container joins. */
-  readonly targetId?: string | undefined;
-  readonly imageId: string;
-  /** The user to run as, in Docker's format. If undefined, the user of the image is used. */
-  readonly user: string | undefined;
   /** Groups in addition to the supplementalGroups in the pod's security context. */
   readonly groups: readonly string[];
   /** Content of the seccomp profile, if the container uses a profile of type Localhost. */
   readonly seccompJson?: string | undefined;
-  readonly engine: EngineFeatures;
-  readonly placement: SandboxPlacement;
-  readonly env: ReadonlyMap<string, string>;
-  readonly mounts: readonly BindMount[];
-  /**
-   * Path of the file for the termination message on the host. It is mounted at the container's terminationMessagePath.
-   */
-  readonly messageFile: string;
+  readonly engine: RuntimeInfo;
   readonly limits: NodeContainerSettings;
-}
-
-/** Settings that are the same for the sandbox and all containers of a pod. */
-export interface SandboxPlacement {
-  /** Name of the Docker runtime that the pod's RuntimeClass selects; undefined for the default runtime. */
-  readonly runtime?: string | undefined;
-  /** Parent cgroup of the pod's containers, if the pod as a whole has limits. */
-  readonly cgroupParent?: string | undefined;
 }
 
 /** Creates the Docker settings of the sandbox, a container that only keeps the pod's namespaces open. */
 export function createSandboxConfig(
   owner: ContainerOwner,
-  pod: Pod,
-  attempt: number,
   image: string,
-  hostname: string,
-  placement: SandboxPlacement = {},
+  { pod, attempt, hostname, placement }: SandboxConfig,
 ): ContainerCreateOptions {
   const hostNetwork = pod.spec.hostNetwork === true;
   return {
@@ -80,8 +40,7 @@ export function createSandboxConfig(
     Image: image,
     ...(hostNetwork ? {} : { Hostname: hostname }),
     Labels: {
-      ...podLabels(owner, pod),
-      [containerLabels.type]: 'podsandbox',
+      ...podLabels(owner, pod, 'podsandbox'),
       [containerLabels.containerName]: 'POD',
       [containerLabels.restartCount]: String(attempt),
     },
@@ -121,8 +80,7 @@ export function createContainerConfig(input: ContainerInput): ContainerCreateOpt
     // Health checks of the image are disabled, because Kubernetes uses only the probes in the pod's spec.
     Healthcheck: { Test: ['NONE'] },
     Labels: {
-      ...podLabels(owner, pod),
-      [containerLabels.type]: 'container',
+      ...podLabels(owner, pod, 'container'),
       [containerLabels.containerName]: container.name,
       [containerLabels.sandboxId]: sandboxId,
       [containerLabels.restartCount]: String(attempt),
@@ -166,7 +124,16 @@ function hostConfig(input: ContainerInput): HostConfig {
     OomScoreAdj: Math.max(oomScore(pod, container, limits.memoryBytes), limits.lowestOomScore),
     ...(limits.pids > 0 ? { PidsLimit: limits.pids } : {}),
     ...placementSettings(input.placement),
-    ...createResourceSettings(pod, container),
+    ...resourceConfig(createResourceSettings(pod, container)),
+  };
+}
+
+/** Converts resource settings to Docker's fields. Containers get no swap. */
+export function resourceConfig({ cpuShares, cpuQuotaUs, memoryBytes }: ResourceSettings): HostConfig {
+  return {
+    CpuShares: cpuShares,
+    ...(cpuQuotaUs === undefined ? {} : { CpuPeriod: cpuPeriodUs, CpuQuota: cpuQuotaUs }),
+    ...(memoryBytes === undefined ? {} : { Memory: memoryBytes, MemorySwap: memoryBytes }),
   };
 }
 
@@ -176,8 +143,8 @@ function formatVariable([name, value]: readonly [string, string]): string {
   return `${name}=${value}`;
 }
 
-function placementSettings({ runtime, cgroupParent }: SandboxPlacement): HostConfig {
-  return { ...optional('Runtime', runtime), ...optional('CgroupParent', cgroupParent) };
+function placementSettings({ handler, cgroupParent }: SandboxPlacement): HostConfig {
+  return { ...optional('Runtime', handler), ...optional('CgroupParent', cgroupParent) };
 }
 
 function pidMode(pod: Pod, shared: string, targetId: string | undefined): string {

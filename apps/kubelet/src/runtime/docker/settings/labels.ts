@@ -34,13 +34,18 @@ export interface ContainerOwner {
   readonly node: string;
 }
 
-export function ownerLabels(owner: ContainerOwner): Record<string, string> {
+function ownerLabels(owner: ContainerOwner): Record<string, string> {
   return { [containerLabels.ours]: 'true', [containerLabels.home]: owner.home, [containerLabels.node]: owner.node };
 }
 
-export function podLabels(owner: ContainerOwner, pod: Pod): Record<string, string> {
+export function podLabels(
+  owner: ContainerOwner,
+  pod: Pod,
+  type: 'podsandbox' | 'container' | 'image-volume',
+): Record<string, string> {
   return {
     ...ownerLabels(owner),
+    [containerLabels.type]: type,
     [containerLabels.podName]: pod.metadata.name,
     [containerLabels.podNamespace]: pod.metadata.namespace ?? '',
     [containerLabels.podUid]: pod.metadata.uid ?? '',

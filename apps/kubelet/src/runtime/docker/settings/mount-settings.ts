@@ -1,25 +1,11 @@
 import type { Container, VolumeMount } from '@wherry/api';
 import type { MountSettings } from 'dockerode';
-import type { EngineFeatures } from '../engine/engine-features.ts';
-
-/** A mount of a container. Its source is a path on the host or an image. */
-export interface BindMount {
-  /** Path on the host, or the id of an image if `imageSubPath` is set. */
-  readonly source: string;
-  /** Path in the image, or '' for its root. It is set only if Docker itself mounts an image volume. */
-  readonly imageSubPath?: string | undefined;
-  readonly target: string;
-  readonly readOnly: boolean;
-  readonly propagation?: 'rslave' | 'rshared' | undefined;
-}
-
-/**
- * Thrown if a volume mount requires recursive read-only mode and Docker does not support it. The message is upstream's.
- */
-export class MountError extends Error {}
+import type { ContainerMount } from '../../container-config.ts';
+import type { RuntimeInfo } from '../../container-runtime.ts';
+import { MountError } from '../../runtime-error.ts';
 
 /** Creates Docker's settings for a mount of a container. */
-export function createMountSettings(mount: BindMount, container: Container, engine: EngineFeatures): MountSettings {
+export function createMountSettings(mount: ContainerMount, container: Container, engine: RuntimeInfo): MountSettings {
   if (mount.imageSubPath !== undefined) {
     const { source: Source, target: Target, imageSubPath: Subpath } = mount;
     return { Type: 'image', Source, Target, ReadOnly: true, ImageOptions: { Subpath } } as unknown as MountSettings;
@@ -42,7 +28,7 @@ export function createMountSettings(mount: BindMount, container: Container, engi
  * Returns the options that make the mounts below a read-only mount read-only too, or that prevent this. Newer Docker
  * versions make them read-only by default, but Kubernetes does not.
  */
-function recursiveReadOnlyOptions(mount: VolumeMount | undefined, engine: EngineFeatures): object {
+function recursiveReadOnlyOptions(mount: VolumeMount | undefined, engine: RuntimeInfo): object {
   if (mount !== undefined && isRecursiveReadOnly(mount, engine)) {
     // Docker requires the propagation rprivate for this option.
     return { ReadOnlyForceRecursive: true, Propagation: 'rprivate' };
@@ -56,7 +42,7 @@ function recursiveReadOnlyOptions(mount: VolumeMount | undefined, engine: Engine
  */
 export function isRecursiveReadOnly(
   { name, readOnly, recursiveReadOnly: mode }: VolumeMount,
-  engine: Pick<EngineFeatures, 'recursiveReadOnly'>,
+  engine: Pick<RuntimeInfo, 'recursiveReadOnly'>,
 ): boolean {
   if (readOnly !== true || mode === undefined || mode === 'Disabled') return false;
   if (mode === 'Enabled' && !engine.recursiveReadOnly) {

@@ -1,25 +1,16 @@
+import { readFile } from 'node:fs/promises';
 import type { Container, Pod } from '@wherry/api';
-import type { EngineFeatures } from '../engine/engine-features.ts';
-
-/**
- * Returns the path of the seccomp profile of type Localhost that a container uses, relative to the directory "seccomp"
- * in --root-dir. Returns undefined if it uses none.
- */
-export function localSeccompProfile(pod: Pod, container: Container): string | undefined {
-  // Kubernetes ignores the seccomp profile of privileged containers. Docker would apply it.
-  if (container.securityContext?.privileged === true) return undefined;
-  const profile = seccompProfile(pod, container);
-  return profile?.type === 'Localhost' ? profile.localhostProfile : undefined;
-}
+import { seccompProfile, appArmorProfile } from '../../../pod/settings/security-profiles.ts';
+import type { RuntimeInfo } from '../../container-runtime.ts';
 
 /**
  * Creates Docker's security options for seccomp, AppArmor, SELinux and privilege escalation.
- * @param seccompJson content of the profile that `localSeccompProfile` returned
+ * @param seccompJson content of a profile of type Localhost
  */
 export function securityOptions(
   pod: Pod,
   container: Container,
-  { appArmor, seccompDefault }: Pick<EngineFeatures, 'appArmor'> & { readonly seccompDefault: boolean },
+  { appArmor, seccompDefault }: Pick<RuntimeInfo, 'appArmor'> & { readonly seccompDefault: boolean },
   seccompJson: string | undefined,
 ): string[] {
   const options: string[] = [];
@@ -39,15 +30,6 @@ export function securityOptions(
   return options;
 }
 
-/** Reports whether a container of the pod requires an AppArmor profile. */
-export function requiresAppArmor(pod: Pod): boolean {
-  const { containers, initContainers = [], ephemeralContainers = [] } = pod.spec;
-  return [...containers, ...initContainers, ...ephemeralContainers].some((container) => {
-    const type = appArmorProfile(pod, container)?.type;
-    return type !== undefined && type !== 'Unconfined';
-  });
-}
-
 /**
  * @throws {Error} for the name `unconfined`. No profile has this name, but Docker and the kernel would turn AppArmor
  * off, which Pod Security admission does not expect of the type Localhost.
@@ -57,10 +39,16 @@ function localAppArmorOption(name: string): string {
   return `apparmor=${name}`;
 }
 
-function seccompProfile(pod: Pod, container: Container) {
-  return container.securityContext?.seccompProfile ?? pod.spec.securityContext?.seccompProfile;
-}
-
-function appArmorProfile(pod: Pod, container: Container) {
-  return container.securityContext?.appArmorProfile ?? pod.spec.securityContext?.appArmorProfile;
+/**
+ * Reads a seccomp profile, because Docker needs its content.
+ * @throws {Error} with upstream's message
+ */
+export async function readSeccompProfile(path: string): Promise<string> {
+  try {
+    return await readFile(path, 'utf8');
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    const cause = isMissing ? 'no such file or directory' : (error as Error).message;
+    throw new Error(`cannot load seccomp profile "${path}": open ${path}: ${cause}`, { cause: error });
+  }
 }

@@ -1,12 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type Docker from 'dockerode';
+import type { ExecResult } from '../../container-runtime.ts';
 import { LogFrameSplitter } from './log-frames.ts';
-
-export interface ExecResult {
-  readonly exitCode: number;
-  /** The first 10 KiB of standard output and standard error together. */
-  readonly output: string;
-}
 
 const maxOutputBytes = 10 * 1024;
 const killRetryMs = 100;

@@ -4,7 +4,7 @@ const reference = new RegExp(
   `^${domain}${path}(?:/${path})*(?::[A-Za-z0-9_][A-Za-z0-9._-]{0,127})?(?:@sha256:[a-f0-9]{64})?$`,
 );
 
-/** Reports whether Docker accepts the text as the name of an image. */
+/** Reports whether the text is a valid name of an image. */
 export function isImageName(name: string): boolean {
   return name.length > 0 && name.length <= 4096 && reference.test(name);
 }
@@ -19,7 +19,7 @@ export function pullPolicyOf(policy: string | undefined, image: string): string 
   return !last.includes('@') && (!last.includes(':') || last.endsWith(':latest')) ? 'Always' : 'IfNotPresent';
 }
 
-/** Adds the tag latest to an image name without a tag or digest. Otherwise, Docker would pull all tags. */
+/** Adds the tag latest to an image name without a tag or digest. */
 export function withDefaultTag(image: string): string {
   const last = image.slice(image.lastIndexOf('/') + 1);
   return last.includes(':') || last.includes('@') ? image : `${image}:latest`;

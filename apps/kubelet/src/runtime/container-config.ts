@@ -1,0 +1,68 @@
+import type { Pod, Container } from '@wherry/api';
+
+/** Settings that are the same for the sandbox and all containers of a pod. */
+export interface SandboxPlacement {
+  /** The handler of the pod's RuntimeClass; undefined for the default one. */
+  readonly handler?: string | undefined;
+  /** Parent cgroup of the pod's containers, if the pod as a whole has limits. */
+  readonly cgroupParent?: string | undefined;
+}
+
+export interface SandboxConfig {
+  readonly pod: Pod;
+  readonly attempt: number;
+  readonly hostname: string;
+  readonly placement: SandboxPlacement;
+}
+
+/** The spec of a container, and all values that the kubelet has determined for it. */
+export interface ContainerConfig {
+  readonly pod: Pod;
+  readonly container: Container;
+  readonly attempt: number;
+  /** Number of times that a rule has restarted all containers of the pod. */
+  readonly round?: number | undefined;
+  readonly sandboxId: string;
+  /** Id of the container whose process namespace this container joins. */
+  readonly targetId?: string | undefined;
+  readonly imageId: string;
+  /** The user of the image, and the user that replaces it, as USER or USER:GROUP. */
+  readonly imageUser: string;
+  readonly user: string | undefined;
+  /** Path of the seccomp profile, if it has the type Localhost. */
+  readonly seccompFile?: string | undefined;
+  readonly placement: SandboxPlacement;
+  readonly env: ReadonlyMap<string, string>;
+  readonly mounts: readonly ContainerMount[];
+  /** Path of the file for the termination message on the host. It is one of the mounts. */
+  readonly messageFile: string;
+}
+
+export interface ContainerMount {
+  /** Path on the host, or the id of an image if `imageSubPath` is set. */
+  readonly source: string;
+  /** Path in the image, or '' for its root. It is set only if the runtime itself mounts an image volume. */
+  readonly imageSubPath?: string | undefined;
+  readonly target: string;
+  readonly readOnly: boolean;
+  readonly propagation?: 'rslave' | 'rshared' | undefined;
+}
+
+/** Settings of this node that apply to all containers. They are determined when the kubelet starts. */
+export interface NodeContainerSettings {
+  /** Memory of the node. The OOM scores of containers depend on it. */
+  readonly memoryBytes: number;
+  /** The lowest OOM score adjustment that the runtime may set: -1000 unless CAP_SYS_RESOURCE is missing. */
+  readonly lowestOomScore: number;
+  /** Size at which the log file of a container is rotated. */
+  readonly logFileBytes: number;
+  /** Maximum number of log files for each container. */
+  readonly logFiles: number;
+  /** Maximum number of processes and threads of a container; -1 for no limit. */
+  readonly pids: number;
+  /** Whether containers without a seccomp profile get the runtime's default profile. */
+  readonly seccompDefault: boolean;
+}
+
+/** Name of the default image for the pod sandbox, which the kubelet builds itself. */
+export const defaultPauseImage = 'wherry/pause:1';

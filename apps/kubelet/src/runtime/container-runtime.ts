@@ -1,0 +1,154 @@
+import type { Duplex, Readable, Writable } from 'node:stream';
+import type { Pod } from '@wherry/api';
+import type { TerminalSize } from '@wherry/streaming';
+import type { CgroupDriver } from '../cgroups/pod-cgroup.ts';
+import type { ResourceSettings, ObservedContainer, ObservedSandbox } from '../pod/state/observed-pod.ts';
+import type { SandboxConfig, ContainerConfig } from './container-config.ts';
+
+/**
+ * Runs the sandboxes and containers of one kubelet. The calls follow the RuntimeService of the Container Runtime
+ * Interface (CRI).
+ *
+ * - The runtime lists and changes only the containers of this kubelet, and keeps them when the kubelet restarts.
+ * - Creating replaces a leftover with the same pod, name and attempt. Stopping and removing succeed if already done.
+ * - Containers can be created while their sandbox starts. They are started only after its network is set up.
+ * - A refused call throws a RuntimeError. After any other error, the outcome is unknown.
+ * - Events can be lost. ContainerCache combines them with lists, and the rest of the kubelet reads that cache.
+ *
+ * @example
+ * const sandboxId = await runtime.createSandbox({ pod, attempt: 0, hostname: 'web', placement: {} });
+ * await runtime.startSandbox(sandboxId);
+ * await runtime.startContainer(await runtime.createContainer({ ...config, sandboxId }));
+ */
+export interface ContainerRuntime {
+  readonly info: RuntimeInfo;
+  /** Reads `info` again, because the runtime may have been restarted with another configuration. */
+  refreshInfo(): Promise<void>;
+  /** Makes sure that the image for sandboxes exists. */
+  prepareSandboxImage(): Promise<void>;
+
+  createSandbox(config: SandboxConfig): Promise<string>;
+  startSandbox(id: string): Promise<void>;
+  removeSandbox(id: string): Promise<void>;
+  createContainer(config: ContainerConfig): Promise<string>;
+  startContainer(id: string): Promise<void>;
+  /** Sends the stop signal, and SIGKILL after the grace period. Resolves when the container has exited. */
+  stopContainer(id: string, graceSeconds: number): Promise<void>;
+  /** Kills a container if it runs, and removes it with its log. */
+  removeContainer(id: string): Promise<void>;
+  /** Changes the limits that `settings` contains. */
+  updateContainerResources(id: string, settings: ResourceSettings): Promise<void>;
+  /**
+   * Protects the image of a pod's volume from removal until the pod's containers are removed. Returns the layers for the
+   * kubelet to mount, or undefined if the runtime mounts the image itself.
+   */
+  prepareImageVolume(pod: Pod, volume: string, imageId: string): Promise<ImageLayers | undefined>;
+
+  /** Lists the sandboxes and containers of one pod, or of all pods. */
+  list(podUid?: string): Promise<ListedContainer[]>;
+  /** Returns the state of a sandbox or container, or undefined if it does not exist. */
+  status(id: string): Promise<RuntimeStatus | undefined>;
+  /** Reports changes until the signal is aborted. Reconnects after a failure. */
+  followEvents(handler: RuntimeEventHandler, signal: AbortSignal): Promise<void>;
+
+  /** Runs a command without input. After the timeout, the command and its child processes are killed. */
+  execSync(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult | 'timeout'>;
+  /** Runs a command with the streams of a client. Returns its exit code. */
+  exec(id: string, command: readonly string[], options: StreamOptions, streams: ClientStreams): Promise<number>;
+  /** Connects a client to the first process of a container. `options.tty` must match the container's spec. */
+  attach(id: string, options: StreamOptions, streams: ClientStreams): Promise<void>;
+  /** Connects to a port on the localhost of a running sandbox. */
+  portForward(sandbox: SandboxStatus, port: number): Promise<Duplex>;
+  /** Reads the log of a container. With `follow`, the log ends when the container exits. */
+  readLogs(id: string, tty: boolean, options: LogOptions, signal: AbortSignal): AsyncGenerator<Buffer>;
+
+  /** Returns the size of the files that each container has written, by id. CPU and memory are read from cgroups. */
+  writableLayerSizes(): Promise<ReadonlyMap<string, number>>;
+  /** Returns the directory with the files that a container has written, if the runtime has one. */
+  writableLayerPath(id: string): Promise<string | undefined>;
+  /** Returns the size of a container's log, including its rotated files. */
+  logBytes(container: ObservedContainer): Promise<number>;
+}
+
+/** The identity and the features of a runtime. The features determine which fields of a pod are supported. */
+export interface RuntimeInfo {
+  readonly name: string;
+  readonly version: string;
+  /** The possible handlers of a RuntimeClass. */
+  readonly handlers: readonly string[];
+  /** Whether containers run in a user namespace. */
+  readonly mapsUsers: boolean;
+  readonly appArmor: boolean;
+  readonly recursiveReadOnly: boolean;
+  readonly cgroupDriver: CgroupDriver;
+  readonly sandboxImage: string;
+  /** Directory with images and containers. It does not exist on this host if the runtime is in a virtual machine. */
+  readonly imageFsPath: string;
+}
+
+export interface ListedContainer {
+  readonly id: string;
+  readonly isSandbox: boolean;
+  /** A container whose start has failed can be listed as `created`. */
+  readonly state: ObservedContainer['state'] | 'unknown';
+}
+
+export type RuntimeStatus =
+  | { readonly kind: 'sandbox'; readonly pod: PodIdentity; readonly sandbox: SandboxStatus }
+  | { readonly kind: 'container'; readonly pod: PodIdentity; readonly container: ObservedContainer };
+
+/** The fields of a pod that the runtime stores with each container. Nothing else is known about a deleted pod. */
+export interface PodIdentity {
+  readonly uid: string;
+  readonly name: string;
+  readonly namespace: string;
+  readonly graceSeconds: number;
+}
+
+/** The state of a sandbox without its address, which the PodNetwork knows. */
+export type SandboxStatus = Omit<ObservedSandbox, 'ip' | 'networkReady'> & { readonly hostNetwork: boolean };
+
+export interface RuntimeEventHandler {
+  /** Called after each connection to the runtime. Earlier events may have been missed. */
+  opened(): void;
+  /** Called when a sandbox or container has started, exited or been removed. */
+  changed(id: string): void;
+  failed(error: unknown): void;
+}
+
+/** The directories of an image's layers, highest layer first. Their paths are relative to `root`. */
+export interface ImageLayers {
+  readonly root: string;
+  readonly paths: readonly string[];
+}
+
+export interface ExecResult {
+  readonly exitCode: number;
+  /** The first 10 KiB of standard output and standard error together. */
+  readonly output: string;
+}
+
+export interface StreamOptions {
+  readonly input: boolean;
+  readonly output: boolean;
+  readonly error: boolean;
+  readonly tty: boolean;
+}
+
+export interface ClientStreams {
+  readonly stdin: Readable | undefined;
+  readonly stdout: Writable | undefined;
+  readonly stderr: Writable | undefined;
+  /** Aborted when the client disconnects. */
+  readonly disconnected: AbortSignal;
+  onResize(listener: (size: TerminalSize) => void): void;
+}
+
+export interface LogOptions {
+  readonly follow: boolean;
+  readonly timestamps: boolean;
+  readonly tailLines: number | undefined;
+  readonly limitBytes: number | undefined;
+  readonly sinceMs: number | undefined;
+  readonly stream: 'All' | 'Stdout' | 'Stderr';
+}

@@ -1,0 +1,56 @@
+import type { Volume, PersistentVolume, Pod } from '@wherry/api';
+import type { FieldContext } from '../env/field-ref.ts';
+import type { SizeBudget } from '../size-budget.ts';
+import type { VolumeRecords } from './disk/volume-records.ts';
+import type { FetchedObjects } from './objects/config-objects.ts';
+import type { TokenLookup } from './objects/tokens.ts';
+
+/**
+ * Provides the volumes of one type as paths on this host. All plugins are listed in volume-manager.ts.
+ *
+ * - setUp() is called before containers start, when referenced objects change, and after a restart of the kubelet. It
+ *   must keep the data of a volume that exists.
+ * - setUp() throws a VolumeError with upstream's message. The kubelet reports it as an event, and tries again.
+ * - When the pod ends, the kubelet unmounts and deletes everything in `request.dir`. It changes no other path.
+ *
+ * @example
+ * const nfsPlugin: VolumePlugin<NfsSource> = {
+ *   name: 'nfs',
+ *   sourceOf: (volume, claimed) => (claimed?.spec ?? volume).nfs,
+ *   setUp: (source, { dir }) => mountNfs(source, dir, []),
+ * };
+ */
+export interface VolumePlugin<Source = unknown> {
+  /** The name of upstream's plugin without `kubernetes.io/`, which is a part of the directory's name. */
+  readonly name: string;
+  /**
+   * Returns the settings of a volume, or undefined if it has another type.
+   * @param claimed the PersistentVolume, if the volume refers to a claim
+   */
+  sourceOf(volume: Volume, claimed?: PersistentVolume): Source | undefined;
+  /** Reports whether containers must not write to the volume, whatever their mounts specify. */
+  isReadOnly?(source: Source): boolean;
+  /** Creates or updates the volume, and returns its path. */
+  setUp(source: Source, request: VolumeRequest): Promise<string>;
+}
+
+export interface VolumeRequest extends VolumeInputs {
+  readonly volume: Volume;
+  readonly claimed: PersistentVolume | undefined;
+  /** The directory of the volume among the pod's files. It exists only if the plugin creates it. */
+  readonly dir: string;
+  readonly records: VolumeRecords;
+}
+
+/** The values from which the files of a volume are made. */
+export interface VolumeInputs {
+  readonly pod: Pod;
+  readonly objects: VolumeObjects;
+  readonly context: FieldContext;
+  /** The limit for the files in all volumes of the pod. */
+  readonly budget: SizeBudget;
+}
+
+export interface VolumeObjects extends FetchedObjects {
+  readonly token: TokenLookup;
+}

@@ -57,6 +57,8 @@ const kubeletLayers = [
   'probes',
   'images',
   'volumes',
+  'volumes/objects',
+  'volumes/disk',
   'network',
   'bootstrap',
   'runtime',

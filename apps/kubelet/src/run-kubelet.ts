@@ -26,6 +26,7 @@ import { startServers } from './server/start-servers.ts';
 import { runPeriodically } from './timers.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
+import type { KubeletComponents } from './worker/kubelet-components.ts';
 import type { PodManager } from './worker/pod-manager.ts';
 
 /** Starts the kubelet and runs it until the signal is aborted. */
@@ -57,15 +58,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const { containerCache } = parts;
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
-
-  const given = await readServingFiles(options);
-  const serving = { files: new CertificateFiles(certDir, 'kubelet-server'), nodeName, address, given, log, now };
-  const server = await startServers(context, parts, manager, serving, certDir);
-  const failed = registerCertificateMetrics(context.metrics, {
-    now,
-    clientExpiresAtMs: () => credentials.expiresAtMs(),
-    serving: () => server.certificate,
-  });
+  const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
 
   const node = await agent.register(signal);
   observer.node = node;
@@ -77,12 +70,8 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     serviceInformer.run(signal),
     keepNodeLeaseRenewed({ client, log, node: lease, durationSeconds: options.nodeLeaseDurationSeconds, now }, signal),
     agent.run(signal),
-    credentials.keepRenewed(client, signal, failed.client),
+    renewCertificates(),
   ];
-  if (options.rotateServerCertificates && mayRenewServingCertificate(serving)) {
-    const renewal = { ...serving, failed: failed.server, use: server.useCertificate.bind(server) };
-    running.push(keepServingCertificateRenewed(renewal, client, signal));
-  }
 
   const network = await openPodNetwork(
     { options, settings, client, recorder, local, ownNode, observer, log, changed },
@@ -103,6 +92,34 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   running.push(reclaimNodeResources(context, { parts, manager, pulled, observer, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
+}
+
+/** Starts the kubelet's servers. Returns a function that keeps the client and serving certificates renewed. */
+async function serveKubeletApi(
+  context: KubeletContext,
+  parts: KubeletComponents,
+  manager: PodManager,
+  credentials: ClientCredentials,
+  certDir: string,
+): Promise<() => Promise<unknown>> {
+  const { flags, log, signal } = context;
+  const { client, nodeName, now } = parts;
+  const [address = ''] = parts.hostIPs;
+  const given = await readServingFiles(flags);
+  const serving = { files: new CertificateFiles(certDir, 'kubelet-server'), nodeName, address, given, log, now };
+  const server = await startServers(context, parts, manager, serving, certDir);
+  const failed = registerCertificateMetrics(context.metrics, {
+    now,
+    clientExpiresAtMs: () => credentials.expiresAtMs(),
+    serving: () => server.certificate,
+  });
+  const renewal = { ...serving, failed: failed.server, use: server.useCertificate.bind(server) };
+  const renewsServing = flags.rotateServerCertificates && mayRenewServingCertificate(serving);
+  return () =>
+    Promise.all([
+      credentials.keepRenewed(client, signal, failed.client),
+      renewsServing ? keepServingCertificateRenewed(renewal, client, signal) : undefined,
+    ]);
 }
 
 /**

@@ -7,8 +7,8 @@ import type { ImageService, ImageEventHandler, ImageEvent } from '../runtime/ima
 import { createPullRecord, type PulledImage } from './unused-images.ts';
 
 /**
- * Records in a file which images this kubelet has pulled, because it may remove only these. If another user of the runtime
- * pulls, loads or tags one of them, the kubelet deletes its record and keeps the image.
+ * Records in a file which images this kubelet has pulled, because it may remove only these. If another user of the
+ * runtime pulls, loads or tags one of them, the kubelet deletes its record and keeps the image.
  */
 export class PulledImages {
   readonly #service: ImageService;

@@ -26,8 +26,8 @@ export interface UnusedImage extends PulledImage {
 
 /**
  * Returns the images that may be removed. The one that has been unused for the longest time comes first. Images with a
- * tag that this kubelet did not create are kept, because another user of the runtime needs them. Images from which other
- * images were built are kept too.
+ * tag that this kubelet did not create are kept, because another user of the runtime needs them. Images from which
+ * other images were built are kept too.
  * @param used ids of the images that any container on this host uses
  * @param lastUsed time of the last use by image id; images that were never used are missing
  */

@@ -160,8 +160,8 @@ export class PullRecords {
   }
 
   /**
-   * Returns the id of an image after its pull. The runtime may answer a pull by digest from its own copy of the manifest,
-   * so for a protected image the registry is asked separately.
+   * Returns the id of an image after its pull. The runtime may answer a pull by digest from its own copy of the
+   * manifest, so for a protected image the registry is asked separately.
    * @param own the intent of this pull
    */
   async #verify(image: string, credentials?: RegistryCredentials, own?: PullIntent): Promise<string | undefined> {

@@ -37,7 +37,7 @@ export function parseImageAddress(image: string): RegistryAddress {
   return { host, path: host === 'docker.io' && path.lastIndexOf('/') === 0 ? `/library${path}` : path };
 }
 
-/** Returns the name of an image with its host. Docker shortens the names of images on Docker Hub. */
+/** Returns the name of an image with its host. Runtimes can shorten the names of images on Docker Hub. */
 export function fullImageName(image: string): string {
   const { host, path } = parseImageAddress(image);
   return `${host}${path}`;

@@ -6,8 +6,8 @@ export type PodOperation = 'create' | 'update' | 'sync' | 'kill';
 // biome-ignore format: one line for each set of buckets
 const podStartBuckets = [0.5, 1, 2, 3, 4, 5, 6, 8, 10, 20, 30, 45, 60, 120, 180, 240, 300, 360, 480, 600, 900, 1200, 1800, 2700, 3600];
 /**
- * Histogram buckets for the duration of requests to the runtime: 14 upper bounds in seconds. The first one is 0.005, and
- * each further one is 2.5 times as large.
+ * Histogram buckets for the duration of requests to the runtime: 14 upper bounds in seconds. The first one is 0.005,
+ * and each further one is 2.5 times as large.
  */
 const runtimeBuckets = Array.from({ length: 14 }, (_, i) => 0.005 * 2.5 ** i);
 const storageBuckets = [0.1, 0.25, 0.5, 1, 2.5, 5, 10, 15, 25, 50, 120, 300, 600];

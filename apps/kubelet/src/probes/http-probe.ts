@@ -11,8 +11,8 @@ const maxBodyBytes = 10 * 1024;
 const maxRequests = 10;
 const redirects = new Set([301, 302, 303, 307, 308]);
 /**
- * Algorithms for the key exchange. A post-quantum one would take most of the CPU time of a probe, which rarely leaves the
- * node.
+ * Algorithms for the key exchange. A post-quantum one would take most of the CPU time of a probe, which rarely leaves
+ * the node.
  */
 const keyExchanges = 'X25519:P-256:P-384:P-521';
 /** TLS settings of all probes, created for the first HTTPS probe. */

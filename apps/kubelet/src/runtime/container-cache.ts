@@ -98,8 +98,8 @@ export class ContainerCache {
   }
 
   /**
-   * Returns the state of a pod after listing its containers in the runtime. This also finds containers that are not in the
-   * cache, because the call that created them failed.
+   * Returns the state of a pod after listing its containers in the runtime. This also finds containers that are not in
+   * the cache, because the call that created them failed.
    */
   async readPod(podUid: string): Promise<ObservedPod> {
     for (const { id } of await this.#runtime.list(podUid)) if (!this.#byId.has(id)) await this.refresh(id);

@@ -39,8 +39,8 @@ export interface ContainerRuntime {
   /** Changes the limits that `settings` contains. */
   updateContainerResources(id: string, settings: ResourceSettings): Promise<void>;
   /**
-   * Protects the image of a pod's volume from removal until the pod's containers are removed. Returns the layers for the
-   * kubelet to mount, or undefined if the runtime mounts the image itself.
+   * Protects the image of a pod's volume from removal until the pod's containers are removed. Returns the layers for
+   * the kubelet to mount, or undefined if the runtime mounts the image itself.
    */
   prepareImageVolume(pod: Pod, volume: string, imageId: string): Promise<ImageLayers | undefined>;
 

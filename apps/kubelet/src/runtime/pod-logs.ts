@@ -7,8 +7,8 @@ import type { PodIdentity } from './container-runtime.ts';
 export type LoggedContainer = Pick<ObservedContainer, 'id' | 'name' | 'attempt' | 'logPath'>;
 
 /**
- * Creates symbolic links to the runtime's log files, with the same paths as in upstream, so that log collectors find them:
- * `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log` and `/var/log/containers/POD_NAMESPACE_CONTAINER-ID.log`.
+ * Creates symbolic links to the runtime's log files, with the same paths as in upstream, so that log collectors find
+ * them: `/var/log/pods/NAMESPACE_POD_UID/CONTAINER/N.log` and `/var/log/containers/POD_NAMESPACE_CONTAINER-ID.log`.
  *
  * All file operations are synchronous, so that a link is never created after its removal.
  */

@@ -4,7 +4,7 @@ export class RuntimeError extends Error {}
 /** Thrown if the runtime does not support a mount of a container. The message is upstream's. */
 export class MountError extends Error {}
 
-/** Reports whether the error means that there was no connection to the runtime, for example because it is restarting. */
+/** Reports whether the error means that there was no connection to the runtime, for example during its restart. */
 export function isConnectionError(error: unknown): boolean {
   const { code, syscall } = (error ?? {}) as NodeJS.ErrnoException;
   return code === 'ECONNRESET' || syscall === 'connect';

@@ -8,7 +8,7 @@ import { HttpError } from './http-error.ts';
 export interface NodeLogsOptions {
   /** The directory that is served, usually /var/log. */
   readonly dir: string;
-  /** Returns Docker's log files of this kubelet's containers. The links in /var/log/pods lead to them. */
+  /** Returns the log files of this kubelet's containers. The links in /var/log/pods lead to them. */
   containerLogs(): readonly string[];
 }
 

@@ -2,8 +2,8 @@ import type { Pod } from '@wherry/api';
 import type { ContainerCache } from '../runtime/container-cache.ts';
 
 /**
- * Returns the pods for /runningpods/: those with a running sandbox or container in the runtime, also if the API no longer has
- * them. As in upstream, they have only their names, and the names and images of their running containers.
+ * Returns the pods for /runningpods/: those with a running sandbox or container in the runtime, also if the API no
+ * longer has them. As in upstream, they have only their names, and the names and images of their running containers.
  */
 export function runningPods(cache: Pick<ContainerCache, 'podUids' | 'pod' | 'identityOf'>): Pod[] {
   return cache.podUids().flatMap((uid) => {

@@ -1,5 +1,6 @@
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { createCa, issue } from '@wherry/pki';
 import { writeFileAtomically } from '@wherry/basics';
 import { parseCertificate, type CertificateWithKey } from '../bootstrap/certificate-with-key.ts';
 
@@ -38,7 +39,6 @@ export async function selfSignedCertificate(
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
   }
-  const { createCa, issue } = await import('@wherry/pki');
   const created = await issue(await createCa(`${node.name}-ca`), {
     commonName: node.name,
     dnsNames: [node.name],

@@ -33,19 +33,11 @@ export async function readFilesystem(path: string): Promise<FilesystemUsage | un
   }
 }
 
-/** Cache of findFilesystemDevice(). The device of a path does not change while the kubelet runs. */
-const devices = new Map<string, string | undefined>();
-
 /**
  * Returns the device of the filesystem that contains a path, such as /dev/sda1. Returns undefined if the path does not
  * exist on this host.
  */
 export function findFilesystemDevice(path: string): string | undefined {
-  if (!devices.has(path)) devices.set(path, findDevice(path));
-  return devices.get(path);
-}
-
-function findDevice(path: string): string | undefined {
   const found = statSync(path, { throwIfNoEntry: false });
   if (found === undefined) return undefined;
   const table = readFileSync('/proc/self/mountinfo', 'utf8');

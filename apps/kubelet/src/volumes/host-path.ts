@@ -38,8 +38,8 @@ export async function prepareHostPath(path: string, type: string | undefined): P
 }
 
 /**
- * Creates the directory of a hostPath without a type if nothing has this path, as upstream's container runtimes do. Call
- * this only before a container starts: the path of a running pod can be a socket that is missing for a moment.
+ * Creates the directory of a hostPath without a type if nothing has this path, as upstream's container runtimes do.
+ * Call this only before a container starts: the path of a running pod can be a socket that is missing for a moment.
  */
 export async function createMissingHostPath(path: string): Promise<void> {
   await mkdir(path, { recursive: true, mode: 0o755 }).catch((error: NodeJS.ErrnoException) => {
@@ -47,7 +47,7 @@ export async function createMissingHostPath(path: string): Promise<void> {
   });
 }
 
-/** Creates the directory of a new volume. A used volume gets no new one, because its pods would start without their data. */
+/** Creates the directory of a new volume. A used one gets none, because its pods would start without their data. */
 async function prepareProvisionedDirectory(path: string, isUsed: boolean): Promise<void> {
   if (existsSync(path)) return prepareHostPath(path, 'Directory');
   if (!isUsed) return createSharedDirectory(path);

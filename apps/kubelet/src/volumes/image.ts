@@ -3,8 +3,9 @@ import type { ImageLayers } from '../runtime/container-runtime.ts';
 import { isMounted, mount } from './disk/mounts.ts';
 
 /**
- * Mounts the layers of an image read-only at `dir`, unless it is a mount point already, and returns `dir`. Image volumes
- * have no plugin, because the worker first pulls their images, and only containers that mount them wait for this.
+ * Mounts the layers of an image read-only at `dir`, unless it is a mount point already, and returns `dir`. Image
+ * volumes have no plugin, because the worker first pulls their images, and only containers that mount them wait for
+ * this.
  */
 export async function mountImage(dir: string, { root, paths }: ImageLayers): Promise<string> {
   await mkdir(dir, { recursive: true });

@@ -5,8 +5,8 @@ import type { SandboxPlacement } from '../runtime/container-config.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
- * Returns the runtime handler and the parent cgroup for a pod's containers. The handler of a RuntimeClass never changes,
- * so it is read only once for each pod.
+ * Returns the runtime handler and the parent cgroup for a pod's containers. The handler of a RuntimeClass never
+ * changes, so it is read only once for each pod.
  */
 export async function sandboxPlacement(worker: PodHandle, pod: Pod): Promise<SandboxPlacement> {
   const { runtimeClassName } = pod.spec;

@@ -34,7 +34,7 @@ export type VolumePaths = ReadonlyMap<string, string>;
 const startFailed = 'RunContainerError';
 const retryMs = 10_000;
 const volumeRetryMs = 2_000;
-/** Limits the memory for the settings of a pod's containers, and the calls that one pod makes to the runtime at once. */
+/** Limits the memory for the settings of a pod's containers, and the parallel calls of one pod to the runtime. */
 const maxParallelStarts = 8;
 /** Time for which the status shows the start error, before it shows CrashLoopBackOff. */
 const startErrorShownMs = 2_000;
@@ -219,8 +219,8 @@ async function startCreated(
 }
 
 /**
- * Removes a container that could not start because its sandbox has ended, for example because the runtime was restarted.
- * This must not count as a restart of the container. It starts in the next sandbox.
+ * Removes a container that could not start because its sandbox has ended, for example because the runtime was
+ * restarted. This must not count as a restart of the container. It starts in the next sandbox.
  */
 async function failIfSandboxEnded({ parts, uid }: PodHandle, sandboxId: string, id: string): Promise<void> {
   const { containerCache } = parts;

@@ -44,7 +44,7 @@ async function removeSandbox(worker: PodHandle, id: string, attempt: number): Pr
   await containerCache.remove(id);
 }
 
-/** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed from the runtime. */
+/** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed. */
 export async function releaseAddresses(worker: PodHandle): Promise<void> {
   const network = worker.parts.network();
   for (const holder of network?.holders() ?? []) {

@@ -41,8 +41,8 @@ export type PodAction =
   /** Sets the resource limits of the pod as a whole again. */
   | { readonly type: 'resizePod' }
   /**
-   * Releases the address, volumes and sandboxes of a pod that has ended. Its containers stay, because the runtime stores
-   * their logs.
+   * Releases the address, volumes and sandboxes of a pod that has ended. Its containers stay, because the runtime
+   * stores their logs.
    */
   | { readonly type: 'release' }
   /** Removes all containers, volumes and addresses of the pod from this node. */

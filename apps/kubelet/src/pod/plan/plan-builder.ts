@@ -99,7 +99,7 @@ export class PlanBuilder {
 /** Time for which the status of a container shows ErrImagePull after a failed pull. Then it shows ImagePullBackOff. */
 export const pullErrorShownMs = 2_000;
 
-/** Reports whether the image of a container or of one of its volumes is being pulled. The end of a pull wakes the pod. */
+/** Reports whether the image of a container or of its volumes is being pulled. The end of a pull wakes the pod. */
 function isPulling({ name, volumeMounts = [] }: Container, { pulling }: PodHistory): boolean {
   return pulling[name] === true || volumeMounts.some((mount) => pulling[imageVolumeKey(mount.name)]);
 }

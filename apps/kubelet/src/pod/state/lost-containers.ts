@@ -13,8 +13,8 @@ export const unknownTermination = {
 } as const;
 
 /**
- * Returns the state in the runtime together with the containers that have vanished from it, for example because an administrator removed
- * them. They count as exited, so that their restart policy, back-off and restart count apply as after any exit.
+ * Returns the state in the runtime together with the containers that have vanished from it, for example by a
+ * prune. They count as exited, so that their restart policy, back-off and restart count apply as after any exit.
  */
 export function completeObservation(pod: Pod, observed: ObservedPod, history: PodHistory, nowMs: number): ObservedPod {
   const existing = new Set(observed.containers.map(({ id }) => id));
@@ -24,8 +24,8 @@ export function completeObservation(pod: Pod, observed: ObservedPod, history: Po
 }
 
 /**
- * Returns the last run of each container that has ever been started. If the runtime no longer has it, it is taken from the
- * pod's history or, after a restart of the kubelet, from the pod's status.
+ * Returns the last run of each container that has ever been started. If the runtime no longer has it, it is taken from
+ * the pod's history or, after a restart of the kubelet, from the pod's status.
  */
 export function findLastRuns(
   pod: Pod,

@@ -153,8 +153,8 @@ function reasonOf(instance: ObservedContainer): string {
 }
 
 /**
- * Returns the state of the previous instance of a container. If that instance was removed from the runtime, the state is
- * taken from the pod's status in the API.
+ * Returns the state of the previous instance of a container. If that instance was removed from the runtime, the state
+ * is taken from the pod's status in the API.
  * @param before the newest instance in the runtime that is older than `newest`
  */
 function lastStateOf(

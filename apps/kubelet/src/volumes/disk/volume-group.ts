@@ -27,7 +27,8 @@ export async function setVolumeGroup(root: string, group: number, policy: GroupP
 
 /**
  * Changes a file, or a directory with its content. Another pod that uses the volume could replace a part of a path with
- * a symbolic link to files of the host. So each entry is opened without following links, and changed through its handle.
+ * a symbolic link to files of the host. So each entry is opened without following links, and changed through its
+ * handle.
  */
 async function setGroupOfTree(handle: FileHandle, group: number, depth: number): Promise<void> {
   if (depth > maxDepth) throw new Error(`the volume has more than ${maxDepth} levels of directories`);

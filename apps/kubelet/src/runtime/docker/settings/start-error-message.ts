@@ -21,8 +21,8 @@ export function programLabels({ command, args }: Container, env: ReadonlyMap<str
 
 /**
  * Returns Docker's message about a container that could not be started, or ''. Docker quotes the name of a program that
- * it cannot run. If variables were replaced in that name, it can contain the value of a Secret, so the message names the
- * program as the spec does.
+ * it cannot run. If variables were replaced in that name, it can contain the value of a Secret, so the message names
+ * the program as the spec does.
  */
 export function startErrorMessage({ State: state, Config: config }: ContainerInspectInfo): string {
   const message = (state as { Error?: string }).Error ?? '';

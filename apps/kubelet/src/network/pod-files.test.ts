@@ -47,6 +47,12 @@ test('on a node without resolv.conf, pods use a DNS server on their own loopback
   expect(resolverOf({}, { hostResolvConf: undefined }).text).toBe(ofCluster.replace(' lan', ''));
 });
 
+test('the empty search domain of systemd-resolved does not reach pods', () => {
+  const host = { hostResolvConf: 'nameserver 192.0.2.53\nsearch .\n' };
+  expect(resolverOf({}, host).text).toBe(ofCluster.replace(' lan', ''));
+  expect(resolverOf({ dnsPolicy: 'Default' }, host).text).toBe('nameserver 192.0.2.53\n');
+});
+
 test('dnsConfig is added: servers and search domains are appended, and options replace those of the same name', () => {
   const dnsConfig = {
     nameservers: ['10.96.0.10', '9.9.9.9'],
@@ -99,7 +105,7 @@ test('at most 32 search domains with 2048 characters in total are used, and none
 test('comments, tabs and trailing dots in resolv.conf are parsed as in upstream', () => {
   expect(parseResolvConf('# x\nnameserver\t1.1.1.1\n;y\nsearch old\nsearch a. b .\n')).toEqual({
     nameservers: ['1.1.1.1'],
-    searches: ['a', 'b', '.'],
+    searches: ['a', 'b'],
     options: [],
   });
 });

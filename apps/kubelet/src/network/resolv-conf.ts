@@ -116,7 +116,10 @@ function mergeOptions(
   return [...merged.values()];
 }
 
-/** Parses a resolv.conf. If it has several `search` or `options` lines, the last one of each is used. */
+/**
+ * Parses a resolv.conf. If it has several `search` or `options` lines, the last one of each is used. The search domain
+ * ".", which systemd-resolved writes if it has none, is dropped, because musl 1.2.3 then resolves no full name.
+ */
 export function parseResolvConf(text: string): ResolvConf {
   const nameservers: string[] = [];
   let searches: string[] = [];
@@ -124,7 +127,7 @@ export function parseResolvConf(text: string): ResolvConf {
   for (const line of text.split('\n')) {
     const [keyword, ...values] = line.trim().split(/\s+/);
     if (keyword === 'nameserver' && values[0] !== undefined) nameservers.push(values[0]);
-    else if (keyword === 'search') searches = values.map((value) => (value === '.' ? value : value.replace(/\.$/, '')));
+    else if (keyword === 'search') searches = values.map((value) => value.replace(/\.$/, '')).filter(Boolean);
     else if (keyword === 'options') options = values;
   }
   return { nameservers, searches, options };

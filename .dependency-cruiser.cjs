@@ -47,6 +47,7 @@ const apiserver = '^apps/apiserver/src/';
 /** The layers of the kubelet (apps/kubelet/README.md), in the same form. */
 const kubeletLayers = [
   'server',
+  'shutdown',
   'node',
   'options',
   'eviction',

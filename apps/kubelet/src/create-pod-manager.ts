@@ -83,6 +83,7 @@ export async function createPodManager(
     now,
     node: () => observer.node,
     pressure: () => observer.pressure,
+    isShuttingDown: () => observer.isShuttingDown,
     services: () => services.store.list(),
     network: () => observer.network,
   };

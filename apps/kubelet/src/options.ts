@@ -155,6 +155,15 @@ export const kubeletFlags = {
     'Time for which a resource must be sufficient before the pressure condition of the node becomes False',
     300_000,
   ),
+  shutdownGracePeriod: durationFlag(
+    'Maximum time for which a shutdown of the host waits for the pods to stop, including the critical ones; needs systemd; 0 disables this',
+    0,
+    { max: 86_400_000 },
+  ),
+  shutdownGracePeriodCriticalPods: durationFlag(
+    'The part of --shutdown-grace-period for critical pods, which stop last; 0 uses a third',
+    0,
+  ),
   maxPods: integerFlag('Maximum number of pods on this node', 110, { min: 1, max: 10_000 }),
   podPidsLimit: integerFlag('Maximum number of processes and threads in each container; -1 for no limit', -1, {
     min: -1,
@@ -209,5 +218,10 @@ export function checkKubeletFlags(options: FlagValues<typeof kubeletFlags>): voi
   const sizeName = 'containerLogMaxSize (--container-log-max-size)';
   if (typeof size === 'string') throw new Error(`${sizeName}: ${size}`);
   if (quantityValue(size) <= 0) throw new Error(`${sizeName} must be positive: ${options.containerLogMaxSize}`);
+  if (options.shutdownGracePeriod > 0 && options.shutdownGracePeriodCriticalPods > options.shutdownGracePeriod) {
+    throw new Error(
+      'shutdownGracePeriodCriticalPods (--shutdown-grace-period-critical-pods) must not be greater than shutdownGracePeriod (--shutdown-grace-period)',
+    );
+  }
   parseThresholds(options);
 }

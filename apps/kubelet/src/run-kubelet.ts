@@ -18,11 +18,14 @@ import { NodeObserver } from './node/node-observer.ts';
 import { openLocalNode } from './open-local-node.ts';
 import { openPodNetwork } from './open-pod-network.ts';
 import type { KubeletContext } from './options.ts';
-import { reclaimNodeResources } from './reclaim-node-resources.ts';
+import { reclaimNodeResources, type NodeReclaimOptions } from './reclaim-node-resources.ts';
 import { followRuntime } from './runtime/follow-runtime.ts';
 import { RuntimeAvailability } from './runtime/runtime-availability.ts';
 import { readServingFiles } from './server/serving-certificate.ts';
 import { startServers } from './server/start-servers.ts';
+import { followShutdown } from './shutdown/follow-shutdown.ts';
+import { Logind } from './shutdown/logind.ts';
+import { podShutdown } from './shutdown/pod-shutdown.ts';
 import { runPeriodically } from './timers.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
@@ -59,6 +62,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
   const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
+  await using _shutdown = stopPodsAtShutdown(context, { parts, manager, observer, changed });
 
   const node = await agent.register(signal);
   observer.node = node;
@@ -92,6 +96,32 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   running.push(reclaimNodeResources(context, { parts, manager, pulled, observer, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
+}
+
+/** Stops the pods when the host shuts down. Disposing the result releases the lock and restores logind's settings. */
+function stopPodsAtShutdown(
+  { flags, log, signal }: KubeletContext,
+  { parts, manager, observer, changed }: Omit<NodeReclaimOptions, 'pulled'>,
+): AsyncDisposable | undefined {
+  if (flags.shutdownGracePeriod === 0) return undefined;
+  const handler = podShutdown({
+    parts,
+    manager,
+    gracePeriodMs: flags.shutdownGracePeriod,
+    criticalPeriodMs: flags.shutdownGracePeriodCriticalPods,
+    setShuttingDown(isShuttingDown) {
+      observer.isShuttingDown = isShuttingDown;
+      changed();
+    },
+  });
+  const disposed = new AbortController();
+  const following = followShutdown(new Logind(), handler, log, AbortSignal.any([signal, disposed.signal]));
+  return {
+    [Symbol.asyncDispose]() {
+      disposed.abort();
+      return following;
+    },
+  };
 }
 
 /** Starts the kubelet's servers. Returns a function that keeps the client and serving certificates renewed. */

@@ -46,6 +46,13 @@ test('returns defaults and values from the command line', async () => {
   expect(await parse(['--leader-elect', '--kubeconfig=x'])).toMatchObject({ leaderElect: true, kubeconfig: 'x' });
 });
 
+test('a value of --default yields to the file and to the flag', async () => {
+  const argv = ['--default=secure-port=1', '--default=labels=a=b', '--config=file'];
+  expect(await parse(argv)).toMatchObject({ securePort: 1, labels: { a: 'b' } });
+  expect(await parse(argv, 'securePort: 2')).toMatchObject({ securePort: 2 });
+  expect(await parse(['--secure-port=3', ...argv])).toMatchObject({ securePort: 3 });
+});
+
 test('lets the daemon read a file with a kind, and still takes flags from the command line', async () => {
   const readConfiguration = (document: unknown, path: string) => {
     if ((document as { kind: string }).kind !== 'TestConfiguration') throw new Error('wrong kind');

@@ -56,8 +56,9 @@ export class FlagError extends Error {
 const checkFlags = '--check-flags';
 
 /**
- * Reads the values of all flags from the command line, the file given by --config and the defaults, in this order of
- * precedence. Exits for --help, --version, --check-flags and invalid flags. @throws {FlagError} for an invalid file
+ * Reads the values of all flags from the command line, the file given by --config, --default and the built-in defaults,
+ * in this order of precedence. Exits for --help, --version, --check-flags and invalid flags.
+ * @throws {FlagError} for an invalid file
  */
 export async function parseFlags<F extends FlagTable>(
   program: ProgramSpec<F>,
@@ -66,12 +67,12 @@ export async function parseFlags<F extends FlagTable>(
   readFile: (path: string) => string = readTextFileSync,
 ): Promise<FlagValues<F> & CommonFlagValues & { readonly configuration?: unknown }> {
   const allFlags: FlagTable = { ...table, ...commonFlags };
-  const { values: commandLineValues, checkOnly } = parseCommandLine(program, allFlags, argv);
+  const { values: commandLineValues, givenDefaults, checkOnly } = parseCommandLine(program, allFlags, argv);
   const path = commandLineValues['config'];
   const file =
     typeof path === 'string' ? await parseConfigFile(path, readFile, allFlags, program.readConfiguration) : {};
   const defaults = Object.fromEntries(Object.entries(allFlags).map(([key, spec]) => [key, spec.default]));
-  const values = { ...defaults, ...file, ...commandLineValues } as FlagValues<F> & CommonFlagValues;
+  const values = { ...defaults, ...givenDefaults, ...file, ...commandLineValues } as FlagValues<F> & CommonFlagValues;
   try {
     program.checkFlags?.(values);
   } catch (error) {
@@ -85,7 +86,7 @@ function parseCommandLine(
   program: Omit<ProgramSpec, 'readConfiguration'>,
   table: FlagTable,
   argv: readonly string[],
-): { values: Record<string, unknown>; checkOnly: boolean } {
+): { values: Record<string, unknown>; givenDefaults: Record<string, unknown>; checkOnly: boolean } {
   const command = new Command(program.name)
     .description(program.description)
     .version(`Kubernetes ${program.version}`, '--version')
@@ -96,9 +97,25 @@ function parseCommandLine(
   for (const [key, spec] of Object.entries(table)) {
     command.addOption(createOption(key, spec, commandLineValues));
   }
+  const givenDefaults: Record<string, unknown> = {};
+  command.option('--default <flag=value>', 'A value that applies unless the flag or --config sets another', (text) =>
+    Object.assign(givenDefaults, parseDefault(table, text)),
+  );
   command.option(checkFlags, 'Validate the flags and the file given by --config, and exit');
   command.parse(argv, { from: 'user' });
-  return { values: commandLineValues, checkOnly: command.opts()['checkFlags'] === true };
+  return { values: commandLineValues, givenDefaults, checkOnly: command.opts()['checkFlags'] === true };
+}
+
+function parseDefault(table: FlagTable, text: string): Record<string, unknown> {
+  const entry = Object.entries(table).find(
+    ([key, spec]) => key !== 'config' && text.startsWith(`${flagName(key, spec)}=`),
+  );
+  if (entry === undefined) throw new InvalidArgumentError('expected the name of a flag, "=" and a value');
+  try {
+    return { [entry[0]]: parseFlagValue(entry[1], text.slice(text.indexOf('=') + 1)) };
+  } catch (error) {
+    throw new InvalidArgumentError((error as Error).message);
+  }
 }
 
 function createOption(key: string, spec: FlagTable[string], commandLineValues: Record<string, unknown>): Option {

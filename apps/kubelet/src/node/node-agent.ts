@@ -42,7 +42,7 @@ export class NodeAgent {
   #storedVersion = 0n;
   #writtenAtMs = 0;
   #startedAtMs = 0;
-  #wake: () => void = () => undefined;
+  #waker = new AbortController();
 
   constructor(options: NodeAgentOptions) {
     this.#options = options;
@@ -66,12 +66,14 @@ export class NodeAgent {
 
   /** Requests an immediate check of the node's status. */
   changed(): void {
-    this.#wake();
+    this.#waker.abort();
   }
 
   async run(signal: AbortSignal): Promise<void> {
     this.#startedAtMs = this.#options.now();
     while (!signal.aborted) {
+      // A change during the write ends the next pause.
+      this.#waker = new AbortController();
       try {
         await this.#writeIfChanged(signal);
       } catch (error) {
@@ -79,7 +81,7 @@ export class NodeAgent {
         this.#options.log.warn({ err: error }, 'node status not written');
         if (isNotFound(error)) await this.register(signal);
       }
-      await this.#pause(signal);
+      await pause(this.#options.checkEveryMs, AbortSignal.any([signal, this.#waker.signal]));
     }
   }
 
@@ -143,13 +145,6 @@ export class NodeAgent {
     if (version < this.#storedVersion) return;
     this.#stored = status;
     this.#storedVersion = version;
-  }
-
-  async #pause(signal: AbortSignal): Promise<void> {
-    const waker = new AbortController();
-    this.#wake = () => waker.abort();
-    const either = AbortSignal.any([signal, waker.signal]);
-    await pause(this.#options.checkEveryMs, either);
   }
 }
 

@@ -40,6 +40,8 @@ export class NodeObserver {
   nodeNetwork: NodeNetwork | undefined;
   /** The eviction manager; undefined until all pods of the node are listed. */
   evictions: EvictionManager | undefined;
+  /** Whether the host has begun to shut down. */
+  isShuttingDown = false;
 
   constructor(options: KubeletOptions, local: LocalNode, availability: RuntimeAvailability) {
     this.#options = options;
@@ -70,6 +72,7 @@ export class NodeObserver {
       notReady: [
         ...(this.#availability.isDown ? ['container runtime is down'] : []),
         ...(this.network === undefined ? [networkNotReady] : []),
+        ...(this.isShuttingDown ? ['node is shutting down'] : []),
       ],
       network: podNetworkBackend === 'none' ? 'none' : this.nodeNetwork?.condition,
     };

@@ -51,6 +51,8 @@ export function configz(options: KubeletOptions, { cgroupDriver }: Pick<RuntimeI
       evictionPressureTransitionPeriod: formatDuration(options.evictionPressureTransitionPeriod),
       evictionMaxPodGracePeriod: options.evictionMaxPodGracePeriod,
       evictionMinimumReclaim: options.evictionMinimumReclaim,
+      shutdownGracePeriod: formatDuration(options.shutdownGracePeriod),
+      shutdownGracePeriodCriticalPods: formatDuration(options.shutdownGracePeriodCriticalPods),
       containerLogMaxSize: options.containerLogMaxSize,
       containerLogMaxFiles: options.containerLogMaxFiles,
       podLogsDir: options.podLogsDir,

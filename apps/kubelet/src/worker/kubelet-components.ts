@@ -35,6 +35,7 @@ export interface KubeletComponents extends StatsSources {
   node(): Node | undefined;
   /** Returns the pressure conditions of the node that are True. */
   pressure(): readonly string[];
+  isShuttingDown(): boolean;
   /** Returns all Services, for the environment variables of containers. */
   services(): readonly Service[];
   /** Returns the pod network; undefined until the node has a podCIDR. */

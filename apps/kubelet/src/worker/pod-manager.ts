@@ -128,6 +128,8 @@ export class PodManager {
   }
 
   #check(pod: Pod, node: Node): AdmissionRejection | undefined {
+    if (this.#parts.isShuttingDown())
+      return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
     const { appArmor } = this.#parts.runtime.info;
     const pressure = this.#parts.pressure();
     return admitPod({

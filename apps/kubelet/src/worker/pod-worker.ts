@@ -116,6 +116,18 @@ export class PodWorker implements PodHandle {
     this.wake();
   }
 
+  /** Ends the pod, because its node shuts down. A pod that has already failed or ended keeps its reason. */
+  shutDown(graceSeconds: number): void {
+    const { history } = this;
+    if (history.released) return;
+    const message = 'Pod was terminated in response to imminent node shutdown.';
+    const isDisruption = history.failed === undefined;
+    const eviction = history.eviction ?? { message, graceSeconds, isDisruption, atMs: this.parts.now() };
+    history.eviction = { ...eviction, graceSeconds: Math.min(eviction.graceSeconds, graceSeconds) };
+    history.failed ??= { reason: 'Terminated', message };
+    this.wake();
+  }
+
   /** Delays the first sync until the promise is resolved. */
   waitFor(admission: Promise<void>): void {
     this.#isWaiting = true;

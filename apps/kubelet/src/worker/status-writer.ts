@@ -66,6 +66,10 @@ export class StatusWriter {
     await Promise.race([entry?.writing, entry?.rejection.promise]);
   }
 
+  isWritten(podUid: string): boolean {
+    return this.#entries.get(podUid)?.wanted === undefined;
+  }
+
   forget(podUid: string): void {
     const entry = this.#entries.get(podUid);
     if (entry !== undefined) entry.wanted = undefined;

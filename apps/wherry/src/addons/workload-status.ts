@@ -1,4 +1,4 @@
-import { type DaemonSet, daemonSets, type Deployment, deployments, type Pod, pods } from '@wherry/api';
+import { type DaemonSet, daemonSets, type Deployment, deployments, isPodTerminal, type Pod, pods } from '@wherry/api';
 import { formatLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
@@ -59,7 +59,11 @@ export function workloadStatus(live: Deployment | DaemonSet, ownPods: readonly P
 }
 
 function findProblem(ownPods: readonly Pod[]): PodProblem | undefined {
-  const problems = ownPods.map(podProblem).filter((problem) => problem !== undefined);
+  // Pods that have ended, for example at a shutdown of their node, have been replaced.
+  const problems = ownPods
+    .filter((pod) => !isPodTerminal(pod))
+    .map(podProblem)
+    .filter((problem) => problem !== undefined);
   return problems.find(({ isLasting }) => isLasting) ?? problems[0];
 }
 

@@ -54,6 +54,8 @@ function hostKubelet(paths: ClusterPaths, host: Host): Component {
     '--rotate-server-certificates=true',
     clientCaFlag(paths.pki),
     `--pod-network-backend=${host.cluster.podNetwork.backend}`,
+    // Ordinary pods get 60 seconds of this time. As a default, it yields to the user's configuration file.
+    '--default=shutdown-grace-period=90s',
     // The kubelet registers with the taint, so that no pod is scheduled here before the label is set. Kubelets may not
     // set this label themselves.
     ...(host.role === 'control-plane' ? [`--register-with-taints=${controlPlaneLabel}=:NoSchedule`] : []),

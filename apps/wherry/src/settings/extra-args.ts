@@ -37,6 +37,7 @@ const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = 
     'bootstrap-kubeconfig': fixed,
     'root-dir': fixed,
     home: fixed,
+    default: 'set the flag itself',
     'cert-dir': fixed,
     'healthz-port': port,
     'healthz-bind-address': port,

@@ -9,11 +9,11 @@ export interface PodHistory {
   /** Time at which the kubelet accepted the pod (status.startTime). */
   readonly acceptedAtMs: number;
   /**
-   * Reason why the pod must end with the phase Failed: it was rejected on admission, it was evicted, or its active
-   * deadline has passed.
+   * Reason why the pod must end with the phase Failed: it was rejected on admission, it was evicted, its node
+   * shuts down, or its active deadline has passed.
    */
   failed?: { readonly reason: string; readonly message: string } | undefined;
-  /** The eviction, if the pod was evicted. `failed` is then set too. */
+  /** The eviction, if the pod was evicted or its node shuts down. `failed` is then set too. */
   eviction?: (Eviction & { readonly atMs: number }) | undefined;
   /** The last run of each container, by name. It stays here if the container vanishes from the runtime. */
   lastRuns: ReadonlyMap<string, ObservedContainer>;

@@ -12,7 +12,7 @@ import { formatBytes } from '../etcd/output.ts';
 import { snapshotChunks } from '../etcd/snapshot.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { readUpSettings } from '../up/cluster-settings.ts';
+import { readUpSettings } from '../host/single-host.ts';
 import { backupVersion, type BackupManifest, packBackup, snapshotEntry } from './archive.ts';
 import { readHostFiles } from './host-files.ts';
 

@@ -16,9 +16,9 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
 import { writePrivateFile } from '../etcd/backup-file.ts';
 import { clusterPaths } from '../host/paths.ts';
+import { writeUpSettings } from '../host/single-host.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { runCommand } from '../testing/run-command.ts';
-import { writeUpSettings } from '../up/cluster-settings.ts';
 import { packBackup, verifyBackup } from './archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-backup-'));

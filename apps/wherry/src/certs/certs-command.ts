@@ -11,9 +11,9 @@ import {
 } from '@wherry/command-line';
 import { adminClient, homeFlag } from '../bootstrap/admin-client.ts';
 import { generateCertificateKey, uploadCertificates } from '../bootstrap/certificates-secret.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
 import { formatExpirationTable } from './expiration-table.ts';
 import { findCertificates, type FoundCertificate } from './find-certificates.ts';
 import { knownCertificates } from './known-certificates.ts';
@@ -161,7 +161,7 @@ async function restartDaemons(
     for (const { name, health } of copies) {
       if (!(await services.restart(name))) continue;
       // Daemons are restarted one at a time, so that clients can switch to the remaining ones.
-      await waitUntilServiceHealthy(services, { name, args: [], health });
+      await waitUntilHealthy(services, { name, health });
       out(`${name} restarted\n`);
     }
     if (copies.length === 0) out(`${daemon} is not managed by Wherry on this host: restart it yourself\n`);

@@ -1,12 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
+import { type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { checkDaemons } from '../status/check-daemons.ts';
-import { selectServices, chooseServiceManager } from './choose-service-manager.ts';
-import type { ServiceManager } from './service-manager.ts';
-
-const pollMs = 100;
+import { withPlainErrors } from '../init/host-checks.ts';
+import { selectServices, chooseServiceManager } from './choose-manager.ts';
+import { waitUntilHealthy } from './health.ts';
 
 export const restartCommand: CommandSpec = defineCommand({
   name: 'restart',
@@ -27,23 +24,12 @@ running.`,
     const services = chooseServiceManager(clusterPaths(flags.home || undefined));
     const chosen = await selectServices(services, args);
     await services.replaceSupervisor();
-    for (const name of chosen) {
-      await services.restart(name);
-      await waitUntilHealthy(services, name, flags.timeout);
-      out(`${name} restarted\n`);
+    for (const daemon of chosen) {
+      await services.restart(daemon.name);
+      await withPlainErrors(() =>
+        waitUntilHealthy(services, daemon, { timeoutMs: flags.timeout, maxRestarts: Infinity }),
+      );
+      out(`${daemon.name} restarted\n`);
     }
   },
 });
-
-async function waitUntilHealthy(services: ServiceManager, name: string, timeoutMs: number): Promise<void> {
-  const deadline = Date.now() + timeoutMs;
-  for (;;) {
-    const found = (await checkDaemons(services, [name]))[0];
-    if (found?.healthy === true) return;
-    if (Date.now() > deadline) {
-      const message = `${name} is not healthy after ${timeoutMs / 1000} s: ${found?.problem ?? 'it is no longer installed'}`;
-      throw new CliError(`${message}; last lines of its log:\n${await services.logTail(name)}`);
-    }
-    await sleep(pollMs);
-  }
-}

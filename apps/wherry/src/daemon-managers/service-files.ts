@@ -19,8 +19,9 @@ export interface ServiceFile {
 /** Start order of the daemons. They are stopped in reverse order. */
 const order = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
 
-export function readServiceFiles(paths: ClusterPaths): ServiceFile[] {
-  return namesIn(serviceFolder(paths))
+/** Returns the services with the given names, or all, in start order. */
+export function readServiceFiles(paths: ClusterPaths, names?: readonly string[]): ServiceFile[] {
+  return (names ?? namesIn(serviceFolder(paths)))
     .flatMap((name) => readServiceFile(paths, name) ?? [])
     .sort((a, b) => startRank(a.name) - startRank(b.name) || (a.name < b.name ? -1 : 1));
 }
@@ -32,6 +33,11 @@ export function readServiceFile(paths: ClusterPaths, name: string): ServiceFile 
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;
   }
+}
+
+/** Returns a new generation number, based on the time. So a removed and recreated service never gets an old number. */
+export function newGeneration(before: ServiceFile | undefined): number {
+  return Math.max(Date.now(), (before?.generation ?? 0) + 1);
 }
 
 export function writeServiceFile(paths: ClusterPaths, service: ServiceFile): void {

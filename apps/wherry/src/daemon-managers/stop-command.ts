@@ -1,7 +1,7 @@
 import { type CommandSpec, defineCommand, string } from '@wherry/command-line';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { selectServices, chooseServiceManager } from './choose-service-manager.ts';
+import { selectServices, chooseServiceManager } from './choose-manager.ts';
 
 export const stopCommand: CommandSpec = defineCommand({
   name: 'stop',
@@ -15,7 +15,7 @@ after a reboot, until you start them with "wherry restart".`,
   run: async ({ flags, args, out }) => {
     requireRoot('wherry stop');
     const services = chooseServiceManager(clusterPaths(flags.home || undefined));
-    for (const name of (await selectServices(services, args)).toReversed())
+    for (const { name } of (await selectServices(services, args)).toReversed())
       out(`${name} ${(await services.stop(name)) ? 'stopped' : 'was not running'}\n`);
   },
 });

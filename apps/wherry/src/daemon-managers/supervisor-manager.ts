@@ -1,20 +1,22 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isDeepStrictEqual } from 'node:util';
 import type { Component } from '../daemons/components.ts';
-import { daemonCommandLine, stopProcess, readLogTail } from '../daemons/processes.ts';
+import { daemonCommandLine, stopProcess, readLogTail, removePidFile, startDetached } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf, signalProcess } from '../host/proc.ts';
-import { findSupervisedDaemon, removeDaemonPidFile, startDetached } from '../supervisor/daemon-process.ts';
+import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
+import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
+import { runningSupervisor } from '../supervisor/supervisor-state.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import {
   readServiceFile,
   readServiceFiles,
   removeServiceFile,
   type ServiceFile,
   writeServiceFile,
+  newGeneration,
 } from './service-files.ts';
-import type { ServiceManager, ServiceState } from './service-manager.ts';
-import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
-import { runningSupervisor } from '../supervisor/supervisor-state.ts';
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
 const timeoutMs = 45_000;
@@ -46,7 +48,7 @@ export function supervisorManager(
     if (wakeSupervisor(paths)) await waitUntil(`${service.name} stops`, () => find(service) === undefined);
     else {
       if (found !== undefined) await stopProcess(found);
-      removeDaemonPidFile(paths, service.name);
+      removePidFile(paths, service.name);
     }
     return found !== undefined;
   };
@@ -57,11 +59,11 @@ export function supervisorManager(
       const command = programs.of(component);
       const before = readServiceFile(paths, name);
       const found = before && find(before);
-      const same = found !== undefined && before?.wanted === true && isSameCommand(before.command, command);
+      const same = found !== undefined && before?.wanted === true && isDeepStrictEqual(before.command, command);
       const generation = same ? before.generation : newGeneration(before);
       const app = component.app ?? name;
       await change({ name, app, command, health, wanted: true, generation });
-      return same && isSameCommand(found.command, command) ? 'already running' : found ? 'restarted' : 'started';
+      return same && isDeepStrictEqual(found.command, command) ? alreadyRunning : found ? 'restarted' : 'started';
     },
     restart: async (name) => {
       const service = readServiceFile(paths, name);
@@ -73,7 +75,7 @@ export function supervisorManager(
     replaceSupervisor: async ({ always } = { always: false }) => {
       const state = runningSupervisor(paths);
       if (state === undefined) return;
-      if (!always && isSameCommand(commandLineOf(state.pid) ?? [], programs.supervisor)) return;
+      if (!always && isDeepStrictEqual(commandLineOf(state.pid) ?? [], programs.supervisor)) return;
       // A supervisor that the user started in the foreground is not replaced.
       if (!state.exitWhenEmpty) return;
       // SIGKILL leaves the daemons running, and the next supervisor takes them over.
@@ -93,9 +95,9 @@ export function supervisorManager(
       if (readServiceFiles(paths).length > 0) return;
       await waitUntil('the supervisor exits', () => runningSupervisor(paths) === undefined);
     },
-    list: async () => {
+    list: async (names) => {
       const state = runningSupervisor(paths);
-      return readServiceFiles(paths).map((service) =>
+      return readServiceFiles(paths, names).map((service) =>
         serviceState(service, find(service), state?.services[service.name]),
       );
     },
@@ -151,20 +153,11 @@ async function waitUntil(description: string, condition: () => boolean): Promise
   }
 }
 
-/** Returns a new generation number, based on the time. So a removed and recreated service never gets an old number. */
-function newGeneration(before: ServiceFile | undefined): number {
-  return Math.max(Date.now(), (before?.generation ?? 0) + 1);
-}
-
-function isSameCommand(a: readonly string[], b: readonly string[]): boolean {
-  return JSON.stringify(a) === JSON.stringify(b);
-}
-
 function serviceState(
   { name, command, health }: ServiceFile,
   found: ServiceProcess | undefined,
   memory: ServiceHistory | undefined,
-): ServiceState {
+): DaemonState {
   return {
     name,
     command,

@@ -7,7 +7,7 @@ import type { Component } from '../daemons/components.ts';
 import { daemonCommandLine } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from './service-manager.ts';
+import type { ServiceManager } from './daemon-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 

@@ -1,5 +1,5 @@
-import { createHash } from 'node:crypto';
 import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
@@ -9,14 +9,15 @@ import { daemonCommandLine, daemonEnvironment } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { readFileIfExists, startTimeOf } from '../host/proc.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import {
   readServiceFile,
   readServiceFiles,
   removeServiceFile,
   type ServiceFile,
   writeServiceFile,
+  newGeneration,
 } from './service-files.ts';
-import type { ServiceManager, ServiceState } from './service-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
 const execFileAsync = promisify(execFile);
@@ -71,7 +72,7 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       const written = await write(service);
       const unit = unitName(paths, service.name);
       await systemctl('enable', unit);
-      if (active && written === 'same') return 'already running';
+      if (active && written === 'same') return alreadyRunning;
       // `restart` also ends the delay after a failure.
       await systemctl('restart', unit);
       return active ? 'restarted' : 'started';
@@ -102,8 +103,8 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       }
       removeServiceFile(paths, name);
     },
-    list: async () => {
-      const services = readServiceFiles(paths);
+    list: async (names) => {
+      const services = readServiceFiles(paths, names);
       return await Promise.all(services.map(async (service) => serviceState(service, await properties(service.name))));
     },
     logTail: async (name, lines = 15) => {
@@ -145,11 +146,11 @@ function outputFolders({ state }: ClusterPaths, { command }: ServiceFile): strin
 
 function serviceFileFor(component: Component, before: ServiceFile | undefined): ServiceFile {
   const { name, health } = component;
-  const generation = Math.max(Date.now(), (before?.generation ?? 0) + 1);
+  const generation = newGeneration(before);
   return { name, app: component.app ?? name, command: daemonCommandLine(component), health, wanted: true, generation };
 }
 
-function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): ServiceState {
+function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {
   const pid = Number(unit['MainPID'] ?? 0);
   const startedAt = pid > 0 ? startTimeOf(pid) : undefined;
   return {

@@ -1,11 +1,21 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import type { Host } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { failOnProblems } from '../init/host-checks.ts';
 import { daemonNames, type ExtraArgs, filesInFlags } from '../settings/extra-args.ts';
+import { extraArgsOf } from '../settings/settings.ts';
 import type { Component } from './components.ts';
+import { hostDaemons } from './host-daemons.ts';
 import { childEnvironment, daemonCommandLine } from './processes.ts';
 
 /** Time limit for a daemon to check its flags, which takes much less time even on a busy host. */
 const timeoutMs = 180_000;
+
+/** @throws {CliError} if a daemon of the host would not start with its additional flags */
+export async function checkHostFlags(paths: ClusterPaths, host: Host): Promise<void> {
+  failOnProblems(await findFlagProblems(hostDaemons(paths, host), extraArgsOf(host, paths)));
+}
 
 /**
  * Checks the additional flags of daemons. Returns a message for each daemon that rejects its flags, and for each file

@@ -1,8 +1,9 @@
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { ClusterPaths } from '../host/paths.ts';
 import type { Component } from './components.ts';
-import { childEnvironment, daemonCommandLine } from './processes.ts';
+import { childEnvironment, daemonCommandLine, findRunningDaemon } from './processes.ts';
 
 const run = promisify(execFile);
 /** Time limit for compiling the code of one daemon, which takes much less time even on a busy host. */
@@ -10,13 +11,13 @@ const timeoutMs = 180_000;
 const importReachable = fileURLToPath(new URL('./import-reachable.ts', import.meta.url));
 
 /**
- * Fills the compile cache of Node.js with the code of all daemons, by running each one with --version after it has
- * imported everything that it could load later. With a full cache, daemons start faster and never load the TypeScript
+ * Fills the compile cache of Node.js for all daemons that do not run this code yet. Each one runs with --version,
+ * and imports everything that it could load later. With a full cache, daemons start faster and never load the TypeScript
  * compiler, which saves 20 MB of memory each. The daemons also work without it, so a slow host does not stop the
  * command.
  * @returns a remark for the user if the cache is not complete
  */
-export async function warmCompileCache(components: Component[]): Promise<string | undefined> {
+export async function warmCompileCache(paths: ClusterPaths, components: Component[]): Promise<string | undefined> {
   if (process.env['NODE_COMPILE_CACHE'] === undefined) return undefined;
   const warm = async (component: Component): Promise<void> => {
     const command = daemonCommandLine(component);
@@ -26,7 +27,9 @@ export async function warmCompileCache(components: Component[]): Promise<string 
     await run(program, [`--import=${importReachable}`, main, '--version'], { timeout: timeoutMs, env });
   };
   // Most code is shared, so the first daemon compiles it for all others.
-  const [first, ...others] = components;
+  const [first, ...others] = components.filter(
+    (component) => findRunningDaemon(paths, component)?.command[1] !== daemonCommandLine(component)[1],
+  );
   try {
     if (first) await warm(first);
     await Promise.all(others.map(warm));

@@ -1,11 +1,10 @@
 import { join } from 'node:path';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
-import { type DaemonName, type ExtraArgs, withExtraArgs } from '../settings/extra-args.ts';
-import { type ControlPlane, listControlPlanes, apiserverDataFolder } from './control-plane.ts';
+import { type ControlPlane, apiserverDataFolder } from './control-plane.ts';
 import { deployFilePath } from './program-path.ts';
 
-/** Settings of a cluster that `wherry up` runs on one host. */
-export interface ClusterSettings {
+/** Values for the flags of daemons. */
+interface ClusterSettings {
   nodeName: string;
   /** IP address of this host, at which its kubelet and apiserver are reached. */
   nodeIp: string;
@@ -15,18 +14,7 @@ export interface ClusterSettings {
   dockerEndpoint: string;
   /** Resolver configuration for pods, if /etc/resolv.conf is not suitable. */
   resolvConf?: string | undefined;
-  /** Number of apiservers. Each one contains a member of the store, which replaces etcd. */
-  controlPlanes: number;
-  /** Additional flags from the configuration of the cluster. */
-  extraArgs?: ExtraArgs | undefined;
 }
-
-export const defaultPodCidr = '10.244.0.0/16';
-export const defaultServiceCidr = '10.96.0.0/16';
-/** Address of the Service default/kubernetes, the first one of the service range. */
-export const apiServiceIp = '10.96.0.1';
-/** Address of the Service kube-system/kube-dns, which must match deploy/addons/dns.yaml. */
-export const dnsServiceIp = '10.96.0.10';
 
 /** Daemon of a cluster on this host, with its command line and its health endpoint. */
 export interface Component {
@@ -38,50 +26,10 @@ export interface Component {
   health: { url: string; path: string };
 }
 
-/** Maximum number of instances of the controller-manager and of the scheduler. Only the leader among them is active. */
-const maxReplicas = 2;
 /** Maximum number of threads in a container, so that one container cannot reach the limit of the node. */
 const maxContainerPids = 16_384;
 /** Difference between the health ports of two instances of a daemon on the same host. */
 const replicaPortOffset = 100;
-
-/** Returns the daemons of `wherry up` in start order. They are stopped in reverse order. */
-export function singleHostComponents(paths: ClusterPaths, settings: ClusterSettings): Component[] {
-  const planes = listControlPlanes(settings.controlPlanes, settings.nodeName);
-  const copies = Array.from({ length: Math.min(maxReplicas, planes.length) }, (_, index) => index);
-  const components = [
-    ...planes.map((_, index) => apiserverComponent(paths, settings, storeMemberOf(planes, index))),
-    ...copies.map((index) => controllerManagerComponent(paths, settings, index)),
-    ...copies.map((index) => schedulerComponent(paths, index)),
-    // The host is usually a developer's machine with a nearly full disk, so pods are evicted only for lack of memory.
-    kubeletComponent(paths, { ...settings, clusterDns: dnsServiceIp }, [
-      ...servingFlags(paths, 'kubelet'),
-      '--rotate-certificates=true',
-      '--rotate-server-certificates=true',
-      '--eviction-hard=memory.available<100Mi',
-    ]),
-    kubeProxyComponent(paths, settings),
-  ];
-  return addExtraArgs(components, settings.extraArgs);
-}
-
-export function addExtraArgs(components: readonly Component[], extraArgs: ExtraArgs = {}): Component[] {
-  return components.map((component) => ({
-    ...component,
-    args: withExtraArgs(component.args, extraArgs[(component.app ?? component.name) as DaemonName]),
-  }));
-}
-
-/**
- * Returns the store member of an apiserver with its initial member list. The first apiserver creates the store, and the
- * list of each further one contains only the apiservers before it. So the flags of a member never change when
- * apiservers are added.
- */
-function storeMemberOf(planes: ControlPlane[], index: number): StoreMember {
-  const { name, member, securePort, clientUrl, url } = planes[index] as ControlPlane;
-  const initialCluster = planes.slice(0, index + 1).map((plane) => `${plane.member}=${plane.peerUrl}`);
-  return { name, member, securePort, clientUrl, url, initialCluster, state: index === 0 ? 'new' : 'existing' };
-}
 
 export interface StoreMember extends Omit<ControlPlane, 'peerUrl'> {
   /** Initial members of the store including this one, as `name=peerURL`. */
@@ -230,7 +178,7 @@ export function kubeconfigPath(paths: ClusterPaths, name: string): string {
 }
 
 /** Returns the flags for a daemon's HTTPS port: its certificate, and the CA of clients that may read its metrics. */
-function servingFlags({ pki }: ClusterPaths, name: string): string[] {
+export function servingFlags({ pki }: ClusterPaths, name: string): string[] {
   return [
     `--tls-cert-file=${join(pki, `${name}.crt`)}`,
     `--tls-private-key-file=${join(pki, `${name}.key`)}`,

@@ -3,19 +3,18 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterPaths } from '../host/paths.ts';
-import { singleHostComponents } from './components.ts';
+import { singleHost } from '../host/single-host.ts';
+import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { controlPlaneAt, apiserverDataFolder, countControlPlanes, desiredControlPlanes } from './control-plane.ts';
+import { hostDaemons } from './host-daemons.ts';
 import { daemonCommandLine } from './processes.ts';
 
-const settings = {
-  nodeName: 'host',
-  nodeIp: '192.0.2.1',
-  podCidr: '10.244.0.0/16',
-  serviceCidr: '10.96.0.0/16',
-  dockerEndpoint: 'unix:///x',
-};
 const paths = clusterPaths('/nowhere');
-const of = (count: number) => singleHostComponents(paths, { ...settings, controlPlanes: count });
+const of = (count: number) =>
+  hostDaemons(paths, {
+    ...singleHost(count, { cluster: defaultClusterConfiguration() }, '192.0.2.1'),
+    nodeName: 'host',
+  });
 const flagsOf = (args: readonly string[]) => new Map(args.map((arg) => arg.split(/=(.*)/s) as [string, string]));
 
 test('runs one of each daemon by default', () => {

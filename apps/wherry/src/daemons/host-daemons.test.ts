@@ -2,14 +2,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { initInstructions } from '../bootstrap/join-instructions.ts';
 import { apiserverNames } from '../host/certificates.ts';
 import { type Host, requiredPorts, readHost, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
+import { singleHost } from '../host/single-host.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
-import { initInstructions } from '../bootstrap/join-instructions.ts';
-import { singleHostComponents } from './components.ts';
-import { hostDaemons } from './host-daemons.ts';
 import { apiserverUrlsForHost, joinEndpoint } from '../life-cycle/start-control-plane.ts';
+import { hostDaemons } from './host-daemons.ts';
 
 const paths = clusterPaths('/nowhere');
 const cluster = defaultClusterConfiguration();
@@ -56,8 +56,8 @@ test('gives the apiserver an audit policy, and a small log below the log folder'
   const { kind, rules } = JSON.parse(readFileSync(policy, 'utf8')) as { kind: string; rules: { level: string }[] };
   expect([kind, rules.at(-1)]).toEqual(['Policy', { level: 'Metadata' }]);
   // Without a file of its own, each apiserver of a host would rotate the log of the others.
-  const logs = singleHostComponents(paths, { ...worker, podCidr: '', serviceCidr: '', controlPlanes: 2 }).flatMap(
-    ({ args }) => args.filter((arg) => arg.startsWith('--audit-log-path=')),
+  const logs = hostDaemons(paths, singleHost(2, { cluster }, '192.0.2.1')).flatMap(({ args }) =>
+    args.filter((arg) => arg.startsWith('--audit-log-path=')),
   );
   expect(new Set(logs).size).toBe(2);
 });

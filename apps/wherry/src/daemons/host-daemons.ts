@@ -1,11 +1,10 @@
 import { join } from 'node:path';
-import { controlPlaneLabel, hostControlPlane, type Host } from '../host/host.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { dnsServiceIp } from '../init/cluster-configuration.ts';
+import { type DaemonName, withExtraArgs } from '../settings/extra-args.ts';
 import { extraArgsOf } from '../settings/settings.ts';
-import { resolvConfForPods } from './resolv-conf.ts';
 import {
-  addExtraArgs,
   apiserverComponent,
   clientCaFlag,
   type Component,
@@ -14,24 +13,38 @@ import {
   kubeletComponent,
   kubeProxyComponent,
   schedulerComponent,
+  type StoreMember,
+  servingFlags,
 } from './components.ts';
+import { resolvConfForPods } from './resolv-conf.ts';
 
-/** Returns the daemons of a host in start order. */
+/** Maximum number of instances of the controller-manager and of the scheduler. Only the leader among them is active. */
+const maxReplicas = 2;
+
+/** Returns the daemons of a host in start order. They are stopped in reverse order. */
 export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
-  const { networking } = host.cluster;
-  const settings = { ...host, podCidr: networking.podSubnet, serviceCidr: networking.serviceSubnet };
-  const store = host.store ?? { initialCluster: [], state: 'new' as const };
-  const controlPlane = [
-    apiserverComponent(paths, settings, { ...hostControlPlane(host), ...store }),
-    controllerManagerComponent(paths, settings),
-    schedulerComponent(paths),
-  ];
-  const components = [
-    ...(host.role === 'worker' ? [] : controlPlane),
-    hostKubelet(paths, host),
+  const { podSubnet: podCidr, serviceSubnet: serviceCidr } = host.cluster.networking;
+  const clusterDns = dnsServiceIp(host.cluster);
+  const settings = { ...host, podCidr, serviceCidr, clusterDns, resolvConf: resolvConfForPods() };
+  const members = storeMembers(host);
+  const replicas = members.slice(0, maxReplicas);
+  const extraArgs = extraArgsOf(host, paths);
+  return [
+    ...members.map((member) => apiserverComponent(paths, settings, member)),
+    ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
+    ...replicas.map((_, index) => schedulerComponent(paths, index)),
+    kubeletComponent(paths, settings, kubeletFlags(paths, host)),
     kubeProxyComponent(paths, settings),
-  ];
-  return addExtraArgs(components, extraArgsOf(host, paths));
+  ].map((component) => ({
+    ...component,
+    args: withExtraArgs(component.args, extraArgs[(component.app ?? component.name) as DaemonName]),
+  }));
+}
+
+export function hostDaemon(paths: ClusterPaths, host: Host, name: string): Component {
+  const component = hostDaemons(paths, host).find((daemon) => daemon.name === name);
+  if (component === undefined) throw new Error(`${name} does not run on a ${host.role}`);
+  return component;
 }
 
 /** Returns the path of the kubeconfig with the bootstrap token, which the kubelet uses to request its certificate. */
@@ -39,23 +52,33 @@ export function bootstrapKubeconfigPath(paths: ClusterPaths): string {
   return kubeconfigPath(paths, 'bootstrap-kubelet');
 }
 
-function hostKubelet(paths: ClusterPaths, host: Host): Component {
-  const resolvConf = resolvConfForPods();
-  const settings = {
-    ...host,
-    podCidr: host.cluster.networking.podSubnet,
-    clusterDns: dnsServiceIp(host.cluster),
-    resolvConf,
-  };
-  return kubeletComponent(paths, settings, [
+/**
+ * Returns the store members of a host with their initial member lists. Unless the host's record has a list, the first
+ * apiserver creates the store, and the list of each further one contains only the apiservers before it. So the flags of
+ * a member never change when apiservers are added.
+ */
+function storeMembers(host: Host): StoreMember[] {
+  return controlPlanesOf(host).map((plane, index, planes) => ({
+    ...plane,
+    initialCluster: planes.slice(0, index + 1).map(({ member, peerUrl }) => `${member}=${peerUrl}`),
+    state: index === 0 ? 'new' : 'existing',
+    ...host.store,
+  }));
+}
+
+function kubeletFlags(paths: ClusterPaths, host: Host): string[] {
+  const rotation = ['--rotate-certificates=true', '--rotate-server-certificates=true'];
+  // A single host is usually a developer's machine with a nearly full disk, so pods are evicted only for lack of memory.
+  if (isSingleHost(host))
+    return [...servingFlags(paths, 'kubelet'), ...rotation, '--eviction-hard=memory.available<100Mi'];
+  return [
     `--bootstrap-kubeconfig=${bootstrapKubeconfigPath(paths)}`,
     `--cert-dir=${join(paths.state, 'kubelet', 'pki')}`,
-    '--rotate-certificates=true',
-    '--rotate-server-certificates=true',
+    ...rotation,
     clientCaFlag(paths.pki),
     `--pod-network-backend=${host.cluster.podNetwork.backend}`,
     // The kubelet registers with the taint, so that no pod is scheduled here before the label is set. Kubelets may not
     // set this label themselves.
     ...(host.role === 'control-plane' ? [`--register-with-taints=${controlPlaneLabel}=:NoSchedule`] : []),
-  ]);
+  ];
 }

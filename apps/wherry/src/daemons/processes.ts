@@ -74,8 +74,29 @@ export function daemonCommandLine(component: Component): string[] {
   return [process.execPath, programPath(component.app ?? component.name), ...component.args];
 }
 
-/** Starts a program that keeps running after this process exits, with a log file and a PID file. */
-export function startProcess(paths: ClusterPaths, name: string, command: string[]): number {
+/**
+ * Starts a program that keeps running after this process exits, with a log file and a PID file.
+ * @param ended called once, with the exit status or the reason why the program did not start
+ */
+export function startProcess(
+  paths: ClusterPaths,
+  name: string,
+  command: readonly string[],
+  ended?: (reason: string) => void,
+): number | undefined {
+  const pid = startDetached(paths, name, command, (reason) => ended?.(reason));
+  if (pid !== undefined) writePidFile(paths, name, pid);
+  else if (ended === undefined) throw new Error(`cannot start ${command[0]}`);
+  return pid;
+}
+
+/** Starts a program that keeps running after this process exits, without a PID file. */
+export function startDetached(
+  paths: ClusterPaths,
+  name: string,
+  command: readonly string[],
+  ended: (reason: string) => void,
+): number | undefined {
   mkdirSync(paths.log, { recursive: true });
   mkdirSync(paths.run, { recursive: true });
   const log = openSync(logFilePath(paths, name), 'a');
@@ -83,10 +104,10 @@ export function startProcess(paths: ClusterPaths, name: string, command: string[
   const env = childEnvironment(command);
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], cwd: '/', env });
   closeSync(log);
-  if (child.pid === undefined) throw new Error(`cannot start ${program}`);
+  child.once('error', (error) => ended(error.message));
+  child.once('exit', (code, signal) => ended(signal === null ? `exit code ${code}` : `signal ${signal}`));
   child.unref();
-  waitUntilLoaded(child.pid);
-  writeFileSync(pidFile(paths, name), `${child.pid}\n`);
+  if (child.pid !== undefined) waitUntilLoaded(child.pid);
   return child.pid;
 }
 
@@ -141,6 +162,10 @@ export async function stopProcess(
   throw new Error(`process ${found.pid} did not stop: ${found.command.slice(0, 2).join(' ')}`);
 }
 
+export function writePidFile(paths: ClusterPaths, name: string, pid: number): void {
+  writeFileSync(pidFile(paths, name), `${pid}\n`);
+}
+
 export function removePidFile(paths: ClusterPaths, name: string): void {
   rmSync(pidFile(paths, name), { force: true });
 }
@@ -171,7 +196,7 @@ function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
   return commandLineOf(pid) !== undefined && startTimeOf(pid) === startedAt;
 }
 
-function readPid(paths: ClusterPaths, name: string): number | undefined {
+export function readPid(paths: ClusterPaths, name: string): number | undefined {
   const pid = Number(readFileIfExists(pidFile(paths, name)) ?? '');
   return Number.isInteger(pid) && pid > 0 ? pid : undefined;
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { dnsServiceIp } from './components.ts';
+import { defaultClusterConfiguration, dnsServiceIp } from '../init/cluster-configuration.ts';
 import { resolvConfForPods } from './resolv-conf.ts';
 
 test('uses the upstream servers of systemd-resolved, or else /etc/resolv.conf', () => {
@@ -24,5 +24,7 @@ test('gives pods the address that the manifest requests', () => {
   const objects = parseAllDocuments(manifest).map(
     (document) => document.toJS() as { kind: string; spec?: { clusterIP?: string } },
   );
-  expect(objects.find(({ kind }) => kind === 'Service')?.spec?.clusterIP).toBe(dnsServiceIp);
+  expect(objects.find(({ kind }) => kind === 'Service')?.spec?.clusterIP).toBe(
+    dnsServiceIp(defaultClusterConfiguration()),
+  );
 });

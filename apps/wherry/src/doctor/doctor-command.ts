@@ -1,19 +1,19 @@
 import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
-import { daemonList } from '../daemon-managers/up-daemons.ts';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { countControlPlanes } from '../daemons/control-plane.ts';
-import { checkBackups } from '../status/check-backups.ts';
 import { outputFlags, printTable } from '../etcd/output.ts';
 import { hostDefaults } from '../host/host-defaults.ts';
 import { type Host, requiredPorts, readHost } from '../host/host.ts';
+import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { toSocketUrl } from '../init/init-options.ts';
-import { clusterClientConfig } from '../host/kubeconfigs.ts';
+import { checkBackups } from '../status/check-backups.ts';
 import { checkCisBenchmark } from './cis/check-benchmark.ts';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
-import type { Finding } from './host-facts.ts';
 import { evaluateFirewall, gatherFirewall } from './firewall.ts';
 import { gatherClocks } from './gather-clocks.ts';
 import { gatherHost } from './gather-host.ts';
+import type { Finding } from './host-facts.ts';
 
 export const doctorCommand: CommandSpec = defineCommand({
   name: 'doctor',
@@ -99,7 +99,7 @@ async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
 /** Checks the scheduled backups. Only root can read them, so other users get no findings. */
 async function checkScheduledBackups(paths: ClusterPaths): Promise<Finding[]> {
   if (process.getuid?.() !== 0) return [];
-  return (await checkBackups(daemonList(paths), new Date())).map(({ directory, count, problem }) => ({
+  return (await checkBackups(chooseDaemonManager(paths), new Date())).map(({ directory, count, problem }) => ({
     check: 'backups',
     ok: problem === undefined,
     fatal: false,

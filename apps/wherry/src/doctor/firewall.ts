@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { promisify } from 'node:util';
-import { defaultPodCidr } from '../daemons/components.ts';
+import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 
 const execute = promisify(execFile);
 const timeoutMs = 10_000;
@@ -27,7 +27,7 @@ export interface Firewall {
 
 /** Returns undefined if neither firewalld nor ufw is active. */
 export async function gatherFirewall(nodeIp: string): Promise<Firewall | undefined> {
-  const podRange = findPodRange((await output('iptables-save', '-t', 'nat')) ?? '') ?? defaultPodCidr;
+  const podRange = findPodRange((await output('iptables-save', '-t', 'nat')) ?? '') ?? defaultClusterConfiguration().networking.podSubnet;
   const ranges = { podRange, hostRange: segmentOf(nodeIp) };
   if ((await output('firewall-cmd', '--state')) !== undefined) {
     const ports = await output('firewall-cmd', '--list-ports');

@@ -1,6 +1,6 @@
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { apiServiceIp, parseEndpoint } from '../init/cluster-configuration.ts';
-import type { Host } from './host.ts';
+import { type Host, isSingleHost } from './host.ts';
 import { parseIpv4Address } from './ipv4.ts';
 import type { ClusterPaths } from './paths.ts';
 
@@ -17,12 +17,14 @@ export async function ensureControlPlaneCertificates(
   const self = { dnsNames: [host.nodeName], ipAddresses: [host.nodeIp] };
   await ensureEtcdPki({ dir: pki, commonName: host.nodeName, ...self, now });
   const node = { dnsNames: ['localhost', host.nodeName], ipAddresses: ['127.0.0.1', host.nodeIp] };
-  for (const [name, commonName] of [
-    ['scheduler', 'system:kube-scheduler'],
-    ['controller-manager', 'system:kube-controller-manager'],
-  ] as const) {
+  const commonNames = {
+    scheduler: 'system:kube-scheduler',
+    'controller-manager': 'system:kube-controller-manager',
+    // Other kubelets request their certificates from the cluster.
+    ...(isSingleHost(host) ? { kubelet: `system:node:${host.nodeName}` } : {}),
+  };
+  for (const [name, commonName] of Object.entries(commonNames))
     await ensureLeafCertificate(pki, name, ca, now, { commonName, ...node, usages: ['server'] });
-  }
   return { ca };
 }
 

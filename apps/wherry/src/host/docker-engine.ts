@@ -4,12 +4,10 @@ import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
-import type { ClusterPaths } from './paths.ts';
 import { installError } from '../up/requirements.ts';
+import { type ClusterPaths, defaultDockerEndpoint } from './paths.ts';
 
 const execFileAsync = promisify(execFile);
-const socket = '/var/run/docker.sock';
-export const defaultDockerEndpoint = `unix://${socket}`;
 const readyTimeoutMs = 60_000;
 const aptTimeoutMs = 600_000;
 const pollMs = 100;
@@ -97,7 +95,7 @@ async function waitForEngine(paths: ClusterPaths): Promise<void> {
   const deadline = Date.now() + readyTimeoutMs;
   while (!(await isEngineRunning())) {
     if (Date.now() > deadline)
-      throw new Error(`no Docker engine answers on ${socket}\n${readLogTail(paths, 'dockerd')}`);
+      throw new Error(`no Docker engine answers on ${defaultDockerEndpoint}\n${readLogTail(paths, 'dockerd')}`);
     await sleep(pollMs);
   }
 }

@@ -3,8 +3,8 @@ import { readTextFileSync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { type ConfigurationFile, parseConfiguration } from '../init/configuration-file.ts';
 import type { HostDefaults } from '../init/init-options.ts';
-import { defaultDockerEndpoint } from './docker-engine.ts';
 import { hostAddress } from './host-address.ts';
+import { defaultDockerEndpoint } from './paths.ts';
 
 /** Returns the default name, address and Docker socket of a node. */
 export function hostDefaults(nodeIp: string | undefined): HostDefaults {

@@ -1,11 +1,14 @@
 import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ControlPlane } from '../daemons/control-plane.ts';
+import { type ControlPlane, listControlPlanes } from '../daemons/control-plane.ts';
 import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import type { ClusterPaths } from './paths.ts';
 
-/** Role and configuration of a host, stored in host.json before any change, so that `reset` can always undo it. */
+/**
+ * Role and configuration of a host. `init` and `join` store it in host.json before any change, so that `reset` can always
+ * undo it. `up` stores only the settings, and finds the rest again at every start (`single-host.ts`).
+ */
 export interface Host {
   role: 'control-plane' | 'worker';
   nodeName: string;
@@ -18,6 +21,8 @@ export interface Host {
   kubeletExtraArgs?: ExtraArg[] | undefined;
   /** Initial configuration of the host's store member, which its apiserver needs at every start. */
   store?: { initialCluster: string[]; state: 'new' | 'existing' } | undefined;
+  /** Only in a cluster of `wherry up`: the number of its control planes, which all listen on the loopback address. */
+  localControlPlanes?: number | undefined;
   /** Whether `init` or `join` has finished. If not, the command can be run again. */
   complete: boolean;
 }
@@ -30,6 +35,17 @@ const nodePorts = [10_250, 10_248, 10_256, 10_249];
 const controlPlanePorts = [apiPort, storeClientPort, storePeerPort, 10_257, 10_259];
 
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
+
+/** Returns whether a host is the only one of a cluster of `wherry up`. */
+export function isSingleHost(host: Host): boolean {
+  return host.localControlPlanes !== undefined;
+}
+
+/** Returns the apiservers of a host. */
+export function controlPlanesOf(host: Host): ControlPlane[] {
+  if (host.localControlPlanes !== undefined) return listControlPlanes(host.localControlPlanes, host.nodeName);
+  return host.role === 'worker' ? [] : [hostControlPlane(host)];
+}
 
 export function requiredPorts(role: Host['role']): number[] {
   return role === 'worker' ? nodePorts : [...controlPlanePorts, ...nodePorts];

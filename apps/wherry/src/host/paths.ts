@@ -14,6 +14,7 @@ export interface ClusterPaths {
   adminKubeconfig: string;
 }
 
+export const defaultDockerEndpoint = 'unix:///var/run/docker.sock';
 const defaultHome = '/var/lib/wherry';
 
 /** Returns the paths of the default cluster, or those below `folder`. */

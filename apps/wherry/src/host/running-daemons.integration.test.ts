@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { stopRunningDaemons } from '../daemons/processes.ts';
 import { removeFiles } from '../reset/remove-files.ts';
-import { daemonList } from '../daemon-managers/up-daemons.ts';
 import { type ClusterPaths, clusterPaths } from './paths.ts';
 
 let folder: string;
@@ -44,7 +44,7 @@ async function startElsewhere(main: string, home: ClusterPaths, name: string): P
 const writePidFile = (name: string, pid: number): void => writeFileSync(join(paths.run, `${name}.pid`), `${pid}\n`);
 
 async function runningServices(of = paths): Promise<Record<string, number | undefined>> {
-  const running = (await daemonList(of).list()).filter(({ state }) => state === 'running');
+  const running = (await chooseDaemonManager(of).list()).filter(({ state }) => state === 'running');
   return Object.fromEntries(running.map(({ name, pid }) => [name, pid]));
 }
 

@@ -1,65 +1,52 @@
-import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
-import { keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
 import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
 import { caCertHash } from '../bootstrap/ca-cert-hash.ts';
 import { generateCertificateKey, uploadCertificates } from '../bootstrap/certificates-secret.ts';
+import { initInstructions } from '../bootstrap/join-instructions.ts';
 import {
   createBootstrapToken,
   defaultBootstrapTokenGroup,
   generateBootstrapToken,
   bootstrapTokenUsages,
 } from '../bootstrap/token.ts';
-import { findFlagProblems } from '../daemons/check-flags.ts';
-import { hostDaemons } from '../daemons/host-daemons.ts';
+import { checkHostFlags } from '../daemons/check-flags.ts';
+import { hostNetworks } from '../host/host-address.ts';
+import { hostControlPlane, type Host, writeHost } from '../host/host.ts';
+import { Progress } from '../host/progress.ts';
+import { checkHost } from '../life-cycle/check-host.ts';
 import {
   hostAdminClient,
   readCaCertificate,
-  hasStoreData,
   labelControlPlane,
   apiserverUrlsForHost,
   prepareControlPlane,
   joinEndpoint,
-  startControllers,
-  leftoverStoreMessage,
+  startControlPlane,
 } from '../life-cycle/start-control-plane.ts';
-import { prepareHostFolders, startDaemon, type SetupContext } from '../life-cycle/start-daemons.ts';
+import { beginSetup, updateAddOns } from '../life-cycle/start-daemons.ts';
 import { startNode } from '../life-cycle/start-node.ts';
-import { evaluateHost } from '../doctor/evaluate-host.ts';
-import { gatherHost } from '../doctor/gather-host.ts';
-import { hasAddress, hostNetworks } from '../host/host-address.ts';
-import { hostControlPlane, type Host, requiredPorts, readHost, writeHost } from '../host/host.ts';
-import { Progress } from '../host/progress.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
-import { extraArgsOf } from '../settings/settings.ts';
-import { buildAppImages } from '../addons/app-images.ts';
-import { dockerClient } from '../host/docker-engine.ts';
-import { rangeConflicts, dnsServiceIp, apiserverUrls } from './cluster-configuration.ts';
+import { rangeConflicts, apiserverUrls } from './cluster-configuration.ts';
+import { failOnProblems } from './host-checks.ts';
 import type { InitOptions } from './init-options.ts';
-import { initInstructions } from '../bootstrap/join-instructions.ts';
-import { blockingProblems, failOnProblems, warningTexts, hostConflict } from './host-checks.ts';
 
 /** Creates a cluster with this host as its first control plane. It is safe to run it again if it was interrupted. */
 export async function init(options: InitOptions): Promise<string> {
   const { paths, cluster } = options;
-  const existing = readHost(paths);
   const { nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs } = options;
   const initialCluster = [`${nodeName}=${hostControlPlane(options).peerUrl}`];
   const store = { initialCluster, state: 'new' as const };
   const node = { nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs };
   const host: Host = { role: 'control-plane', ...node, cluster, store, complete: false };
-  await checkInit(options, existing);
-  failOnProblems(await findFlagProblems(hostDaemons(paths, host), extraArgsOf(host, paths)));
-  const context: SetupContext = { paths, host, services: chooseServiceManager(paths), progress: new Progress() };
+  const progress = new Progress();
+  const warnings = await checkHost('init', { ...options, role: host.role });
+  failOnProblems(rangeConflicts(cluster, hostNetworks()));
+  for (const warning of warnings) progress.warn(warning);
+  await checkHostFlags(paths, host);
   writeHost(paths, host);
-  prepareHostFolders(paths);
-  const { progress } = context;
-  // The images are built in the background, because they are needed only after the node is ready.
-  const images = buildAppImages(dockerClient(dockerEndpoint), paths, 'shared');
+  const context = beginSetup(paths, host, progress);
   const apiservers = [`${nodeIp}:6443`];
   await prepareControlPlane(context, apiservers);
-  await startDaemon(context, 'apiserver');
-  await startControllers(context);
+  await startControlPlane(context);
   await using admin = hostAdminClient(paths);
   const caPem = readCaCertificate(paths);
   const servers = apiserverUrls(cluster, apiservers);
@@ -82,12 +69,7 @@ export async function init(options: InitOptions): Promise<string> {
   await using bootstrap = new RestClient({ servers: [hostControlPlane(host).url], ca: caPem, token });
   await startNode(context, { caPem, servers: apiserverUrlsForHost(host, apiservers), token, bootstrap });
   await progress.step('control-plane label and taint', () => labelControlPlane(admin, nodeName));
-  await keepAddOnsCurrent(admin, {
-    imageOf: images.of,
-    dnsAddress: dnsServiceIp(cluster),
-    volumeFolder: join(paths.state, 'local-path'),
-    progress,
-  });
+  await updateAddOns(context, admin);
   writeHost(paths, { ...host, complete: true });
   return initInstructions({
     endpoint: joinEndpoint(cluster, nodeIp),
@@ -96,22 +78,4 @@ export async function init(options: InitOptions): Promise<string> {
     certificateKey: options.uploadCerts ? certificateKey : undefined,
     adminKubeconfig: paths.adminKubeconfig,
   });
-}
-
-/** Checks the host before anything is changed. */
-async function checkInit(options: InitOptions, existing: Host | undefined): Promise<void> {
-  const { paths, cluster, nodeName, nodeIp, dockerEndpoint } = options;
-  const taken = hostConflict(existing, { verb: 'init', role: 'control-plane', nodeName });
-  failOnProblems(taken === undefined ? [] : [taken]);
-  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
-  failOnProblems(hasAddress(nodeIp) ? [] : [`--apiserver-advertise-address ${nodeIp} is not an address of this host`]);
-  failOnProblems(rangeConflicts(cluster, hostNetworks()));
-  // An interrupted run may have started daemons that use their ports.
-  const ports = existing === undefined ? requiredPorts('control-plane') : [];
-  const findings = evaluateHost(
-    await gatherHost({ paths, nodeName, nodeIp, dockerEndpoint, ports, evictsForDisk: true }),
-    'control-plane',
-  );
-  failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
-  for (const line of warningTexts(findings)) process.stderr.write(`  warn ${line}\n`);
 }

@@ -1,9 +1,12 @@
 import { join } from 'node:path';
 import type { RestClient } from '@wherry/client';
-import { readFileIfPresent } from '@wherry/pki';
 import { CliError } from '@wherry/command-line';
+import { readFileIfPresent } from '@wherry/pki';
 import { downloadCertificates } from '../bootstrap/certificates-secret.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
+import { hostDaemon } from '../daemons/host-daemons.ts';
+import { hostControlPlane, storeClientPort, writeHost } from '../host/host.ts';
+import { apiPort } from '../init/cluster-configuration.ts';
+import { runAsMember } from '../life-cycle/join-store.ts';
 import {
   hostAdminClient,
   hasStoreData,
@@ -11,12 +14,8 @@ import {
   prepareControlPlane,
   startControllers,
 } from '../life-cycle/start-control-plane.ts';
-import { hostDaemon, type SetupContext } from '../life-cycle/start-daemons.ts';
-import { formatMemberId } from '../etcd/output.ts';
-import { hostControlPlane, type Host, storeClientPort, writeHost } from '../host/host.ts';
-import { apiPort } from '../init/cluster-configuration.ts';
+import { type SetupContext, runDaemon, startDaemon } from '../life-cycle/start-daemons.ts';
 import { updateClusterInfo, apiserverAddresses } from './update-cluster-info.ts';
-import { joinStore, promoteStoreMember } from './join-store.ts';
 
 /** Certificates and keys that all control-plane hosts of a cluster share. */
 const sharedAuthorities = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap((name) => [`${name}.crt`, `${name}.key`]);
@@ -28,27 +27,24 @@ const sharedFiles = [...sharedAuthorities, 'sa.key', 'sa.pub'];
  * @returns the context with the updated host
  */
 export async function joinControlPlane(context: SetupContext, servers: readonly string[]): Promise<SetupContext> {
-  const { paths, host, progress, services } = context;
+  const { paths, host } = context;
   const apiservers = [...servers.map((url) => new URL(url).host), `${host.nodeIp}:${apiPort}`];
   await prepareControlPlane(context, apiservers);
   await using admin = hostAdminClient(paths);
-  let joined: Host = host;
-  await progress.step('apiserver', async () => {
+  const plane = hostControlPlane(host);
+  let joined = context;
+  await startDaemon(context, hostDaemon(paths, host, plane.name), async () => {
     const access = { pki: paths.pki, endpoints: await otherStoreEndpoints(admin, host.nodeIp) };
-    const { member, others } = await joinStore(access, hostControlPlane(host), hasStoreData(paths));
-    // The member list is stored, because the flags of a member must stay the same at every start.
-    const initialCluster = [...others, `${host.nodeName}=${hostControlPlane(host).peerUrl}`];
-    joined = { ...host, store: host.store ?? { initialCluster, state: 'existing' } };
-    writeHost(paths, joined);
-    const component = hostDaemon(paths, joined, 'apiserver');
-    const result = await services.ensure(component);
-    await promoteStoreMember(access, member);
-    await waitUntilServiceHealthy(services, component);
-    return `${result}, member ${formatMemberId(member.id)}`;
+    return runAsMember(access, { plane, mayReuse: hasStoreData(paths) }, (others) => {
+      // The member list is stored, because the flags of a member must stay the same at every start.
+      const initialCluster = [...others, `${plane.member}=${plane.peerUrl}`];
+      joined = { ...context, host: { ...host, store: host.store ?? { initialCluster, state: 'existing' } } };
+      writeHost(paths, joined.host);
+      return runDaemon(joined, hostDaemon(paths, joined.host, plane.name));
+    });
   });
-  const result = { ...context, host: joined };
-  await startControllers(result);
-  return result;
+  await startControllers(joined);
+  return joined;
 }
 
 /** Adds the label and taint of control planes, and lists the new apiserver in cluster-info. */

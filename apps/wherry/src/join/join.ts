@@ -1,22 +1,15 @@
 import { join as joinPath } from 'node:path';
 import type { RestClient } from '@wherry/client';
 import { readFileIfPresent, writePublicFile } from '@wherry/pki';
-import { findFlagProblems } from '../daemons/check-flags.ts';
-import { hostDaemons } from '../daemons/host-daemons.ts';
-import { hasStoreData, leftoverStoreMessage } from '../life-cycle/start-control-plane.ts';
-import { prepareHostFolders, type SetupContext } from '../life-cycle/start-daemons.ts';
-import { findNode, isNodeReady, startNode } from '../life-cycle/start-node.ts';
-import { evaluateHost } from '../doctor/evaluate-host.ts';
-import { gatherHost } from '../doctor/gather-host.ts';
-import { hasAddress, hostNetworks } from '../host/host-address.ts';
-import { hostControlPlane, type Host, requiredPorts, readHost, writeHost } from '../host/host.ts';
+import { checkHostFlags } from '../daemons/check-flags.ts';
+import { hostNetworks } from '../host/host-address.ts';
+import { hostControlPlane, type Host, readHost, writeHost } from '../host/host.ts';
 import { Progress } from '../host/progress.ts';
 import { rangeConflicts, isClusterAddress } from '../init/cluster-configuration.ts';
-import { blockingProblems, failOnProblems, warningTexts, hostConflict } from '../init/host-checks.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
-import { extraArgsOf } from '../settings/settings.ts';
-import { buildAppImages } from '../addons/app-images.ts';
-import { dockerClient } from '../host/docker-engine.ts';
+import { failOnProblems } from '../init/host-checks.ts';
+import { checkHost } from '../life-cycle/check-host.ts';
+import { beginSetup } from '../life-cycle/start-daemons.ts';
+import { findNode, isNodeReady, startNode } from '../life-cycle/start-node.ts';
 import { registerControlPlane, checkSharedFiles, joinControlPlane, fetchSharedFiles } from './join-control-plane.ts';
 import { discoverCluster, type DiscoveredCluster } from './join-discovery.ts';
 import type { JoinOptions } from './join-options.ts';
@@ -26,9 +19,11 @@ const rangeConflictFix = 'use another network on this host, or create the cluste
 /** Joins this host to a cluster. It is safe to run it again if it was interrupted. */
 export async function join(options: JoinOptions): Promise<string> {
   const { paths, role, nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs, token } = options;
-  const existing = readHost(paths);
-  await checkHost(options, existing);
   const progress = new Progress();
+  const printWarnings = (lines: readonly string[]): void => lines.forEach((line) => progress.warn(line));
+  const hostWarnings = await checkHost('join', options);
+  if (role === 'control-plane') await checkSharedFiles(paths.pki, options.certificateKey);
+  printWarnings(hostWarnings);
   let found: DiscoveredCluster | undefined;
   await progress.step('cluster', async () => {
     found = await discoverCluster(options);
@@ -48,17 +43,14 @@ export async function join(options: JoinOptions): Promise<string> {
     ]);
 
   const node = { role, nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs };
-  const host: Host = { ...node, cluster, store: existing?.store, complete: false };
-  failOnProblems(await findFlagProblems(hostDaemons(paths, host), extraArgsOf(host, paths)));
+  const host: Host = { ...node, cluster, store: readHost(paths)?.store, complete: false };
+  await checkHostFlags(paths, host);
   if (role === 'control-plane')
     await progress.step('certificates of control planes', () =>
       fetchSharedFiles(bootstrap, paths.pki, options.certificateKey),
     );
-  const context: SetupContext = { paths, host, services: chooseServiceManager(paths), progress };
   writeHost(paths, host);
-  prepareHostFolders(paths);
-  // The images are built in the background. Pods of add-ons may be scheduled on this host.
-  const images = buildAppImages(dockerClient(dockerEndpoint), paths, 'shared');
+  const context = beginSetup(paths, host, progress);
   await writePublicFile(joinPath(paths.pki, 'ca.crt'), caPem);
   const isControlPlane = role === 'control-plane';
   const joined = isControlPlane ? await joinControlPlane(context, servers) : context;
@@ -67,33 +59,11 @@ export async function join(options: JoinOptions): Promise<string> {
   if (isControlPlane) await registerControlPlane(joined);
   let missing: string[] = [];
   await progress.step('images of add-ons', async () => {
-    missing = await images.all();
+    missing = await context.images.all();
   });
   printWarnings(missing);
   writeHost(paths, { ...joined.host, complete: true });
   return `\nThis host has joined the cluster as ${role} ${nodeName}. Run "wherry get nodes" on a control plane to see it.\n`;
-}
-
-/** Checks the host before anything is changed and before the cluster is contacted. */
-async function checkHost(options: JoinOptions, existing: Host | undefined): Promise<void> {
-  const { paths, role, nodeName, nodeIp, dockerEndpoint } = options;
-  const taken = hostConflict(existing, { verb: 'join', role, nodeName });
-  failOnProblems(taken === undefined ? [] : [taken]);
-  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
-  failOnProblems(hasAddress(nodeIp) ? [] : [`--node-ip ${nodeIp} is not an address of this host`]);
-  // An interrupted run may have started daemons that use their ports.
-  const ports = existing === undefined ? requiredPorts(role) : [];
-  const findings = evaluateHost(
-    await gatherHost({ paths, nodeName, nodeIp, dockerEndpoint, ports, evictsForDisk: true }),
-    role,
-  );
-  failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
-  if (role === 'control-plane') await checkSharedFiles(paths.pki, options.certificateKey);
-  printWarnings(warningTexts(findings));
-}
-
-function printWarnings(lines: readonly string[]): void {
-  for (const line of lines) process.stderr.write(`  warn ${line}\n`);
 }
 
 /** Returns an error if this host still has the CA certificate of another cluster. */

@@ -2,22 +2,25 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import { loadKubeconfig, RestClient } from '@wherry/client';
+import { countControlPlanes } from '../daemons/control-plane.ts';
+import { hostDaemon } from '../daemons/host-daemons.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
-import { controlPlaneLabel, hostControlPlane, type Host } from '../host/host.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../host/host.ts';
 import { writeKubeconfigs } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../init/cluster-configuration.ts';
 import { mountPoints } from '../reset/mounts.ts';
 import { listEntries } from '../reset/remove-folder.ts';
-import { startDaemon, type SetupContext } from './start-daemons.ts';
+import { runAsMember } from './join-store.ts';
+import { startDaemon, type SetupContext, runDaemon, startDaemons } from './start-daemons.ts';
 
 /**
  * Creates the certificates and kubeconfigs of a control plane.
- * @param apiservers addresses of all apiservers including the one on this host, as `host:port`
+ * @param apiservers addresses at which other hosts reach the apiservers, as `host:port`
  */
 export async function prepareControlPlane(
   { paths, host, progress }: SetupContext,
-  apiservers: readonly string[],
+  apiservers: readonly string[] = [],
 ): Promise<void> {
   await progress.step('certificates and kubeconfigs', async () => {
     const now = new Date();
@@ -28,20 +31,40 @@ export async function prepareControlPlane(
     const balanced = host.cluster.controlPlaneEndpoint !== undefined;
     const servers = balanced ? apiserverUrls(host.cluster, apiservers) : nearest;
     await writeKubeconfigs(paths, { ca, nodeName, servers, now }, ['admin']);
-    await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, ['controller-manager', 'scheduler']);
+    // On other hosts, the daemons of the node request their certificates with a bootstrap token.
+    const node = isSingleHost(host) ? (['kubelet', 'kube-proxy'] as const) : [];
+    await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, [
+      'controller-manager',
+      'scheduler',
+      ...node,
+    ]);
     return paths.pki;
   });
 }
 
-/** Returns the URLs of all apiservers, with the one on this host first. */
+/** Returns the URLs of all apiservers, with those on this host first. */
 export function apiserverUrlsForHost(host: Host, apiservers: readonly string[]): string[] {
-  return [...new Set([hostControlPlane(host).url, ...apiserverUrls(host.cluster, apiservers)])];
+  return [...new Set([...controlPlanesOf(host).map(({ url }) => url), ...apiserverUrls(host.cluster, apiservers)])];
+}
+
+/** Starts the apiservers of a host that creates the store, or has created it, and then the controllers. */
+export async function startControlPlane(context: SetupContext): Promise<void> {
+  const { paths, host } = context;
+  const planes = controlPlanesOf(host).map((plane) => ({ plane, component: hostDaemon(paths, host, plane.name) }));
+  // Apiservers that have data are started together, because none of them becomes ready before the store has a quorum.
+  const results: string[] = [];
+  for (const { component } of planes.slice(0, countControlPlanes(paths)))
+    results.push(await runDaemon(context, component));
+  for (const [index, { plane, component }] of planes.entries()) {
+    const run = async (): Promise<string> => results[index] ?? (await runDaemon(context, component));
+    await startDaemon(context, component, index === 0 ? run : () => runAsMember(paths, { plane, mayReuse: true }, run));
+  }
+  await startControllers(context);
 }
 
 /** Starts the controller manager and the scheduler, which need a running apiserver. */
-export async function startControllers(context: SetupContext): Promise<void> {
-  await startDaemon(context, 'controller-manager');
-  await startDaemon(context, 'scheduler');
+export function startControllers(context: SetupContext): Promise<void> {
+  return startDaemons(context, ['controller-manager', 'scheduler']);
 }
 
 export function hostAdminClient(paths: ClusterPaths): RestClient {
@@ -61,9 +84,6 @@ export async function labelControlPlane(client: RestClient, nodeName: string): P
 export function readCaCertificate(paths: ClusterPaths): string {
   return readFileSync(join(paths.pki, 'ca.crt'), 'utf8');
 }
-
-export const leftoverStoreMessage =
-  'this host still has the store data of another cluster; if you no longer need it, delete it with "wherry down" or "wherry reset"';
 
 export function hasStoreData(paths: ClusterPaths): boolean {
   const folder = join(paths.state, 'apiserver');

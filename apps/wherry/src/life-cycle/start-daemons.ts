@@ -1,42 +1,82 @@
 import { mkdirSync } from 'node:fs';
-import type { Host } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
-import type { Progress } from '../host/progress.ts';
-import type { ServiceManager } from '../daemon-managers/service-manager.ts';
+import { join } from 'node:path';
+import type { RestClient } from '@wherry/client';
+import { addOns } from '../addons/add-on-list.ts';
+import { type AppImages, buildAppImages } from '../addons/app-images.ts';
+import { type AddOnResult, keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
+import { type DaemonManager, alreadyRunning } from '../daemon-managers/daemon-manager.ts';
+import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Component } from '../daemons/components.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
+import { dockerClient } from '../host/docker-engine.ts';
+import { type Host, isSingleHost } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { Progress } from '../host/progress.ts';
+import { dnsServiceIp } from '../init/cluster-configuration.ts';
+import type { DaemonName } from '../settings/extra-args.ts';
 import { saveSysctls } from './sysctls.ts';
 
-/** Context that the steps of `init` and `join` share. */
+/** Context that the steps of `up`, `init`, `join` and `upgrade` share. */
 export interface SetupContext {
   paths: ClusterPaths;
   host: Host;
-  services: ServiceManager;
+  daemons: DaemonManager;
+  /** Images of the add-ons. They are built in the background, because they are needed only after the node is ready. */
+  images: AppImages;
   progress: Progress;
+  /** Returns whether a daemon must be restarted although it runs with the right flags. */
+  mustRestart?: ((component: Component) => boolean) | undefined;
 }
 
-/** Creates the folders of the cluster, and saves the current kernel settings for `reset`. */
-export function prepareHostFolders(paths: ClusterPaths): void {
+/** Creates the folders of the cluster, saves the kernel settings for `down` and `reset`, and starts to build images. */
+export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): SetupContext {
   for (const folder of [paths.state, paths.config, paths.run, paths.log]) mkdirSync(folder, { recursive: true });
   saveSysctls(paths);
+  const images = buildAppImages(dockerClient(host.dockerEndpoint), paths, isSingleHost(host) ? 'content' : 'shared');
+  return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
 }
 
-/** Starts a daemon of this host, and waits until it is healthy. Returns whether it was already running. */
-export async function startDaemon({ progress, services, paths, host }: SetupContext, name: string): Promise<boolean> {
-  const component = hostDaemon(paths, host, name);
-  let ran = false;
-  await progress.step(name, async () => {
-    const result = await services.ensure(component);
-    ran = result === 'already running';
-    await waitUntilServiceHealthy(services, component);
+/** Runs a daemon with its current flags, without waiting until it is healthy. Returns what was done. */
+export async function runDaemon({ daemons, mustRestart }: SetupContext, component: Component): Promise<string> {
+  const result = await daemons.ensure(component);
+  if (result !== alreadyRunning || mustRestart?.(component) !== true) return result;
+  await daemons.restart(component.name);
+  return 'restarted';
+}
+
+/**
+ * Starts a daemon, and waits until it is healthy.
+ * @param run replacement for `runDaemon`, for daemons that need more work at their start
+ * @returns the result of `run`
+ */
+export async function startDaemon(
+  context: SetupContext,
+  component: Component,
+  run: () => Promise<string> = () => runDaemon(context, component),
+): Promise<string> {
+  let result = '';
+  await context.progress.step(component.name, async () => {
+    result = await run();
+    await waitUntilHealthy(context.daemons, component);
     return result;
   });
-  return ran;
+  return result;
 }
 
-export function hostDaemon(paths: ClusterPaths, host: Host, name: string): Component {
-  const component = hostDaemons(paths, host).find((daemon) => daemon.name === name);
-  if (component === undefined) throw new Error(`${name} does not run on a ${host.role}`);
-  return component;
+/** Starts all daemons of this host that run one of the programs, one after another. */
+export async function startDaemons(context: SetupContext, programs: readonly DaemonName[]): Promise<void> {
+  for (const component of hostDaemons(context.paths, context.host))
+    if (programs.includes((component.app ?? component.name) as DaemonName)) await startDaemon(context, component);
+}
+
+/** Updates the add-ons with the given names, or all, to the version of this program. */
+export function updateAddOns(
+  { paths, host, images, progress }: SetupContext,
+  admin: RestClient,
+  names: readonly string[] = addOns.map(({ name }) => name),
+): Promise<AddOnResult[]> {
+  const dnsAddress = dnsServiceIp(host.cluster);
+  const volumeFolder = join(paths.state, 'local-path');
+  return keepAddOnsCurrent(admin, { names, imageOf: images.of, dnsAddress, volumeFolder, progress });
 }

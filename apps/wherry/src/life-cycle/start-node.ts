@@ -4,10 +4,11 @@ import { type Node, nodes } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
-import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
+import { alreadyRunning } from '../daemon-managers/daemon-manager.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
-import { bootstrapKubeconfigPath } from '../daemons/host-daemons.ts';
-import { startDaemon, type SetupContext } from './start-daemons.ts';
+import { bootstrapKubeconfigPath, hostDaemon } from '../daemons/host-daemons.ts';
+import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
+import { startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
 
 const readyTimeoutMs = 120_000;
 const pollMs = 250;
@@ -29,21 +30,26 @@ export async function startNode(
   const { paths, host, progress } = context;
   writeKubeconfig(paths, 'bootstrap-kubelet', caPem, servers, { token });
   const startMs = Date.now();
-  const result = await startDaemon(context, 'kubelet');
+  const result = await startDaemon(context, hostDaemon(paths, host, 'kubelet'));
   if (!existsSync(kubeconfigPath(paths, 'kube-proxy')))
     await progress.step('certificate of kube-proxy', async () => {
       const identity = { commonName: 'system:kube-proxy', signerName: 'kubernetes.io/kube-apiserver-client' };
       const pair = await requestClientCertificate(bootstrap, identity);
       writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pair));
     });
-  await startDaemon(context, 'kube-proxy');
-  await progress.step(`node ${host.nodeName}`, async () => {
-    // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
-    await waitUntilNodeReady(bootstrap, host.nodeName, result ? 0 : startMs);
-    return 'Ready';
-  });
+  await startDaemons(context, ['kube-proxy']);
+  // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
+  await waitForNode(context, bootstrap, result === alreadyRunning ? 0 : startMs);
   // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
   rmSync(bootstrapKubeconfigPath(paths), { force: true });
+}
+
+/** Waits until the kubelet of this host has reported Ready, at the given time or later. */
+export function waitForNode({ host, progress }: SetupContext, client: RestClient, sinceMs = 0): Promise<void> {
+  return progress.step(`node ${host.nodeName}`, async () => {
+    await waitUntilNodeReady(client, host.nodeName, sinceMs);
+    return 'Ready';
+  });
 }
 
 export async function findNode(client: RestClient, name: string): Promise<Node | undefined> {

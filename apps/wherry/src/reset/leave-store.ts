@@ -1,7 +1,7 @@
 import { clusterService, kvService } from '@wherry/store/etcd-proto';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { listEtcdMembers } from '../etcd/members.ts';
-import type { StoreAccess } from '../join/join-store.ts';
+import type { StoreAccess } from '../life-cycle/join-store.ts';
 
 export interface LeavingMember {
   /** Peer URL of this host's store member. */

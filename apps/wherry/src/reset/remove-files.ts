@@ -1,11 +1,11 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { findRunningDaemons } from '../host/running-daemons.ts';
 import { hostRecordPath } from '../host/host.ts';
 import { kubeconfigFiles } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { findRunningDaemons } from '../host/running-daemons.ts';
+import { upSettingsFile } from '../host/single-host.ts';
 import { isKubeconfigRecord } from '../host/user-kubeconfig.ts';
-import { upSettingsFile } from '../up/cluster-settings.ts';
 import { realPathOf } from './mounts.ts';
 import { removeFolder } from './remove-folder.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';

@@ -1,10 +1,9 @@
 import { createInterface } from 'node:readline/promises';
 import { bool, CliError, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
 import { requireRoot } from '../host/host-defaults.ts';
-import { clusterPaths } from '../host/paths.ts';
-import { toSocketUrl } from '../init/init-options.ts';
+import { clusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { defaultDockerEndpoint } from '../host/docker-engine.ts';
+import { toSocketUrl } from '../init/init-options.ts';
 import { reset } from './reset.ts';
 
 export const resetCommand: CommandSpec = defineCommand({

@@ -1,29 +1,19 @@
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { stopRunningDaemons } from '../daemons/processes.ts';
-import { restoreSysctls } from '../life-cycle/sysctls.ts';
 import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
-import { isEngineRunning, dockerClient } from '../host/docker-engine.ts';
-import { removeContainers, removeImages, removePodNetworkInterfaces, removeIptablesRules } from './clean-host.ts';
+import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
 import { leaveStore, removeApiserverRecord } from './leave-store.ts';
-import { type Leftovers, formatLeftovers } from './volume-data.ts';
-import { unmountPods } from './mounts.ts';
-import { removeFiles } from './remove-files.ts';
+import type { RemovalOptions } from './remove-files.ts';
 
 const storeTimeoutMs = 10_000;
 
-export interface ResetOptions {
-  paths: ClusterPaths;
-  /** Whether the user chose the folder with --home. It can contain files that do not belong to Wherry. */
-  customHome: boolean;
+export interface ResetOptions extends RemovalOptions {
   /** URL of the Docker engine's socket, used if the host's record does not contain it. */
   dockerEndpoint: string;
-  deleteVolumes: boolean;
 }
 
 /**
@@ -31,7 +21,7 @@ export interface ResetOptions {
  * failed step does not stop the others, so that it also works without a connection to the cluster.
  */
 export async function reset(options: ResetOptions): Promise<void> {
-  const { paths, customHome, dockerEndpoint: defaultDockerEndpoint } = options;
+  const { paths, dockerEndpoint: defaultDockerEndpoint } = options;
   const host = readHostRecord(paths);
   const failures: string[] = [];
   const progress = new Progress();
@@ -43,7 +33,6 @@ export async function reset(options: ResetOptions): Promise<void> {
       else printWarning(`${title}: ${(error as Error).message}; ${remedy}`);
     }
   };
-  const services = chooseServiceManager(paths);
   let others: string[] = [];
   if (host?.role === 'control-plane' && host.store !== undefined) {
     const leaving = async (): Promise<string> => {
@@ -55,13 +44,7 @@ export async function reset(options: ResetOptions): Promise<void> {
     const remedy = `if the cluster has other control planes, run "wherry etcd member remove" on one of them for the member at ${hostControlPlane(host).peerUrl}`;
     await step('store', leaving, remedy);
   }
-  await step('daemons', async () => {
-    const found = (await services.list()).reverse();
-    for (const { name } of found) await services.remove(name);
-    // Daemons of `wherry up` are not managed as services.
-    const stopped = [...found.map(({ name }) => name), ...(await stopRunningDaemons(paths))];
-    return stopped.length === 0 ? 'none' : `stopped ${stopped.join(', ')}`;
-  });
+  await stopDaemons(step, paths);
   if (host !== undefined && others.length > 0)
     await step(
       'cluster-info',
@@ -69,26 +52,13 @@ export async function reset(options: ResetOptions): Promise<void> {
       'the ConfigMap cluster-info lists this host until another control plane joins or leaves',
     );
   const dockerEndpoint = host?.dockerEndpoint ?? defaultDockerEndpoint;
-  if (await isEngineRunning(dockerEndpoint)) {
-    await step('containers', () => removeContainers(dockerClient(dockerEndpoint), paths));
-    await step('images', () => removeImages(dockerClient(dockerEndpoint)));
-  } else if (host !== undefined) {
+  if (!(await undoHostChanges(step, paths, dockerEndpoint)) && host !== undefined)
     failures.push(`containers: no Docker engine answers on ${dockerEndpoint}; start it and run "wherry reset" again`);
-  }
-  await step('iptables rules', removeIptablesRules);
-  await step('pod network', removePodNetworkInterfaces);
-  await step('mounts', () => unmountPods(paths));
-  await step('kernel settings', async () => restoreSysctls(paths));
-  let left: Leftovers = { volumes: [], others: [] };
-  if (failures.length === 0)
-    await step('data, certificates and logs', async () => {
-      left = removeFiles(options);
-    });
+  if (failures.length === 0) await removeClusterFiles(step, 'reset', options);
   if (failures.length > 0)
     throw new CliError(
       `the reset is incomplete; fix these problems and run "wherry reset" again\n${failures.join('\n')}`,
     );
-  process.stdout.write(formatLeftovers(left, customHome ? `wherry reset --home=${paths.home}` : 'wherry reset'));
   if (host !== undefined && (host.role === 'worker' || others.length > 0))
     process.stderr.write(
       `\nThe Node object is still in the cluster. To delete it, run: kubectl delete node ${host.nodeName}\n`,

@@ -1,30 +1,17 @@
 import { CliError } from '@wherry/command-line';
-import { countControlPlanes } from '../daemons/control-plane.ts';
 import { findFlagProblems } from '../daemons/check-flags.ts';
-import { readHost } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { configurationProblems } from '../init/cluster-configuration.ts';
 import { failOnProblems } from '../init/host-checks.ts';
 import { changedFixedFields, isSameSettings } from './change-settings.ts';
 import { extraArgsProblems } from './extra-args.ts';
-import { hostSettingsTarget } from './host-target.ts';
+import type { SettingsTarget } from './host-target.ts';
 import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
 import { extraArgsOf, type Settings } from './settings.ts';
-import type { SettingsTarget } from './target.ts';
-import { upSettingsTarget } from './up-target.ts';
-
-/** @throws {CliError} if this host has no cluster */
-export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
-  const host = readHost(paths);
-  if (host?.complete === true) return hostSettingsTarget(paths, host);
-  if (host === undefined && countControlPlanes(paths) > 0) return upSettingsTarget(paths);
-  throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
-}
 
 /** Returns whether daemons of this host run with other settings than those of the cluster. */
 export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {
-  return changedDaemons(target.daemons(target.applied()), target.daemons(settings)).length > 0;
+  return changedDaemons(target.daemons(target.host), target.daemons(settings)).length > 0;
 }
 
 /**
@@ -34,7 +21,7 @@ export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): 
  */
 export async function applySettings(target: SettingsTarget, current: Settings, wanted: Settings): Promise<string> {
   const isClusterChange = !isSameSettings(current.cluster, wanted.cluster);
-  if (isClusterChange && !target.canChangeCluster)
+  if (isClusterChange && target.host.role === 'worker')
     throw new CliError(
       'this host is a worker, so only settings of its kubelet can be changed here; use a control plane',
     );
@@ -45,7 +32,7 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     ...configurationProblems(wanted.cluster),
     ...extraArgsProblems({ kubelet: wanted.kubeletExtraArgs ?? [] }),
   ]);
-  const [before, after] = [target.daemons(target.applied()), target.daemons(wanted)];
+  const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
   const changed = changedDaemons(before, after);
   failOnProblems(await findFlagProblems(changed, extraArgsOf(wanted, target.paths)));
   const progress = new Progress();

@@ -2,44 +2,65 @@ import { configMaps, nodes } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../bootstrap/bootstrap-objects.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
+import { waitUntilHealthy } from '../daemon-managers/health.ts';
+import type { Component } from '../daemons/components.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { controlPlaneLabel, type Host, writeHost } from '../host/host.ts';
+import { controlPlaneLabel, type Host, writeHost, isSingleHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { requireHost, writeUpSettings } from '../host/single-host.ts';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../init/configuration-file.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
 import { isSameSettings } from './change-settings.ts';
-import type { SettingsTarget } from './target.ts';
+import type { RunDaemon } from './replace-daemons.ts';
+import type { Settings } from './settings.ts';
 
 const namespace = 'kube-system';
 /** Number of restarts after which new settings count as failed. A daemon with invalid flags exits immediately. */
 const maxRestarts = 2;
 
+/** Access to the settings of a host and its cluster. */
+export interface SettingsTarget {
+  paths: ClusterPaths;
+  host: Host;
+  /** Returns the settings of the cluster, with those of this host's kubelet. The daemons may run with older ones. */
+  read(): Promise<Settings>;
+  /** Returns the daemons of this host in start order. */
+  daemons(settings: Settings): Component[];
+  run: RunDaemon;
+  save(settings: Settings): Promise<void>;
+  /** Returns the names of the other hosts that run the given daemons. */
+  otherHosts(daemons: readonly string[]): Promise<string[]>;
+}
+
 /**
- * Returns access to the settings of a host that `init` or `join` has set up. The settings of its cluster are in the
- * ConfigMap wherry-config.
+ * Opens the settings of this host. A cluster of `up` has them in a file, and other clusters in the ConfigMap
+ * wherry-config.
+ * @throws {CliError} if this host has no cluster
  */
-export function hostSettingsTarget(paths: ClusterPaths, host: Host): SettingsTarget {
-  const services = chooseServiceManager(paths);
-  let current = host;
+export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
+  const host = requireHost(paths);
+  const manager = chooseDaemonManager(paths, host);
   return {
     paths,
-    canChangeCluster: host.role === 'control-plane',
-    read: async () => ({ cluster: await readClusterConfiguration(paths), kubeletExtraArgs: current.kubeletExtraArgs }),
-    applied: () => current,
-    daemons: (settings) => hostDaemons(paths, { ...current, ...settings }),
+    host,
+    read: async () => ({
+      cluster: isSingleHost(host) ? host.cluster : await readClusterConfiguration(paths),
+      kubeletExtraArgs: host.kubeletExtraArgs,
+    }),
+    daemons: ({ cluster, kubeletExtraArgs }) => hostDaemons(paths, { ...host, cluster, kubeletExtraArgs }),
     run: async (component) => {
-      await services.ensure(component);
-      await waitUntilServiceHealthy(services, component, maxRestarts);
+      await manager.ensure(component);
+      await waitUntilHealthy(manager, component, { maxRestarts });
     },
     save: async ({ cluster, kubeletExtraArgs }) => {
-      current = { ...current, cluster, kubeletExtraArgs };
-      writeHost(paths, current);
+      if (isSingleHost(host)) return writeUpSettings(paths, { cluster, kubeletExtraArgs });
+      writeHost(paths, { ...host, cluster, kubeletExtraArgs });
       if (host.role === 'control-plane') await saveClusterConfiguration(paths, cluster);
     },
     otherHosts: async (daemons) => {
+      if (isSingleHost(host)) return [];
       await using client = openHostClient(paths);
       const { items } = await client.resource(nodes).list();
       const isEverywhere = daemons.includes('kube-proxy');

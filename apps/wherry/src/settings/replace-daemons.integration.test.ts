@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import type { ServiceManager } from '../daemon-managers/daemon-manager.ts';
+import { waitUntilHealthy } from '../daemon-managers/health.ts';
+import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { findFlagProblems } from '../daemons/check-flags.ts';
 import type { Component } from '../daemons/components.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
 import { writeKubeconfig } from '../host/kubeconfigs.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from '../daemon-managers/service-manager.ts';
-import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { replaceDaemons } from './replace-daemons.ts';
 
 let cluster: TestApiserver;
@@ -55,7 +55,7 @@ const scheduler = (...flags: string[]): Component => ({
 
 const run = async (component: Component): Promise<void> => {
   await services.ensure(component);
-  await waitUntilServiceHealthy(services, component, 1);
+  await waitUntilHealthy(services, component, { maxRestarts: 1 });
 };
 const commandOf = async (): Promise<string[] | undefined> => (await services.list())[0]?.command;
 

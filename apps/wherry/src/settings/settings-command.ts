@@ -15,11 +15,12 @@ import { programPath } from '../daemons/program-path.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { applySettings, hasOutdatedDaemons, openSettingsTarget } from './apply-settings.ts';
+import { applySettings, hasOutdatedDaemons } from './apply-settings.ts';
 import { isSameSettings, setSettings, unsetSettings } from './change-settings.ts';
 import { daemonNames } from './extra-args.ts';
-import type { Settings } from './settings.ts';
+import { openSettingsTarget } from './host-target.ts';
 import { parseSettings, formatSettings } from './settings-text.ts';
+import type { Settings } from './settings.ts';
 
 const flags = { home: string('Directory of the cluster, if "up", "init" or "join" was run with --home') };
 

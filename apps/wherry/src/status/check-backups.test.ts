@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { ServiceState } from '../daemon-managers/service-manager.ts';
+import type { DaemonState } from '../daemon-managers/daemon-manager.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
 const hour = 3_600_000;
@@ -17,7 +17,7 @@ afterEach(() => rmSync(home, { recursive: true }));
 function check(...flags: string[]): ReturnType<typeof checkBackups> {
   const command = ['node', 'apiserver', '--etcd-name=a', ...flags];
   const health = { url: '', path: '' };
-  const service: ServiceState = { name: 'apiserver', state: 'running', startedAt: now, restarts: 0, command, health };
+  const service: DaemonState = { name: 'apiserver', state: 'running', startedAt: now, restarts: 0, command, health };
   return checkBackups({ list: () => Promise.resolve([service]) }, now);
 }
 

@@ -2,8 +2,8 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDuration } from '@wherry/basics';
 import { backupErrorFileName, findBackupsOfMember } from '@wherry/store/backup-files';
+import type { DaemonState, DaemonManager } from '../daemon-managers/daemon-manager.ts';
 import { readFileIfExists } from '../host/proc.ts';
-import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;
@@ -19,11 +19,11 @@ export interface BackupHealth {
 }
 
 /** Checks the scheduled backups of this host's apiservers. The list is empty if none are configured. */
-export async function checkBackups(services: Pick<ServiceManager, 'list'>, now: Date): Promise<BackupHealth[]> {
+export async function checkBackups(services: Pick<DaemonManager, 'list'>, now: Date): Promise<BackupHealth[]> {
   return (await services.list()).flatMap((service) => checkMember(service, now) ?? []);
 }
 
-function checkMember({ command, startedAt }: ServiceState, now: Date): BackupHealth | undefined {
+function checkMember({ command, startedAt }: DaemonState, now: Date): BackupHealth | undefined {
   const flag = (name: string): string | undefined =>
     command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
   const intervalMs = parseDuration(flag('backup-interval') ?? '0') ?? 0;

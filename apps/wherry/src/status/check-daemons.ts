@@ -1,31 +1,27 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { requestEndpoint } from '../daemon-managers/endpoint.ts';
-import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
+import type { DaemonState, DaemonManager } from '../daemon-managers/daemon-manager.ts';
+import { healthProblem } from '../daemon-managers/health.ts';
 
 const run = promisify(execFile);
-const timeoutMs = 4_000;
 const versionTimeoutMs = 10_000;
 
-export interface DaemonHealth extends ServiceState {
+export interface DaemonHealth extends DaemonState {
   healthy: boolean;
   /** Version of the installation from which the daemon was started. */
   version?: string | undefined;
   problem?: string | undefined;
 }
 
-/** Checks the daemons of this host. If `names` is given, only these daemons are checked, and without their versions. */
-export async function checkDaemons(
-  services: Pick<ServiceManager, 'list'>,
-  names?: readonly string[],
-): Promise<DaemonHealth[]> {
-  const states = (await services.list()).filter(({ name }) => names?.includes(name) ?? true);
+/** Checks the daemons of this host. */
+export async function checkDaemons(daemons: Pick<DaemonManager, 'list'>): Promise<DaemonHealth[]> {
+  const states = await daemons.list();
   const versions = new Map<string, Promise<string | undefined>>();
   return await Promise.all(
     states.map(async (state): Promise<DaemonHealth> => {
       const [program = '', main = ''] = state.command;
       const { place: folder, kubeProxy } = findInstallation(main);
-      if (names === undefined && !versions.has(folder)) versions.set(folder, readVersion(program, kubeProxy));
+      if (!versions.has(folder)) versions.set(folder, readVersion(program, kubeProxy));
       const [problem, version] = await Promise.all([daemonProblem(state), versions.get(folder)]);
       return { ...state, healthy: problem === undefined, version, problem };
     }),
@@ -44,10 +40,10 @@ function findInstallation(main: string): { place: string; kubeProxy: string } {
   };
 }
 
-async function daemonProblem({ state, health }: ServiceState): Promise<string | undefined> {
+async function daemonProblem({ state, health }: DaemonState): Promise<string | undefined> {
   if (state === 'stopped') return 'stopped';
   if (state === 'waiting') return 'exited; waiting to be restarted';
-  return await checkHealthEndpoint(`${health.url}${health.path}`);
+  return await healthProblem(health);
 }
 
 async function readVersion(program: string, main: string): Promise<string | undefined> {
@@ -58,11 +54,4 @@ async function readVersion(program: string, main: string): Promise<string | unde
     // An upgrade may have deleted the installation while the daemon keeps running.
     return undefined;
   }
-}
-
-/** Returns the problem of a health endpoint, if it has one. */
-async function checkHealthEndpoint(url: string): Promise<string | undefined> {
-  const result = await requestEndpoint(url, timeoutMs);
-  if (result === 200) return undefined;
-  return typeof result === 'number' ? `${new URL(url).pathname} returned status ${result}` : result.message;
 }

@@ -3,15 +3,15 @@ import { createServer, type Server } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { stringify } from 'yaml';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { stringify } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import type { ServiceManager, DaemonState } from '../daemon-managers/daemon-manager.ts';
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { gatherClocks } from '../doctor/gather-clocks.ts';
-import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
-import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
+import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { type ClusterStatus, clusterStatus, statusProblems } from './cluster-status.ts';
 import { formatClusterStatus } from './status-text.ts';
 
@@ -178,7 +178,7 @@ describe('the status of a partially unavailable cluster', () => {
       health.listen(0, '127.0.0.1', resolve);
     });
     const { port } = health.address() as AddressInfo;
-    const states: ServiceState[] = [
+    const states: DaemonState[] = [
       state('well', { url: `http://127.0.0.1:${port}`, path: '/healthz' }),
       state('ill', { url: `http://127.0.0.1:${port}`, path: '/readyz' }),
       state('gone', { url: `http://127.0.0.1:${await freePort()}`, path: '/healthz' }),
@@ -193,7 +193,7 @@ describe('the status of a partially unavailable cluster', () => {
     rmSync(home, { recursive: true });
   });
 
-  const state = (name: string, at: ServiceState['health']): ServiceState => ({
+  const state = (name: string, at: DaemonState['health']): DaemonState => ({
     name,
     state: 'running',
     restarts: 0,

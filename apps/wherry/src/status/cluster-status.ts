@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
+import type { DaemonManager } from '../daemon-managers/daemon-manager.ts';
 import { etcdClientUrls } from '../daemons/control-plane.ts';
 import { readHost, knownStoreEndpoints } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from '../daemon-managers/service-manager.ts';
-import { type BackupHealth, checkBackups } from './check-backups.ts';
-import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
-import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
-import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
-import { checkStore, type MemberHealth } from './check-store.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
+import { type BackupHealth, checkBackups } from './check-backups.ts';
+import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
+import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
+import { checkStore, type MemberHealth } from './check-store.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */
 export type StatusSection<T> = { items: T[]; problem?: undefined } | { items: undefined; problem: string };
@@ -29,7 +29,7 @@ export interface ClusterStatus {
 /** Checks all parts of the cluster in parallel. Time limits ensure that a failed part does not hide the others. */
 export async function clusterStatus(
   paths: ClusterPaths,
-  services: Pick<ServiceManager, 'list'>,
+  services: Pick<DaemonManager, 'list'>,
 ): Promise<ClusterStatus> {
   const at = new Date();
   const access = clusterClientConfig(paths);

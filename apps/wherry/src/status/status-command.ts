@@ -1,8 +1,8 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { CliError, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { outputFlags } from '../etcd/output.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { daemonList } from '../daemon-managers/up-daemons.ts';
 import { clusterStatus, statusProblems } from './cluster-status.ts';
 import { formatClusterStatus } from './status-text.ts';
 
@@ -22,7 +22,7 @@ problem.`,
     if (output !== '' && output !== 'json')
       throw new UsageError(`unable to match a printer suitable for the output format ${output}`);
     const paths = clusterPaths(flags.home || undefined);
-    const status = await clusterStatus(paths, daemonList(paths));
+    const status = await clusterStatus(paths, chooseDaemonManager(paths));
     const problems = statusProblems(status);
     const wherry = await buildInfo();
     if (output === 'json') out(`${JSON.stringify({ wherry, ...status, troubles: problems }, null, 4)}\n`);

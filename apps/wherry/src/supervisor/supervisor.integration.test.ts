@@ -6,12 +6,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import type { ServiceManager } from '../daemon-managers/daemon-manager.ts';
+import { removeServiceFile } from '../daemon-managers/service-files.ts';
+import type { DaemonState } from '../daemon-managers/daemon-manager.ts';
+import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf } from '../host/proc.ts';
-import { removeServiceFile } from '../daemon-managers/service-files.ts';
-import type { ServiceManager, ServiceState } from '../daemon-managers/service-manager.ts';
-import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
 import { runningSupervisor } from './supervisor-state.ts';
 
 /**
@@ -75,17 +76,17 @@ async function eventually<T>(look: () => T | Promise<T>, holds: (seen: T) => boo
   }
 }
 
-async function stateOf(name: string): Promise<ServiceState> {
+async function stateOf(name: string): Promise<DaemonState> {
   const found = (await services.list()).find((service) => service.name === name);
   return found ?? expect.fail(`no service ${name}`);
 }
 
-async function running(name: string, notPid?: number): Promise<ServiceState & { pid: number }> {
+async function running(name: string, notPid?: number): Promise<DaemonState & { pid: number }> {
   const state = await eventually(
     () => stateOf(name),
     ({ pid }) => pid !== undefined && pid !== notPid,
   );
-  return state as ServiceState & { pid: number };
+  return state as DaemonState & { pid: number };
 }
 
 async function freePort(): Promise<number> {
@@ -97,7 +98,7 @@ async function freePort(): Promise<number> {
 }
 
 /** The supervisor may not have written its state file yet when the process appears. */
-const startedAnew = (name: string, beforePid: number): Promise<ServiceState> =>
+const startedAnew = (name: string, beforePid: number): Promise<DaemonState> =>
   eventually(
     () => stateOf(name),
     ({ pid, restarts }) => pid !== undefined && pid !== beforePid && restarts === 1,

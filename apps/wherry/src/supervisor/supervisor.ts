@@ -1,16 +1,11 @@
 import { mkdirSync } from 'node:fs';
-import { logFilePath } from '../daemons/processes.ts';
+import { readServiceFiles, type ServiceFile } from '../daemon-managers/service-files.ts';
+import { logFilePath, removePidFile, startProcess } from '../daemons/processes.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { signalProcess, startTimeOf } from '../host/proc.ts';
-import {
-  findSupervisedDaemon,
-  removeDaemonPidFile,
-  findDaemonInProc,
-  startSupervisedDaemon,
-} from './daemon-process.ts';
-import { rotateLog } from './rotate-log.ts';
+import { findSupervisedDaemon, findDaemonInProc } from './daemon-process.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
-import { readServiceFiles, type ServiceFile } from '../daemon-managers/service-files.ts';
+import { rotateLog } from './rotate-log.ts';
 import { type SupervisorAction, type ServiceHistories, planServices, type ServiceProcess } from './supervise-plan.ts';
 import {
   readSupervisorState,
@@ -119,7 +114,7 @@ export class Supervisor {
     const hanging = this.#findHanging(services, processes);
     const plan = planServices({ services, history: this.#histories, processes, hanging, stopAll, now });
     for (const name of Object.keys(this.#histories)) {
-      if (plan.history[name] === undefined) removeDaemonPidFile(this.#paths, name);
+      if (plan.history[name] === undefined) removePidFile(this.#paths, name);
     }
     const history: Record<string, ServiceHistories[string]> = { ...plan.history };
     for (const action of plan.actions) {
@@ -153,7 +148,7 @@ export class Supervisor {
       signalProcess(action.pid, action.signal);
       return undefined;
     }
-    const pid = startSupervisedDaemon(this.#paths, name, action.command, (reason) => {
+    const pid = startProcess(this.#paths, name, action.command, (reason) => {
       this.#options.log(`${name} ended: ${reason}`);
       this.#lastEnds[name] = reason;
       this.wake();

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { findRunningProcess, startProcess, stopProcess, watchdogProcess } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
-import { daemonList } from '../daemon-managers/up-daemons.ts';
 
 const intervalMs = 4_000;
 
@@ -16,15 +16,12 @@ export async function startWatchdog(home: string | undefined): Promise<void> {
   startProcess(paths, watchdogProcess.name, [process.execPath, programPath('wherry'), 'supervise', ...flags]);
 }
 
-/**
- * Restarts daemons that hang, until the cluster is removed. A daemon that has ended stays stopped, because users of
- * `wherry up` stop daemons to see the effect, or to start them in a debugger.
- */
+/** Restarts daemons that hang, until the cluster is removed. A daemon that has ended stays stopped. */
 export async function runWatchdog(paths: ClusterPaths, timeoutMs: number, log: (line: string) => void): Promise<void> {
   const monitor = new LivenessMonitor(timeoutMs);
   for (;;) {
     await sleep(Math.min(intervalMs, timeoutMs / 4));
-    const daemons = await daemonList(paths).list();
+    const daemons = await chooseDaemonManager(paths).list();
     if (daemons.length === 0) return;
     const running = daemons.flatMap(({ name, pid, command, health, startedAt }) =>
       pid === undefined ? [] : [{ name, pid, command, url: health.url, startedAt: startedAt?.getTime() ?? 0 }],
@@ -34,7 +31,7 @@ export async function runWatchdog(paths: ClusterPaths, timeoutMs: number, log: (
       log(`${daemon.name} no longer answers on /livez and is restarted`);
       // A process whose event loop hangs does not handle SIGTERM.
       await stopProcess(daemon, ['SIGKILL']);
-      startProcess(paths, daemon.name, [...daemon.command]);
+      startProcess(paths, daemon.name, daemon.command);
     }
   }
 }

@@ -1,20 +1,11 @@
-import { stopRunningDaemons } from '../daemons/processes.ts';
-import { restoreSysctls } from '../life-cycle/sysctls.ts';
+import { stopEngine } from '../host/docker-engine.ts';
 import { readHost } from '../host/host.ts';
-import { clusterPaths } from '../host/paths.ts';
+import { defaultDockerEndpoint, clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { removeFromUserKubeconfig } from '../host/user-kubeconfig.ts';
 import { failOnProblems, multiHostConflict } from '../init/host-checks.ts';
-import {
-  removeContainers,
-  removeImages,
-  removePodNetworkInterfaces,
-  removeIptablesRules,
-} from '../reset/clean-host.ts';
-import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
-import { unmountPods } from '../reset/mounts.ts';
-import { removeFiles, removeRunFiles } from '../reset/remove-files.ts';
-import { isEngineRunning, dockerClient, stopEngine } from '../host/docker-engine.ts';
+import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
+import { removeRunFiles } from '../reset/remove-files.ts';
 import { requireRootOnLinux } from './requirements.ts';
 
 export interface DownOptions {
@@ -30,25 +21,11 @@ export async function down(options: DownOptions): Promise<void> {
   const paths = clusterPaths(options.home);
   failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
   const progress = new Progress();
-  await progress.step('daemons', async () => {
-    const stopped = await stopRunningDaemons(paths);
-    return stopped.length > 0 ? `stopped ${stopped.join(', ')}` : 'none running';
-  });
-  if (await isEngineRunning()) {
-    await progress.step('containers', () => removeContainers(dockerClient(), paths));
-    await progress.step('images', () => removeImages(dockerClient()));
-  }
-  await progress.step('Docker engine', () => stopEngine(paths));
-  await progress.step('iptables rules', removeIptablesRules);
-  await progress.step('pod network', removePodNetworkInterfaces);
-  await progress.step('mounts', () => unmountPods(paths));
-  await progress.step('kernel settings', async () => restoreSysctls(paths));
-  await progress.step('kubeconfig', async () => removeFromUserKubeconfig(paths));
-  if (options.keepData) return await progress.step('logs and sockets (data kept)', async () => removeRunFiles(paths));
-  const customHome = options.home !== undefined;
-  let left: Leftovers = { volumes: [], others: [] };
-  await progress.step('data, certificates and logs', async () => {
-    left = removeFiles({ paths, customHome, deleteVolumes: options.deleteVolumes });
-  });
-  process.stdout.write(formatLeftovers(left, customHome ? `wherry down --home=${paths.home}` : 'wherry down'));
+  const step = progress.step.bind(progress);
+  await stopDaemons(step, paths);
+  await undoHostChanges(step, paths, defaultDockerEndpoint);
+  await step('Docker engine', () => stopEngine(paths));
+  await step('kubeconfig', async () => removeFromUserKubeconfig(paths));
+  if (options.keepData) return await step('logs and sockets (data kept)', async () => removeRunFiles(paths));
+  await removeClusterFiles(step, 'down', { ...options, paths, customHome: options.home !== undefined });
 }

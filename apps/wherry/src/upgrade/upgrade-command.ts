@@ -1,11 +1,11 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
-import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
-import { countControlPlanes } from '../daemons/control-plane.ts';
-import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
+import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { requireRoot } from '../host/host-defaults.ts';
-import { readHost } from '../host/host.ts';
+import { isSingleHost } from '../host/host.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
+import { requireHost } from '../host/single-host.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
+import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
 import { up } from '../up/up.ts';
 import { upgradeHost } from './upgrade-host.ts';
 import { hostVersions } from './versions.ts';
@@ -33,13 +33,8 @@ the disk is already too full.`,
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry upgrade');
     const paths = clusterPaths(flags.home || undefined);
-    const host = readHost(paths);
-    if (host?.complete === true)
-      return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
-    if (host !== undefined || countControlPlanes(paths) === 0)
-      throw new CliError(
-        'this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first',
-      );
+    const host = requireHost(paths);
+    if (!isSingleHost(host)) return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
     const before = await versionOfUp(paths);
     await up({ home: flags.home || undefined, demo: false, controlPlanes: undefined, renew: true });
     out(`\n${before ?? 'an unknown version'} -> ${describeBuild(await buildInfo())}\n`);

@@ -3,26 +3,26 @@ import { nodes } from '@wherry/api';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
 import { statusOf } from '@wherry/command-line';
-import { findFlagProblems } from '../daemons/check-flags.ts';
-import { waitUntilServiceHealthy } from '../daemon-managers/health.ts';
-import { hostDaemons } from '../daemons/host-daemons.ts';
-import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
-import { hostDaemon } from '../life-cycle/start-daemons.ts';
+import { contentHashOfImage } from '../addons/node-image.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { checkHostFlags } from '../daemons/check-flags.ts';
+import { hostDaemon } from '../daemons/host-daemons.ts';
 import { gatherDockerEngine } from '../doctor/gather-engine.ts';
 import { gatherDisks } from '../doctor/gather-host.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
+import { dockerClient } from '../host/docker-engine.ts';
 import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { failOnProblems } from '../init/host-checks.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-service-manager.ts';
+import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../life-cycle/start-daemons.ts';
+import { daemonNames } from '../settings/extra-args.ts';
 import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
-import { extraArgsOf } from '../settings/settings.ts';
 import { checkStore } from '../status/check-store.ts';
 import { forecastEvictions } from './eviction-check.ts';
 import { quorumProblem } from './quorum.ts';
-import { buildAddOnImages, renewAddOns, replaceOutdatedAddOnPods } from './renew-add-ons.ts';
+import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 import { type HostVersions, hostVersions, installedVersion, formatUpgradeResult } from './versions.ts';
 
 const versionTimeoutMs = 60_000;
@@ -48,10 +48,9 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   const cluster = await withoutAnswer(readClusterConfiguration(paths), before.cluster);
   const versionsBefore = await withoutAnswer(hostVersions(client), new Map<string, undefined>());
   const host: Host = { ...before, cluster };
-  const daemons = hostDaemons(paths, host);
   const oldVersion = versionsBefore.get(host.nodeName) ?? installedVersion(await services.list());
   // A newer version may have removed a flag.
-  failOnProblems(await findFlagProblems(daemons, extraArgsOf(host, paths)));
+  await checkHostFlags(paths, host);
   if (isControlPlane && !force) failOnProblems(await quorumProblems(paths, host));
   const progress = new Progress();
   await progress.step('disk space', async () => {
@@ -60,30 +59,37 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     if (!force) failOnProblems(problems);
     return announcement;
   });
-  const images = buildAddOnImages(paths, host);
+  // In a checkout, the command lines stay the same although the code has changed.
+  const context = { ...beginSetup(paths, host, progress), mustRestart: () => true };
   if (isControlPlane)
     await progress.step('certificates', async () => {
       await ensureControlPlaneCertificates(paths, host, new Date());
     });
   writeHost(paths, host);
   await services.replaceSupervisor({ always: true });
-  for (const component of daemons)
-    await progress.step(component.name, async () => {
-      const result = await services.ensure(component);
-      // In a checkout, the command line stays the same although the code has changed.
-      if (result === 'already running') await services.restart(component.name);
-      await waitUntilServiceHealthy(services, component);
-    });
+  await startDaemons(context, daemonNames);
   if (isControlPlane) {
-    await using admin = hostAdminClient(paths);
     await progress.step('permissions and cluster-info', async () => {
-      await updateClusterInfo(admin, paths, host);
+      await updateClusterInfo(client, paths, host);
     });
-    await renewAddOns({ paths, host, progress }, images);
+    await updateAddOns(context, client);
   }
-  await replaceOutdatedAddOnPods({ host, progress }, client, images);
+  await replaceOutdatedAddOnPods(context, client);
   const versions = await waitForVersion(client, host.nodeName);
   return formatUpgradeResult(host.nodeName, oldVersion, versions, await controlPlaneNames(client));
+}
+
+/** Replaces the pods of add-ons on this host whose image has changed. */
+async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext, client: RestClient): Promise<void> {
+  let problems: string[] = [];
+  await progress.step('pods of add-ons', async () => {
+    const missing = await images.all();
+    const docker = dockerClient(host.dockerEndpoint);
+    const result = await replaceOutdatedPods(client, host.nodeName, (image) => contentHashOfImage(docker, image));
+    problems = [...missing, ...result.problems];
+    return result.replaced.length > 0 ? `replaced ${result.replaced.join(', ')}` : 'current';
+  });
+  for (const problem of problems) progress.warn(problem);
 }
 
 /** Returns the result of a request, or the alternative if no server answers. */

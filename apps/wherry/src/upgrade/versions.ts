@@ -1,6 +1,6 @@
 import { nodes } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import type { ServiceState } from '../daemon-managers/service-manager.ts';
+import type { DaemonState } from '../daemon-managers/daemon-manager.ts';
 
 /** Annotation of a Node with the version of Wherry that its kubelet runs. */
 export const versionAnnotation = 'wherry.io/version';
@@ -21,7 +21,7 @@ export async function hostVersions(client: RestClient): Promise<HostVersions> {
 }
 
 /** Returns the version in the path of an installed daemon, such as `/usr/local/lib/wherry/0.1.0-4d70304/`. */
-export function installedVersion(services: readonly Pick<ServiceState, 'command'>[]): string | undefined {
+export function installedVersion(services: readonly Pick<DaemonState, 'command'>[]): string | undefined {
   const main = services[0]?.command[1] ?? '';
   return /\/lib\/wherry\/(\d[^/]*)\//.exec(main)?.[1];
 }

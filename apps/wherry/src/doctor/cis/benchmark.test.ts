@@ -2,27 +2,21 @@ import { readFileSync } from 'node:fs';
 import type { ClusterRole, ClusterRoleBinding, Pod, PodSpec, PolicyRule } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { type Component, singleHostComponents } from '../../daemons/components.ts';
+import type { Component } from '../../daemons/components.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { daemonCommandLine } from '../../daemons/processes.ts';
 import { deployFilePath } from '../../daemons/program-path.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { defaultClusterConfiguration } from '../../init/cluster-configuration.ts';
 import type { DaemonName } from '../../settings/extra-args.ts';
-import {
-  cisControls,
-  type ControlResult,
-  controlResultRows,
-  runCisBenchmark,
-  formatBenchmarkSummary,
-} from './benchmark.ts';
+import { cisControls, type ControlResult, controlResultRows, runCisBenchmark, formatBenchmarkSummary } from './benchmark.ts';
 import type { CisFacts, DaemonFacts, FileFacts } from './facts.ts';
 import { parseDaemonFlags } from './gather-cis.ts';
 
 const paths = clusterPaths();
 const cluster = defaultClusterConfiguration();
 const host = { nodeName: 'n1', nodeIp: '192.0.2.1', dockerEndpoint: 'unix:///x.sock', cluster, complete: true };
-const ofUp = singleHostComponents(paths, { ...host, podCidr: '', serviceCidr: '', controlPlanes: 1 });
+const ofUp = hostDaemons(paths, { ...host, role: 'control-plane', localControlPlanes: 1 });
 const ofInit = hostDaemons(paths, { ...host, role: 'control-plane' });
 const ofJoin = hostDaemons(paths, { ...host, role: 'worker' });
 

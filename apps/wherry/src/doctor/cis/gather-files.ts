@@ -1,12 +1,12 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { serviceFilePath } from '../../daemon-managers/service-files.ts';
+import { unitName } from '../../daemon-managers/systemd-manager.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { unitName } from '../../daemon-managers/systemd-manager.ts';
-import { serviceFilePath } from '../../daemon-managers/service-files.ts';
+import { upSettingsPath } from '../../host/single-host.ts';
 import { daemonNames, type DaemonName } from '../../settings/extra-args.ts';
-import { upSettingsPath } from '../../up/cluster-settings.ts';
 import type { DaemonFacts, FileFacts, FileGroups } from './facts.ts';
 
 const unitFolder = '/etc/systemd/system';

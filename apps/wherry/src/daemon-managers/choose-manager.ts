@@ -1,13 +1,16 @@
 import { existsSync, readlinkSync } from 'node:fs';
 import { CliError } from '@wherry/command-line';
+import { type Host, isSingleHost, readHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import type { ServiceManager } from './service-manager.ts';
+import type { ServiceManager, DaemonManager, DaemonState } from './daemon-manager.ts';
+import { processManager } from './process-manager.ts';
 import { supervisorManager } from './supervisor-manager.ts';
 import { systemdManager } from './systemd-manager.ts';
 
 /** Returns the given daemons of this host, or all of them, in start order. */
-export async function selectServices(services: ServiceManager, named: readonly string[]): Promise<string[]> {
-  const installed = (await services.list()).map(({ name }) => name);
+export async function selectServices(services: ServiceManager, named: readonly string[]): Promise<DaemonState[]> {
+  const all = await services.list();
+  const installed = all.map(({ name }) => name);
   const unknown = named.find((name) => !installed.includes(name));
   if (unknown !== undefined)
     throw new CliError(
@@ -15,7 +18,12 @@ export async function selectServices(services: ServiceManager, named: readonly s
     );
   if (installed.length === 0)
     throw new CliError('this host has no daemons; run "wherry init" to create a cluster, or "wherry join" to join one');
-  return installed.filter((name) => named.length === 0 || named.includes(name));
+  return all.filter(({ name }) => named.length === 0 || named.includes(name));
+}
+
+/** Returns the manager of this host's daemons, whichever command has set the host up. */
+export function chooseDaemonManager(paths: ClusterPaths, host: Host | undefined = readHost(paths)): DaemonManager {
+  return host === undefined || isSingleHost(host) ? processManager(paths, host) : chooseServiceManager(paths);
 }
 
 export function chooseServiceManager(paths: ClusterPaths): ServiceManager {

@@ -14,16 +14,21 @@ export interface StoreAccess {
   endpoints?: readonly string[];
 }
 
-/** Returns the store member with this peer URL. If there is none, it is added as a learner, which does not vote yet. */
-export function ensureStoreMember(access: StoreAccess, { peerUrl }: ControlPlane): Promise<EtcdMember> {
-  return retryUntilAnswered(access, async (etcd) => {
-    const { members } = await listEtcdMembers(etcd);
-    const existing = members.find(({ peerUrls }) => peerUrls.includes(peerUrl));
-    if (existing !== undefined) return existing;
-    const { member } = await etcd.call(clusterService.memberAdd, { peerUrls: [peerUrl], isLearner: true });
-    if (member === undefined) throw new Error('the store did not return the member that was added');
-    return member;
-  });
+/**
+ * Adds an apiserver to an existing store: as a learner, which is promoted when it has caught up.
+ * @param mayReuse whether a member with the same peer URL is used again, because its data is still on this host
+ * @param run starts the apiserver; it receives the other members as `name=peerURL`
+ * @returns the result of `run`, with the ID of the member
+ */
+export async function runAsMember(
+  access: StoreAccess,
+  { plane, mayReuse }: { plane: ControlPlane; mayReuse: boolean },
+  run: (others: string[]) => Promise<string>,
+): Promise<string> {
+  const { member, others } = await joinStore(access, plane, mayReuse);
+  const result = await run(others);
+  if (member.isLearner) await promoteStoreMember(access, member);
+  return `${result}, member ${formatMemberId(member.id)}`;
 }
 
 /**
@@ -31,7 +36,7 @@ export function ensureStoreMember(access: StoreAccess, { peerUrl }: ControlPlane
  * again only if its data is still on the host. A voting member that has lost its data must be replaced, because it no
  * longer knows its earlier votes and could contradict them.
  */
-export function joinStore(
+function joinStore(
   access: StoreAccess,
   { peerUrl }: Pick<ControlPlane, 'peerUrl'>,
   hasData: boolean,
@@ -60,7 +65,7 @@ export function joinStore(
 }
 
 /** Promotes a learner to a voting member. The store refuses this until the learner has caught up. */
-export async function promoteStoreMember(access: StoreAccess, { id }: EtcdMember): Promise<void> {
+async function promoteStoreMember(access: StoreAccess, { id }: EtcdMember): Promise<void> {
   await retryUntilAnswered(access, async (etcd) => {
     const { members } = await listEtcdMembers(etcd);
     // The member is already promoted if an earlier attempt succeeded without a response.

@@ -1,0 +1,52 @@
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { join } from 'node:path';
+import { CliError } from '@wherry/command-line';
+import { countControlPlanes } from '../daemons/control-plane.ts';
+import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
+import type { Settings } from '../settings/settings.ts';
+import { hostAddress } from './host-address.ts';
+import { type Host, readHost } from './host.ts';
+import { defaultDockerEndpoint, type ClusterPaths } from './paths.ts';
+
+/** Describes this host as the only one of a cluster of `wherry up`. */
+export function singleHost(localControlPlanes: number, settings: Settings, nodeIp: string = hostAddress()): Host {
+  const node = { nodeName: hostname().toLowerCase(), nodeIp, dockerEndpoint: defaultDockerEndpoint };
+  return { ...settings, ...node, role: 'control-plane', localControlPlanes, complete: true };
+}
+
+/** Returns this host, whichever command has set it up. @throws {CliError} if it has no cluster */
+export function requireHost(paths: ClusterPaths): Host {
+  const host = readHost(paths);
+  if (host?.complete === true) return host;
+  const controlPlanes = countControlPlanes(paths);
+  if (host === undefined && controlPlanes > 0) return singleHost(controlPlanes, readUpSettings(paths));
+  throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
+}
+
+/** Returns the settings that the last `up --config` or `settings` command stored on this host. */
+export function readUpSettings(paths: ClusterPaths): Settings {
+  try {
+    return JSON.parse(readFileSync(upSettingsPath(paths), 'utf8')) as Settings;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
+      throw new Error(`${upSettingsPath(paths)} cannot be read: ${(error as Error).message}`, { cause: error });
+    return { cluster: defaultClusterConfiguration() };
+  }
+}
+
+export function writeUpSettings(paths: ClusterPaths, { cluster, kubeletExtraArgs }: Settings): void {
+  const temporary = `${upSettingsPath(paths)}.${process.pid}.new`;
+  try {
+    writeFileSync(temporary, `${JSON.stringify({ cluster, kubeletExtraArgs }, null, 2)}\n`, { mode: 0o600 });
+    renameSync(temporary, upSettingsPath(paths));
+  } finally {
+    rmSync(temporary, { force: true });
+  }
+}
+
+export const upSettingsFile = 'settings.json';
+
+export function upSettingsPath(paths: ClusterPaths): string {
+  return join(paths.config, upSettingsFile);
+}

@@ -1,0 +1,35 @@
+import { evaluateHost } from '../doctor/evaluate-host.ts';
+import { gatherHost } from '../doctor/gather-host.ts';
+import { hasAddress } from '../host/host-address.ts';
+import { type Host, readHost, requiredPorts } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../init/host-checks.ts';
+import { hasStoreData } from './start-control-plane.ts';
+
+const leftoverStoreMessage =
+  'this host still has the store data of another cluster; if you no longer need it, delete it with "wherry down" or "wherry reset"';
+
+type CheckedHost = Pick<Host, 'role' | 'nodeName' | 'nodeIp' | 'dockerEndpoint'> & {
+  paths: ClusterPaths;
+  ignorePreflightErrors: readonly string[];
+};
+
+/**
+ * Checks this host before `init` or `join` changes anything.
+ * @returns warnings for the user
+ * @throws {CliError} if the command cannot succeed
+ */
+export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Promise<string[]> {
+  const { paths, role, nodeName, nodeIp, dockerEndpoint } = options;
+  const existing = readHost(paths);
+  failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
+  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
+  const flag = verb === 'init' ? '--apiserver-advertise-address' : '--node-ip';
+  failOnProblems(hasAddress(nodeIp) ? [] : [`${flag} ${nodeIp} is not an address of this host`]);
+  // An interrupted run may have started daemons that use their ports.
+  const ports = existing === undefined ? requiredPorts(role) : [];
+  const facts = await gatherHost({ paths, nodeName, nodeIp, dockerEndpoint, ports, evictsForDisk: true });
+  const findings = evaluateHost(facts, role);
+  failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
+  return warningTexts(findings);
+}

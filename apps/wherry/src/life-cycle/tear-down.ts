@@ -1,0 +1,55 @@
+import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { stopRunningDaemons } from '../daemons/processes.ts';
+import { dockerClient, isEngineRunning } from '../host/docker-engine.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import {
+  removeContainers,
+  removeImages,
+  removeIptablesRules,
+  removePodNetworkInterfaces,
+} from '../reset/clean-host.ts';
+import { unmountPods } from '../reset/mounts.ts';
+import { type RemovalOptions, removeFiles } from '../reset/remove-files.ts';
+import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
+import { restoreSysctls } from './sysctls.ts';
+
+/** Runs a step of `down` or `reset`, and reports its result. */
+type Step = (title: string, work: () => Promise<string | void>) => Promise<void>;
+
+/** Stops all daemons of this host in reverse start order, whichever command has started them. */
+export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
+  return step('daemons', async () => {
+    const services = chooseServiceManager(paths);
+    const names = (await services.list()).map(({ name }) => name).toReversed();
+    for (const name of names) await services.remove(name);
+    const stopped = [...names, ...(await stopRunningDaemons(paths))];
+    return stopped.length === 0 ? 'none running' : `stopped ${stopped.join(', ')}`;
+  });
+}
+
+/**
+ * Removes the containers, images, rules, links and mounts of a stopped cluster, and restores the kernel settings.
+ * @returns false if containers may remain, because the Docker engine does not answer
+ */
+export async function undoHostChanges(step: Step, paths: ClusterPaths, dockerEndpoint: string): Promise<boolean> {
+  const hasEngine = await isEngineRunning(dockerEndpoint);
+  if (hasEngine) {
+    await step('containers', () => removeContainers(dockerClient(dockerEndpoint), paths));
+    await step('images', () => removeImages(dockerClient(dockerEndpoint)));
+  }
+  await step('iptables rules', removeIptablesRules);
+  await step('pod network', removePodNetworkInterfaces);
+  await step('mounts', () => unmountPods(paths));
+  await step('kernel settings', async () => restoreSysctls(paths));
+  return hasEngine;
+}
+
+/** Removes the files of a stopped cluster, and lists those that are kept. */
+export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', options: RemovalOptions): Promise<void> {
+  let left: Leftovers = { volumes: [], others: [] };
+  await step('data, certificates and logs', async () => {
+    left = removeFiles(options);
+  });
+  const home = options.customHome ? ` --home=${options.paths.home}` : '';
+  process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));
+}

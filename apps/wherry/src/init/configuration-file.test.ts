@@ -29,9 +29,15 @@ test.each([
   [`${head('ClusterConfiguration')}networkin: {}`, 'ClusterConfiguration: unknown field "networkin"'],
   [`${head('ClusterConfiguration')}networking: { podCIDR: a }`, 'unknown field "networking.podCIDR"'],
   [`${head('ClusterConfiguration')}networking: { toString: a }`, 'unknown field "networking.toString"'],
-  [`${head('ClusterConfiguration')}networking: 3`, 'networking must be a mapping'],
-  [`${head('ClusterConfiguration')}networking: { podSubnet: 3 }`, 'networking.podSubnet must be a string, not 3'],
-  [`${head('ClusterConfiguration')}apiServer: { certSANs: [a, 3] }`, 'apiServer.certSANs[1] must be a string, not 3'],
+  [`${head('ClusterConfiguration')}networking: 3`, 'networking: expected a mapping, not a number'],
+  [
+    `${head('ClusterConfiguration')}networking: { podSubnet: 3 }`,
+    'networking.podSubnet: expected a string, not a number',
+  ],
+  [
+    `${head('ClusterConfiguration')}apiServer: { certSANs: [a, 3] }`,
+    'apiServer.certSANs: expected a string, not a number',
+  ],
   [
     `${head('ClusterConfiguration')}---\n${head('ClusterConfiguration')}`,
     'the file contains more than one ClusterConfiguration',
@@ -47,6 +53,11 @@ test('reads the configuration that it has stored in the cluster', () => {
   expect(() => parseClusterConfiguration(undefined)).toThrow('ConfigMap kube-system/wherry-config');
   const overlapping = { ...written, networking: { ...written.networking, podSubnet: '10.96.0.0/16' } };
   expect(() => parseClusterConfiguration(stringify(overlapping))).toThrow('overlap');
+});
+
+test('keeps empty values, so that they are not replaced by defaults', () => {
+  const { cluster } = parse(`${head('ClusterConfiguration')}networking: { podSubnet: "" }\nbackup: { retention: 0 }`);
+  expect(cluster).toMatchObject({ networking: { podSubnet: '' }, backup: { retention: 0 } });
 });
 
 test('reads flags of daemons in both forms of kubeadm', () => {
@@ -82,6 +93,9 @@ test.each([
   ['apiServer: { extraArgs: { v: 2 } }', 'apiServer.extraArgs.v must be a string, not 2; put it in quotes'],
   ['apiServer: { extraArgs: [{ name: v }] }', 'apiServer.extraArgs[0].value is missing'],
   ['apiServer: { extraArgs: [{ name: v, value: 2 }] }', 'apiServer.extraArgs[0].value must be a string, not 2'],
+  ['apiServer: { extraArgs: [{ name: v, value: a, x: 1 }] }', 'unknown field "apiServer.extraArgs[0].x"'],
+  ['apiServer: { certSANs: a }', 'apiServer.certSANs: expected a list, not a string'],
+  ['backup: { retention: true }', 'backup.retention: expected a number, not a boolean'],
   ['apiServer: { extraArgs: 3 }', 'apiServer.extraArgs must be a list of names and values'],
   ['apiServer: { extraVolumes: [] }', 'apiServer.extraVolumes: the daemons do not run in containers'],
 ])('rejects %j with a reason', (field, message) => {

@@ -1,3 +1,19 @@
+import {
+  any,
+  boolean,
+  decode,
+  isMap,
+  type JsonMap,
+  list,
+  number,
+  object,
+  optional,
+  pointer,
+  type Schema,
+  type Static,
+  string,
+  type Typed,
+} from '@wherry/apimachinery';
 import { parseAllDocuments } from 'yaml';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import {
@@ -7,36 +23,53 @@ import {
   configurationProblems,
 } from './cluster-configuration.ts';
 
-export interface NodeRegistration {
-  name?: string;
-  criSocket?: string;
-  kubeletExtraArgs?: ExtraArg[];
-}
+// All single values are pointers, so that an empty text or 0 is validated like any other value.
+const text = pointer(string);
+/** Flags of a daemon. `listFlags` checks them, because they have two forms. */
+const flags = optional(any as Schema & Typed<ExtraArg[]>);
+const typeMeta = { apiVersion: text, kind: text };
+const daemon = optional(object('Daemon', { extraArgs: flags }));
+const nodeRegistration = optional(object('NodeRegistration', { name: text, criSocket: text, kubeletExtraArgs: flags }));
+const localAPIEndpoint = optional(object('APIEndpoint', { advertiseAddress: text }));
+const discoveryToken = object('BootstrapTokenDiscovery', {
+  apiServerEndpoint: text,
+  token: text,
+  caCertHashes: optional(list(string)),
+  unsafeSkipCAVerification: pointer(boolean),
+});
+
+/** The supported fields of kubeadm's configuration, by kind. All other fields are rejected. */
+const schemas = {
+  ClusterConfiguration: object('ClusterConfiguration', {
+    ...typeMeta,
+    controlPlaneEndpoint: text,
+    networking: optional(object('Networking', { podSubnet: text, serviceSubnet: text, dnsDomain: text })),
+    podNetwork: optional(object('PodNetwork', { backend: text })),
+    apiServer: optional(object('APIServer', { certSANs: optional(list(string)), extraArgs: flags })),
+    controllerManager: daemon,
+    scheduler: daemon,
+    proxy: daemon,
+    etcd: optional(object('Etcd', { local: daemon })),
+    backup: optional(object('Backup', { interval: text, retention: pointer(number), directory: text })),
+  }),
+  InitConfiguration: object('InitConfiguration', {
+    ...typeMeta,
+    nodeRegistration,
+    localAPIEndpoint,
+    bootstrapTokens: optional(list(object('BootstrapToken', { token: text, ttl: text }))),
+    certificateKey: text,
+  }),
+  JoinConfiguration: object('JoinConfiguration', {
+    ...typeMeta,
+    nodeRegistration,
+    discovery: optional(object('Discovery', { bootstrapToken: optional(discoveryToken) })),
+    controlPlane: optional(object('JoinControlPlane', { localAPIEndpoint, certificateKey: text })),
+  }),
+};
 
 /** Configuration of the host on which `init` runs. It is not stored in the cluster. */
-export interface InitConfiguration {
-  nodeRegistration?: NodeRegistration | undefined;
-  localAPIEndpoint?: { advertiseAddress?: string } | undefined;
-  bootstrapTokens?: { token?: string; ttl?: string }[] | undefined;
-  certificateKey?: string | undefined;
-}
-
-export interface JoinConfiguration {
-  nodeRegistration?: NodeRegistration | undefined;
-  discovery?:
-    | {
-        bootstrapToken?:
-          | {
-              apiServerEndpoint?: string;
-              token?: string;
-              caCertHashes?: string[];
-              unsafeSkipCAVerification?: boolean;
-            }
-          | undefined;
-      }
-    | undefined;
-  controlPlane?: { localAPIEndpoint?: { advertiseAddress?: string }; certificateKey?: string } | undefined;
-}
+export type InitConfiguration = Static<typeof schemas.InitConfiguration>;
+export type JoinConfiguration = Static<typeof schemas.JoinConfiguration>;
 
 export interface ConfigurationFile {
   cluster: ClusterConfiguration | undefined;
@@ -44,55 +77,13 @@ export interface ConfigurationFile {
   join: JoinConfiguration | undefined;
 }
 
-type Shape = 'string' | 'boolean' | 'number' | 'flags' | readonly [Shape] | { readonly [field: string]: Shape };
-
-const nodeRegistration = { name: 'string', criSocket: 'string', kubeletExtraArgs: 'flags' } as const;
-const daemon = { extraArgs: 'flags' } as const;
-/** Supported fields of kubeadm's configuration with their types, by kind. All other fields are rejected. */
-const shapes: Readonly<Record<string, Record<string, Shape>>> = {
-  ClusterConfiguration: {
-    controlPlaneEndpoint: 'string',
-    networking: { podSubnet: 'string', serviceSubnet: 'string', dnsDomain: 'string' },
-    podNetwork: { backend: 'string' },
-    apiServer: { certSANs: ['string'], extraArgs: 'flags' },
-    controllerManager: daemon,
-    scheduler: daemon,
-    proxy: daemon,
-    etcd: { local: daemon },
-    backup: { interval: 'string', retention: 'number', directory: 'string' },
-  },
-  InitConfiguration: {
-    nodeRegistration: nodeRegistration,
-    localAPIEndpoint: { advertiseAddress: 'string' },
-    bootstrapTokens: [{ token: 'string', ttl: 'string' }],
-    certificateKey: 'string',
-  },
-  JoinConfiguration: {
-    nodeRegistration: nodeRegistration,
-    discovery: {
-      bootstrapToken: {
-        apiServerEndpoint: 'string',
-        token: 'string',
-        caCertHashes: ['string'],
-        unsafeSkipCAVerification: 'boolean',
-      },
-    },
-    controlPlane: { localAPIEndpoint: { advertiseAddress: 'string' }, certificateKey: 'string' },
-  },
-};
-
-/** Unsupported fields of kubeadm's configuration, each with a reason for the error message. */
-const explanations: Readonly<Record<string, string>> = {
-  extraVolumes: 'the daemons do not run in containers and can read all files of the host, so remove this field',
-};
-
 /**
  * Parses the documents of a --config file, and adds defaults to the ClusterConfiguration.
  * @throws {Error} for invalid YAML, unknown kinds, unknown fields and values of the wrong type
  */
-export function parseConfiguration(text: string, path: string): ConfigurationFile {
+export function parseConfiguration(content: string, path: string): ConfigurationFile {
   const found = new Map<string, Record<string, unknown>>();
-  for (const document of parseAllDocuments(text)) {
+  for (const document of parseAllDocuments(content)) {
     const [error] = document.errors ?? [];
     if (error !== undefined) throw new Error(`${path}: ${error.message.split('\n')[0]?.replace(/:$/, '')}`);
     const value: unknown = document.toJS({ maxAliasCount: 100 });
@@ -111,9 +102,9 @@ export function parseConfiguration(text: string, path: string): ConfigurationFil
 }
 
 /** Parses the configuration in the ConfigMap of the cluster. Throws an error if it is not valid. */
-export function parseClusterConfiguration(text: string | undefined): ClusterConfiguration {
+export function parseClusterConfiguration(content: string | undefined): ClusterConfiguration {
   const where = 'ConfigMap kube-system/wherry-config';
-  const { cluster } = parseConfiguration(text ?? '', where);
+  const { cluster } = parseConfiguration(content ?? '', where);
   const [problem] = cluster === undefined ? ['the ClusterConfiguration is missing'] : configurationProblems(cluster);
   if (cluster === undefined || problem !== undefined) throw new Error(`${where}: ${problem}`);
   return cluster;
@@ -129,68 +120,59 @@ function withDefaults(given: Partial<ClusterConfiguration>): ClusterConfiguratio
   };
 }
 
-function parseDocument(value: unknown, path: string): { kind: string; fields: Record<string, unknown> } {
-  if (typeof value !== 'object' || value === null || Array.isArray(value))
-    throw new Error(`${path}: a configuration must be a mapping`);
-  const { apiVersion, kind, ...fields } = value as Record<string, unknown>;
-  const known = Object.keys(shapes).join(', ');
+function parseDocument(value: unknown, path: string): { kind: string; fields: JsonMap } {
+  if (!isMap(value)) throw new Error(`${path}: a configuration must be a mapping`);
+  const { apiVersion = '', kind = '' } = value;
   if (apiVersion !== configurationVersion)
-    throw new Error(`${path}: apiVersion must be ${configurationVersion}, not ${JSON.stringify(apiVersion ?? '')}`);
-  const shape = typeof kind === 'string' && Object.hasOwn(shapes, kind) ? shapes[kind] : undefined;
-  if (shape === undefined) throw new Error(`${path}: kind ${JSON.stringify(kind ?? '')} is not one of ${known}`);
-  checkShape(fields, shape, '', (problem) => {
-    throw new Error(`${path}: ${kind as string}: ${problem}`);
+    throw new Error(`${path}: apiVersion must be ${configurationVersion}, not ${JSON.stringify(apiVersion)}`);
+  const [name, schema] = Object.entries(schemas).find(([known]) => known === kind) ?? [];
+  if (name === undefined || schema === undefined)
+    throw new Error(`${path}: kind ${JSON.stringify(kind)} is not one of ${Object.keys(schemas).join(', ')}`);
+  const { object: decoded, errors, strict } = decode<JsonMap>(schema, value);
+  const problems = [...errors, ...strict].map(explain);
+  const fields = listFlags(decoded, '', problems);
+  if (problems.length > 0) throw new Error(`${path}: ${name}: ${problems.join('; ')}`);
+  return { kind: name, fields };
+}
+
+/** Converts a message of `decode`, which has Go's terms, to the terms of a YAML file. */
+function explain(problem: string): string {
+  const volumes = /^unknown field "(.*\bextraVolumes)"$/.exec(problem)?.[1];
+  if (volumes !== undefined)
+    return `${volumes}: the daemons do not run in containers and can read all files of the host, so remove this field`;
+  const [, found, field, type = ''] =
+    /cannot unmarshal (\w+) into Go struct field \w+\.(\S+) of type (\S+)/.exec(problem) ?? [];
+  if (found === undefined) return problem;
+  const terms: Record<string, string> = { object: 'mapping', array: 'list', bool: 'boolean', float64: 'number' };
+  const wanted = type.startsWith('[]') ? 'list' : type.startsWith('v1.') ? 'mapping' : (terms[type] ?? type);
+  return `${field}: expected a ${wanted}, not a ${terms[found] ?? found}`;
+}
+
+/** Checks all flags in a configuration, and converts them from the mapping of kubeadm's v1beta3 to the list of v1beta4. */
+function listFlags(fields: JsonMap, prefix: string, problems: string[]): JsonMap {
+  const entries = Object.entries(fields).map(([key, item]): [string, unknown] => {
+    if (/^(kubeletE|e)xtraArgs$/.test(key)) return [key, readFlags(item, `${prefix}${key}`, problems)];
+    return [key, isMap(item) ? listFlags(item, `${prefix}${key}.`, problems) : item];
   });
-  return { kind: kind as string, fields: { apiVersion, kind, ...(listFlags(fields) as Record<string, unknown>) } };
+  return Object.fromEntries(entries);
 }
 
-/** Converts flags from the mapping of kubeadm's v1beta3 to the list of v1beta4. */
-function listFlags(value: unknown): unknown {
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) return value;
-  const entries = Object.entries(value).map(([key, item]: [string, unknown]) => {
-    const isMapping = /^(kubeletE|e)xtraArgs$/.test(key) && !Array.isArray(item);
-    if (!isMapping) return [key, listFlags(item)];
-    return [key, Object.entries(item as Record<string, string>).map(([name, text]) => ({ name, value: text }))];
-  });
-  return Object.fromEntries(entries) as unknown;
-}
-
-function checkShape(value: unknown, shape: Shape, at: string, refuse: (problem: string) => never): void {
-  if (shape === 'flags') {
-    checkFlags(value, at, refuse);
-  } else if (typeof shape === 'string') {
-    if (typeof value !== shape) refuse(`${at} must be a ${shape}, not ${JSON.stringify(value)}`);
-  } else if (isList(shape)) {
-    if (!Array.isArray(value)) refuse(`${at} must be a list`);
-    for (const [index, item] of (value as unknown[]).entries()) checkShape(item, shape[0], `${at}[${index}]`, refuse);
-  } else {
-    if (typeof value !== 'object' || value === null || Array.isArray(value)) refuse(`${at} must be a mapping`);
-    for (const [name, item] of Object.entries(value as Record<string, unknown>)) {
-      const path = at === '' ? name : `${at}.${name}`;
-      const known = Object.hasOwn(shape, name) ? shape[name] : undefined;
-      if (known === undefined && Object.hasOwn(explanations, name)) refuse(`${path}: ${explanations[name]}`);
-      if (known === undefined) refuse(`unknown field ${JSON.stringify(path)}`);
-      checkShape(item, known as Shape, path, refuse);
-    }
+function readFlags(given: unknown, at: string, problems: string[]): unknown {
+  const checkText = (path: string, value: unknown): void => {
+    if (value === undefined) problems.push(`${path} is missing`);
+    else if (typeof value !== 'string')
+      problems.push(`${path} must be a string, not ${JSON.stringify(value)}; put it in quotes`);
+  };
+  if (isMap(given)) {
+    for (const [name, value] of Object.entries(given)) checkText(`${at}.${name}`, value);
+    return Object.entries(given).map(([name, value]) => ({ name, value }));
   }
-}
-
-/** Checks flags, which are a list of names and values, or a mapping from names to values. */
-function checkFlags(value: unknown, at: string, refuse: (problem: string) => never): void {
-  if (Array.isArray(value)) {
-    for (const [index, item] of value.entries()) {
-      checkShape(item, { name: 'string', value: 'string' }, `${at}[${index}]`, refuse);
-      for (const field of ['name', 'value'])
-        if (!Object.hasOwn(item as object, field)) refuse(`${at}[${index}].${field} is missing`);
+  if (!Array.isArray(given) || !given.every(isMap)) problems.push(`${at} must be a list of names and values`);
+  else
+    for (const [index, { name, value, ...others }] of given.entries()) {
+      problems.push(...Object.keys(others).map((key) => `unknown field "${at}[${index}].${key}"`));
+      checkText(`${at}[${index}].name`, name);
+      checkText(`${at}[${index}].value`, value);
     }
-    return;
-  }
-  if (typeof value !== 'object' || value === null) refuse(`${at} must be a list of names and values`);
-  for (const [name, text] of Object.entries(value as object))
-    if (typeof text !== 'string')
-      refuse(`${at}.${name} must be a string, not ${JSON.stringify(text)}; put it in quotes`);
-}
-
-function isList(shape: Shape): shape is readonly [Shape] {
-  return Array.isArray(shape);
+  return given;
 }

@@ -11,7 +11,7 @@ import {
   type Component,
   controllerManagerComponent,
 } from '../../apps/wherry/src/daemons/components.ts';
-import { childEnvironment, daemonCommandLine } from '../../apps/wherry/src/daemons/processes.ts';
+import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 import { ensureControlPlaneCertificates } from '../../apps/wherry/src/host/certificates.ts';
 import type { Host } from '../../apps/wherry/src/host/host.ts';
 import { clusterClientConfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs.ts';
@@ -132,7 +132,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   #start(component: Component, flags: readonly string[]): ChildProcess {
     const command = daemonCommandLine({ ...component, args: [...component.args, ...flags] });
     const log = openSync(join(this.paths.log, `${component.name}.log`), 'a');
-    const child = spawn(command[0]!, command.slice(1), { stdio: ['ignore', log, log], env: childEnvironment(command) });
+    const child = spawn(command[0]!, command.slice(1), { stdio: ['ignore', log, log], env: { ...process.env, ...daemonEnvironment(command) } });
     closeSync(log);
     this.#children.set(component.name, child);
     return child;

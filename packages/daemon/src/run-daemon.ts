@@ -3,6 +3,7 @@ import type { FlagTable, FlagValues } from './flags.ts';
 import { freeMemoryWhenIdle } from './free-memory.ts';
 import { Health } from './health/health.ts';
 import { createLogger, type Logger } from './logger.ts';
+import { createMetrics } from './metrics/metrics.ts';
 import { commonFlags, FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
 import { versionInfo, type VersionInfo } from './version.ts';
 import { startWatchdog } from './watchdog.ts';
@@ -64,7 +65,6 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
   process.on('unhandledRejection', (reason) => exitWithError(reason, 'unhandled rejection'));
   const signal = abortOnSignal(log, spec.stopTimeoutMs ?? defaultStopTimeoutMs);
   try {
-    const { createMetrics } = await import('./metrics/metrics.ts');
     log.info({ version: versionInfo.gitVersion, node: process.version }, 'starting');
     const { loaded } = startWatchdog(log, spec.loadsData === true);
     freeMemoryWhenIdle();

@@ -1,3 +1,4 @@
+import { runProgram } from '@wherry/basics';
 import type { Logger } from './logger.ts';
 
 const notifyTimeoutMs = 10_000;
@@ -28,14 +29,13 @@ export function watchdogIntervalMs(env: NodeJS.ProcessEnv, pid: number): number 
 export function startWatchdog(log: Logger, loadsData: boolean): Watchdog {
   const intervalMs = watchdogIntervalMs(process.env, process.pid);
   if (intervalMs === undefined) return { loaded: () => undefined };
-  const { execFile } = process.getBuiltinModule('node:child_process');
   let isLoading = loadsData;
   const notify = (): void => {
     const isDebugged = process.getBuiltinModule('node:inspector').url() !== undefined;
     const limitMs = isLoading || isDebugged ? longLimitMs : 2 * intervalMs;
     const messages = ['WATCHDOG=1', `WATCHDOG_USEC=${limitMs * 1_000}`];
-    execFile('systemd-notify', messages, { timeout: notifyTimeoutMs }, (error) => {
-      if (error !== null) log.warn({ err: error }, 'cannot notify the watchdog of systemd');
+    runProgram('systemd-notify', messages, { timeoutMs: notifyTimeoutMs }).catch((error: unknown) => {
+      log.warn({ err: error }, 'cannot notify the watchdog of systemd');
     });
   };
   notify();

@@ -1,6 +1,6 @@
-import { randomBytes } from 'node:crypto';
-import { mkdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { writeFileAtomically } from '@wherry/basics';
 import type { KeyPair } from './certificate.ts';
 
 /** Reads `<name>.crt` and `<name>.key`. Returns undefined if one of them is missing. */
@@ -19,11 +19,11 @@ export async function writeKeyPair(dir: string, name: string, pair: KeyPair): Pr
 }
 
 export async function writePublicFile(path: string, content: string): Promise<void> {
-  await writeFileAtomically(path, content, 0o644);
+  await writeFile(path, content, 0o644);
 }
 
 export async function writeSecretFile(path: string, content: string): Promise<void> {
-  await writeFileAtomically(path, content, 0o600);
+  await writeFile(path, content, 0o600);
 }
 
 export async function readFileIfPresent(path: string): Promise<string | undefined> {
@@ -35,10 +35,7 @@ export async function readFileIfPresent(path: string): Promise<string | undefine
   }
 }
 
-/** Replaces a file by renaming a new one, so that readers never see partial content or wrong permissions. */
-async function writeFileAtomically(path: string, content: string, mode: number): Promise<void> {
+async function writeFile(path: string, content: string, mode: number): Promise<void> {
   await mkdir(dirname(path), { recursive: true, mode: 0o755 });
-  const temporary = `${path}.${randomBytes(6).toString('hex')}`;
-  await writeFile(temporary, content, { mode, flag: 'wx', flush: true });
-  await rename(temporary, path);
+  await writeFileAtomically(path, content, { mode });
 }

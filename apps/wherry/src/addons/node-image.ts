@@ -1,13 +1,12 @@
 import type Docker from 'dockerode';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import { startTimeOf } from '../host/proc.ts';
 
-const execFileAsync = promisify(execFile);
 /** Path of the Node.js binary in all images. */
 const nodeInImage = '/usr/local/bin/node';
 /** Folder for licenses and notices in all images. */
@@ -80,9 +79,7 @@ export async function ensureNodeImage(docker: Docker, image: NodeImage): Promise
   if (existing.some(({ RepoTags }) => RepoTags?.includes(name))) return name;
 
   const programs = await Promise.all(
-    image.programs.map(async (program) =>
-      (await execFileAsync('sh', ['-c', `command -v ${program} || true`])).stdout.trim(),
-    ),
+    image.programs.map(async (program) => (await runProgram('sh', ['-c', `command -v ${program} || true`])).trim()),
   );
   const node = image.baseImage === undefined ? [process.execPath] : [];
   const files = [...node, ...programs.filter((path) => path.startsWith('/'))];
@@ -148,6 +145,6 @@ async function addToImage(
 }
 
 async function librariesOf(program: string): Promise<string[]> {
-  const { stdout } = await execFileAsync('sh', ['-c', `ldd "$0" || true`, program]);
+  const stdout = await runProgram('sh', ['-c', `ldd "$0" || true`, program]);
   return [...stdout.matchAll(/(?:=> )?(\/\S+) \(0x/g)].map((match) => match[1]!);
 }

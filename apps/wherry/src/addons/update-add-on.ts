@@ -1,10 +1,11 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { splitApiVersion } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { emptyFieldSet, fieldsAtPaths, omitFields, type FieldSet } from '@wherry/apimachinery/managed-fields';
+import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import type { AddOn } from './add-on-list.ts';
+import { type AddOnRecord, type AppliedObject, addOnFieldManager } from './add-on-record.ts';
 import {
   fieldConflictsOf,
   toKeptFields,
@@ -16,7 +17,6 @@ import {
   takeOverFields,
 } from './field-ownership.ts';
 import { builtInResourceOf } from './manifest.ts';
-import { type AddOnRecord, type AppliedObject, addOnFieldManager } from './add-on-record.ts';
 
 /** Maximum number of attempts if other clients change an object at the same time. */
 const maxAttempts = 5;
@@ -182,14 +182,13 @@ export async function deleteAddOnObjects(
  * Returns an object if it exists. Waits until a deletion in progress is complete, for example after "addon disable".
  */
 async function getUnlessDeleted(client: RestClient, object: KubeObject): Promise<KubeObject | undefined> {
-  const deadline = performance.now() + deletionTimeoutMs;
-  for (;;) {
-    const live = await getIfExists(client, object);
-    if (live?.metadata.deletionTimestamp === undefined) return live;
-    if (performance.now() > deadline)
-      throw new Error(`${describe(object)} is still being deleted after ${deletionTimeoutMs / 1000} seconds`);
-    await sleep(pollMs);
-  }
+  let live: KubeObject | undefined;
+  const isSettled = async (): Promise<boolean> => {
+    live = await getIfExists(client, object);
+    return live?.metadata.deletionTimestamp === undefined;
+  };
+  if (await poll(isSettled, { timeoutMs: deletionTimeoutMs, intervalMs: pollMs })) return live;
+  throw new Error(`${describe(object)} is still being deleted after ${deletionTimeoutMs / 1000} seconds`);
 }
 
 async function getIfExists(client: RestClient, object: KubeObject): Promise<KubeObject | undefined> {

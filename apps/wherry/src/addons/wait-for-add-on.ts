@@ -1,8 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { addOns } from './add-on-list.ts';
 import { readManifest } from './manifest.ts';
-import { readWorkloadStatuses } from './workload-status.ts';
+import { readWorkloadStatuses, type PodProblem } from './workload-status.ts';
 
 const pollMs = 250;
 
@@ -16,13 +16,13 @@ export async function waitForAddOn(
   { timeoutMs, signal }: { timeoutMs: number; signal?: AbortSignal },
 ): Promise<void> {
   const manifest = addOns.filter((addOn) => addOn.name === name).flatMap(readManifest);
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
+  let problem: PodProblem | undefined;
+  const isReady = async (): Promise<boolean> => {
     const pending = (await readWorkloadStatuses(client, manifest)).filter(({ isDone }) => !isDone);
-    if (pending.length === 0) return;
-    const problem = pending.map((workload) => workload.problem).find((one) => one !== undefined);
-    if (problem?.isLasting === true || performance.now() > deadline)
-      throw new Error(problem?.message ?? `its pods were not ready after ${timeoutMs / 1000} seconds`);
-    await sleep(pollMs, undefined, { signal });
-  }
+    problem = pending.map((workload) => workload.problem).find((one) => one !== undefined);
+    if (problem?.isLasting === true) throw new Error(problem.message);
+    return pending.length === 0;
+  };
+  if (!(await poll(isReady, { timeoutMs, intervalMs: pollMs, signal })))
+    throw new Error(problem?.message ?? `its pods were not ready after ${timeoutMs / 1000} seconds`);
 }

@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import type { RestClient } from '@wherry/client';
+import { loadKubeconfig, RestClient } from '@wherry/client';
 import { type Invocation, string } from '@wherry/command-line';
 import { clusterPaths } from '../host/paths.ts';
 
@@ -26,6 +26,5 @@ export async function adminClient({ session, io }: Invocation, home: string): Pr
     return await session.client();
   const { adminKubeconfig: path } = clusterPaths(home === '' ? undefined : resolve(io.cwd, home));
   if (home === '' && !existsSync(path)) return await session.client();
-  const { RestClient, loadKubeconfig } = await import('@wherry/client');
   return new RestClient(loadKubeconfig({ path }).config);
 }

@@ -1,7 +1,6 @@
-import { randomBytes } from 'node:crypto';
-import { rename, stat, writeFile } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { readTextFile } from '@wherry/basics';
+import { readTextFile, writeFileAtomically } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { type KeyPair, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
 import { parse, stringify } from 'yaml';
@@ -69,7 +68,5 @@ async function replaceEmbeddedCertificate(path: string, keyPair: KeyPair): Promi
   entry.user['client-key-data'] = base64(keyPair.key);
   const written = text.startsWith('{') ? `${JSON.stringify(file, null, 2)}\n` : stringify(file, { lineWidth: 0 });
   const { mode } = await stat(path);
-  const temporary = `${path}.${randomBytes(6).toString('hex')}`;
-  await writeFile(temporary, written, { mode: mode & 0o777, flag: 'wx', flush: true });
-  await rename(temporary, path);
+  await writeFileAtomically(path, written, { mode: mode & 0o777 });
 }

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Node, nodes } from '@wherry/api';
+import { retry } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
 import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
@@ -90,15 +90,6 @@ async function fetchText(url: string): Promise<string> {
   return response.text();
 }
 
-async function eventually<T>(attempt: () => Promise<T>, signal: AbortSignal): Promise<T> {
-  const deadline = performance.now() + readyTimeoutMs;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      signal.throwIfAborted();
-      if (performance.now() > deadline) throw error;
-      await sleep(pollMs);
-    }
-  }
+function eventually<T>(attempt: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  return retry(attempt, { timeoutMs: readyTimeoutMs, intervalMs: pollMs, signal });
 }

@@ -2,15 +2,15 @@ import Docker from 'dockerode';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '@wherry/basics';
+import { buildAppImages } from '../addons/app-images.ts';
 import { daemonEnvironment } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { buildAppImages } from '../addons/app-images.ts';
 import { buildDemoImage } from '../up/demo.ts';
+import { relayDns } from './dns-relay.ts';
 import { prepareNodeContainer } from './prepare-container.ts';
 import { runWithRestarts, type RestartableProgram } from './restart-program.ts';
-import { relayDns } from './dns-relay.ts';
 
 const state = '/var/lib/wherry';
 const socket = '/run/docker.sock';
@@ -70,15 +70,10 @@ function ownAddress(): string {
 }
 
 async function waitForEngine(docker: Docker, signal: AbortSignal): Promise<void> {
-  const deadline = performance.now() + readyTimeoutMs;
-  for (;;) {
-    try {
-      await docker.ping();
-      return;
-    } catch (error) {
-      signal.throwIfAborted();
-      if (performance.now() > deadline) throw new Error('the Docker engine does not answer', { cause: error });
-      await sleep(pollMs);
-    }
+  try {
+    await retry(() => docker.ping(), { timeoutMs: readyTimeoutMs, intervalMs: pollMs, signal });
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new Error('the Docker engine does not answer', { cause: error });
   }
 }

@@ -1,10 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { poll } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import type { DaemonManager } from './daemon-manager.ts';
 import { requestEndpoint } from './endpoint.ts';
 
 const requestTimeoutMs = 4_000;
-const pollMs = 25;
 
 export interface HealthLimits {
   /** Time limit. The default is enough for a start on a slow host. */
@@ -26,18 +25,19 @@ export async function waitUntilHealthy(
     restartsBefore ??= found.restarts;
     return found.restarts - restartsBefore >= maxRestarts;
   };
-  const deadline = Date.now() + timeoutMs;
-  for (;;) {
-    const problem = await healthProblem(health);
-    if (problem === undefined) return;
-    const isLate = Date.now() > deadline;
-    if (isLate || (maxRestarts < Infinity && (await hasFailed()))) {
-      const failure = isLate ? `is not healthy after ${timeoutMs / 1000} s: ${problem}` : 'stopped';
-      const log = daemons.logFile?.(name) ?? 'its log';
-      throw new Error(`${name} ${failure}; last lines of ${log}:\n${await daemons.logTail(name)}`);
-    }
-    await sleep(pollMs);
-  }
+  let problem: string | undefined;
+  const outcome = await poll(
+    async () => {
+      problem = await healthProblem(health);
+      if (problem === undefined) return 'healthy';
+      return maxRestarts < Infinity && (await hasFailed()) && 'stopped';
+    },
+    { timeoutMs },
+  );
+  if (outcome === 'healthy') return;
+  const failure = outcome ?? `is not healthy after ${timeoutMs / 1000} s: ${problem}`;
+  const log = daemons.logFile?.(name) ?? 'its log';
+  throw new Error(`${name} ${failure}; last lines of ${log}:\n${await daemons.logTail(name)}`);
 }
 
 /** Returns the problem of a daemon's health endpoint, if it has one. */

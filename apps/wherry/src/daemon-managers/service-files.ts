@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 
@@ -42,9 +43,7 @@ export function newGeneration(before: ServiceFile | undefined): number {
 
 export function writeServiceFile(paths: ClusterPaths, service: ServiceFile): void {
   mkdirSync(serviceFolder(paths), { recursive: true, mode: 0o700 });
-  const temporary = `${serviceFilePath(paths, service.name)}.${process.pid}.new`;
-  writeFileSync(temporary, `${JSON.stringify(service, null, 2)}\n`, { mode: 0o600 });
-  renameSync(temporary, serviceFilePath(paths, service.name));
+  writeFileAtomicallySync(serviceFilePath(paths, service.name), `${JSON.stringify(service, null, 2)}\n`);
 }
 
 export function removeServiceFile(paths: ClusterPaths, name: string): void {

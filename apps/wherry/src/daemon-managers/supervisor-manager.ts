@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
+import { poll } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import { daemonCommandLine, stopProcess, readLogTail, removePidFile, startDetached } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
@@ -20,7 +20,6 @@ import {
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
 const timeoutMs = 45_000;
-const pollMs = 25;
 /** Delay between two attempts to start a supervisor. */
 const supervisorPauseMs = 500;
 const maxSupervisorExits = 5;
@@ -146,11 +145,8 @@ function wakeSupervisor(paths: ClusterPaths): boolean {
 }
 
 async function waitUntil(description: string, condition: () => boolean): Promise<void> {
-  const deadline = Date.now() + timeoutMs;
-  while (!condition()) {
-    if (Date.now() > deadline) throw new Error(`timed out after ${timeoutMs / 1000} s, waiting until ${description}`);
-    await sleep(pollMs);
-  }
+  if (!(await poll(condition, { timeoutMs })))
+    throw new Error(`timed out after ${timeoutMs / 1000} s, waiting until ${description}`);
 }
 
 function serviceState(

@@ -1,8 +1,7 @@
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import { formatLogLine } from '../daemons/log-line.ts';
 import { daemonCommandLine, daemonEnvironment } from '../daemons/processes.ts';
@@ -20,7 +19,6 @@ import {
 } from './service-files.ts';
 import { renderUnit } from './systemd-unit.ts';
 
-const execFileAsync = promisify(execFile);
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
 const timeoutMs = 60_000;
 
@@ -34,8 +32,7 @@ export interface SystemdHost {
 
 const hostSystemd: SystemdHost = {
   unitFolder: '/etc/systemd/system',
-  run: async (program, args) =>
-    (await execFileAsync(program, [...args], { timeout: timeoutMs, maxBuffer: 1 << 26 })).stdout,
+  run: (program, args) => runProgram(program, args, { timeoutMs }),
 };
 
 /** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */
@@ -58,9 +55,8 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     if (readFileIfExists(unitFile(service.name)) === text) return 'same';
     // systemd does not start a unit whose writable folders are missing.
     for (const folder of [host.unitFolder, ...outputFolders(paths, service)]) mkdirSync(folder, { recursive: true });
-    writeFileSync(unitFile(service.name), text);
     // The CIS Benchmark asks for this mode. systemd itself reads the file as root.
-    chmodSync(unitFile(service.name), 0o600);
+    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o600 });
     await systemctl('daemon-reload');
     return 'changed';
   };

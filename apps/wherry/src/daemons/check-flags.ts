@@ -1,5 +1,5 @@
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { ProgramError, runProgram } from '@wherry/basics';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { failOnProblems } from '../init/host-checks.ts';
@@ -7,7 +7,7 @@ import { daemonNames, type ExtraArgs, filesInFlags } from '../settings/extra-arg
 import { extraArgsOf } from '../settings/settings.ts';
 import type { Component } from './components.ts';
 import { hostDaemons } from './host-daemons.ts';
-import { childEnvironment, daemonCommandLine } from './processes.ts';
+import { daemonCommandLine, daemonEnvironment } from './processes.ts';
 
 /** Time limit for a daemon to check its flags, which takes much less time even on a busy host. */
 const timeoutMs = 180_000;
@@ -38,19 +38,17 @@ export async function findFlagProblems(components: readonly Component[], extraAr
 }
 
 /** Runs a daemon that only checks its flags. Returns its error message if it rejects them. */
-function checkFlags(component: Component): Promise<string | undefined> {
+async function checkFlags(component: Component): Promise<string | undefined> {
   const command = daemonCommandLine(component);
   const [program, ...args] = command as [string, ...string[]];
-  const options = { timeout: timeoutMs, env: childEnvironment(command) };
-  return new Promise((resolve, reject) => {
-    execFile(program, [...args, '--check-flags'], options, (error, _, stderr) => {
-      if (error === null) resolve(undefined);
-      else if (error.killed === true)
-        reject(new Error(`${component.name} did not check its flags within ${timeoutMs / 1000} s`));
-      else if (typeof error.code !== 'number') reject(error);
-      else resolve(describeError(component, stderr));
-    });
-  });
+  try {
+    await runProgram(program, [...args, '--check-flags'], { timeoutMs, env: daemonEnvironment(command) });
+    return undefined;
+  } catch (error) {
+    const { reason, detail, errorOutput } = error as ProgramError;
+    if (reason === 'failed') return describeError(component, errorOutput);
+    throw new Error(`${component.name} did not check its flags: ${detail}`, { cause: error });
+  }
 }
 
 function describeError({ app, name }: Component, stderr: string): string {

@@ -1,11 +1,9 @@
-import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
+import { ProgramError, runProgram } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { Component } from './components.ts';
-import { childEnvironment, daemonCommandLine, findRunningDaemon } from './processes.ts';
+import { daemonEnvironment, daemonCommandLine, findRunningDaemon } from './processes.ts';
 
-const run = promisify(execFile);
 /** Time limit for compiling the code of one daemon, which takes much less time even on a busy host. */
 const timeoutMs = 180_000;
 const importReachable = fileURLToPath(new URL('./import-reachable.ts', import.meta.url));
@@ -22,9 +20,9 @@ export async function warmCompileCache(paths: ClusterPaths, components: Componen
   const warm = async (component: Component): Promise<void> => {
     const command = daemonCommandLine(component);
     // The environment must be the daemon's own, because Node ignores cache entries of processes with other options.
-    const env = childEnvironment(command);
+    const env = daemonEnvironment(command);
     const [program, main] = command as [string, string];
-    await run(program, [`--import=${importReachable}`, main, '--version'], { timeout: timeoutMs, env });
+    await runProgram(program, [`--import=${importReachable}`, main, '--version'], { timeoutMs, env });
   };
   // Most code is shared, so the first daemon compiles it for all others.
   const [first, ...others] = components.filter(
@@ -34,7 +32,7 @@ export async function warmCompileCache(paths: ClusterPaths, components: Componen
     if (first) await warm(first);
     await Promise.all(others.map(warm));
   } catch (error) {
-    if ((error as { killed?: boolean }).killed !== true) throw error;
+    if ((error as ProgramError).reason !== 'killed') throw error;
     return 'not complete, because this host is very slow; the daemons will need more memory';
   }
   return undefined;

@@ -1,72 +1,38 @@
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { identifyDaemon, findRunningDaemons, matchesComponent } from '../host/running-daemons.ts';
+import { poll } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
 import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, waitUntilLoaded } from '../host/proc.ts';
+import { identifyDaemon, findRunningDaemons, matchesComponent } from '../host/running-daemons.ts';
 import type { Component } from './components.ts';
 import { formatLogLine } from './log-line.ts';
 import { programPath } from './program-path.ts';
 
 const stopTimeoutMs = 15_000;
-const pollMs = 50;
 
 /** The process that restarts hanging daemons of `wherry up`: the name of its files, and its flag of `wherry supervise`. */
 export const watchdogProcess = { name: 'watchdog', flag: '--only-hanging' } as const;
 
-/** Environment variables of a daemon. */
-export interface DaemonEnvironment extends Readonly<Record<string, string>> {
-  readonly NODE_OPTIONS: string;
-}
-
-/** malloc returns free memory at once. Without these limits, a daemon keeps up to 6 MB that it used only for a moment. */
-const returnMemory = { MALLOC_TRIM_THRESHOLD_: '65536', MALLOC_MMAP_THRESHOLD_: '65536', MALLOC_TOP_PAD_: '0' };
-
 /**
- * Sizes of V8's space for young objects, in MB. A small one needs less memory, but more collections. An apiserver would
- * spend a fifth of its time on them under load, while a kubelet creates few objects.
- */
-const youngSpace = { apiserver: 8, kubelet: 1, other: 2 };
-
-/**
- * Options of Node.js for a kubelet, which is idle most of the time. V8's compiler for very frequent functions would take
- * 8 MB. It can be switched off only by code, because NODE_OPTIONS may not contain that option. A single thread needs less
- * time than several ones, because each collection of young objects would wake all of them.
- */
-const kubeletOptions =
-  "--v8-pool-size=1 --import=data:text/javascript,process.getBuiltinModule('v8').setFlagsFromString('--no-turbofan')";
-
-/**
- * Returns environment variables that reduce the memory of a daemon. --expose-gc lets idle daemons release memory. One
- * malloc arena replaces one for each thread. Apiservers keep free memory, because they soon need it again.
+ * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in an
+ * apiserver, which would spend a fifth of its time on collections under load. --expose-gc lets idle daemons release
+ * memory. One malloc arena replaces one for each thread.
  * @param command command line of the daemon
  */
-export function daemonEnvironment([, main = '', ...args]: readonly string[]): DaemonEnvironment {
-  const name = (['apiserver', 'kubelet'] as const).find((daemon) => main === programPath(daemon)) ?? 'other';
-  const own = { apiserver: heapOptions(args), kubelet: [kubeletOptions], other: [] }[name];
-  return {
-    NODE_OPTIONS: [`--max-semi-space-size=${youngSpace[name]}`, '--expose-gc', ...own].join(' '),
-    MALLOC_ARENA_MAX: '1',
-    ...(name === 'apiserver' ? {} : returnMemory),
-  };
+export function daemonEnvironment([, main = '', ...args]: readonly string[]): {
+  NODE_OPTIONS: string;
+  MALLOC_ARENA_MAX: string;
+} {
+  const youngSpaceMb = main === programPath('apiserver') ? 8 : 2;
+  const options = [`--max-semi-space-size=${youngSpaceMb}`, '--expose-gc', ...heapOptions(args)];
+  return { NODE_OPTIONS: options.join(' '), MALLOC_ARENA_MAX: '1' };
 }
 
 /** Returns the option of Node.js for an apiserver's --max-memory-mib. A process cannot change its own heap limit. */
 function heapOptions(args: readonly string[]): string[] {
   const mib = args.map((arg) => /^--max-memory-mib=(\d{3,7})$/.exec(arg)?.[1]).findLast((value) => value !== undefined);
   return mib === undefined ? [] : [`--max-old-space-size=${mib}`];
-}
-
-/**
- * Returns all environment variables for a daemon that this process starts. Kubelets get their own compile cache, because
- * V8 ignores compiled code of processes with other options.
- */
-export function childEnvironment(command: readonly string[]): NodeJS.ProcessEnv {
-  const { NODE_COMPILE_CACHE: cache } = process.env;
-  const isKubelet = command[1] === programPath('kubelet');
-  const ownCache = isKubelet && cache !== undefined ? { NODE_COMPILE_CACHE: join(cache, 'kubelet') } : {};
-  return { ...process.env, ...daemonEnvironment(command), ...ownCache };
 }
 
 /** Returns the command line of a daemon, which runs with the same Node.js binary as this process. */
@@ -101,7 +67,7 @@ export function startDetached(
   mkdirSync(paths.run, { recursive: true });
   const log = openSync(logFilePath(paths, name), 'a');
   const [program, ...args] = command as [string, ...string[]];
-  const env = childEnvironment(command);
+  const env = { ...process.env, ...daemonEnvironment(command) };
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], cwd: '/', env });
   closeSync(log);
   child.once('error', (error) => ended(error.message));
@@ -155,9 +121,7 @@ export async function stopProcess(
 ): Promise<void> {
   for (const signal of signals) {
     signalProcess(found.pid, signal);
-    const deadline = Date.now() + stopTimeoutMs;
-    while (isAlive(found) && Date.now() < deadline) await sleep(pollMs);
-    if (!isAlive(found)) return;
+    if (await poll(() => !isAlive(found), { timeoutMs: stopTimeoutMs })) return;
   }
   throw new Error(`process ${found.pid} did not stop: ${found.command.slice(0, 2).join(' ')}`);
 }

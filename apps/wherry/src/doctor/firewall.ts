@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 
-const execute = promisify(execFile);
 const timeoutMs = 10_000;
 /**
  * Port of the VXLAN tunnels between hosts. They have no authentication, so only hosts of the cluster may use the port.
@@ -27,7 +25,9 @@ export interface Firewall {
 
 /** Returns undefined if neither firewalld nor ufw is active. */
 export async function gatherFirewall(nodeIp: string): Promise<Firewall | undefined> {
-  const podRange = findPodRange((await output('iptables-save', '-t', 'nat')) ?? '') ?? defaultClusterConfiguration().networking.podSubnet;
+  const podRange =
+    findPodRange((await output('iptables-save', '-t', 'nat')) ?? '') ??
+    defaultClusterConfiguration().networking.podSubnet;
   const ranges = { podRange, hostRange: segmentOf(nodeIp) };
   if ((await output('firewall-cmd', '--state')) !== undefined) {
     const ports = await output('firewall-cmd', '--list-ports');
@@ -102,9 +102,9 @@ function findPodRange(rules: string): string | undefined {
 
 /** Returns the output of a program, or undefined if it is not installed or fails. */
 async function output(program: string, ...args: string[]): Promise<string | undefined> {
-  const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C' };
+  const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`, LC_ALL: 'C' };
   try {
-    return (await execute(program, args, { timeout: timeoutMs, maxBuffer: 1 << 28, env })).stdout;
+    return await runProgram(program, args, { timeoutMs, maxOutputBytes: 1 << 28, env });
   } catch {
     return undefined;
   }

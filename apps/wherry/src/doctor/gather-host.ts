@@ -1,13 +1,12 @@
-import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
 import { accessSync, constants, existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
 import { cpus, hostname, networkInterfaces, release, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
+import { isOnPath } from '../host/docker-engine.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
-import { isOnPath } from '../host/docker-engine.ts';
 import { requiredPrograms } from './evaluate-host.ts';
 import { gatherDockerEngine } from './gather-engine.ts';
 import { gatherIptables, gatherKernelModules } from './gather-kernel.ts';
@@ -17,7 +16,6 @@ import type { DiskFacts, DockerEngineFacts, HostFacts } from './host-facts.ts';
 const sysctls = ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables'];
 const lookupTimeoutMs = 3_000;
 const linksTimeoutMs = 5_000;
-const execFileAsync = promisify(execFile);
 
 export interface HostQuery {
   paths: ClusterPaths;
@@ -118,8 +116,8 @@ export function gatherDisks(paths: Pick<ClusterPaths, 'state'>, engine: DockerEn
 async function links(): Promise<HostFacts['links']> {
   const mtus = new Map<string, number>();
   if (isOnPath('ip')) {
-    const env = { ...process.env, PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-    const { stdout } = await execFileAsync('ip', ['-json', 'link', 'show'], { timeout: linksTimeoutMs, env });
+    const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
+    const stdout = await runProgram('ip', ['-json', 'link', 'show'], { timeoutMs: linksTimeoutMs, env });
     for (const { ifname, mtu } of JSON.parse(stdout) as { ifname: string; mtu: number }[]) mtus.set(ifname, mtu);
   }
   return Object.entries(networkInterfaces()).map(([name, addresses]) => ({

@@ -1,14 +1,15 @@
-import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
-import { promisify } from 'node:util';
-import { readFileIfExists } from '../host/proc.ts';
+import { ProgramError, runProgram } from '@wherry/basics';
 import { isOnPath } from '../host/docker-engine.ts';
+import { readFileIfExists } from '../host/proc.ts';
 import type { HostFacts, IptablesFacts } from './host-facts.ts';
 
-const execFileAsync = promisify(execFile);
-const timeoutMs = 10_000;
-const path = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`;
+const options = {
+  timeoutMs: 10_000,
+  maxOutputBytes: 1 << 28,
+  env: { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` },
+};
 
 export async function gatherKernelModules(): Promise<HostFacts['modules']> {
   const overlay = /\soverlay$/m.test(readFileSync('/proc/filesystems', 'utf8')) || isModuleAvailable('overlay');
@@ -30,19 +31,19 @@ async function canCreateVxlan(): Promise<boolean | undefined> {
   if (process.getuid?.() !== 0 || !isOnPath('unshare') || !isOnPath('ip')) return undefined;
   const link = ['ip', 'link', 'add', 'wherry-probe', 'type', 'vxlan', 'id', '1', 'dstport', '8472'];
   try {
-    await execFileAsync('unshare', ['--net', ...link], { timeout: timeoutMs, env: { ...process.env, PATH: path } });
+    await runProgram('unshare', ['--net', ...link], options);
     return true;
   } catch (error) {
     // Other errors do not mean that VXLAN is missing: a container may not be allowed to create network namespaces.
-    return /unknown device type|not supported/i.test((error as { stderr?: string }).stderr ?? '') ? false : undefined;
+    return /unknown device type|not supported/i.test((error as ProgramError).errorOutput) ? false : undefined;
   }
 }
 
 export async function gatherIptables(): Promise<IptablesFacts | undefined> {
   if (!isOnPath('iptables') || !isOnPath('iptables-save')) return undefined;
-  const text = await runProgram('iptables', ['--version']);
+  const text = await tryProgram('iptables', ['--version']);
   const [, version = '', backend = 'legacy'] = /v([\d.]+)(?:\s+\((nf_tables|legacy)\))?/.exec(text.out) ?? [];
-  const saved = await runProgram('iptables-save', []);
+  const saved = await tryProgram('iptables-save', []);
   const nft = await countRules('iptables-nft-save');
   // Running the legacy program would load its kernel modules, so it is skipped if they are not in use.
   const legacy =
@@ -53,16 +54,15 @@ export async function gatherIptables(): Promise<IptablesFacts | undefined> {
 
 async function countRules(program: string): Promise<number | undefined> {
   if (!isOnPath(program)) return undefined;
-  const { out, problem } = await runProgram(program, []);
+  const { out, problem } = await tryProgram(program, []);
   return problem === undefined ? out.split('\n').filter((line) => line.startsWith('-A ')).length : undefined;
 }
 
-async function runProgram(program: string, args: string[]): Promise<{ out: string; problem?: string }> {
-  const env = { ...process.env, PATH: path };
+async function tryProgram(program: string, args: string[]): Promise<{ out: string; problem?: string }> {
   try {
-    return { out: (await execFileAsync(program, args, { timeout: timeoutMs, maxBuffer: 1 << 28, env })).stdout };
+    return { out: await runProgram(program, args, options) };
   } catch (error) {
-    const { stderr = '', message } = error as Error & { stderr?: string };
-    return { out: '', problem: stderr.trim().split('\n')[0] || message };
+    const { errorOutput, message } = error as ProgramError;
+    return { out: '', problem: errorOutput.split('\n')[0] || message };
   }
 }

@@ -1,6 +1,6 @@
-import { createHash, randomBytes } from 'node:crypto';
-import { open, rename, rm } from 'node:fs/promises';
-import { dirname } from 'node:path';
+import { createHash } from 'node:crypto';
+import { stat } from 'node:fs/promises';
+import { writeFileAtomically } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 
 /** Length of the SHA-256 checksum at the end of a snapshot file. */
@@ -35,33 +35,6 @@ export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): Asyn
  * file stays.
  */
 export async function writePrivateFile(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
-  const part = temporaryPath(path);
-  const file = await open(part, 'wx', 0o600);
-  try {
-    let bytes = 0;
-    for await (const chunk of chunks) {
-      await file.writeFile(chunk);
-      bytes += chunk.length;
-    }
-    await file.sync();
-    await file.close();
-    await rename(part, path);
-    await syncFolder(dirname(path));
-    return bytes;
-  } catch (error) {
-    // `close` fails if the file was already closed. The first error is thrown.
-    await file.close().catch(() => undefined);
-    await rm(part, { force: true });
-    throw error;
-  }
-}
-
-/** Returns a name beside `path` that nobody can guess, so that no other user can create the file or a link first. */
-export function temporaryPath(path: string): string {
-  return `${path}.${randomBytes(6).toString('hex')}.part`;
-}
-
-async function syncFolder(path: string): Promise<void> {
-  await using folder = await open(path, 'r');
-  await folder.sync();
+  await writeFileAtomically(path, chunks);
+  return (await stat(path)).size;
 }

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -107,7 +107,8 @@ test('a backup gets its final name only when it is complete', async () => {
   await expect(writeBackup(path, Readable.from([bytes.subarray(0, 1_000)]))).rejects.toThrow(
     'the received snapshot is incomplete or damaged',
   );
-  expect([existsSync(path), existsSync(`${path}.part`)]).toEqual([false, false]);
+  expect(existsSync(path)).toBe(false);
+  expect(readdirSync(dirname(path)).filter((name) => name.endsWith('.tmp'))).toEqual([]);
 });
 
 test('shows the status of a backup, and creates the data of a new cluster from it', async () => {

@@ -1,13 +1,14 @@
 import { createReadStream, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import { maintenanceService } from '@wherry/store/etcd-proto';
 import { CliError, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { maintenanceService } from '@wherry/store/etcd-proto';
+import { isBackupFile, readStoreSnapshot, verifyBackup } from '../backup/archive.ts';
 import { controlPlaneAt } from '../daemons/control-plane.ts';
 import { writeBackup } from './backup-file.ts';
 import { etcdConnectionFlags, EtcdClient } from './etcd-client.ts';
-import { outputFlags, formatBytes, formatMemberId, printTable } from './output.ts';
 import { requireArguments } from './members.ts';
+import { outputFlags, formatBytes, formatMemberId, printTable } from './output.ts';
 
 const saveCommand = defineCommand({
   name: 'save',
@@ -83,7 +84,6 @@ same backup file and the same --initial-cluster, and start the apiservers with t
 
 /** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
 async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
-  const { isBackupFile, readStoreSnapshot, verifyBackup } = await import('../backup/archive.ts');
   // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
   if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
   await verifyBackup(path);

@@ -1,3 +1,4 @@
+import { notFound } from '@wherry/apimachinery';
 import { CliError, Session, statusOf, type Io } from '@wherry/command-line';
 import type { RestRequest } from '@wherry/client';
 import type { Unstructured } from '@wherry/kubectl/resources';
@@ -48,7 +49,6 @@ export class PastSession extends Session {
       throw new CliError(`the server has no history of ${target.resource}`);
     if (name === undefined) return answer as T;
     if ((answer.kind === 'Table' ? answer.rows : answer.items)?.length) return onlyObject(answer) as T;
-    const { notFound } = await import('@wherry/apimachinery');
     throw notFound(target, name);
   }
 }

@@ -1,7 +1,7 @@
+import { parseIp } from '@wherry/basics';
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { apiServiceIp, parseEndpoint } from '../init/cluster-configuration.ts';
 import { type Host, isSingleHost } from './host.ts';
-import { parseIpv4Address } from './ipv4.ts';
 import type { ClusterPaths } from './paths.ts';
 
 const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
@@ -36,7 +36,7 @@ export function apiserverNames({ nodeName, nodeIp, cluster }: Pick<Host, 'nodeNa
   const { dnsDomain } = cluster.networking;
   const endpoint = cluster.controlPlaneEndpoint === undefined ? undefined : parseEndpoint(cluster.controlPlaneEndpoint);
   const others = [...(endpoint === undefined ? [] : [endpoint.host]), ...(cluster.apiServer?.certSANs ?? [])];
-  const isAddress = (name: string): boolean => parseIpv4Address(name) !== undefined || name.includes(':');
+  const isAddress = (name: string): boolean => parseIp(name) !== undefined || name.includes(':');
   return {
     dnsNames: unique([
       'localhost',

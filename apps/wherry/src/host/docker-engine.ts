@@ -1,16 +1,12 @@
 import Docker from 'dockerode';
-import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { poll, runProgram } from '@wherry/basics';
 import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
 import { installError } from '../up/requirements.ts';
 import { type ClusterPaths, defaultDockerEndpoint } from './paths.ts';
 
-const execFileAsync = promisify(execFile);
 const readyTimeoutMs = 60_000;
 const aptTimeoutMs = 600_000;
-const pollMs = 100;
 
 /**
  * Flags of the Docker engine that Wherry starts. It has no bridge and no iptables rules, because the kubelet provides
@@ -40,11 +36,10 @@ export async function ensurePrograms(): Promise<string> {
     throw new Error(
       `missing packages: ${needed.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has no apt-get)`,
     );
-  const env = { ...process.env, DEBIAN_FRONTEND: 'noninteractive' };
-  const options = { env, timeout: aptTimeoutMs, maxBuffer: 1 << 26 };
+  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: aptTimeoutMs };
   try {
-    await execFileAsync('apt-get', ['-qq', 'update'], options);
-    await execFileAsync('apt-get', ['-qq', 'install', '-y', '--no-install-recommends', ...needed], options);
+    await runProgram('apt-get', ['-qq', 'update'], options);
+    await runProgram('apt-get', ['-qq', 'install', '-y', '--no-install-recommends', ...needed], options);
   } catch (error) {
     throw installError(needed, error);
   }
@@ -56,13 +51,14 @@ export async function ensureEngine(paths: ClusterPaths): Promise<string> {
   let state = 'already running';
   if (!(await isEngineRunning())) {
     if (existsSync('/run/systemd/system')) {
-      await execFileAsync('systemctl', ['start', 'docker'], { timeout: readyTimeoutMs });
+      await runProgram('systemctl', ['start', 'docker'], { timeoutMs: readyTimeoutMs });
       state = 'started by systemd';
     } else {
       startProcess(paths, 'dockerd', ['dockerd', ...dockerdFlags]);
       state = 'started';
     }
-    await waitForEngine(paths);
+    if (!(await poll(isEngineRunning, { timeoutMs: readyTimeoutMs, intervalMs: 100 })))
+      throw new Error(`no Docker engine answers on ${defaultDockerEndpoint}\n${readLogTail(paths, 'dockerd')}`);
   }
   const version = await dockerClient().version();
   return `${state}, version ${version.Version}`;
@@ -88,15 +84,6 @@ export async function isEngineRunning(endpoint = defaultDockerEndpoint): Promise
   } catch (error) {
     if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
     throw error;
-  }
-}
-
-async function waitForEngine(paths: ClusterPaths): Promise<void> {
-  const deadline = Date.now() + readyTimeoutMs;
-  while (!(await isEngineRunning())) {
-    if (Date.now() > deadline)
-      throw new Error(`no Docker engine answers on ${defaultDockerEndpoint}\n${readLogTail(paths, 'dockerd')}`);
-    await sleep(pollMs);
   }
 }
 

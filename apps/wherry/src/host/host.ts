@@ -1,5 +1,6 @@
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import { type ControlPlane, listControlPlanes } from '../daemons/control-plane.ts';
 import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
 import type { ExtraArg } from '../settings/extra-args.ts';
@@ -83,9 +84,7 @@ export function readHost(paths: ClusterPaths): Host | undefined {
 
 export function writeHost(paths: ClusterPaths, host: Host): void {
   mkdirSync(paths.config, { recursive: true });
-  const temporary = `${hostRecordPath(paths)}.${process.pid}.new`;
-  writeFileSync(temporary, `${JSON.stringify(host, null, 2)}\n`, { mode: 0o600 });
-  renameSync(temporary, hostRecordPath(paths));
+  writeFileAtomicallySync(hostRecordPath(paths), `${JSON.stringify(host, null, 2)}\n`);
 }
 
 export function hostRecordPath(paths: ClusterPaths): string {

@@ -1,5 +1,6 @@
-import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import { type ClientConfig, clusterEntryOf, loadKubeconfig } from '@wherry/client';
 import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { stringify } from 'yaml';
@@ -76,10 +77,7 @@ export function writeKubeconfig(
   // Daemons get JSON, which is valid YAML, so that they do not need to load a YAML parser.
   const isAdmin = name === 'admin';
   const text = isAdmin ? stringify(kubeconfig, { lineWidth: 0 }) : `${JSON.stringify(kubeconfig, null, 2)}\n`;
-  const path = join(paths.config, `${name}.kubeconfig`);
-  const temporary = `${path}.${process.pid}.new`;
-  writeFileSync(temporary, text, { mode: 0o600 });
-  renameSync(temporary, path);
+  writeFileAtomicallySync(join(paths.config, `${name}.kubeconfig`), text);
 }
 
 export type KubeconfigUser = { token: string } | { 'client-certificate-data': string; 'client-key-data': string };

@@ -1,6 +1,7 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
@@ -36,13 +37,7 @@ export function readUpSettings(paths: ClusterPaths): Settings {
 }
 
 export function writeUpSettings(paths: ClusterPaths, { cluster, kubeletExtraArgs }: Settings): void {
-  const temporary = `${upSettingsPath(paths)}.${process.pid}.new`;
-  try {
-    writeFileSync(temporary, `${JSON.stringify({ cluster, kubeletExtraArgs }, null, 2)}\n`, { mode: 0o600 });
-    renameSync(temporary, upSettingsPath(paths));
-  } finally {
-    rmSync(temporary, { force: true });
-  }
+  writeFileAtomicallySync(upSettingsPath(paths), `${JSON.stringify({ cluster, kubeletExtraArgs }, null, 2)}\n`);
 }
 
 export const upSettingsFile = 'settings.json';

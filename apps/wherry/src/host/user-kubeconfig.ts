@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { decodeText } from '@wherry/basics';
+import { decodeText, writeFileAtomicallySync } from '@wherry/basics';
 import { parse, stringify } from 'yaml';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
 import { wherryContext, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
@@ -74,7 +74,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
   const original = readOriginal(target);
   const file = parseKubeconfig(original, path);
   if (!existsSync(recordPath) && !(file.contexts ?? []).some((context) => context.name === wherryContext)) {
-    writeFileSync(recordPath, JSON.stringify({ original, caller } satisfies KubeconfigRecord), { mode: 0o600 });
+    writeFileAtomicallySync(recordPath, JSON.stringify({ original, caller } satisfies KubeconfigRecord));
   }
   const merged: KubeconfigFile = {
     ...file,
@@ -87,6 +87,7 @@ function merge(target: Target, adminConfig: KubeconfigFile): string {
   };
   withPermissionsOf(target, () => {
     mkdirSync(dirname(path), { recursive: true, mode: 0o750 });
+    // The file is written in place, because it may be a link or a mount.
     writeFileSync(path, stringify(merged, { lineWidth: 0 }), { mode: 0o600 });
   });
   return path;

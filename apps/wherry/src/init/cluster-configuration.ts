@@ -1,11 +1,4 @@
-import {
-  ipv4AddressAt,
-  rangeContains,
-  rangesOverlap,
-  parseIpv4Address,
-  parseIpv4Range,
-  type Ipv4Range,
-} from '../host/ipv4.ts';
+import { addressAt, cidrContains, cidrsOverlap, formatIp, mustParseCidr, parseCidr, parseIp } from '@wherry/basics';
 import { type BackupConfiguration, backupProblems } from '../settings/backup-settings.ts';
 import { type ExtraArg, type ExtraArgs, extraArgsProblems } from '../settings/extra-args.ts';
 
@@ -70,15 +63,15 @@ export function configurationProblems(cluster: ClusterConfiguration): string[] {
 
 function networkProblems({ networking, podNetwork, controlPlaneEndpoint }: ClusterConfiguration): string[] {
   const { podSubnet, serviceSubnet, dnsDomain } = networking;
-  const [pods, services] = [parseIpv4Range(podSubnet), parseIpv4Range(serviceSubnet)];
+  const [pods, services] = [parseCidr(podSubnet), parseCidr(serviceSubnet)];
   const problems: string[] = [];
-  if (pods === undefined || pods.prefix > 23 || pods.prefix < 8)
+  if (pods?.family !== 4 || pods.prefix > 23 || pods.prefix < 8)
     problems.push(
       `--pod-network-cidr: ${JSON.stringify(podSubnet)} is not an IPv4 range between /8 and /23; each node gets a /24 of it`,
     );
-  if (services === undefined || services.prefix > 27 || services.prefix < 12)
+  if (services?.family !== 4 || services.prefix > 27 || services.prefix < 12)
     problems.push(`--service-cidr: ${JSON.stringify(serviceSubnet)} is not an IPv4 range between /12 and /27`);
-  if (pods && services && rangesOverlap(pods, services))
+  if (pods && services && cidrsOverlap(pods, services))
     problems.push(
       `--pod-network-cidr ${podSubnet} and --service-cidr ${serviceSubnet} overlap; choose ranges that do not overlap`,
     );
@@ -113,10 +106,10 @@ export function rangeConflicts(
     ['--service-cidr', networking.serviceSubnet],
   ];
   return ranges.flatMap(([flag, text]) => {
-    const range = parseIpv4Range(text) as Ipv4Range;
+    const range = mustParseCidr(text);
     return networks.flatMap(({ name, cidr }) => {
-      const other = parseIpv4Range(cidr);
-      if (other === undefined || other.prefix === 0 || !rangesOverlap(range, other)) return [];
+      const other = parseCidr(cidr);
+      if (other === undefined || other.prefix === 0 || !cidrsOverlap(range, other)) return [];
       return [`${flag} ${text} overlaps with ${cidr} of ${name} on this host; ${remedy}`];
     });
   });
@@ -130,26 +123,24 @@ export function parseEndpoint(text: string): { host: string; port: number } | un
   const port = digits === undefined ? apiPort : Number(digits);
   if (port < 1 || port > 65_535) return undefined;
   // A host that consists of digits and dots must be a valid IP address.
-  if (/^[\d.]+$/.test(host) && parseIpv4Address(host) === undefined) return undefined;
+  if (/^[\d.]+$/.test(host) && parseIp(host) === undefined) return undefined;
   return { host, port };
 }
 
 /** Returns the address of the Service default/kubernetes, the first one of the range. */
 export function apiServiceIp({ networking }: ClusterConfiguration): string {
-  return ipv4AddressAt(parseIpv4Range(networking.serviceSubnet) as Ipv4Range, 1);
+  return formatIp(addressAt(mustParseCidr(networking.serviceSubnet), 1));
 }
 
 /** Returns the address of the Service kube-system/kube-dns, the tenth one of the range, as in kubeadm. */
 export function dnsServiceIp({ networking }: ClusterConfiguration): string {
-  return ipv4AddressAt(parseIpv4Range(networking.serviceSubnet) as Ipv4Range, 10);
+  return formatIp(addressAt(mustParseCidr(networking.serviceSubnet), 10));
 }
 
 export function isClusterAddress({ networking }: ClusterConfiguration, address: string): boolean {
-  const number = parseIpv4Address(address);
-  if (number === undefined) return false;
-  return [networking.podSubnet, networking.serviceSubnet].some((text) =>
-    rangeContains(parseIpv4Range(text) as Ipv4Range, number),
-  );
+  const ip = parseIp(address);
+  if (ip === undefined) return false;
+  return [networking.podSubnet, networking.serviceSubnet].some((text) => cidrContains(mustParseCidr(text), ip));
 }
 
 /**

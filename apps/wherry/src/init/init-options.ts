@@ -1,7 +1,8 @@
-import { parseDuration } from '@wherry/basics';
+import { parseDuration, parseIp } from '@wherry/basics';
 import { bootstrapTokenPattern } from '../bootstrap/token.ts';
-import { parseIpv4Address } from '../host/ipv4.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { type ExtraArg, extraArgsProblems } from '../settings/extra-args.ts';
+import { removeEmptyFields } from '../settings/without-empty.ts';
 import {
   type ClusterConfiguration,
   defaultClusterConfiguration,
@@ -11,8 +12,6 @@ import {
   configurationProblems,
 } from './cluster-configuration.ts';
 import type { ConfigurationFile, InitConfiguration } from './configuration-file.ts';
-import { type ExtraArg, extraArgsProblems } from '../settings/extra-args.ts';
-import { removeEmptyFields } from '../settings/without-empty.ts';
 
 export interface InitOptions {
   paths: ClusterPaths;
@@ -107,7 +106,7 @@ export function hostProblems({ nodeName, nodeIp, dockerEndpoint }: HostDefaults)
       : [
           `--node-name: ${JSON.stringify(nodeName)} is not a valid node name: use lower-case letters, digits, "-" and "."`,
         ]),
-    ...(parseIpv4Address(nodeIp) === undefined || nodeIp.startsWith('0.')
+    ...(parseIp(nodeIp)?.family !== 4 || nodeIp.startsWith('0.')
       ? [`--node-ip: ${JSON.stringify(nodeIp)} is not an IPv4 address`]
       : []),
     ...(dockerEndpoint.startsWith('unix:///')

@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '@wherry/basics';
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import type { ControlPlane } from '../daemons/control-plane.ts';
 import { EtcdClient } from '../etcd/etcd-client.ts';
-import { formatMemberId } from '../etcd/output.ts';
 import { listEtcdMembers, type EtcdMember, isMemberStarted } from '../etcd/members.ts';
+import { formatMemberId } from '../etcd/output.ts';
 
 const timeoutMs = 60_000;
 const retryMs = 200;
@@ -100,13 +100,5 @@ export function describeStoreStatus(access: StoreAccess): Promise<string> {
 /** Repeats a request while the store has no leader or is overloaded. */
 async function retryUntilAnswered<T>(access: StoreAccess, request: (etcd: EtcdClient) => Promise<T>): Promise<T> {
   using etcd = new EtcdClient(access);
-  const deadline = performance.now() + timeoutMs;
-  for (;;) {
-    try {
-      return await request(etcd);
-    } catch (error) {
-      if (performance.now() > deadline) throw error;
-      await sleep(retryMs);
-    }
-  }
+  return await retry(() => request(etcd), { timeoutMs, intervalMs: retryMs });
 }

@@ -1,6 +1,6 @@
 import { existsSync, rmSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Node, nodes } from '@wherry/api';
+import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
@@ -11,7 +11,6 @@ import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
 import { startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
 
 const readyTimeoutMs = 120_000;
-const pollMs = 250;
 
 export interface NodeCredentials {
   /** CA certificate of the cluster (PEM). */
@@ -47,8 +46,16 @@ export async function startNode(
 /** Waits until the kubelet of this host has reported Ready, at the given time or later. */
 export function waitForNode({ host, progress }: SetupContext, client: RestClient, sinceMs = 0): Promise<void> {
   return progress.step(`node ${host.nodeName}`, async () => {
-    await waitUntilNodeReady(client, host.nodeName, sinceMs);
-    return 'Ready';
+    let node: Node | undefined;
+    const isReady = async (): Promise<boolean> => {
+      node = await findNode(client, host.nodeName);
+      return node !== undefined && isNodeReadySince(node, sinceMs);
+    };
+    if (await poll(isReady, { timeoutMs: readyTimeoutMs, intervalMs: 100 })) return 'Ready';
+    const reason =
+      node?.status?.conditions?.find(({ type }) => type === 'Ready')?.message ??
+      'the kubelet has not registered the node';
+    throw new Error(`node ${host.nodeName} is not Ready after ${readyTimeoutMs / 1000} s: ${reason}`);
   });
 }
 
@@ -72,19 +79,4 @@ export function isNodeReadySince(node: Node, sinceMs: number): boolean {
   const condition = node.status?.conditions?.find(({ type }) => type === 'Ready');
   if (condition?.status !== 'True') return false;
   return Date.parse(condition.lastHeartbeatTime ?? '') >= Math.floor(sinceMs / 1000) * 1000;
-}
-
-async function waitUntilNodeReady(client: RestClient, name: string, sinceMs: number): Promise<void> {
-  const deadline = performance.now() + readyTimeoutMs;
-  for (;;) {
-    const node = await findNode(client, name);
-    if (node !== undefined && isNodeReadySince(node, sinceMs)) return;
-    if (performance.now() > deadline) {
-      const reason =
-        node?.status?.conditions?.find(({ type }) => type === 'Ready')?.message ??
-        'the kubelet has not registered the node';
-      throw new Error(`node ${name} is not Ready after ${readyTimeoutMs / 1000} s: ${reason}`);
-    }
-    await sleep(pollMs);
-  }
 }

@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
 
 /** Kernel settings that the kubelet and kube-proxy change. */
@@ -17,7 +18,7 @@ export function saveSysctls(paths: ClusterPaths): void {
   const found = settings.filter((name) => existsSync(`/proc/sys/${name}`));
   const values = Object.fromEntries(found.map((name) => [name, readFileSync(`/proc/sys/${name}`, 'utf8').trim()]));
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify(values));
+  writeFileAtomicallySync(file, JSON.stringify(values));
 }
 
 /** Restores the kernel settings that `saveSysctls` saved. */

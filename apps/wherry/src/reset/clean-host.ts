@@ -1,18 +1,15 @@
 import type Docker from 'dockerode';
-import { execFile } from 'node:child_process';
 import { existsSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { promisify } from 'node:util';
+import { retry, runProgram } from '@wherry/basics';
 import { diff, Iptables } from '@wherry/node-iptables';
-import { programPath } from '../daemons/program-path.ts';
-import type { ClusterPaths } from '../host/paths.ts';
-import { isOnPath } from '../host/docker-engine.ts';
 import { buildContainer, buildContainerPrefix } from '../addons/node-image.ts';
+import { programPath } from '../daemons/program-path.ts';
+import { isOnPath } from '../host/docker-engine.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 import { mountPoints } from './mounts.ts';
 import { removeIfEmpty } from './remove-folder.ts';
 
-const execFileAsync = promisify(execFile);
 const wherryLabel = 'io.wherry=true';
 const bridge = 'wherry0';
 /** Name of the VXLAN interface to the pods of other nodes. */
@@ -20,7 +17,6 @@ const tunnel = 'wherry.1';
 /** Routing protocol number that marks the routes to the pods of other nodes. */
 const routeProtocol = '201';
 const removalTimeoutMs = 30_000;
-const pollMs = 50;
 
 /** Removes the containers of this cluster's kubelet. Containers of other clusters on the same host are kept. */
 export async function removeContainers(engine: Docker, paths: ClusterPaths): Promise<string> {
@@ -50,18 +46,13 @@ async function removeAbandonedBuilds(engine: Docker): Promise<void> {
 
 /** Removes a container, or waits until it is gone if a kubelet that was stopped has already begun to remove it. */
 async function removeContainer(container: Docker.Container): Promise<void> {
-  const deadline = Date.now() + removalTimeoutMs;
-  for (;;) {
-    try {
-      await container.remove({ force: true, v: true });
-      return;
-    } catch (error) {
-      const { statusCode, message } = error as { statusCode?: number; message: string };
-      if (statusCode === 404) return;
-      const isBeingRemoved = statusCode === 409 && message.includes('already in progress');
-      if (!isBeingRemoved || Date.now() > deadline) throw error;
-      await sleep(pollMs);
-    }
+  const statusOf = (error: unknown): number | undefined => (error as { statusCode?: number }).statusCode;
+  const isTemporary = (error: unknown): boolean =>
+    statusOf(error) === 409 && (error as Error).message.includes('already in progress');
+  try {
+    await retry(() => container.remove({ force: true, v: true }), { timeoutMs: removalTimeoutMs, isTemporary });
+  } catch (error) {
+    if (statusOf(error) !== 404) throw error;
   }
 }
 
@@ -107,19 +98,19 @@ function childrenFirst(images: readonly Docker.ImageInfo[]): Docker.ImageInfo[] 
 /** Removes the iptables rules of kube-proxy and those of the kubelet, which have the prefix WHERRY-. */
 export async function removeIptablesRules(): Promise<string | void> {
   if (!isOnPath('iptables-save')) return 'iptables is not installed';
-  await execFileAsync(process.execPath, [programPath('kube-proxy'), '--cleanup'], { timeout: 60_000 });
+  await runProgram(process.execPath, [programPath('kube-proxy'), '--cleanup'], { timeoutMs: 60_000 });
   const iptables = await Iptables.open();
   await iptables.restore(diff({}, await iptables.save(), { names: [], prefixes: ['WHERRY-'] }).input);
 }
 
 export async function removePodNetworkInterfaces(): Promise<string> {
   // /sys/class/net is not used, because it may show another network namespace.
-  const links = JSON.parse((await execFileAsync('ip', ['-json', 'link', 'show'])).stdout || '[]') as Link[];
+  const links = JSON.parse((await runProgram('ip', ['-json', 'link', 'show'])) || '[]') as Link[];
   const ownLinks = links.filter(({ ifname, master }) => master === bridge || ifname === bridge || ifname === tunnel);
-  await execFileAsync('ip', ['route', 'flush', 'proto', routeProtocol]);
+  await runProgram('ip', ['route', 'flush', 'proto', routeProtocol]);
   // Interfaces that are attached to the bridge are deleted before the bridge.
   ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
-  for (const { ifname } of ownLinks) await execFileAsync('ip', ['link', 'delete', ifname]);
+  for (const { ifname } of ownLinks) await runProgram('ip', ['link', 'delete', ifname]);
   return `${ownLinks.length} links removed`;
 }
 

@@ -1,10 +1,7 @@
-import { execFile } from 'node:child_process';
 import { readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
-
-const run = promisify(execFile);
 
 /** Returns all mount points that this process sees, the deepest first. */
 export function mountPoints(): string[] {
@@ -34,6 +31,6 @@ export function realPathOf(path: string): string | undefined {
 export async function unmountPods(paths: ClusterPaths): Promise<string> {
   const pods = realPathOf(join(paths.state, 'kubelet', 'pods'));
   const mounts = pods === undefined ? [] : mountPoints().filter((path) => path.startsWith(`${pods}/`));
-  for (const path of mounts) await run('umount', [path]);
+  for (const path of mounts) await runProgram('umount', [path]);
   return `${mounts.length} unmounted`;
 }

@@ -1,9 +1,7 @@
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
+import { runProgram } from '@wherry/basics';
 import type { DaemonState, DaemonManager } from '../daemon-managers/daemon-manager.ts';
 import { healthProblem } from '../daemon-managers/health.ts';
 
-const run = promisify(execFile);
 const versionTimeoutMs = 10_000;
 
 export interface DaemonHealth extends DaemonState {
@@ -48,7 +46,7 @@ async function daemonProblem({ state, health }: DaemonState): Promise<string | u
 
 async function readVersion(program: string, main: string): Promise<string | undefined> {
   try {
-    const { stdout } = await run(program, [main, '--version'], { timeout: versionTimeoutMs });
+    const stdout = await runProgram(program, [main, '--version'], { timeoutMs: versionTimeoutMs });
     return /v\d+\.\d+\.\d+\S*/.exec(stdout)?.[0];
   } catch {
     // An upgrade may have deleted the installation while the daemon keeps running.

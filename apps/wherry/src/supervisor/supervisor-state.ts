@@ -1,5 +1,6 @@
-import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
 import { startTimeOf } from '../host/proc.ts';
 import type { ServiceHistories } from './supervise-plan.ts';
@@ -32,9 +33,7 @@ export function runningSupervisor(paths: ClusterPaths): SupervisorState | undefi
 }
 
 export function writeSupervisorState(paths: ClusterPaths, state: SupervisorState): void {
-  const text = `${JSON.stringify(state, null, 2)}\n`;
-  writeFileSync(`${stateFile(paths)}.new`, text, { mode: 0o600 });
-  renameSync(`${stateFile(paths)}.new`, stateFile(paths));
+  writeFileAtomicallySync(stateFile(paths), `${JSON.stringify(state, null, 2)}\n`);
 }
 
 export function removeSupervisorState(paths: ClusterPaths): void {

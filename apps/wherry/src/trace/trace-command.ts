@@ -1,3 +1,4 @@
+import { customResource } from '@wherry/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Resource } from '@wherry/api';
 import { humanDuration } from '@wherry/basics';
@@ -74,7 +75,6 @@ async function traceObject(
   { resource: found, namespace, name }: ResourceInfo,
   signal: AbortSignal,
 ): Promise<void> {
-  const { customResource } = await import('@wherry/client');
   const client = await session.client();
   const resource = customResource(found) as Resource;
   const now = (): number => io.now().getTime();

@@ -2,9 +2,10 @@ import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { retry } from '@wherry/basics';
+import { ensureNodeImage } from '../addons/node-image.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { ensureNodeImage } from '../addons/node-image.ts';
 import { runWherry } from './run-wherry.ts';
 
 export const demoImage = 'wherry/demo:1';
@@ -50,14 +51,10 @@ export async function curlDemo(
 
 /** Requests a URL until it responds. kube-proxy updates its rules shortly after the pods are ready. */
 async function curl(url: string): Promise<string> {
-  const deadline = Date.now() + curlTimeoutMs;
-  for (;;) {
-    try {
-      const response = await fetch(url, { signal: AbortSignal.timeout(2_000) });
-      return (await response.text()).trim();
-    } catch (error) {
-      if (Date.now() > deadline) throw new Error(`the demo does not answer on ${url}`, { cause: error });
-      await sleep(100);
-    }
+  const request = async (): Promise<string> => (await fetch(url, { signal: AbortSignal.timeout(2_000) })).text();
+  try {
+    return (await retry(request, { timeoutMs: curlTimeoutMs, intervalMs: 100 })).trim();
+  } catch (error) {
+    throw new Error(`the demo does not answer on ${url}`, { cause: error });
   }
 }

@@ -22,7 +22,7 @@ test('elsewhere than on Linux the error does not ask for root', () => {
 
 test('when apt-get fails, the error has its reason and the packages', () => {
   const error = Object.assign(new Error('Command failed: apt-get -qq install\nlong'), {
-    stderr: 'W: old index\nE: Unable to locate package docker.io\n',
+    errorOutput: 'W: old index\nE: Unable to locate package docker.io\n',
   });
   expect(installError(['docker.io', 'iptables'], error).message).toBe(
     'apt-get did not install docker.io, iptables: E: Unable to locate package docker.io. Install them, and run the command again',

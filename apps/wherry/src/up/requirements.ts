@@ -29,8 +29,8 @@ export function requireRootOnLinux(
 
 /** Returns the error for a failed `apt-get`, with a suggested fix. */
 export function installError(packages: readonly string[], error: unknown): Error {
-  const { stderr = '', message } = error as Error & { stderr?: string };
-  const reason = stderr.split('\n').findLast((line) => line.startsWith('E: ')) ?? message.split('\n')[0];
+  const { errorOutput = '', message } = error as Error & { errorOutput?: string };
+  const reason = errorOutput.split('\n').findLast((line) => line.startsWith('E: ')) ?? message.split('\n')[0];
   return new Error(
     `apt-get did not install ${packages.join(', ')}: ${reason}. Install them, and run the command again`,
     { cause: error },

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { nodes } from '@wherry/api';
+import { poll } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
 import { statusOf } from '@wherry/command-line';
@@ -112,12 +112,9 @@ async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]
 /** Waits until the new kubelet has reported its version. */
 async function waitForVersion(client: RestClient, nodeName: string): Promise<HostVersions> {
   const current = describeBuild(await buildInfo());
-  const deadline = performance.now() + versionTimeoutMs;
-  for (;;) {
-    const versions = await hostVersions(client);
-    if (versions.get(nodeName) === current || performance.now() > deadline) return versions;
-    await sleep(pollMs);
-  }
+  const isReported = async (): Promise<boolean> => (await hostVersions(client)).get(nodeName) === current;
+  await poll(isReported, { timeoutMs: versionTimeoutMs, intervalMs: pollMs });
+  return hostVersions(client);
 }
 
 async function controlPlaneNames(client: RestClient): Promise<string[]> {

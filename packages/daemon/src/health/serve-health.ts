@@ -1,4 +1,5 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
+import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { HealthResponse } from './health-response.ts';
 import type { Health } from './health.ts';
@@ -49,7 +50,7 @@ export async function serveHealth(options: ServeHealthOptions): Promise<HealthSe
       else response.destroy();
     });
   };
-  const server = await createHttpOrHttpsServer(options, listener);
+  const server = createHttpOrHttpsServer(options, listener);
   server.requestTimeout = 30_000;
   server.keepAliveTimeout = keepAliveMs;
   server.maxConnections = 1_000;
@@ -68,12 +69,11 @@ export async function serveHealth(options: ServeHealthOptions): Promise<HealthSe
   return { port: (server.address() as AddressInfo).port, close, [Symbol.asyncDispose]: close };
 }
 
-async function createHttpOrHttpsServer(
+function createHttpOrHttpsServer(
   options: ServeHealthOptions,
   listener: (q: IncomingMessage, s: ServerResponse) => void,
-): Promise<Server> {
+): Server {
   if (options.tls === undefined) return createHttpServer(listener);
-  const { createServer } = await import('node:https');
   const { cert, key, clientCa: ca } = options.tls;
   const clientCertificateOptions = ca === undefined ? {} : { ca, requestCert: true, rejectUnauthorized: false };
   return createServer({ cert, key, ...secureTls, ...clientCertificateOptions }, listener);

@@ -9,7 +9,13 @@ import { deployFilePath } from '../../daemons/program-path.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { defaultClusterConfiguration } from '../../init/cluster-configuration.ts';
 import type { DaemonName } from '../../settings/extra-args.ts';
-import { cisControls, type ControlResult, controlResultRows, runCisBenchmark, formatBenchmarkSummary } from './benchmark.ts';
+import {
+  cisControls,
+  type ControlResult,
+  controlResultRows,
+  runCisBenchmark,
+  formatBenchmarkSummary,
+} from './benchmark.ts';
 import type { CisFacts, DaemonFacts, FileFacts } from './facts.ts';
 import { parseDaemonFlags } from './gather-cis.ts';
 

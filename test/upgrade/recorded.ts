@@ -108,12 +108,18 @@ export function changes(before: readonly Recorded[], after: readonly Recorded[])
   return before.flatMap((object) => {
     const id = idOf(object);
     const now = found.get(id);
-    if (now === undefined) return isOfAddOn(object) && isOne('Pod', 'EndpointSlice')(object) ? [] : [`${id} is gone`];
+    if (now === undefined) return mayBeReplaced(object) ? [] : [`${id} is gone`];
     const allowed = exceptions.filter(({ objects }) => objects(object));
     return differences(object, withoutNewRules(now, object), '')
       .filter((line) => !allowed.some((exception) => exception.changes.test(line)))
       .map((line) => `${id} ${line}`);
   });
+}
+
+/** An EndpointSlice is replaced when its Service has no pod for a moment, which must not happen to cluster DNS. */
+function mayBeReplaced(object: Recorded): boolean {
+  if (!isOfAddOn(object)) return false;
+  return object.kind === 'Pod' || (object.kind === 'EndpointSlice' && !object.metadata.name.startsWith('kube-dns'));
 }
 
 /**

@@ -85,7 +85,7 @@ async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext
   await progress.step('pods of add-ons', async () => {
     const missing = await images.all();
     const docker = dockerClient(host.dockerEndpoint);
-    const result = await replaceOutdatedPods(client, host.nodeName, (image) => contentHashOfImage(docker, image));
+    const result = await replaceOutdatedPods(client, host, (image) => contentHashOfImage(docker, image));
     problems = [...missing, ...result.problems];
     return result.replaced.length > 0 ? `replaced ${result.replaced.join(', ')}` : 'current';
   });

@@ -28,7 +28,7 @@ export function refusedFlags(releasedFlags: Flags, present: Flags): string[] {
   });
 }
 
-/** The released version has `noOptDefault` under the name `bare`. */
+/** The first version has `noOptDefault` under the name `bare`. */
 function renamed(flags: Readonly<Record<string, Flag<unknown> & { bare?: string }>>): Flags {
   return Object.fromEntries(
     Object.entries(flags).map(([name, flag]) => [name, { ...flag, noOptDefault: flag.bare ?? flag.noOptDefault }]),
@@ -80,7 +80,7 @@ export async function refusedDaemonFlags(released: FlagTable, present: FlagTable
   return refused;
 }
 
-function valuesOf({ type, choices, default: initial }: FlagTable[string]): readonly string[] {
+function valuesOf({ type, choices, default: initial, separator = '=' }: FlagTable[string]): readonly string[] {
   if (choices !== undefined) return choices;
   const given = typeof initial === 'object' || initial === undefined ? undefined : String(initial);
   const samples = {
@@ -89,7 +89,7 @@ function valuesOf({ type, choices, default: initial }: FlagTable[string]): reado
     boolean: given ?? 'true',
     duration: `${Number(initial)}ms`,
     list: Array.isArray(initial) && initial.length > 0 ? initial.join(',') : 'a,b',
-    map: 'a=b',
+    map: `a${separator}b`,
   };
   return [samples[type]];
 }

@@ -1,20 +1,20 @@
-import { readFileSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { loadKubeconfig } from '@wherry/client';
 import { parseFlags } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseEncryptionConfiguration } from '../../../apps/apiserver/src/storage/encryption/configuration.ts';
-import { parseClusterConfiguration } from '../../../apps/wherry/src/init/configuration-file.ts';
+import { parseClusterConfiguration, parseConfiguration } from '../../../apps/wherry/src/init/configuration-file.ts';
 import { parsePage } from '../markdown.ts';
 import { daemons } from './daemons.ts';
-import { describeReleased, ReleasedFiles } from './released-files.ts';
+import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';
 
-describeReleased('configuration files written for the released version', () => {
+describeReleased('configuration files written for a released version', (commit) => {
   let documents: ReleasedFiles;
   let sources: ReleasedFiles;
   beforeAll(() => {
-    documents = ReleasedFiles.ofUser();
-    sources = ReleasedFiles.sources();
+    documents = ReleasedFiles.ofUser(commit);
+    sources = ReleasedFiles.sources(commit);
   });
   afterAll(() => [documents, sources].forEach((files) => files[Symbol.dispose]()));
 
@@ -39,7 +39,7 @@ describeReleased('configuration files written for the released version', () => {
 
   test('the apiserver reads the EncryptionConfiguration of the documents', () => {
     const key = Buffer.alloc(32, 1).toString('base64');
-    const text = shown('docs/encryption-at-rest.md', 'EncryptionConfiguration').replace('BASE64', key);
+    const text = fileIn(shown('docs/encryption-at-rest.md', 'EncryptionConfiguration')).replace(/BASE64|\$\(.*\)/, key);
     expect(parseEncryptionConfiguration(text)).toHaveLength(1);
   });
 
@@ -52,9 +52,24 @@ describeReleased('configuration files written for the released version', () => {
     expect(config.servers).toEqual([6443, 6444, 6445].map((port) => `https://127.0.0.1:${port}`));
   });
 
+  // The documents of the first version show no such file.
+  test.skipIf(isFirstVersion(commit))('wherry reads the files for --config of the documents', () => {
+    const texts = globSync('docs/*.md', { cwd: documents.folder })
+      .flatMap((page) => parsePage(readFileSync(documents.path(page), 'utf8')).blocks)
+      .filter(({ text }) => text.includes('apiVersion: wherry.io/v1'))
+      .map(({ text }) => fileIn(text));
+    expect(texts.length).toBeGreaterThan(0);
+    for (const text of texts) expect(parseConfiguration(text, 'file').cluster, text).toBeDefined();
+  });
+
   test('the configuration that `wherry init` stored in the cluster is read', async () => {
-    const module = 'apps/wherry/src/cluster/cluster-configuration.ts';
+    const module = `apps/wherry/src/${isFirstVersion(commit) ? 'cluster' : 'init'}/cluster-configuration.ts`;
     const configuration = (await sources.load<() => unknown>(module, 'defaultClusterConfiguration'))();
     expect(parseClusterConfiguration(stringify(configuration))).toMatchObject(configuration as object);
   });
 });
+
+/** Returns the file that a block writes with a here document, or the block itself if it shows a file. */
+function fileIn(block: string): string {
+  return /<<'?(\w+)'?\n(.*?)^\1$/ms.exec(block)?.[2] ?? block;
+}

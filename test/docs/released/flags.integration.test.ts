@@ -9,28 +9,40 @@ import { flagsOf } from '../command-flags.ts';
 import { lintBlock } from '../lint.ts';
 import { parsePage } from '../markdown.ts';
 import { refusedDaemonFlags, refusedFlags, subcommand } from './accepts.ts';
-import { daemons } from './daemons.ts';
-import { describeReleased, ReleasedFiles } from './released-files.ts';
+import { type DaemonFlags, daemons } from './daemons.ts';
+import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';
 
 /** Loads the modules of all commands, in both versions. */
 const timeoutMs = 300_000;
 const present = [...kubectlCommands, ...clusterCommands];
+/** The modules with the cluster commands, kubectl's commands and the global flags. */
+const firstModules = [
+  'apps/wherry/src/cluster/command-list.ts',
+  'apps/wherry/src/commands/command-list.ts',
+  'apps/wherry/src/cli/global-flags.ts',
+] as const;
+const laterModules = [
+  'apps/wherry/src/command-list.ts',
+  'packages/kubectl/src/command-list.ts',
+  'packages/command-line/src/global-flags.ts',
+] as const;
 
-describeReleased('command lines written for the released version', () => {
+describeReleased('command lines written for a released version', (commit) => {
   let sources: ReleasedFiles;
   let documents: ReleasedFiles;
   beforeAll(() => {
-    sources = ReleasedFiles.sources();
-    documents = ReleasedFiles.ofUser();
+    sources = ReleasedFiles.sources(commit);
+    documents = ReleasedFiles.ofUser(commit);
   });
   afterAll(() => [sources, documents].forEach((files) => files[Symbol.dispose]()));
 
   test('wherry accepts all commands, flags and values that its help named', { timeout: timeoutMs }, async () => {
+    const [cluster, kubectl, global] = isFirstVersion(commit) ? firstModules : laterModules;
     const released = await Promise.all([
-      sources.load<CommandEntry[]>('apps/wherry/src/cluster/command-list.ts', 'clusterCommands'),
-      sources.load<CommandEntry[]>('apps/wherry/src/commands/command-list.ts', 'kubectlCommands'),
+      sources.load<CommandEntry[]>(cluster, 'clusterCommands'),
+      sources.load<CommandEntry[]>(kubectl, 'kubectlCommands'),
     ]);
-    const globals = await sources.load<typeof globalFlags>('apps/wherry/src/cli/global-flags.ts', 'globalFlags');
+    const globals = await sources.load<typeof globalFlags>(global, 'globalFlags');
     const refused = refusedFlags(globals, globalFlags);
     let count = 0;
     const compare = (before: CommandSpec, now: CommandSpec | undefined, path: string): void => {
@@ -51,15 +63,17 @@ describeReleased('command lines written for the released version', () => {
     expect(refused).toEqual([]);
   });
 
-  test.each(Object.entries(daemons))(
-    '%s accepts all flags, on its command line and in its file',
-    async (_, { released: [module, name], present: now }) => {
-      const released = await sources.load<FlagTable>(module, name);
-      const common = await sources.load<FlagTable>('packages/daemon/src/parse-flags.ts', 'commonFlags');
-      expect(Object.keys(released).length).toBeGreaterThan(10);
-      expect(await refusedDaemonFlags({ ...released, ...common }, now)).toEqual([]);
-    },
-  );
+  const tables = Object.entries<DaemonFlags>(daemons).flatMap(([daemon, { present: now, released }]) => {
+    const [module, firstName, laterName = firstName] = released;
+    const name = isFirstVersion(commit) ? firstName : laterName;
+    return name === undefined ? [] : [{ daemon, now, module, name }];
+  });
+  test.each(tables)('$daemon accepts all flags, on its command line and in its file', async ({ now, module, name }) => {
+    const released = await sources.load<FlagTable>(module, name);
+    const common = await sources.load<FlagTable>('packages/daemon/src/parse-flags.ts', 'commonFlags');
+    expect(Object.keys(released).length).toBeGreaterThan(3);
+    expect(await refusedDaemonFlags({ ...released, ...common }, now)).toEqual([]);
+  });
 
   test('the documents name only commands, flags and files that exist', { timeout: timeoutMs }, async () => {
     const pages = globSync(['README.md', 'docs/*.md'], { cwd: documents.folder });

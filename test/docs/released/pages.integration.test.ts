@@ -36,6 +36,10 @@ const pages: readonly Chosen[] = [
       '3. The object is completed, checked and stored',
       '4. The change reaches whoever watches',
       '5. Controllers make a ReplicaSet and a Pod',
+      // The titles after the first version.
+      '3. The apiserver stores the object',
+      '4. Watchers receive the change',
+      '5. Controllers create a ReplicaSet and a Pod',
     ],
     before: ['create', 'deployment', 'born', '--image=wherry/demo:1'],
   },
@@ -54,12 +58,12 @@ const pages: readonly Chosen[] = [
   { page: 'docs/operations.md', sections: ['Take a node out of service'] },
 ];
 
-describeReleased('commands from the documents of the released version, on a standalone cluster', () => {
+describeReleased('commands from the documents of a released version, on a standalone cluster', (commit) => {
   let files: ReleasedFiles;
   let cluster: Cluster;
   let reader: Reader;
   beforeAll(async () => {
-    files = ReleasedFiles.ofUser();
+    files = ReleasedFiles.ofUser(commit);
     cluster = await startCluster({ nodes: 0 });
     // The name of the node in the pages.
     await cluster.nodes.add([hostname()]);

@@ -10,11 +10,11 @@ import { describeReleased, ReleasedFiles } from './released-files.ts';
 /** The whole program is compiled, and loaded. */
 const timeoutMs = 300_000;
 
-describeReleased('programs from the documents of the released version', () => {
+describeReleased('programs from the documents of a released version', (commit) => {
   let files: ReleasedFiles;
   let examples: string[];
   beforeAll(() => {
-    files = ReleasedFiles.ofUser();
+    files = ReleasedFiles.ofUser(commit);
     examples = globSync(['README.md', 'docs/*.md'], { cwd: files.folder }).flatMap((page) =>
       writeExamples(files, page),
     );
@@ -40,14 +40,17 @@ describeReleased('programs from the documents of the released version', () => {
   });
 });
 
-describeReleased('tests from the documents of the released version', () => {
-  const files = ReleasedFiles.ofUser();
+describeReleased('tests from the documents of a released version', (commit) => {
+  const files = ReleasedFiles.ofUser(commit);
   const names = globSync('docs/*/*.test.ts', { cwd: files.folder }).toSorted();
+  // Some tests read files while they run, so the files are written again.
+  beforeAll(() => void ReleasedFiles.ofUser(commit, files.folder));
+  afterAll(() => files[Symbol.dispose]());
   for (const name of names)
     describe(name, async () => {
       // The module defines its tests.
       await import(files.path(name));
-      // All are loaded. afterAll() would leave the files behind if none of the tests is selected.
+      // All are loaded. afterAll() alone would leave the files behind if none of the tests is selected.
       if (name === names.at(-1)) files[Symbol.dispose]();
     });
 });

@@ -6,30 +6,37 @@ import { describe, test } from 'vitest';
 import { checkoutRoot } from '../../e2e/run.ts';
 import { releasedCommits } from '../../upgrade/released.ts';
 
-const released = releasedCommits[0]!;
 const maxArchiveBytes = 1 << 28;
-const isInHistory = spawnSync('git', ['cat-file', '-e', `${released}^{commit}`], { cwd: checkoutRoot }).status === 0;
 
 /**
- * A group of tests that read the released version from the history. Without it they are skipped, and a message says
- * why.
+ * Defines a group of tests for each released version, which they read from the history. Without it they are skipped, and
+ * a message says why.
  */
-export function describeReleased(name: string, define: () => void): void {
-  if (isInHistory) {
-    describe(name, define);
-    return;
+export function describeReleased(title: string, define: (commit: string) => void): void {
+  for (const commit of releasedCommits) {
+    const name = `${title} (${commit})`;
+    if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: checkoutRoot }).status === 0) {
+      describe(name, () => define(commit));
+    } else {
+      console.warn(`skipped: ${name}, because the history lacks this commit; run git fetch --unshallow`);
+      test.skip(name);
+    }
   }
-  console.warn(`skipped: ${name}, because the history lacks commit ${released}; run git fetch --unshallow`);
-  test.skip(name);
 }
 
-/** Files of the released version in a temporary folder. */
+/** Returns whether a version is the first one. Later versions have other paths and other titles of sections. */
+export function isFirstVersion(commit: string): boolean {
+  return commit === releasedCommits[0];
+}
+
+/** Files of a released version in a temporary folder. */
 export class ReleasedFiles implements Disposable {
   readonly folder: string;
 
-  private constructor(paths: readonly string[]) {
-    this.folder = mkdtempSync(join(tmpdir(), 'wherry-released-'));
-    const archive = execFileSync('git', ['archive', released, ...paths], {
+  private constructor(commit: string, paths: readonly string[], folder?: string) {
+    if (folder !== undefined) mkdirSync(folder, { mode: 0o700 });
+    this.folder = folder ?? mkdtempSync(join(tmpdir(), 'wherry-released-'));
+    const archive = execFileSync('git', ['archive', commit, ...paths], {
       cwd: checkoutRoot,
       maxBuffer: maxArchiveBytes,
     });
@@ -37,15 +44,15 @@ export class ReleasedFiles implements Disposable {
   }
 
   /** The documents and manifests, as the files of a user who has installed the present version. */
-  static ofUser(): ReleasedFiles {
-    const files = new ReleasedFiles(['README.md', 'docs', 'deploy', 'package.json']);
+  static ofUser(commit: string, folder?: string): ReleasedFiles {
+    const files = new ReleasedFiles(commit, ['README.md', 'docs', 'deploy', 'package.json'], folder);
     symlinkSync(join(checkoutRoot, 'node_modules'), join(files.folder, 'node_modules'));
     return files;
   }
 
   /** The released sources. They import each other, and the third-party packages of this checkout. */
-  static sources(): ReleasedFiles {
-    const files = new ReleasedFiles(['apps', 'packages', 'package.json']);
+  static sources(commit: string): ReleasedFiles {
+    const files = new ReleasedFiles(commit, ['apps', 'packages', 'package.json']);
     const [from, to] = [join(checkoutRoot, 'node_modules'), join(files.folder, 'node_modules')];
     const own = '@wherry';
     mkdirSync(join(to, own), { recursive: true });

@@ -132,7 +132,10 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   #start(component: Component, flags: readonly string[]): ChildProcess {
     const command = daemonCommandLine({ ...component, args: [...component.args, ...flags] });
     const log = openSync(join(this.paths.log, `${component.name}.log`), 'a');
-    const child = spawn(command[0]!, command.slice(1), { stdio: ['ignore', log, log], env: { ...process.env, ...daemonEnvironment(command) } });
+    const child = spawn(command[0]!, command.slice(1), {
+      stdio: ['ignore', log, log],
+      env: { ...process.env, ...daemonEnvironment(command) },
+    });
     closeSync(log);
     this.#children.set(component.name, child);
     return child;

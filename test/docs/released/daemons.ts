@@ -24,7 +24,13 @@ export const daemons = {
   'kube-proxy': { present: proxyFlags, released: ['apps/kube-proxy/src/flags.ts', 'proxyFlags'] },
   'cluster-dns': { present: dnsFlags, released: ['apps/cluster-dns/src/flags.ts', 'dnsFlags'] },
   // The first version did not have these programs.
-  'cloud-controller-manager': { present: cloudFlags, released: ['apps/cloud-controller-manager/src/flags.ts', undefined, 'cloudFlags'] },
+  'cloud-controller-manager': {
+    present: cloudFlags,
+    released: ['apps/cloud-controller-manager/src/flags.ts', undefined, 'cloudFlags'],
+  },
   dashboard: { present: dashboardFlags, released: ['apps/dashboard/src/flags.ts', undefined, 'dashboardFlags'] },
-  'metrics-server': { present: metricsFlags, released: ['apps/metrics-server/src/flags.ts', undefined, 'metricsFlags'] },
+  'metrics-server': {
+    present: metricsFlags,
+    released: ['apps/metrics-server/src/flags.ts', undefined, 'metricsFlags'],
+  },
 } as const satisfies Record<string, DaemonFlags>;

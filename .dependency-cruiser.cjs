@@ -78,6 +78,15 @@ const kubeletLayers = [
 const kubelet = '^apps/kubelet/src/';
 const test = '\\.test\\.ts$';
 
+/** The folders of kube-proxy (apps/kube-proxy/README.md), with the paths in its src/ that each may import besides its own. */
+const proxyLayers = {
+  core: [],
+  iptables: ['core/'],
+  announcer: ['core/'],
+  shell: ['core/', 'announcer/', 'iptables/backend\\.ts', 'flags\\.ts'],
+};
+const proxy = '^apps/kube-proxy/src/';
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', comment: 'Type imports included.', severity: 'error', from: {}, to: { circular: true } },
@@ -118,6 +127,18 @@ module.exports = {
       severity: 'error',
       from: { path: kubelet, pathNot: [`${kubelet}(runtime/docker/|open-local-node\\.ts)`, test] },
       to: { path: `${kubelet}runtime/docker/` },
+    },
+    ...Object.entries(proxyLayers).map(([layer, allowed]) => ({
+      name: `kube-proxy-layer-${layer}`,
+      severity: 'error',
+      from: { path: `${proxy}${layer}/`, pathNot: '\\.test\\.ts$' },
+      to: { path: `${proxy}(?!${[`${layer}/`, ...allowed].join('|')})` },
+    })),
+    {
+      name: 'only-the-iptables-backend-of-kube-proxy-knows-iptables',
+      severity: 'error',
+      from: { path: `${proxy}(?!iptables/|testing/)` },
+      to: { path: '^packages/node-iptables/' },
     },
     {
       name: 'only-the-apiserver-defaults-and-validates',

@@ -1,5 +1,5 @@
 import type { EndpointSlice, Service } from '@wherry/api';
-import { Proxier, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
+import { createModelBuilder, Proxier, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { Network } from './kube-proxy/network.ts';
@@ -42,10 +42,11 @@ describe('Services at addresses outside of the cluster', () => {
   const tag = `kpo${process.pid % 10_000}`;
   let network: Network;
   let proxier: Proxier;
+  const buildModel = createModelBuilder(config);
   let views: ServiceView[] = [];
   const sync = async (...next: ServiceView[]): Promise<void> => {
     views = next;
-    await proxier.sync(true);
+    await proxier.sync(buildModel(views, { serviceCidrs: ['10.96.0.0/16'] }), true);
   };
   const fromOutside = (address: string, timeoutMs = 10_000): Promise<string> =>
     network.outside.ask('tcp', address, 80, timeoutMs);
@@ -64,12 +65,7 @@ describe('Services at addresses outside of the cluster', () => {
     network.node.run('iptables', '-A', 'FORWARD', '-o', 'cbr0', '-j', 'ACCEPT');
     network.node.run('iptables', '-A', 'FORWARD', '-i', 'cbr0', '-j', 'ACCEPT');
     const iptables = await Iptables.open({ prefix: ['ip', 'netns', 'exec', `${tag}-node`] });
-    proxier = new Proxier(
-      iptables,
-      config,
-      () => views,
-      () => ({ serviceCidrs: ['10.96.0.0/16'] }),
-    );
+    proxier = new Proxier(iptables);
   });
   afterAll(async () => {
     await network[Symbol.asyncDispose]();

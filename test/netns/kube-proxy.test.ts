@@ -6,6 +6,7 @@ import { Network } from './kube-proxy/network.ts';
 import {
   removeProxyRules,
   requiredSysctls,
+  createModelBuilder,
   Proxier,
   UdpFlowCleaner,
   type ProxyConfig,
@@ -78,11 +79,13 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
   let network: Network;
   let iptables: Iptables;
   let proxier: Proxier;
+  const buildModel = createModelBuilder(config);
+  const write = (full: boolean) => proxier.sync(buildModel(views), full);
   let views: ServiceView[] = [];
 
   const sync = async (...next: ServiceView[]): Promise<void> => {
     views = next;
-    await proxier.sync(false);
+    await write(false);
   };
   const rulesNow = (): string =>
     ['nat', 'filter']
@@ -104,8 +107,8 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
       await host.serve('udp', 7007, name);
     }
     iptables = await Iptables.open({ prefix });
-    proxier = new Proxier(iptables, config, () => views);
-    await proxier.sync(true);
+    proxier = new Proxier(iptables);
+    await write(true);
   });
   afterAll(async () => {
     await network[Symbol.asyncDispose]();
@@ -183,7 +186,8 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     await sync(web({}, ['pod2']));
     expect(await ask()).toMatch(/^pod2 /);
     views = [web({}, ['pod1'])];
-    const { udp } = await proxier.sync(false);
+    await write(false);
+    const udp = buildModel(views).udpPorts;
     expect(await ask()).toMatch(/^pod2 /);
     expect(await cleaner.clean(udp)).toBeGreaterThan(0);
     expect(await ask()).toMatch(/^pod1 /);
@@ -200,7 +204,8 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
     views = [
       { service, slices: slices.map((one) => ({ ...one, ports: [{ name: 'echo', port: 7008, protocol: 'UDP' }] })) },
     ];
-    await cleaner.clean((await proxier.sync(false)).udp);
+    await write(false);
+    await cleaner.clean(buildModel(views).udpPorts);
     expect(await ask()).toMatch(/^new /);
   });
 
@@ -218,7 +223,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
       for (const port of [6443, 30080]) await expect(client.ask('tcp', pool, port)).rejects.toThrow('ECONNREFUSED');
     }
     await expect(network.outside.ask('udp', pool, 6443)).rejects.toThrow('ECONNREFUSED');
-    expect((await proxier.sync(true)).input).toBe('');
+    expect((await write(true)).input).toBe('');
   });
 
   test('restore rules that another program has removed, in the next full sync', async () => {
@@ -239,7 +244,7 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
       '-j',
       'KUBE-FORWARD',
     );
-    await proxier.sync(true);
+    await write(true);
     expect(await network.outside.ask('tcp', nodeIP, 30080)).toBe('pod2 10.244.0.1');
     expect(sortedLines(rulesNow())).toEqual(sortedLines(before));
   });
@@ -251,8 +256,8 @@ describe.each(['nft', 'legacy'] as const)('Services over iptables (%s)', (backen
       input: foreign.slice(0, foreign.indexOf('*filter')),
     });
     views = [web({}, ['pod1'])];
-    await proxier.sync(false).catch(() => proxier.sync(false));
-    await proxier.sync(true);
+    await write(false).catch(() => write(false));
+    await write(true);
     expect(await network.node.ask('tcp', clusterIP, 80)).toMatch(/^pod1 /);
   });
 

@@ -3,10 +3,10 @@ import type { NetworkPolicy, Pod } from '@wherry/api';
 import {
   toPolicyPod,
   type PolicyView,
+  createModelBuilder,
   Proxier,
   type ProxyConfig,
   trimPodForPolicies,
-  type RuleContext,
 } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -46,7 +46,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
   const tag = `kpn${process.pid % 10_000}`;
   let network: NodesNetwork;
   let pods: readonly Pod[];
-  let proxiers: readonly Proxier[];
+  let syncs: readonly ((full: boolean) => Promise<unknown>)[];
   let policies: readonly NetworkPolicy[] = [];
   let known: readonly Pod[];
 
@@ -58,7 +58,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
   });
   const apply = async (some: readonly NetworkPolicy[]): Promise<void> => {
     policies = some;
-    await Promise.all(proxiers.map((proxier) => proxier.sync(false)));
+    await Promise.all(syncs.map((sync) => sync(false)));
   };
   const place = (address: string): PodPlace => network.pods.find((pod) => pod.address === address) as PodPlace;
   // For two minutes, the kernel lets through what has the ports of an earlier, allowed exchange. None is used twice.
@@ -83,7 +83,7 @@ describe('NetworkPolicies between the pods of three nodes', () => {
     network = new NodesNetwork(tag);
     pods = network.pods.map(podObject);
     known = pods;
-    proxiers = await Promise.all(
+    syncs = await Promise.all(
       network.nodes.map(async (node) => {
         const prefix = ['ip', 'netns', 'exec', node.netns];
         const iptables = await Iptables.open({ prefix });
@@ -94,11 +94,11 @@ describe('NetworkPolicies between the pods of three nodes', () => {
           masqueradeMark: 0x4000,
           localhostNodePorts: true,
         };
-        const ruleContext = (): RuleContext => ({ policies: view(node) });
-        return new Proxier(iptables, config, () => [], ruleContext);
+        const [proxier, buildModel] = [new Proxier(iptables), createModelBuilder(config)];
+        return (full: boolean) => proxier.sync(buildModel([], { policies: view(node) }), full);
       }),
     );
-    await Promise.all(proxiers.map((proxier) => proxier.sync(true)));
+    await Promise.all(syncs.map((sync) => sync(true)));
     for (const { host, address } of network.pods) {
       await host.serve('tcp', 80, address);
       await host.serve('tcp', 81, address);

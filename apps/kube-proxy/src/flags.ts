@@ -1,3 +1,4 @@
+import { parseCidr } from '@wherry/basics';
 import {
   booleanFlag,
   durationFlag,
@@ -55,18 +56,13 @@ export type ProxyFlags = FlagValues<typeof proxyFlags>;
 export function checkProxyFlags(flags: ProxyFlags): void {
   if (flags.iptablesMinSyncPeriod > flags.iptablesSyncPeriod)
     throw new Error('--iptables-min-sync-period must not be greater than --iptables-sync-period');
-  if (flags.clusterCidr !== undefined) checkCidrs(flags.clusterCidr.split(','));
+  const invalid = flags.clusterCidr?.split(',').find((cidr) => parseCidr(cidr) === undefined);
+  if (invalid !== undefined) throw new Error(`invalid CIDR address: ${JSON.stringify(invalid)} in --cluster-cidr`);
 }
 
 /** Returns the IPv4 CIDR range in --cluster-cidr, which can also contain an IPv6 range. */
 export function ipv4ClusterCidr(flags: ProxyFlags): string | undefined {
   return flags.clusterCidr?.split(',').find((cidr) => !cidr.includes(':'));
-}
-
-function checkCidrs(cidrs: readonly string[]): void {
-  for (const cidr of cidrs)
-    if (!/^(\d{1,3}(\.\d{1,3}){3}\/([12]?\d|3[0-2])|[\da-f:]+\/\d{1,3})$/i.test(cidr))
-      throw new Error(`invalid CIDR address: ${JSON.stringify(cidr)} in --cluster-cidr`);
 }
 
 export interface ListenAddress {

@@ -1,8 +1,9 @@
 export type { ProxyConfig } from './core/config.ts';
-export type { ServiceView, RuleContext } from './core/rule-set.ts';
+export { createModelBuilder, type ModelBuilder } from './core/model.ts';
+export type { ServiceView } from './core/service-model.ts';
 export { toPolicyPod, type PolicyView, trimPodForPolicies } from './core/policy/policy-view.ts';
 export { HealthCheckServers } from './shell/health-check-servers.ts';
-export { removeProxyRules } from './shell/cleanup.ts';
+export { removeProxyRules } from './iptables/cleanup.ts';
 export { UdpFlowCleaner } from './shell/conntrack.ts';
-export { Proxier } from './shell/proxier.ts';
+export { Proxier } from './iptables/proxier.ts';
 export { requiredSysctls } from './shell/sysctls.ts';

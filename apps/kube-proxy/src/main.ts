@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import { runDaemon } from '@wherry/daemon';
 import { proxyFlags } from './flags.ts';
-import { removeProxyRules } from './shell/cleanup.ts';
+import { removeProxyRules } from './iptables/cleanup.ts';
 import { runProxy } from './shell/run-proxy.ts';
 
 runDaemon({

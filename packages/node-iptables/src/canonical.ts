@@ -1,4 +1,4 @@
-import { isIPv4 } from 'node:net';
+import { formatCidr, networkOf, parseCidr, parseIp } from '@wherry/basics';
 import type { Match, RuleOption, Rule, Target } from './model.ts';
 import { renderRule } from './render.ts';
 
@@ -53,22 +53,16 @@ function canonicalHeader(option: RuleOption): RuleOption {
  * unchanged.
  */
 function canonicalCidr(text: string): string {
+  if (text.endsWith('/32')) return text;
   const [address = '', suffix = '32'] = text.split('/');
-  const bits = isIPv4(suffix) ? maskBits(suffix) : Number(suffix);
-  if (!isIPv4(address) || !Number.isInteger(bits) || bits < 0 || bits > 32) return text;
-  const mask = bits === 0 ? 0 : (0xffffffff << (32 - bits)) >>> 0;
-  const network = (parseAddress(address) & mask) >>> 0;
-  return `${[24, 16, 8, 0].map((shift) => (network >>> shift) & 255).join('.')}/${bits}`;
+  const cidr = parseCidr(`${address}/${prefixOfMask(suffix) ?? suffix}`);
+  return cidr?.family === 4 ? formatCidr(networkOf(cidr)) : text;
 }
 
-function parseAddress(address: string): number {
-  return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
-}
-
-function maskBits(mask: string): number {
-  const value = parseAddress(mask);
-  const bits = Math.clz32(~value >>> 0);
-  return (bits === 0 ? 0 : (0xffffffff << (32 - bits)) >>> 0) === value ? bits : Number.NaN;
+/** Returns the prefix length for a mask such as 255.255.0.0, or undefined if the text is no such mask. */
+function prefixOfMask(text: string): number | undefined {
+  const bits = parseIp(text)?.value.toString(2).padStart(32, '0');
+  return bits === undefined ? undefined : /^(1*)0*$/.exec(bits)?.[1]?.length;
 }
 
 function canonicalMatch(match: Match): Match {

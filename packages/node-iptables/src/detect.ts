@@ -1,5 +1,5 @@
 import { IptablesError } from './errors.ts';
-import { runProgram, type ProgramOptions } from './run.ts';
+import { runCommand, type ProgramOptions } from './run.ts';
 
 /** A backend of iptables (nft or legacy), with the names of its programs. */
 export interface Backend {
@@ -72,7 +72,7 @@ export function countRules(saved: string): { readonly kubernetesChains: number; 
 /** @returns the rules of a backend, or undefined if the kernel does not support the backend */
 async function saveIfSupported(backend: Backend, options: ProgramOptions): Promise<string | undefined> {
   try {
-    return await runProgram([backend.save], '', options);
+    return await runCommand([backend.save], '', options);
   } catch (error) {
     if (error instanceof IptablesError && error.code === 'refused') return undefined;
     throw error;
@@ -81,7 +81,7 @@ async function saveIfSupported(backend: Backend, options: ProgramOptions): Promi
 
 async function versionOf(program: string, options: ProgramOptions): Promise<string | undefined> {
   try {
-    return (await runProgram([program, '--version'], '', options)).trim();
+    return (await runCommand([program, '--version'], '', options)).trim();
   } catch (error) {
     const absent = error instanceof IptablesError && (error.code === 'missing' || /No such file/.test(error.message));
     if (absent) return undefined;

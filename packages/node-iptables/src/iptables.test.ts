@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { type InstalledBackend, chooseBackend, countRules } from './detect.ts';
 import { IptablesError } from './errors.ts';
 import { withFailedLine } from './iptables.ts';
-import { runProgram } from './run.ts';
+import { runCommand } from './run.ts';
 
 const plain = { prefix: [], timeoutMs: 20_000 };
 
@@ -53,29 +53,29 @@ describe('withFailedLine', () => {
 
 describe('run', () => {
   test('passes the input and returns the output', async () => {
-    expect(await runProgram(['cat'], 'hello', plain)).toBe('hello');
+    expect(await runCommand(['cat'], 'hello', plain)).toBe('hello');
   });
 
   test('reports a missing program', async () => {
-    await expect(runProgram(['no-such-iptables'], '', plain)).rejects.toMatchObject({ code: 'missing' });
+    await expect(runCommand(['no-such-iptables'], '', plain)).rejects.toMatchObject({ code: 'missing' });
   });
 
   test('kills a program that takes too long', async () => {
-    await expect(runProgram(['sleep', '60'], '', { prefix: [], timeoutMs: 20 })).rejects.toMatchObject({
+    await expect(runCommand(['sleep', '60'], '', { prefix: [], timeoutMs: 20 })).rejects.toMatchObject({
       code: 'timeout',
     });
   });
 
   test('kills the program when aborted', async () => {
     const abort = new AbortController();
-    const running = runProgram(['sleep', '60'], '', { ...plain, signal: abort.signal });
+    const running = runCommand(['sleep', '60'], '', { ...plain, signal: abort.signal });
     abort.abort();
     await expect(running).rejects.toMatchObject({ code: 'timeout' });
   });
 
   test('distinguishes a held lock and missing permissions from rejected input', async () => {
     const exitWithMessage = (words: string, status: number): Promise<string> =>
-      runProgram(['sh', '-c', `echo "${words}" >&2; exit ${status}`], 'x', plain);
+      runCommand(['sh', '-c', `echo "${words}" >&2; exit ${status}`], 'x', plain);
     await expect(exitWithMessage('Another app is currently holding the xtables lock.', 4)).rejects.toMatchObject({
       code: 'busy',
     });

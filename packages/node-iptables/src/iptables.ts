@@ -2,7 +2,7 @@ import { detectBackend, type Backend } from './detect.ts';
 import { IptablesError } from './errors.ts';
 import type { ObservedRules, TableName } from './model.ts';
 import { parseSave } from './parse.ts';
-import { runProgram, type ProgramOptions } from './run.ts';
+import { runCommand, type ProgramOptions } from './run.ts';
 
 export interface IptablesOptions {
   /** Command that runs each iptables program, such as ['ip', 'netns', 'exec', 'node1']. */
@@ -37,7 +37,7 @@ export class Iptables {
   /** Reads the current rules of one table, or of all tables. */
   async save(table?: TableName, signal?: AbortSignal): Promise<ObservedRules> {
     const args = table === undefined ? [] : ['-t', table];
-    return parseSave(await runProgram([this.backend.save, ...args], '', { ...this.#run, signal }));
+    return parseSave(await runCommand([this.backend.save, ...args], '', { ...this.#run, signal }));
   }
 
   /**
@@ -48,7 +48,7 @@ export class Iptables {
     if (input === '') return;
     const command = [this.backend.restore, '--noflush', '-w', String(this.#waitSeconds)];
     try {
-      await runProgram(command, input, { ...this.#run, signal });
+      await runCommand(command, input, { ...this.#run, signal });
     } catch (error) {
       throw error instanceof IptablesError && error.code === 'refused' ? withFailedLine(error, input) : error;
     }

@@ -1,6 +1,6 @@
 import type { EndpointSlice, NetworkPolicy, Service } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
-import { toPolicyPod, Proxier, type PolicyView, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
+import { createModelBuilder, toPolicyPod, Proxier, type PolicyView, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
 import { duration, median, type Table } from '../report.ts';
 
@@ -70,20 +70,16 @@ async function measure(
   await runProgram('ip', ['netns', 'add', netns]);
   try {
     const iptables = await Iptables.open({ prefix: ['nsenter', `--net=/run/netns/${netns}`] });
-    const proxier = new Proxier(
-      iptables,
-      config,
-      () => state().views,
-      () => ({ policies: state().policies }),
-    );
+    const [proxier, buildModel] = [new Proxier(iptables), createModelBuilder(config)];
+    const sync = (full: boolean) => proxier.sync(buildModel(state().views, { policies: state().policies }), full);
     const startMs = performance.now();
-    await proxier.sync(true);
+    await sync(true);
     const firstMs = performance.now() - startMs;
     const samples: number[] = [];
     for (let round = 1; round <= changes; round++) {
       change(round);
       const fromMs = performance.now();
-      await proxier.sync(false);
+      await sync(false);
       samples.push(performance.now() - fromMs);
     }
     return [name, duration(firstMs), duration(median(samples))];

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { retry } from '@wherry/basics';
 
 /** A program of this repository in a network namespace. Tests can wait for its output. */
 export class Program implements AsyncDisposable {
@@ -49,14 +50,11 @@ export class Program implements AsyncDisposable {
 }
 
 /** Calls `ask` until the result is as wanted. Throws the last result after 20 s. */
-export async function until<T>(ask: () => Promise<T> | T, wanted: (answer: T) => boolean): Promise<T> {
-  const endMs = performance.now() + 20_000;
-  for (;;) {
-    const answer = await Promise.resolve()
-      .then(ask)
-      .catch((error: unknown) => error as Error);
-    if (!(answer instanceof Error) && wanted(answer)) return answer;
-    if (performance.now() > endMs) throw new Error(`not the expected result: ${String(answer)}`);
-    await new Promise((resolve) => setTimeout(resolve, 25));
-  }
+export function until<T>(ask: () => Promise<T> | T, wanted: (answer: T) => boolean): Promise<T> {
+  const attempt = async (): Promise<T> => {
+    const answer = await ask();
+    if (!wanted(answer)) throw new Error(`not the expected result: ${String(answer)}`);
+    return answer;
+  };
+  return retry(attempt, { timeoutMs: 20_000 });
 }

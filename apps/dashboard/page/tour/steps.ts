@@ -82,7 +82,7 @@ export const tourSteps: readonly TourStep[] = [
   {
     title: 'Traffic finds the pod',
     text: 'The kube-proxy of each node gets the new list, and writes it into the rules of the kernel. From now on a connection to the Service reaches the pod, from any node.',
-    source: 'apps/kube-proxy/src/shell/proxier.ts',
+    source: 'apps/kube-proxy/src/iptables/proxier.ts',
     isShownBy: isEvent('EndpointSlice', 'proxy '),
   },
 ];

@@ -1,8 +1,8 @@
-import { spawn } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
 import { type Lease, leases, loadBalancer } from '@wherry/api';
+import { runProgram } from '@wherry/basics';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { announcedLabel, findInterfaceFor } from './pool-addresses.ts';
@@ -271,17 +271,5 @@ function requestOptions(signal: AbortSignal): { namespace: string; signal: Abort
 /** Runs several `ip` commands in one process. */
 async function runIp(commands: readonly string[]): Promise<void> {
   if (commands.length === 0) return;
-  const child = spawn('ip', ['-batch', '-'], { stdio: ['pipe', 'ignore', 'pipe'], timeout: programTimeoutMs });
-  let errors = '';
-  child.stderr.on('data', (chunk: Buffer) => {
-    errors += chunk.toString();
-  });
-  // A failed write is ignored, because the exit code of `ip` reports the error.
-  child.stdin.on('error', () => undefined);
-  child.stdin.end(`${commands.join('\n')}\n`);
-  const code = await new Promise<number | null>((resolve, reject) => {
-    child.once('error', reject);
-    child.once('close', resolve);
-  });
-  if (code !== 0) throw new Error(`ip -batch: ${errors.trim() || `exit code ${code}`}`);
+  await runProgram('ip', ['-batch', '-'], { input: `${commands.join('\n')}\n`, timeoutMs: programTimeoutMs });
 }

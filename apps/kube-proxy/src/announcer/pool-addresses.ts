@@ -1,7 +1,7 @@
-import { BlockList, isIPv4 } from 'node:net';
 import type { Node } from '@wherry/api';
+import { cidrContains, parseCidr, parseIp } from '@wherry/basics';
 import { isNodeEligible } from '../core/node.ts';
-import type { ServiceView } from '../core/rule-set.ts';
+import type { ServiceView } from '../core/service-model.ts';
 import { poolAddressesOf } from '../core/service-ports.ts';
 
 /**
@@ -48,13 +48,12 @@ export function findInterfaceFor(
   address: string,
   interfaces: Readonly<Record<string, readonly InterfaceAddress[] | undefined>>,
 ): string | undefined {
+  const ip = parseIp(address);
+  if (ip?.family !== 4) return undefined;
   const found = Object.entries(interfaces).find(([, addresses = []]) =>
     addresses.some(({ cidr, internal }) => {
-      const [network = '', bits = '32'] = (cidr ?? '').split('/');
-      if (internal || !isIPv4(network) || bits === '32') return false;
-      const subnet = new BlockList();
-      subnet.addSubnet(network, Number(bits));
-      return subnet.check(address);
+      const subnet = parseCidr(cidr ?? '');
+      return !internal && subnet !== undefined && subnet.prefix < 32 && cidrContains(subnet, ip);
     }),
   );
   return found?.[0];

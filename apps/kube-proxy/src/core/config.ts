@@ -1,4 +1,4 @@
-/** The settings that the rules depend on. */
+/** The settings that the model depends on. */
 export interface ProxyConfig {
   /** The name of this node. Endpoints with this node name are local. */
   readonly nodeName: string;

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { EndpointSlice } from '@wherry/api';
+import { addressToNumber } from './policy/address-set.ts';
 import type { ProxiedPort } from './service-ports.ts';
 
 /** An endpoint of a Service port. */
@@ -48,7 +49,7 @@ export function endpointsOfPort(
           terminating: conditions?.terminating ?? false,
           local: node !== undefined && node === nodeName,
         };
-        const key = `${address}:${slicePort.port}`;
+        const key = endpointText(endpoint);
         const other = found.get(key);
         // An endpoint can be in two slices for a short time while its controller moves it. The ready entry has
         // priority.
@@ -56,7 +57,9 @@ export function endpointsOfPort(
       }
     }
   }
-  return [...found.values()].toSorted((a, b) => compareAddresses(a.address, b.address) || a.port - b.port);
+  return Array.from(found.values(), (endpoint) => ({ endpoint, rank: addressToNumber(endpoint.address) }))
+    .toSorted((a, b) => a.rank - b.rank || a.endpoint.port - b.endpoint.port)
+    .map(({ endpoint }) => endpoint);
 }
 
 /**
@@ -67,7 +70,11 @@ export function selectUsableEndpoints(endpoints: readonly ProxyEndpoint[]): Usab
   return { cluster: usable(endpoints), local: usable(endpoints.filter((endpoint) => endpoint.local)) };
 }
 
-/** The API accepts any number as the port of a slice, and one impossible port would make iptables refuse all rules. */
+export function endpointText({ address, port }: ProxyEndpoint): string {
+  return `${address}:${port}`;
+}
+
+/** The API accepts any number as the port of a slice, and one impossible port would make the whole sync fail. */
 function isPortNumber(port: number | undefined): port is number {
   return port !== undefined && port >= 1 && port <= 65_535;
 }
@@ -75,14 +82,4 @@ function isPortNumber(port: number | undefined): port is number {
 function usable(endpoints: readonly ProxyEndpoint[]): readonly ProxyEndpoint[] {
   const ready = endpoints.filter((endpoint) => endpoint.ready);
   return ready.length > 0 ? ready : endpoints.filter((endpoint) => endpoint.serving && endpoint.terminating);
-}
-
-function compareAddresses(a: string, b: string): number {
-  const left = a.split('.');
-  const right = b.split('.');
-  for (let i = 0; i < 4; i++) {
-    const difference = Number(left[i]) - Number(right[i]);
-    if (difference !== 0) return difference;
-  }
-  return 0;
 }

@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import type { ServiceView } from './rule-set.ts';
+import type { ServiceView } from './service-model.ts';
 
 /** The health check of one Service on this node. Load balancers use it to decide whether to send traffic here. */
 export interface HealthCheck {

@@ -1,5 +1,6 @@
 import { isIPv4 } from 'node:net';
 import type { Node } from '@wherry/api';
+import { parseCidr } from '@wherry/basics';
 
 /** Taint that the cluster autoscaler sets on a node before it removes the node. */
 const toBeDeletedTaint = 'ToBeDeletedByClusterAutoscaler';
@@ -24,5 +25,5 @@ export function primaryAddress(node: Node | undefined): string | undefined {
 /** Returns the IPv4 CIDR range of the node's pods. */
 export function podCidrOf(node: Node): string | undefined {
   const ranges = [...(node.spec?.podCIDRs ?? []), node.spec?.podCIDR];
-  return ranges.find((range) => range !== undefined && isIPv4(range.split('/')[0] ?? ''));
+  return ranges.find((range) => parseCidr(range ?? '')?.family === 4);
 }

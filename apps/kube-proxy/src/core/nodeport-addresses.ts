@@ -1,4 +1,4 @@
-import { BlockList, isIPv4 } from 'node:net';
+import { cidrContains, parseCidr, parseIp } from '@wherry/basics';
 
 /**
  * Returns the addresses of this node on which NodePorts are open, or undefined for all addresses.
@@ -11,17 +11,18 @@ export function nodePortAddresses(
   primary: string | undefined,
 ): readonly string[] | undefined {
   if (cidrs.length === 0 || cidrs.includes('0.0.0.0/0')) return undefined;
-  const wanted = new BlockList();
-  for (const cidr of cidrs) {
-    if (cidr === 'primary') continue;
-    const [address = '', suffix = ''] = cidr.split('/');
-    // IPv6 ranges are ignored, because this proxy handles only IPv4.
-    if (cidr.includes(':')) continue;
-    if (!isIPv4(address) || !/^([0-9]|[12][0-9]|3[0-2])$/.test(suffix))
-      throw new Error(`invalid CIDR address: ${JSON.stringify(cidr)} in --nodeport-addresses`);
-    wanted.addSubnet(address, Number(suffix));
-  }
-  const chosen = own.filter((address) => isIPv4(address) && wanted.check(address));
+  // IPv6 ranges are ignored, because this proxy handles only IPv4.
+  const wanted = cidrs
+    .filter((text) => text !== 'primary' && !text.includes(':'))
+    .map((text) => {
+      const cidr = parseCidr(text);
+      if (cidr === undefined) throw new Error(`invalid CIDR address: ${JSON.stringify(text)} in --nodeport-addresses`);
+      return cidr;
+    });
+  const chosen = own.filter((address) => {
+    const ip = parseIp(address);
+    return ip !== undefined && wanted.some((cidr) => cidrContains(cidr, ip));
+  });
   if (cidrs.includes('primary') && primary !== undefined) chosen.push(primary);
   return [...new Set(chosen)].toSorted();
 }

@@ -12,7 +12,7 @@ export function triggerTimeMs(slice: EndpointSlice): number | undefined {
 }
 
 /**
- * Collects the times of endpoint changes, to measure how long it takes until the iptables rules are updated. As in
+ * Collects the times of endpoint changes, to measure how long it takes until the kernel is updated. As in
  * upstream, changes before the start of kube-proxy are ignored. At most `limit` changes are measured at a time.
  */
 export class ProgrammingLatency {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { simulatePacket } from '../testing/packet-simulation.ts';
-import { createRulePlanner } from './rule-set.ts';
+import { createRulePlanner } from '../testing/rule-planner.ts';
 import { proxiedPorts } from './service-ports.ts';
 
 test('reads the source ranges of a load balancer from the older annotation, unless the field is set', () => {
@@ -19,7 +19,7 @@ test('sends each protocol of a port to the endpoint port with the same protocol'
   const ports = protocols.map((protocol) => ({ name: protocol.toLowerCase(), port: 80, protocol }));
   const web = service('web', { clusterIP: '10.96.0.2', ports });
   const targets = ports.map(({ name, protocol }, i) => [name, 8000 + i, protocol] as const);
-  const { rules } = createRulePlanner(defaultConfig)([
+  const rules = createRulePlanner(defaultConfig)([
     { service: web, slices: [slice(web, targets, [{ ip: '10.244.0.5' }])] },
   ]);
   const packet = { source: '10.244.0.6', destination: '10.96.0.2', port: 80, fromHost: false };

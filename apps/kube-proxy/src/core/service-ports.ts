@@ -1,9 +1,10 @@
 import { isIPv4 } from 'node:net';
 import { loadBalancerSource, type Service } from '@wherry/api';
-import type { PortProtocol } from '@wherry/node-iptables';
-import { parseCidr } from './policy/address-set.ts';
+import { cidrAddresses } from './policy/address-set.ts';
 
-/** A port of a Service for which kube-proxy creates rules. */
+export type PortProtocol = 'tcp' | 'udp' | 'sctp';
+
+/** A port of a Service whose traffic kube-proxy routes. */
 export interface ProxiedPort {
   /** namespace/name:port, or namespace/name if the port has no name. */
   readonly title: string;
@@ -35,7 +36,7 @@ export interface ProxiedPort {
 const defaultAffinitySeconds = 10_800;
 
 /**
- * Returns the ports of a Service for which rules are needed. Headless and ExternalName Services have none, and neither
+ * Returns the ports of a Service that kube-proxy routes. Headless and ExternalName Services have none, and neither
  * do Services with the label service.kubernetes.io/service-proxy-name.
  */
 export function proxiedPorts(service: Service): ProxiedPort[] {
@@ -95,7 +96,7 @@ function sourceRanges({ metadata, spec }: Service): readonly string[] | undefine
   const annotation = metadata.annotations?.['service.beta.kubernetes.io/load-balancer-source-ranges']?.trim();
   const ranges = spec.loadBalancerSourceRanges ?? (annotation ? annotation.split(',') : undefined);
   if (ranges === undefined || ranges.length === 0) return undefined;
-  const cidrs = distinct(ranges.map((range) => range.trim()).filter((range) => parseCidr(range) !== undefined));
+  const cidrs = distinct(ranges.map((range) => range.trim()).filter((range) => cidrAddresses(range) !== undefined));
   return cidrs.some((cidr) => cidr.endsWith('/0')) ? undefined : cidrs;
 }
 

@@ -5,7 +5,7 @@
 export interface SyncPeriods {
   /** Minimum average time between syncs. Up to `burst` syncs can run without a delay. */
   readonly minPeriodMs: number;
-  /** Interval between full syncs, which read the current rules first. */
+  /** Interval between full syncs, which read the state of the kernel first. */
   readonly fullPeriodMs: number;
 }
 
@@ -13,7 +13,7 @@ export interface SyncSchedule {
   /** Number of syncs that could run without a delay at `countedAtMs`. It grows by one in each `minPeriodMs`. */
   readonly tokens: number;
   readonly countedAtMs: number;
-  /** Time of the oldest change that is not written to iptables yet. */
+  /** Time of the oldest change that is not written to the kernel yet. */
   readonly pendingSinceMs?: number | undefined;
   readonly lastSuccessMs?: number | undefined;
   readonly lastFullMs?: number | undefined;
@@ -39,7 +39,7 @@ export function newSyncSchedule(nowMs: number): SyncSchedule {
   return { tokens: burst, countedAtMs: nowMs, failures: 0, pendingSinceMs: nowMs };
 }
 
-/** Records a change of an object that the rules depend on. */
+/** Records a change of an object that the model depends on. */
 export function recordChange(schedule: SyncSchedule, nowMs: number): SyncSchedule {
   return { ...schedule, pendingSinceMs: schedule.pendingSinceMs ?? nowMs };
 }
@@ -66,7 +66,7 @@ export function recordSyncSuccess(schedule: SyncSchedule, full: boolean, nowMs: 
 
 /**
  * Records a failed sync. Its changes are still pending, since `begunAtMs`. The next sync is a full one, because the
- * current rules are unknown after a failure.
+ * state of the kernel is unknown after a failure.
  */
 export function recordSyncFailure(schedule: SyncSchedule, begunAtMs: number, nowMs: number): SyncSchedule {
   return {

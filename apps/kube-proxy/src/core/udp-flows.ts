@@ -20,10 +20,6 @@ export interface UdpFlow {
   readonly answeredBy: string;
 }
 
-export function udpServicePorts(ports: readonly { readonly udp?: UdpServicePort | undefined }[]): UdpServicePort[] {
-  return ports.flatMap(({ udp }) => (udp === undefined ? [] : [udp]));
-}
-
 /** The UDP ports of Services before and after a change. */
 export interface UdpServicePorts {
   readonly current: readonly UdpServicePort[];
@@ -34,7 +30,7 @@ export interface UdpServicePorts {
 }
 
 /**
- * Finds UDP flows for which the current rules would choose another endpoint. UDP has no end of connection, so a busy
+ * Finds UDP flows for which a new connection would get another endpoint. UDP has no end of connection, so a busy
  * client would continue to use a removed endpoint or a deleted Service. Its packets could also still be rejected after
  * endpoints were added. Equal flows are returned once.
  */

@@ -10,8 +10,9 @@ import {
 } from '@wherry/api';
 import { Informer, keyOf, type RestClient } from '@wherry/client';
 import { podCidrOf } from '../core/node.ts';
-import { parseCidr } from '../core/policy/address-set.ts';
-import type { ServiceView, RuleContext } from '../core/rule-set.ts';
+import { cidrAddresses } from '../core/policy/address-set.ts';
+import type { ModelContext } from '../core/model.ts';
+import type { ServiceView } from '../core/service-model.ts';
 import { PolicyWatch } from './policy-watch.ts';
 
 /** Excludes headless Services and Services of other proxies, as in upstream. */
@@ -109,15 +110,15 @@ export class ClusterView {
   }
 
   /**
-   * Returns the objects that the rules depend on besides Services. Policies are undefined until all of them and the
+   * Returns the objects that the model depends on besides Services. Policies are undefined until all of them and the
    * Node are listed.
    */
-  ruleContext(): RuleContext {
+  modelContext(): ModelContext {
     const cidrs = this.#serviceCidrs.store.list().flatMap(({ spec }) => spec.cidrs ?? []);
     const known = this.#nodes.hasSynced;
     return {
       policies: this.#policies === undefined ? noPolicies : known ? this.#policies.view(this.#podCidr) : undefined,
-      serviceCidrs: cidrs.filter((cidr) => parseCidr(cidr) !== undefined).toSorted(),
+      serviceCidrs: cidrs.filter((cidr) => cidrAddresses(cidr) !== undefined).toSorted(),
     };
   }
 
@@ -128,7 +129,7 @@ export class ClusterView {
   }
 }
 
-const noPolicies: RuleContext['policies'] = { policies: [], pods: [], namespaceLabels: new Map() };
+const noPolicies: ModelContext['policies'] = { policies: [], pods: [], namespaceLabels: new Map() };
 
 function serviceKeys(slice: EndpointSlice): string[] {
   const name = slice.metadata.labels?.[serviceNameLabel];

@@ -1,10 +1,6 @@
-import { execFile } from 'node:child_process';
 import { networkInterfaces } from 'node:os';
-import { promisify } from 'node:util';
+import { ProgramError, runProgram } from '@wherry/basics';
 import { parseConntrackFlows, findStaleUdpFlows, type UdpServicePort } from '../core/udp-flows.ts';
-
-const execute = promisify(execFile);
-const limits = { timeout: 10_000, maxBuffer: 64 * 1024 * 1024 };
 
 /** Maximum number of different flows that one call of clean() ends. The next call ends the rest. */
 const maxFlowsPerPass = 500;
@@ -56,11 +52,10 @@ export class UdpFlowCleaner {
   async #run(...args: string[]): Promise<string> {
     const [program = '', ...words] = [...this.#prefix, 'conntrack', ...args];
     try {
-      return (await execute(program, words, limits)).stdout;
+      return await runProgram(program, words, { timeoutMs: 10_000 });
     } catch (error) {
       // conntrack fails if the flow has ended in the meantime.
-      const { stderr } = error as { stderr?: string };
-      if (stderr?.includes('0 flow entries have been deleted') === true) return '';
+      if (error instanceof ProgramError && error.errorOutput.includes('0 flow entries have been deleted')) return '';
       throw error;
     }
   }

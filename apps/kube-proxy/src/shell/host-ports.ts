@@ -1,9 +1,8 @@
-import { open, writeFile } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import type { Logger } from '@wherry/daemon';
-import type { Iptables } from '@wherry/node-iptables';
-import { freePortList } from '../core/chain-names.ts';
+import type { ProxyBackend } from '../core/backend.ts';
 import { type HostPort, parseUsedPorts } from '../core/host-sockets.ts';
-import type { SharedPort } from '../core/port-rules.ts';
+import type { SharedPort } from '../core/service-model.ts';
 
 const checkEveryMs = 1_000;
 /** Time for which a port still counts as used after its process has closed it, so that the process can restart. */
@@ -22,25 +21,23 @@ export interface HostPortsResponse {
  * connections that the host itself opens, the kernel needs a list of the free ports, which is renewed every second.
  */
 export class HostPorts implements Disposable {
-  readonly #iptables: Pick<Iptables, 'restore'>;
+  readonly #backend: ProxyBackend;
   readonly #log: Pick<Logger, 'warn'>;
-  readonly #procNet: string;
   readonly #lastUsedMs = new Map<HostPort, number>();
   #shared: readonly SharedPort[] = [];
   #timer: NodeJS.Timeout | undefined;
   #canShare: Promise<void> | undefined;
   #hasFailed = false;
 
-  constructor(iptables: Pick<Iptables, 'restore'>, log: Pick<Logger, 'warn'>, procNet = '/proc/net') {
-    this.#iptables = iptables;
+  constructor(backend: ProxyBackend, log: Pick<Logger, 'warn'>) {
+    this.#backend = backend;
     this.#log = log;
-    this.#procNet = procNet;
   }
 
   /** Returns the ports that are in use or were in use during the last minute. */
   async inUse(): Promise<ReadonlySet<HostPort>> {
     const files = ['tcp', 'tcp6', 'udp', 'udp6'] as const;
-    const found = await Promise.all(files.map((file) => readPorts(`${this.#procNet}/${file}`, protocolOf(file))));
+    const found = await Promise.all(files.map((file) => readPorts(`/proc/net/${file}`, protocolOf(file))));
     const nowMs = performance.now();
     for (const port of found.flat()) this.#lastUsedMs.set(port, nowMs);
     for (const [port, usedMs] of this.#lastUsedMs) if (nowMs - usedMs > restartMs) this.#lastUsedMs.delete(port);
@@ -51,7 +48,7 @@ export class HostPorts implements Disposable {
   async answer(query: URLSearchParams): Promise<HostPortsResponse> {
     const asked = (query.get('ports') ?? '').split(',').slice(0, maxAskedPorts);
     try {
-      this.#canShare ??= this.#checkKernel();
+      this.#canShare ??= this.#backend.checkPortSharing();
       await this.#canShare;
     } catch (error) {
       this.#canShare = undefined;
@@ -85,10 +82,8 @@ export class HostPorts implements Disposable {
   async #refresh(): Promise<void> {
     try {
       const inUse = await this.inUse();
-      for (const { protocol, port, address } of this.#shared) {
-        const sign = inUse.has(`${protocol}/${port}` as HostPort) ? '-' : '+';
-        await writeFile(`${this.#procNet}/xt_recent/${freePortList(protocol, port)}`, `${sign}${address}\n`);
-      }
+      for (const shared of this.#shared)
+        await this.#backend.setPortFree(shared, !inUse.has(`${shared.protocol}/${shared.port}` as HostPort));
       this.#hasFailed = false;
     } catch (error) {
       if (!this.#hasFailed)
@@ -98,19 +93,6 @@ export class HostPorts implements Disposable {
         );
       this.#hasFailed = true;
     }
-  }
-
-  /**
-   * Checks that the kernel supports the matches `socket` and `recent`. A rule with an unsupported match would make
-   * every update of the rules fail.
-   */
-  async #checkKernel(): Promise<void> {
-    const probe = 'KUBE-PROXY-CANARY';
-    const rules = [`-m socket --nowildcard -j RETURN`, `-m recent --rcheck --name ${probe} --rdest -j RETURN`];
-    const lines = [`:${probe} - [0:0]`, ...rules.map((rule) => `-A ${probe} ${rule}`)];
-    await this.#iptables.restore(`*nat\n${lines.join('\n')}\nCOMMIT\n`);
-    // This fails if a full sync, which removes unknown chains of kube-proxy, has already removed the chain.
-    await this.#iptables.restore(`*nat\n-F ${probe}\n-X ${probe}\nCOMMIT\n`).catch(() => undefined);
   }
 }
 

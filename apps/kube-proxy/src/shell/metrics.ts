@@ -1,5 +1,4 @@
 import { Counter, Gauge, Histogram, type Registry } from '@wherry/daemon/metrics';
-import type { SyncResult } from './proxier.ts';
 
 /**
  * Upper bounds of the histogram buckets in seconds, as in upstream: steps of 1 second up to 60, of 5 seconds up to 115,
@@ -21,10 +20,6 @@ export class ProxyMetrics {
   readonly #programming: Histogram;
   readonly #lastQueued: Gauge;
   readonly #lastSync: Gauge;
-  readonly #failures: Counter;
-  readonly #partialFailures: Counter;
-  readonly #rulesTotal: Gauge<'table'>;
-  readonly #rulesLast: Gauge<'table'>;
 
   constructor(registry: Registry) {
     const registers = [registry];
@@ -58,44 +53,18 @@ export class ProxyMetrics {
       help: 'The last time proxy rules were successfully synced',
       registers,
     });
-    this.#failures = counter('iptables_restore_failures_total', 'Cumulative proxy iptables restore failures');
-    this.#partialFailures = counter(
-      'iptables_partial_restore_failures_total',
-      'Cumulative proxy iptables partial restore failures',
-    );
     this.serviceChanges = counter('service_changes_total', 'Cumulative proxy rules Service changes');
     this.endpointChanges = counter('endpoint_changes_total', 'Cumulative proxy rules Endpoint changes');
-    this.#rulesTotal = new Gauge({
-      name: name('iptables_total'),
-      help: 'Total number of iptables rules owned by kube-proxy',
-      labelNames: ['table'],
-      registers,
-    });
-    this.#rulesLast = new Gauge({
-      name: name('iptables_last'),
-      help: 'Number of iptables rules written by kube-proxy in last sync',
-      labelNames: ['table'],
-      registers,
-    });
   }
 
   queued(): void {
     this.#lastQueued.setToCurrentTime();
   }
 
-  synced(result: SyncResult, full: boolean, durationSeconds: number, programmingSeconds: readonly number[]): void {
+  synced(full: boolean, durationSeconds: number, programmingSeconds: readonly number[]): void {
     this.#duration.observe(durationSeconds);
     (full ? this.#fullDuration : this.#partialDuration).observe(durationSeconds);
     this.#lastSync.setToCurrentTime();
     for (const seconds of programmingSeconds) this.#programming.observe(seconds);
-    for (const [table, counts] of result.rules) {
-      this.#rulesTotal.set({ table }, counts.standing);
-      this.#rulesLast.set({ table }, counts.written);
-    }
-  }
-
-  failed(full: boolean): void {
-    this.#failures.inc();
-    if (!full) this.#partialFailures.inc();
   }
 }

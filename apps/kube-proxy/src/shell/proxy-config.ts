@@ -11,7 +11,7 @@ export function nodeNameOf(flags: ProxyFlags): string {
   return (flags.hostnameOverride ?? hostname()).trim().toLowerCase();
 }
 
-/** Computes the settings for the iptables rules. `node` is needed only for --nodeport-addresses=primary. */
+/** Computes the settings for the model. `node` is needed only for --nodeport-addresses=primary. */
 export function createProxyConfig(flags: ProxyFlags, node: Node | undefined): ProxyConfig {
   const primary = flags.bindAddress === '0.0.0.0' ? primaryAddress(node) : flags.bindAddress;
   const interfaces = withoutAnnounced(networkInterfaces());

@@ -1,12 +1,12 @@
 import { followServers, loadKubeconfig, RestClient } from '@wherry/client';
 import type { DaemonContext, Logger } from '@wherry/daemon';
 import { requestMetrics } from '@wherry/daemon/metrics';
-import { Iptables } from '@wherry/node-iptables';
 import { poolAddresses } from '../announcer/pool-addresses.ts';
 import { Announcer } from '../announcer/announcer.ts';
 import { isNodeEligible } from '../core/node.ts';
 import { ProgrammingLatency } from '../core/programming-latency.ts';
 import { checkProxyFlags, parseListenAddress, type proxyFlags } from '../flags.ts';
+import { openIptablesBackend } from '../iptables/backend.ts';
 import { ClusterView } from './cluster-view.ts';
 import { createProxyConfig, nodeNameOf } from './proxy-config.ts';
 import { UdpFlowCleaner } from './conntrack.ts';
@@ -31,8 +31,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   const userAgent = `kube-proxy/${context.version.gitVersion}`;
   await using client = new RestClient({ ...clientConfig, userAgent }, { observe: requestMetrics(context.metrics) });
   void followServers(client, { kubeconfig: flags.kubeconfig, signal, log });
-  const iptables = await Iptables.open();
-  log.info({ backend: iptables.backend.kind, version: iptables.backend.version }, 'using iptables');
+  const backend = await openIptablesBackend(context.metrics, log);
   await prepareKernel(flags.iptablesLocalhostNodeports, log);
 
   const metrics = new ProxyMetrics(context.metrics);
@@ -58,7 +57,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   });
   await using servers = new AsyncDisposableStack();
   const checks = servers.use(new HealthCheckServers(() => loop.healthy, log));
-  const hostPorts = servers.use(new HostPorts(iptables, log));
+  const hostPorts = servers.use(new HostPorts(backend, log));
   const announcer = new Announcer({
     client,
     node: nodeNameOf(flags),
@@ -66,7 +65,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     log,
   });
   const sync = createSync({
-    iptables,
+    backend,
     metrics,
     latency,
     log,
@@ -74,7 +73,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     healthChecks: checks,
     hostPorts,
     views: () => cluster.serviceViews(),
-    ruleContext: () => cluster.ruleContext(),
+    modelContext: () => cluster.modelContext(),
     config: () => createProxyConfig(flags, cluster.node),
   });
   const loop = new SyncLoop({

@@ -1,80 +1,50 @@
-import type { ObservedRules } from '@wherry/node-iptables';
-import { IptablesError } from '@wherry/node-iptables';
-import { describe, expect, test } from 'vitest';
-import type { ProxyConfig } from '../core/config.ts';
+import { expect, test, vi } from 'vitest';
+import type { ProxyBackend } from '../core/backend.ts';
 import { ProgrammingLatency } from '../core/programming-latency.ts';
 import { defaultConfig } from '../testing/scenarios.ts';
-import { createSync, type SyncDependencies } from './sync.ts';
+import { createSync } from './sync.ts';
 
-function parts(): SyncDependencies & {
-  config: () => ProxyConfig;
-  inputs: string[];
-  told: string[];
-  counted: string[];
-  fail: Error | undefined;
-} {
-  const made = {
-    inputs: [] as string[],
-    told: [] as string[],
-    counted: [] as string[],
-    fail: undefined as Error | undefined,
-    iptables: {
-      save: () => Promise.resolve<ObservedRules>(new Map()),
-      restore: (input: string) => {
-        made.inputs.push(input);
-        return made.fail === undefined ? Promise.resolve() : Promise.reject(made.fail);
-      },
-    },
+function setUp() {
+  const parts = {
+    backend: { sync: vi.fn<ProxyBackend['sync']>(() => Promise.resolve({})) },
     views: () => [],
-    ruleContext: () => ({}),
+    modelContext: () => ({}),
     healthChecks: { update: () => Promise.resolve() },
     hostPorts: { share: () => Promise.resolve() },
-    config: () => defaultConfig,
-    cleaner: { clean: () => Promise.reject(new Error('no conntrack')) },
-    metrics: {
-      synced: () => void made.counted.push('synced'),
-      failed: (full: boolean) => void made.counted.push(`failed ${full}`),
-    },
+    config: vi.fn(() => defaultConfig),
+    cleaner: { clean: vi.fn((): Promise<number> => Promise.reject(new Error('no conntrack'))) },
+    metrics: { synced: vi.fn() },
     latency: new ProgrammingLatency(0),
-    log: {
-      debug: () => undefined,
-      warn: (_facts: unknown, words: string) => void made.told.push(words),
-    } as unknown as SyncDependencies['log'],
+    log: { debug: vi.fn(), warn: vi.fn() },
   };
-  return made;
+  return { ...parts, sync: createSync(parts) };
 }
 
-describe('makeSync', () => {
-  test('counts a sync as done though conntrack fails, and logs that once until it works again', async () => {
-    const all = parts();
-    const sync = createSync(all);
-    await sync(true);
-    await sync(false);
-    expect(all.counted).toEqual(['synced', 'synced']);
-    expect(all.told).toHaveLength(1);
-    const { clean } = all.cleaner;
-    all.cleaner.clean = () => Promise.resolve(0);
-    await sync(true);
-    all.cleaner.clean = clean;
-    await sync(true);
-    expect(all.told).toHaveLength(2);
-  });
+test('a sync succeeds although conntrack fails, and the failure is logged once until it works again', async () => {
+  const { sync, metrics, log, cleaner } = setUp();
+  await sync(true);
+  await sync(false);
+  expect(metrics.synced).toHaveBeenCalledTimes(2);
+  expect(log.warn).toHaveBeenCalledTimes(1);
+  cleaner.clean.mockResolvedValueOnce(0);
+  await sync(true);
+  await sync(true);
+  expect(log.warn).toHaveBeenCalledTimes(2);
+});
 
-  test('counts a refused restore, and passes the error on', async () => {
-    const all = parts();
-    all.fail = new IptablesError('refused', 'line 3 failed');
-    await expect(createSync(all)(false)).rejects.toThrow('line 3 failed');
-    expect(all.counted).toEqual(['failed false']);
-  });
+test('a sync fails if the backend fails', async () => {
+  const { sync, backend, metrics } = setUp();
+  backend.sync.mockRejectedValue(new Error('line 3 failed'));
+  await expect(sync(false)).rejects.toThrow('line 3 failed');
+  expect(metrics.synced).not.toHaveBeenCalled();
+});
 
-  test('takes up a changed configuration at the next full sync', async () => {
-    const all = parts();
-    const sync = createSync(all);
-    await sync(true);
-    all.config = () => ({ ...defaultConfig, nodePortAddresses: ['192.168.1.5'] });
-    await sync(false);
-    expect(all.inputs[1]).toBe('');
-    await sync(true);
-    expect(all.inputs[2]).toContain('192.168.1.5');
-  });
+test('a changed configuration applies from the next full sync on', async () => {
+  const { sync, backend, config } = setUp();
+  await sync(true);
+  config.mockReturnValue({ ...defaultConfig, nodePortAddresses: ['192.168.1.5'] });
+  await sync(false);
+  await sync(true);
+  const addresses = backend.sync.mock.calls.map(([model]) => model.config.nodePortAddresses);
+  expect(addresses).toEqual([undefined, undefined, ['192.168.1.5']]);
 });

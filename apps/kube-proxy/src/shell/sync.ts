@@ -1,63 +1,60 @@
 import type { Logger } from '@wherry/daemon';
-import { IptablesError, type Iptables } from '@wherry/node-iptables';
+import type { ProxyBackend } from '../core/backend.ts';
 import type { ProxyConfig } from '../core/config.ts';
 import { type ProgrammingLatency, secondsSince } from '../core/programming-latency.ts';
 import { healthChecks } from '../core/health-checks.ts';
-import type { ServiceView, RuleContext } from '../core/rule-set.ts';
+import { createModelBuilder, type ModelBuilder, type ModelContext } from '../core/model.ts';
+import type { ServiceView } from '../core/service-model.ts';
 import type { UdpServicePort } from '../core/udp-flows.ts';
 import type { UdpFlowCleaner } from './conntrack.ts';
 import type { HealthCheckServers } from './health-check-servers.ts';
 import type { HostPorts } from './host-ports.ts';
 import type { ProxyMetrics } from './metrics.ts';
-import { Proxier } from './proxier.ts';
 
 export interface SyncDependencies {
-  readonly iptables: Pick<Iptables, 'save' | 'restore'>;
+  readonly backend: Pick<ProxyBackend, 'sync'>;
   readonly views: () => readonly ServiceView[];
-  readonly ruleContext: () => RuleContext;
+  readonly modelContext: () => ModelContext;
   /** Computes the settings. Called in each full sync, because the addresses of the node can change. */
   readonly config: () => ProxyConfig;
   readonly cleaner: Pick<UdpFlowCleaner, 'clean'>;
   readonly healthChecks: Pick<HealthCheckServers, 'update'>;
   readonly hostPorts: Pick<HostPorts, 'share'>;
-  readonly metrics: Pick<ProxyMetrics, 'synced' | 'failed'>;
+  readonly metrics: Pick<ProxyMetrics, 'synced'>;
   readonly latency: ProgrammingLatency;
   readonly log: Pick<Logger, 'debug' | 'warn'>;
 }
 
 /**
- * Creates the function that runs one sync: it writes the iptables rules, updates the health checks, and ends UDP flows
+ * Creates the function that runs one sync: it writes the model to the kernel, updates the health checks, and ends UDP flows
  * to endpoints that are no longer in use.
  */
 export function createSync(parts: SyncDependencies): (full: boolean) => Promise<void> {
-  const { iptables, views, ruleContext, metrics, latency, log } = parts;
-  let config: ProxyConfig | undefined;
-  let proxier: Proxier | undefined;
-  const current = (full: boolean): Proxier => {
-    if (proxier !== undefined && !full) return proxier;
-    const wanted = parts.config();
-    if (proxier === undefined || JSON.stringify(wanted) !== JSON.stringify(config))
-      proxier = new Proxier(iptables, wanted, views, ruleContext);
-    config = wanted;
-    return proxier;
+  const { backend, views, modelContext, metrics, latency, log } = parts;
+  let current: { readonly config: ProxyConfig; readonly build: ModelBuilder } | undefined;
+  const modelBuilder = (full: boolean): ModelBuilder => {
+    if (current !== undefined && !full) return current.build;
+    const config = parts.config();
+    if (current === undefined || JSON.stringify(config) !== JSON.stringify(current.config))
+      current = { config, build: createModelBuilder(config) };
+    return current.build;
   };
   const endStaleFlows = cleanFlows(parts.cleaner, log);
   return async (full) => {
     const startMs = performance.now();
     const triggers = latency.take();
     try {
-      const result = await current(full).sync(full);
+      const model = modelBuilder(full)(views(), modelContext());
+      const fields = await backend.sync(model, full);
       const seconds = (performance.now() - startMs) / 1000;
-      metrics.synced(result, full, seconds, secondsSince(triggers, Date.now()));
-      const { chainsWritten, chainsDeleted, jumpsAdded, jumpsDeleted, tables } = result;
-      log.debug({ full, seconds, tables, chainsWritten, chainsDeleted, jumpsAdded, jumpsDeleted }, 'synced rules');
-      await parts.hostPorts.share(result.shared);
-      await endStaleFlows(result.udp);
-      const { nodeName, nodePortAddresses = ['0.0.0.0'] } = config ?? parts.config();
+      metrics.synced(full, seconds, secondsSince(triggers, Date.now()));
+      log.debug({ full, seconds, ...fields }, 'synced rules');
+      await parts.hostPorts.share(model.sharedPorts);
+      await endStaleFlows(model.udpPorts);
+      const { nodeName, nodePortAddresses = ['0.0.0.0'] } = model.config;
       await parts.healthChecks.update(healthChecks(views(), nodeName), nodePortAddresses);
     } catch (error) {
       latency.giveBack(triggers);
-      if (error instanceof IptablesError) metrics.failed(full);
       throw error;
     }
   };

@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Packet, simulatePacket } from './packet-simulation.ts';
-import { createRulePlanner, type ServiceView } from '../core/rule-set.ts';
+import type { ServiceView } from '../core/service-model.ts';
+import { createRulePlanner } from './rule-planner.ts';
 import { defaultConfig, service, slice } from './scenarios.ts';
 import { cases } from '../../../../test/fixture/cases.ts';
 
@@ -62,7 +63,7 @@ test('sends each packet to an endpoint of its Service, and masquerades it if the
         fromHost,
       };
       let at = 0;
-      const rules = createRulePlanner(defaultConfig)(shapes.map(view)).rules;
+      const rules = createRulePlanner(defaultConfig)(shapes.map(view));
       const outcome = simulatePacket(rules, packet, own, () => seed[at++ % seed.length] ?? 0);
 
       const outside = !fromHost && !pods.includes(from);

@@ -1,14 +1,15 @@
 import type { EndpointSlice, Service, ServicePort } from '@wherry/api';
 import type { ProxyConfig } from '../core/config.ts';
 import { policyScenario } from './policy-scenario.ts';
-import type { ServiceView, RuleContext } from '../core/rule-set.ts';
+import type { ModelContext } from '../core/model.ts';
+import type { ServiceView } from '../core/service-model.ts';
 
 /** Services and settings for a test. The expected rules are in testdata/<name>.rules. */
 export interface Scenario {
   readonly name: string;
   readonly views: readonly ServiceView[];
   readonly config?: Partial<ProxyConfig> | undefined;
-  readonly ruleContext?: RuleContext | undefined;
+  readonly modelContext?: ModelContext | undefined;
 }
 
 export const defaultConfig: ProxyConfig = {
@@ -294,6 +295,6 @@ export const scenarios: readonly Scenario[] = [
     config: { ownAddresses: ['192.168.1.1'] },
     views: [{ service: atNodes('web', {}), slices: [] }],
   },
-  { name: 'what-no-service-has-is-refused', views: [], ruleContext: { serviceCidrs: ['10.96.0.0/16'] } },
-  { name: 'network-policies', views: [], ruleContext: { policies: policyScenario } },
+  { name: 'what-no-service-has-is-refused', views: [], modelContext: { serviceCidrs: ['10.96.0.0/16'] } },
+  { name: 'network-policies', views: [], modelContext: { policies: policyScenario } },
 ];

@@ -86,7 +86,7 @@ const endpoints: Table = {
   },
 };
 
-const policies = testsIn('apps/kube-proxy/src/core/policy/policy-rules.test.ts');
+const policies = testsIn('apps/kube-proxy/src/iptables/policy-rules.test.ts');
 const random = policies('allows exactly the connections that the policies of random clusters allow');
 const ports = { 'endPort port': random, protocol: { 'SCTP TCP UDP': random } };
 const peers = { ipBlock: { cidr: random.and(warns('::/0')), except: random }, 'namespaceSelector podSelector': random };

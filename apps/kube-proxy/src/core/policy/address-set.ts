@@ -1,4 +1,4 @@
-import { isIPv4 } from 'node:net';
+import { cidrSize, formatIp, mustParseIp, networkOf, parseCidr } from '@wherry/basics';
 
 /** A range of IPv4 addresses as numbers, from `first` to `last` inclusive. */
 interface Range {
@@ -12,16 +12,15 @@ export type AddressSet = readonly Range[];
 export const allAddresses: AddressSet = [{ first: 0, last: 0xffffffff }];
 
 export function addressToNumber(address: string): number {
-  return address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  return Number(mustParseIp(address).value);
 }
 
 /** Returns the addresses in an IPv4 CIDR range, or undefined if the text is not one. */
-export function parseCidr(cidr: string): AddressSet | undefined {
-  const [, address = '', suffix = ''] = /^([\d.]+)\/(\d|[12]\d|3[0-2])$/.exec(cidr) ?? [];
-  if (!isIPv4(address)) return undefined;
-  const size = 2 ** (32 - Number(suffix));
-  const first = Math.floor(addressToNumber(address) / size) * size;
-  return [{ first, last: first + size - 1 }];
+export function cidrAddresses(text: string): AddressSet | undefined {
+  const cidr = parseCidr(text);
+  if (cidr?.family !== 4) return undefined;
+  const first = Number(networkOf(cidr).value);
+  return [{ first, last: first + Number(cidrSize(cidr)) - 1 }];
 }
 
 export function union(sets: readonly AddressSet[]): AddressSet {
@@ -74,7 +73,7 @@ export function toCidrs(set: AddressSet): string[] {
 }
 
 export function numberToAddress(number: number): string {
-  return [24, 16, 8, 0].map((shift) => (number >>> shift) & 255).join('.');
+  return formatIp({ family: 4, value: BigInt(number) });
 }
 
 function trailingZeros(number: number): number {

@@ -3,7 +3,7 @@ import type { IPBlock, NetworkPolicyPeer } from '@wherry/api';
 import {
   type AddressSet,
   toAddressSet,
-  parseCidr,
+  cidrAddresses,
   intersection,
   allAddresses,
   union,
@@ -93,8 +93,8 @@ export function compileSelector(selector: LabelSelector | undefined): Test {
  * rule would allow traffic that the policy forbids.
  */
 function blockAddresses({ cidr, except = [] }: IPBlock): AddressSet {
-  const block = parseCidr(cidr);
-  const exceptions = except.map(parseCidr);
+  const block = cidrAddresses(cidr);
+  const exceptions = except.map(cidrAddresses);
   if (block === undefined || exceptions.includes(undefined)) return [];
   return difference(block, union(exceptions.filter((exception) => exception !== undefined)));
 }

@@ -1,6 +1,5 @@
 import type { NetworkPolicyPort } from '@wherry/api';
-import * as r from '@wherry/node-iptables';
-import type { RulePart, PortProtocol } from '@wherry/node-iptables';
+import type { PortProtocol } from '../service-ports.ts';
 
 /** A range of ports, from `first` to `last` inclusive. */
 export interface PortRange {
@@ -21,7 +20,7 @@ export interface PolicyPorts {
   readonly named: readonly NamedPort[];
 }
 
-const allPorts = { first: 1, last: 65_535 };
+export const allPorts = { first: 1, last: 65_535 };
 
 /**
  * Parses the ports of a rule in a NetworkPolicy. Returns undefined if the rule allows all traffic, including ICMP.
@@ -54,49 +53,13 @@ export function isValidPort(number: number): boolean {
   return Number.isInteger(number) && number >= allPorts.first && number <= allPorts.last;
 }
 
-/**
- * Creates as few matches as possible for the port ranges. A `multiport` match can contain 15 ports, and a range counts
- * as two.
- */
-export function portMatches(ranges: readonly PortRange[]): RulePart[][] {
-  return (['tcp', 'udp', 'sctp'] as const).flatMap((protocol) => {
-    const own = merged(ranges.filter((range) => range.protocol === protocol));
-    if (own.some(({ first, last }) => first === allPorts.first && last === allPorts.last))
-      return [[r.protocol(protocol)]];
-    return groups(own).map((group) => {
-      const only = group.length === 1 ? group[0] : undefined;
-      const ports =
-        only === undefined
-          ? r.match('multiport', r.option('--dports', group.map(textOf).join(',')))
-          : r.destinationPort(protocol, textOf(only));
-      return [r.protocol(protocol), ports];
-    });
-  });
-}
-
-function merged(ranges: readonly PortRange[]): PortRange[] {
+/** Returns sorted ranges that are neither overlapping nor adjacent within a protocol. */
+export function mergePortRanges(ranges: readonly PortRange[]): PortRange[] {
   const result: PortRange[] = [];
-  for (const range of ranges.toSorted((a, b) => a.first - b.first)) {
+  for (const range of ranges.toSorted((a, b) => a.protocol.localeCompare(b.protocol) || a.first - b.first)) {
     const previous = result.at(-1);
-    if (previous === undefined || range.first > previous.last + 1) result.push(range);
+    if (previous?.protocol !== range.protocol || range.first > previous.last + 1) result.push(range);
     else result[result.length - 1] = { ...previous, last: Math.max(previous.last, range.last) };
   }
   return result;
-}
-
-function groups(ranges: readonly PortRange[]): PortRange[][] {
-  const all: PortRange[][] = [];
-  let slots = 0;
-  for (const range of ranges) {
-    const needed = range.first === range.last ? 1 : 2;
-    const current = all.at(-1);
-    if (current === undefined || slots + needed > 15) all.push([range]);
-    else current.push(range);
-    slots = current === undefined || slots + needed > 15 ? needed : slots + needed;
-  }
-  return all;
-}
-
-function textOf({ first, last }: PortRange): string {
-  return first === last ? String(first) : `${first}:${last}`;
 }

@@ -6,7 +6,7 @@ import { isValidPort, toPortProtocol } from './policy-ports.ts';
 type Labels = Readonly<Record<string, string>>;
 
 /**
- * The policies, pods and namespaces that the rules for NetworkPolicies are computed from. A view is immutable, and each
+ * The policies, pods and namespaces that the model of NetworkPolicies is computed from. A view is immutable, and each
  * change creates a new one.
  */
 export interface PolicyView {

@@ -16,6 +16,8 @@ export const nodeAddressesChain = 'KUBE-NODE-ADDRESSES';
 export const nodeLocalChain = 'KUBE-NODE-LOCAL';
 /** Entry chain for NetworkPolicies, in the mangle table. Upstream's kube-proxy has no such chain. */
 export const policyChain = 'KUBE-NETWORK-POLICY';
+/** Temporary chain that tests which matches the kernel supports. */
+export const canaryChain = 'KUBE-PROXY-CANARY';
 
 /**
  * The chains that belong to kube-proxy, including those of an upstream kube-proxy that ran on this node before.
@@ -34,7 +36,7 @@ export const chainOwnership: Ownership = {
     nodeAddressesChain,
     nodeLocalChain,
     policyChain,
-    'KUBE-PROXY-CANARY',
+    canaryChain,
   ],
   prefixes: ['KUBE-SVC-', 'KUBE-SVL-', 'KUBE-SEP-', 'KUBE-EXT-', 'KUBE-FW-', 'KUBE-NP-'],
 };

@@ -1,148 +1,21 @@
-import type { EndpointSlice, Service } from '@wherry/api';
 import * as r from '@wherry/node-iptables';
-import type { BuiltinChain, Chain, DesiredTable, Jump, RulePart, Rule, RuleSet } from '@wherry/node-iptables';
+import type { BuiltinChain, Chain, Jump, RulePart, Rule, RuleSet } from '@wherry/node-iptables';
+import type { ProxyConfig } from '../core/config.ts';
+import type { ProxyModel } from '../core/model.ts';
+import type { ServiceModel } from '../core/service-model.ts';
 import * as names from './chain-names.ts';
-import type { ProxyConfig } from './config.ts';
-import { selectUsableEndpoints, endpointsOfPort } from './endpoints.ts';
-import {
-  entranceOf,
-  findEntranceHolders,
-  lostEntrances,
-  serviceKey,
-  type Entrance,
-  type EntranceHolders,
-} from './external-ips.ts';
-import { policyRules } from './policy/policy-rules.ts';
-import type { PolicyView } from './policy/policy-view.ts';
-import { servicePortRules, type ServicePortRules, type SharedPort } from './port-rules.ts';
-import { poolAddressesOf, proxiedPorts } from './service-ports.ts';
-import { udpServicePorts, type UdpServicePort } from './udp-flows.ts';
-
-/** A Service with its EndpointSlices. Both come from the informers' caches and must not be modified. */
-export interface ServiceView {
-  readonly service: Service;
-  readonly slices: readonly EndpointSlice[];
-}
+import { policyRules } from './policy-rules.ts';
+import { servicePortRules, type ServicePortRules } from './port-rules.ts';
 
 /**
- * The iptables rules for all Services and NetworkPolicies, and data about their ports. Everything is sorted, so that
- * equal input gives equal output.
+ * Creates the rules for a model. Unchanged parts of the model keep the same chain objects, which diff() then skips. The
+ * mangle table is missing until the policies are known.
  */
-export interface ProxyRules {
-  readonly rules: RuleSet;
-  readonly udp: readonly UdpServicePort[];
-  readonly shared: readonly SharedPort[];
-}
-
-/** The objects that the rules depend on besides Services and EndpointSlices. */
-export interface RuleContext {
-  /** Undefined until the policies are known. Existing policy rules then stay in place. */
-  readonly policies?: PolicyView | undefined;
-  /** IPv4 CIDR ranges of cluster IPs. Traffic to unused addresses and ports in these ranges is rejected. */
-  readonly serviceCidrs?: readonly string[] | undefined;
-}
-
-export type RulePlanner = (views: readonly ServiceView[], ruleContext?: RuleContext) => ProxyRules;
-
-/**
- * Returns a function that computes the iptables rules. It caches the rules of each Service. An unchanged Service keeps
- * the same chain objects, which diff() then skips.
- */
-export function createRulePlanner(config: ProxyConfig): RulePlanner {
-  /** Cached rules by namespace/name of the Service. The sorted keys determine the order of the rules. */
-  let known = new Map<string, Known>();
-  let holders: EntranceHolders = new Map();
-  const shared = sharedChains(config);
-  let policies: { readonly view: PolicyView | undefined; readonly table: DesiredTable | undefined } | undefined;
-  return (views, ruleContext = {}) => {
-    const view = ruleContext.policies;
-    if (policies === undefined || policies.view !== view)
-      policies = { view, table: view === undefined ? undefined : policyRules(view, config.nodeName) };
-    const services = views.map(({ service }) => service);
-    holders = findEntranceHolders(services, config.ownAddresses ?? [], holders);
-    known = remember(known, views, holders, config);
-    const ports: ServicePortRules[] = [];
-    for (const { rules } of known.values()) ports.push(...rules);
-    return {
-      rules: assemble(
-        ports,
-        shared,
-        policies.table,
-        ruleContext.serviceCidrs ?? [],
-        closePoolAddresses(services, config),
-      ),
-      udp: udpServicePorts(ports),
-      shared: ports.flatMap((port) => port.shared),
-    };
-  };
-}
-
-interface Known {
-  readonly view: ServiceView;
-  readonly lost: readonly Entrance[];
-  readonly rules: readonly ServicePortRules[];
-}
-
-/** Updates the cache. The keys are sorted again only if a Service was added or deleted. */
-function remember(
-  known: Map<string, Known>,
-  views: readonly ServiceView[],
-  holders: EntranceHolders,
-  config: ProxyConfig,
-): Map<string, Known> {
-  let same = known.size === views.length;
-  const next = views.map((view): [key: string, Known] => {
-    const key = serviceKey(view.service);
-    const old = known.get(key);
-    same &&= old !== undefined;
-    const lost = lostEntrances(view.service, holders);
-    const isUnchanged = old !== undefined && sameView(old.view, view) && old.lost.join() === lost.join();
-    return [key, isUnchanged ? old : { view, lost, rules: serviceRules(view, config, new Set(lost)) }];
-  });
-  if (!same) return new Map(next.toSorted(([a], [b]) => (a < b ? -1 : 1)));
-  for (const [key, one] of next) if (known.get(key) !== one) known.set(key, one);
-  return known;
-}
-
-/**
- * Creates the rules for all ports of a Service. Two ports with the same name would have the same chains. The API
- * forbids this; if it happens, the chains of the first port are used.
- * @param lost entrances at external IPs that belong to other Services
- */
-export function serviceRules(
-  view: ServiceView,
-  config: ProxyConfig,
-  lost: ReadonlySet<Entrance> = new Set(),
-): ServicePortRules[] {
-  const taken = new Set<string>();
-  return proxiedPorts(view.service).map((port) => {
-    const externalIPs = port.externalIPs.filter((address) => !lost.has(entranceOf(port, address)));
-    const rules = servicePortRules(
-      { ...port, externalIPs },
-      selectUsableEndpoints(endpointsOfPort(port, view.slices, config.nodeName)),
-      config,
-    );
-    const chains = rules.chains.filter(({ name }) => !taken.has(name));
-    for (const { name } of chains) taken.add(name);
-    return { ...rules, chains };
-  });
-}
-
-function sameView(a: ServiceView, b: ServiceView): boolean {
-  return (
-    a.service === b.service &&
-    a.slices.length === b.slices.length &&
-    a.slices.every((slice, index) => slice === b.slices[index])
-  );
-}
-
-function assemble(
-  ports: readonly ServicePortRules[],
-  shared: SharedChains,
-  policies: DesiredTable | undefined,
-  serviceCidrs: readonly string[],
-  pool: PoolRules,
-): RuleSet {
+export function proxyRules({ config, services, serviceCidrs, poolAddresses, policies }: ProxyModel): RuleSet {
+  const ports: ServicePortRules[] = [];
+  for (const service of services) ports.push(...cachedServiceRules(service, config));
+  const shared = cachedSharedChains(config);
+  const pool = closePoolAddresses(poolAddresses);
   // This function uses loops, because flatMap would create a list for each of thousands of ports.
   const gather = <T>(pick: (rules: ServicePortRules) => readonly T[]): T[] => {
     const all: T[] = [];
@@ -151,7 +24,7 @@ function assemble(
   };
   const nodeAddresses = gather((p) => p.nodeAddresses);
   return {
-    mangle: policies,
+    mangle: policies && cachedPolicyRules(policies),
     nat: {
       chains: [
         { name: names.servicesChain, rules: [...gather((p) => p.services), ...pool.nat, ...shared.toNodePorts] },
@@ -179,6 +52,36 @@ function assemble(
   };
 }
 
+const cachedServiceRules = cacheByObject(serviceRules);
+const cachedSharedChains = cacheByObject(sharedChains);
+const cachedPolicyRules = cacheByObject(policyRules);
+
+/** Caches the result of a function for as long as its first argument exists. */
+function cacheByObject<Key extends object, Rest extends unknown[], Result>(
+  compute: (key: Key, ...rest: Rest) => Result,
+): typeof compute {
+  const results = new WeakMap<Key, Result>();
+  return (key, ...rest) => {
+    let result = results.get(key);
+    if (result === undefined) results.set(key, (result = compute(key, ...rest)));
+    return result;
+  };
+}
+
+/**
+ * Creates the rules for all ports of a Service. Two ports with the same name would have the same chains. The API
+ * forbids this; if it happens, the chains of the first port are used.
+ */
+function serviceRules(service: ServiceModel, config: ProxyConfig): ServicePortRules[] {
+  const taken = new Set<string>();
+  return service.ports.map((port) => {
+    const rules = servicePortRules(port, config);
+    const chains = rules.chains.filter(({ name }) => !taken.has(name));
+    for (const { name } of chains) taken.add(name);
+    return { ...rules, chains };
+  });
+}
+
 /**
  * Creates the chains for load balancer ports at this node's own addresses. A connection to a port with a listening
  * process of the host leaves the chain and goes to that process. The match `socket` checks this for each connection, so
@@ -201,23 +104,18 @@ function refuseRest(cidr: string): Rule {
   return r.rule(r.comment('no service has this address and port'), r.destination(cidr), r.reject());
 }
 
-interface PoolRules {
-  readonly nat: readonly Rule[];
-  readonly filter: readonly Rule[];
-}
-
 /**
  * Creates the rules that close all other ports of the addresses from the pool. Such an address is a local address of the
  * node that announces it, so NodePorts, host ports and the processes of the host would answer there. The rule in the
  * nat table follows those of the Services, and ends the address translation. The rule in the filter table rejects what
  * was not translated, except ping.
  */
-function closePoolAddresses(services: readonly Service[], { ownAddresses = [] }: ProxyConfig): PoolRules {
-  // A pool that contains an address of this node by mistake must not disconnect the node.
-  const addresses = [...new Set(services.flatMap(poolAddressesOf))].filter((ip) => !ownAddresses.includes(ip));
-  const matches = addresses
-    .toSorted()
-    .map((ip) => [r.comment('no service has this port'), r.destination(`${ip}/32`), r.destinationType('LOCAL')]);
+function closePoolAddresses(addresses: readonly string[]): { nat: Rule[]; filter: Rule[] } {
+  const matches = addresses.map((ip) => [
+    r.comment('no service has this port'),
+    r.destination(`${ip}/32`),
+    r.destinationType('LOCAL'),
+  ]);
   return {
     nat: matches.map((parts) => r.rule(...parts, r.accept())),
     filter: matches.map((parts) => r.rule(...parts, r.not(r.protocol('icmp')), r.reject())),

@@ -1,8 +1,10 @@
 import { diff, IptablesError, type ObservedRules, parseSave } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
-import { chainOwnership } from '../core/chain-names.ts';
+import { createModelBuilder } from '../core/model.ts';
+import { chainOwnership } from './chain-names.ts';
 import { policyScenario } from '../testing/policy-scenario.ts';
-import { createRulePlanner, type ServiceView, type RuleContext } from '../core/rule-set.ts';
+import type { ServiceView } from '../core/service-model.ts';
+import { createRulePlanner } from '../testing/rule-planner.ts';
 import { defaultConfig, service, slice } from '../testing/scenarios.ts';
 import { Proxier } from './proxier.ts';
 
@@ -11,11 +13,11 @@ class FakeTables {
   saves = 0;
   inputs: string[] = [];
   failure: IptablesError | undefined;
-  standing: ObservedRules = new Map();
+  installed: ObservedRules = new Map();
 
   save(): Promise<ObservedRules> {
     this.saves++;
-    return Promise.resolve(this.standing);
+    return Promise.resolve(this.installed);
   }
 
   restore(input: string): Promise<void> {
@@ -27,33 +29,32 @@ class FakeTables {
 const web = service('web', { clusterIP: '10.96.10.1', ports: [{ name: 'http', port: 80 }] });
 const view: ServiceView = { service: web, slices: [slice(web, [['http', 8080]], [{ ip: '10.244.0.5' }])] };
 
+const buildModel = createModelBuilder(defaultConfig);
+
 describe('Proxier', () => {
   test('keeps the policy rules of the previous process until the policies are known', async () => {
     const tables = new FakeTables();
-    let policies: RuleContext['policies'] = policyScenario;
-    const ruleContext = (): RuleContext => ({ policies });
-    await new Proxier(tables, defaultConfig, () => [], ruleContext).sync(true);
+    const policies = policyScenario;
+    await new Proxier(tables).sync(buildModel([], { policies }), true);
     expect(tables.inputs[0]).toContain('*mangle');
-    const rules = createRulePlanner(defaultConfig)([], { policies }).rules;
-    tables.standing = diff(rules, new Map(), chainOwnership).after;
-    policies = undefined;
-    const successor = new Proxier(tables, defaultConfig, () => [], ruleContext);
-    await successor.sync(true);
-    await successor.sync(false);
+    const rules = createRulePlanner(defaultConfig)([], { policies });
+    tables.installed = diff(rules, new Map(), chainOwnership).after;
+    const successor = new Proxier(tables);
+    await successor.sync(buildModel([]), true);
+    await successor.sync(buildModel([]), false);
     expect(tables.inputs.slice(1)).toEqual(['', '']);
-    policies = { policies: [], pods: [], namespaceLabels: new Map() };
-    await successor.sync(false);
+    await successor.sync(buildModel([], { policies: { policies: [], pods: [], namespaceLabels: new Map() } }), false);
     expect(tables.inputs[3]).toContain('-X KUBE-NETWORK-POLICY');
   });
 
   test('reads the tables only in full syncs', async () => {
     const tables = new FakeTables();
-    const proxier = new Proxier(tables, defaultConfig, () => []);
-    await proxier.sync(true);
-    await proxier.sync(false);
+    const proxier = new Proxier(tables);
+    await proxier.sync(buildModel([]), true);
+    await proxier.sync(buildModel([]), false);
     expect(tables.saves).toBe(1);
     expect(tables.inputs[1]).toBe('');
-    await proxier.sync(true);
+    await proxier.sync(buildModel([]), true);
     expect(tables.saves).toBe(2);
     expect(tables.inputs[2]).toBe(tables.inputs[0]);
   });
@@ -61,23 +62,23 @@ describe('Proxier', () => {
   test('writes only the difference to the last sync', async () => {
     const tables = new FakeTables();
     const views: ServiceView[] = [];
-    const proxier = new Proxier(tables, defaultConfig, () => views);
-    await proxier.sync(true);
+    const proxier = new Proxier(tables);
+    await proxier.sync(buildModel(views), true);
     views.push(view);
-    const result = await proxier.sync(false);
+    const result = await proxier.sync(buildModel(views), false);
     expect(result).toMatchObject({ tables: ['nat'], chainsWritten: 3, chainsDeleted: 0 });
-    expect(result.rules.get('nat')).toEqual({ standing: 13, written: 6 });
+    expect(result.rules.get('nat')).toEqual({ installed: 13, written: 6 });
   });
 
   test('reads the tables again after a failure', async () => {
     const tables = new FakeTables();
-    const proxier = new Proxier(tables, defaultConfig, () => [view]);
-    await proxier.sync(true);
+    const proxier = new Proxier(tables);
+    await proxier.sync(buildModel([view]), true);
     tables.failure = new IptablesError('timeout', 'too slow');
-    await expect(proxier.sync(true)).rejects.toThrow('too slow');
+    await expect(proxier.sync(buildModel([view]), true)).rejects.toThrow('too slow');
     tables.failure = undefined;
-    tables.standing = parseSave('*nat\n:KUBE-SVC-OLD - [0:0]\n:DOCKER - [0:0]\nCOMMIT\n');
-    await proxier.sync(false);
+    tables.installed = parseSave('*nat\n:KUBE-SVC-OLD - [0:0]\n:DOCKER - [0:0]\nCOMMIT\n');
+    await proxier.sync(buildModel([view]), false);
     expect(tables.saves).toBe(3);
     expect(tables.inputs[2]).toContain('-X KUBE-SVC-OLD\n');
     expect(tables.inputs[2]).not.toContain('DOCKER');

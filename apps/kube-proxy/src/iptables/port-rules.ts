@@ -1,10 +1,9 @@
 import * as r from '@wherry/node-iptables';
-import type { Chain, RulePart, PortProtocol, Rule } from '@wherry/node-iptables';
+import type { Chain, RulePart, Rule } from '@wherry/node-iptables';
+import type { ProxyConfig } from '../core/config.ts';
+import { endpointText, type ProxyEndpoint } from '../core/endpoints.ts';
+import type { ServicePort } from '../core/service-model.ts';
 import { endpointChain, freePortList, markMasqueradeChain, servicePortChain } from './chain-names.ts';
-import type { ProxyConfig } from './config.ts';
-import type { UsableEndpoints, ProxyEndpoint } from './endpoints.ts';
-import type { ProxiedPort } from './service-ports.ts';
-import type { UdpServicePort } from './udp-flows.ts';
 
 /**
  * The rules for one port of a Service: chains of its own in the nat table, and rules in chains that all Services share.
@@ -25,68 +24,44 @@ export interface ServicePortRules {
   readonly nodeAddresses: readonly Rule[];
   /** Rules for the chain KUBE-NODE-LOCAL of the nat table, for connections that the host itself opens. */
   readonly nodeLocal: readonly Rule[];
-  /** Ports of this node that the Service uses as long as no process of the host does. */
-  readonly shared: readonly SharedPort[];
-  /** The endpoints of a UDP port, to find flows that must be ended. */
-  readonly udp?: UdpServicePort | undefined;
-}
-
-/**
- * A load balancer port at an address of this node. Traffic goes to the Service while no process of the host uses the
- * port.
- */
-export interface SharedPort {
-  readonly protocol: PortProtocol;
-  readonly address: string;
-  readonly port: number;
 }
 
 /** Time for which a port counts as free after kube-proxy has checked it. */
 const freePortSeconds = 5;
 
 /** Creates all rules for one port of a Service. */
-export function servicePortRules(port: ProxiedPort, chosen: UsableEndpoints, config: ProxyConfig): ServicePortRules {
-  const internal = port.internalLocal ? chosen.local : chosen.cluster;
-  const external = port.externalLocal ? chosen.local : chosen.cluster;
-  // If no endpoint in the cluster is usable, no endpoint on this node is either.
-  const reachable = chosen.cluster.length > 0;
-  const nodeIPs = port.nodeIPs.filter((ip) => config.ownAddresses?.includes(ip));
-  const entrances = [...port.externalIPs, ...port.balancerIPs, ...nodeIPs];
-  const isExternal = port.nodePort !== undefined || entrances.length > 0;
-  const usesExternal = isExternal && reachable;
+export function servicePortRules(port: ServicePort, config: ProxyConfig): ServicePortRules {
+  const { clusterEndpoints, localEndpoints, hasEndpoints, servesExternal, ownIPs } = port;
+  const internal = port.internalLocal ? localEndpoints : clusterEndpoints;
+  const external = port.externalLocal ? localEndpoints : clusterEndpoints;
   const internalChain = servicePortChain(port.internalLocal ? 'SVL' : 'SVC', port.title, port.protocol);
   const externalChain = servicePortChain('EXT', port.title, port.protocol);
-  const limited = usesExternal && port.balancerIPs.length + nodeIPs.length > 0 && port.sourceRanges !== undefined;
+  const limited = servesExternal && port.balancerIPs.length + ownIPs.length > 0 && port.sourceRanges !== undefined;
   const balancerChain = limited ? servicePortChain('FW', port.title, port.protocol) : externalChain;
 
-  const usesCluster = reachable && (!port.internalLocal || usesExternal);
-  const usesLocal = (port.internalLocal || (usesExternal && port.externalLocal)) && chosen.local.length > 0;
   const chains: Chain[] = [];
-  if (usesExternal) chains.push({ name: externalChain, rules: externalRules(port, external, config) });
+  if (servesExternal) chains.push({ name: externalChain, rules: externalRules(port, external, config) });
   if (limited) chains.push({ name: balancerChain, rules: sourceRangeRules(port, externalChain) });
-  if (usesCluster) chains.push(policyChain('SVC', chosen.cluster));
-  if (usesLocal) chains.push(policyChain('SVL', chosen.local));
-  const used = new Set([...(usesCluster ? chosen.cluster : []), ...(usesLocal ? chosen.local : [])]);
-  for (const endpoint of used) chains.push(endpointRules(port, endpoint));
+  if (clusterEndpoints.length > 0) chains.push(trafficPolicyChain('SVC', clusterEndpoints));
+  if (localEndpoints.length > 0) chains.push(trafficPolicyChain('SVL', localEndpoints));
+  for (const endpoint of port.endpoints) chains.push(endpointRules(port, endpoint));
 
+  const toOwnIPs = servesExternal ? ownIPs.map((ip) => toAddress(port, ip, 'address of this node')) : [];
+  // Traffic is dropped if other nodes have endpoints, because a load balancer then tries another node.
+  const [why, verdict] = hasEndpoints ? ['has no local endpoints', r.drop()] : ['has no endpoints', r.reject()];
   return {
     chains,
-    udp: port.protocol === 'udp' ? udpTarget(port, [...used]) : undefined,
-    nodeAddresses: usesExternal ? nodeIPs.map((ip) => r.rule(...toNodeAddress(ip), r.jump(balancerChain))) : [],
-    nodeLocal: usesExternal
-      ? nodeIPs.map((ip) => r.rule(...toNodeAddress(ip), isFree(port), r.jump(balancerChain)))
-      : [],
-    shared: usesExternal ? nodeIPs.map((address) => ({ protocol: port.protocol, address, port: port.port })) : [],
+    nodeAddresses: toOwnIPs.map((to) => r.rule(...to, r.jump(balancerChain))),
+    nodeLocal: toOwnIPs.map((to) => r.rule(...to, isFree(port), r.jump(balancerChain))),
     services: [
       ...(internal.length > 0 ? [r.rule(...toAddress(port, port.clusterIP, 'cluster IP'), r.jump(internalChain))] : []),
-      ...(usesExternal ? externalEntries() : []),
+      ...(servesExternal ? externalEntries() : []),
     ],
     nodePorts:
-      usesExternal && port.nodePort !== undefined
+      servesExternal && port.nodePort !== undefined
         ? [r.rule(r.comment(port.title), ...toNodePort(port), r.jump(externalChain))]
         : [],
-    refused:
-      internal.length > 0 ? [] : [r.rule(...toAddress(port, port.clusterIP, why(reachable)), verdict(reachable))],
+    refused: internal.length > 0 ? [] : [r.rule(...toAddress(port, port.clusterIP, why), verdict)],
     refusedExternally: external.length > 0 ? [] : refusedEntries(),
     keptOut: limited
       ? port.balancerIPs.map((ip) =>
@@ -94,10 +69,6 @@ export function servicePortRules(port: ProxiedPort, chosen: UsableEndpoints, con
         )
       : [],
   };
-
-  function toNodeAddress(ip: string): RulePart[] {
-    return toAddress(port, ip, 'address of this node');
-  }
 
   function externalEntries(): Rule[] {
     return [
@@ -108,13 +79,13 @@ export function servicePortRules(port: ProxiedPort, chosen: UsableEndpoints, con
 
   function refusedEntries(): Rule[] {
     const addresses = [...new Set([...port.externalIPs, ...port.balancerIPs])];
-    const byAddress = addresses.map((ip) => r.rule(...toAddress(port, ip, why(reachable)), verdict(reachable)));
+    const byAddress = addresses.map((ip) => r.rule(...toAddress(port, ip, why), verdict));
     if (port.nodePort === undefined) return byAddress;
-    const words = r.comment(`${port.title} ${why(reachable)}`);
-    return [...byAddress, r.rule(words, r.destinationType('LOCAL'), ...toNodePort(port), verdict(reachable))];
+    const words = r.comment(`${port.title} ${why}`);
+    return [...byAddress, r.rule(words, r.destinationType('LOCAL'), ...toNodePort(port), verdict)];
   }
 
-  function policyChain(kind: 'SVC' | 'SVL', endpoints: readonly ProxyEndpoint[]): Chain {
+  function trafficPolicyChain(kind: 'SVC' | 'SVL', endpoints: readonly ProxyEndpoint[]): Chain {
     const name = servicePortChain(kind, port.title, port.protocol);
     const masqueraded = name === internalChain ? clusterIPMasquerade(port, config) : [];
     return { name, rules: [...masqueraded, ...balance(port, endpoints)] };
@@ -122,7 +93,7 @@ export function servicePortRules(port: ProxiedPort, chosen: UsableEndpoints, con
 }
 
 /** Accepts clients in loadBalancerSourceRanges. A rule in the filter table drops traffic of all other clients. */
-function sourceRangeRules(port: ProxiedPort, externalChain: string): Rule[] {
+function sourceRangeRules(port: ServicePort, externalChain: string): Rule[] {
   const words = r.comment(`${port.title} loadbalancer IP`);
   const own = [...port.balancerIPs, ...port.nodeIPs];
   return [
@@ -136,7 +107,7 @@ function sourceRangeRules(port: ProxiedPort, externalChain: string): Rule[] {
  * Creates the rules for traffic from outside the cluster. It is masqueraded, except with externalTrafficPolicy Local,
  * which preserves the address of the client.
  */
-function externalRules(port: ProxiedPort, external: readonly ProxyEndpoint[], config: ProxyConfig): Rule[] {
+function externalRules(port: ServicePort, external: readonly ProxyEndpoint[], config: ProxyConfig): Rule[] {
   const all = r.jump(servicePortChain('SVC', port.title, port.protocol));
   if (!port.externalLocal) {
     return [
@@ -165,7 +136,7 @@ function externalRules(port: ProxiedPort, external: readonly ProxyEndpoint[], co
 }
 
 /** Masquerades clients that are not pods, so that the reply returns through this node. */
-function clusterIPMasquerade(port: ProxiedPort, config: ProxyConfig): Rule[] {
+function clusterIPMasquerade(port: ServicePort, config: ProxyConfig): Rule[] {
   const to = toAddress(port, port.clusterIP, 'cluster IP');
   if (config.masqueradeAll) return [r.rule(...to, r.jump(markMasqueradeChain))];
   if (config.clusterCidr === undefined) return [];
@@ -176,8 +147,8 @@ function clusterIPMasquerade(port: ProxiedPort, config: ProxyConfig): Rule[] {
  * Distributes connections over the endpoints. Clients with session affinity keep their endpoint. Other connections are
  * distributed randomly: the first endpoint gets 1/n of them, the second 1/(n-1) of the rest, and so on.
  */
-function balance(port: ProxiedPort, endpoints: readonly ProxyEndpoint[]): Rule[] {
-  const chainOf = (endpoint: ProxyEndpoint): string => endpointChain(port.title, port.protocol, textOf(endpoint));
+function balance(port: ServicePort, endpoints: readonly ProxyEndpoint[]): Rule[] {
+  const chainOf = (endpoint: ProxyEndpoint): string => endpointChain(port.title, port.protocol, endpointText(endpoint));
   const { affinitySeconds } = port;
   const sticky =
     affinitySeconds === undefined
@@ -189,13 +160,13 @@ function balance(port: ProxiedPort, endpoints: readonly ProxyEndpoint[]): Rule[]
   const random = endpoints.map((endpoint, index) => {
     const left = endpoints.length - index;
     const share = left > 1 ? [r.withProbability(1 / left)] : [];
-    return r.rule(r.comment(`${port.title} -> ${textOf(endpoint)}`), ...share, r.jump(chainOf(endpoint)));
+    return r.rule(r.comment(`${port.title} -> ${endpointText(endpoint)}`), ...share, r.jump(chainOf(endpoint)));
   });
   return [...sticky, ...random];
 }
 
-function endpointRules(port: ProxiedPort, endpoint: ProxyEndpoint): Chain {
-  const name = endpointChain(port.title, port.protocol, textOf(endpoint));
+function endpointRules(port: ServicePort, endpoint: ProxyEndpoint): Chain {
+  const name = endpointChain(port.title, port.protocol, endpointText(endpoint));
   const remembered = port.affinitySeconds === undefined ? [] : [r.addToRecentList(name)];
   return {
     name,
@@ -203,19 +174,13 @@ function endpointRules(port: ProxiedPort, endpoint: ProxyEndpoint): Chain {
       // If a pod connects to itself through its Service, the traffic is masqueraded, because the pod would drop packets
       // from its own address.
       r.rule(r.comment(port.title), r.source(`${endpoint.address}/32`), r.jump(markMasqueradeChain)),
-      r.rule(r.comment(port.title), ...remembered, r.protocol(port.protocol), r.dnat(textOf(endpoint))),
+      r.rule(r.comment(port.title), ...remembered, r.protocol(port.protocol), r.dnat(endpointText(endpoint))),
     ],
   };
 }
 
-function udpTarget(port: ProxiedPort, endpoints: readonly ProxyEndpoint[]): UdpServicePort {
-  const { clusterIP, externalIPs, balancerIPs, nodeIPs, port: number, nodePort } = port;
-  const addresses = [clusterIP, ...externalIPs, ...balancerIPs, ...nodeIPs];
-  return { addresses, port: number, nodePort, endpoints: endpoints.map(textOf) };
-}
-
 /** Creates a match for a port that no process of the host used at kube-proxy's last check. */
-function isFree({ protocol, port }: ProxiedPort): RulePart {
+function isFree({ protocol, port }: ServicePort): RulePart {
   const name = r.option('--name', freePortList(protocol, port));
   return r.match(
     'recent',
@@ -226,7 +191,7 @@ function isFree({ protocol, port }: ProxiedPort): RulePart {
   );
 }
 
-function toAddress(port: ProxiedPort, address: string, words: string): RulePart[] {
+function toAddress(port: ServicePort, address: string, words: string): RulePart[] {
   return [
     r.comment(`${port.title} ${words}`),
     r.protocol(port.protocol),
@@ -235,22 +200,6 @@ function toAddress(port: ProxiedPort, address: string, words: string): RulePart[
   ];
 }
 
-function toNodePort(port: ProxiedPort): RulePart[] {
+function toNodePort(port: ServicePort): RulePart[] {
   return [r.protocol(port.protocol), r.destinationPort(port.protocol, port.nodePort ?? 0)];
-}
-
-/**
- * Returns the target for traffic that no endpoint can receive. It is rejected if the Service has no endpoints at all.
- * If other nodes have endpoints, it is dropped, because a load balancer then tries another node.
- */
-function verdict(reachable: boolean): RulePart {
-  return reachable ? r.drop() : r.reject();
-}
-
-function why(reachable: boolean): string {
-  return reachable ? 'has no local endpoints' : 'has no endpoints';
-}
-
-function textOf(endpoint: ProxyEndpoint): string {
-  return `${endpoint.address}:${endpoint.port}`;
 }

@@ -3,14 +3,17 @@ import type { NetworkPolicy, NetworkPolicyPeer, NetworkPolicyPort, Pod } from '@
 import type { RuleSet } from '@wherry/node-iptables';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { isAllowedByPolicyRules } from '../../testing/packet-simulation.ts';
-import { addressToNumber } from './address-set.ts';
-import { type PolicyCluster, type Connection, isConnectionAllowed } from '../../testing/policy-oracle.ts';
+import { isAllowedByPolicyRules } from '../testing/packet-simulation.ts';
+import { addressToNumber } from '../core/policy/address-set.ts';
+import { type PolicyCluster, type Connection, isConnectionAllowed } from '../testing/policy-oracle.ts';
+import { policyModel } from '../core/policy/policy-model.ts';
 import { policyRules } from './policy-rules.ts';
-import { toPolicyPod, type PolicyView, trimPodForPolicies } from './policy-view.ts';
-import { cases } from '../../../../../test/fixture/cases.ts';
+import { toPolicyPod, type PolicyView, trimPodForPolicies } from '../core/policy/policy-view.ts';
+import { cases } from '../../../../test/fixture/cases.ts';
 
 const podCidrs = { node1: '10.244.1.0/24', node2: '10.244.2.0/24' };
+
+const rulesOfNode = (view: PolicyView, node: string) => policyRules(policyModel(view, node));
 
 function viewOf(cluster: PolicyCluster, podCidr: string): PolicyView {
   return {
@@ -28,7 +31,7 @@ function passes(cluster: PolicyCluster, connection: Connection): boolean {
   const nodes =
     rulesOf.get(cluster) ??
     Object.entries(podCidrs).map(
-      ([node, podCidr]) => [podCidr.slice(0, 9), { mangle: policyRules(viewOf(cluster, podCidr), node) }] as const,
+      ([node, podCidr]) => [podCidr.slice(0, 9), { mangle: rulesOfNode(viewOf(cluster, podCidr), node) }] as const,
     );
   rulesOf.set(cluster, nodes);
   const packet = { ...connection, protocol: connection.protocol.toLowerCase(), fromHost: false };
@@ -171,7 +174,7 @@ describe('an address of this node without a known pod', () => {
   });
 
   test('is open without policies, because there are no rules', () => {
-    expect(policyRules(viewOf(of([pod({})]), podCidrs.node1), 'node1')).toEqual({ chains: [], jumps: [] });
+    expect(rulesOfNode(viewOf(of([pod({})]), podCidrs.node1), 'node1')).toEqual({ chains: [], jumps: [] });
   });
 
   test('is closed again when its pod has ended, because another pod can get it', () => {
@@ -180,7 +183,7 @@ describe('an address of this node without a known pod', () => {
 
   test('does not affect pods of other nodes and addresses outside the pod range', () => {
     expect(passes(of([], elsewhere), { ...web, destination: '192.168.1.9' })).toBe(true);
-    const mangle = policyRules(viewOf(of([], elsewhere), podCidrs.node1), 'node1');
+    const mangle = rulesOfNode(viewOf(of([], elsewhere), podCidrs.node1), 'node1');
     expect(
       isAllowedByPolicyRules({ mangle }, { ...web, protocol: 'tcp', destination: '10.244.2.7', fromHost: false }),
     ).toBe(true);
@@ -189,7 +192,7 @@ describe('an address of this node without a known pod', () => {
   test('is not closed before the node has its pod range', () => {
     const view = { ...viewOf(of([], elsewhere), ''), podCidr: undefined };
     expect(
-      isAllowedByPolicyRules({ mangle: policyRules(view, 'node1') }, { ...web, protocol: 'tcp', fromHost: false }),
+      isAllowedByPolicyRules({ mangle: rulesOfNode(view, 'node1') }, { ...web, protocol: 'tcp', fromHost: false }),
     ).toBe(true);
   });
 });
@@ -249,19 +252,19 @@ describe('the rules of a node', () => {
     viewOf({ policies: [deny, fromApp], pods, namespaceLabels: {} }, podCidrs.node1);
 
   test('stay few with a thousand pods, and pods with the same policies share a chain', () => {
-    const { chains } = policyRules(of(many), 'node1');
+    const { chains } = rulesOfNode(of(many), 'node1');
     expect(chains.filter(({ name }) => name.startsWith('KUBE-NP-IN-'))).toHaveLength(1);
     const longest = Math.max(...chains.map(({ rules }) => rules.length));
     expect(longest).toBeLessThan(70);
   });
 
   test('exist only for pods of this node', () => {
-    const { chains } = policyRules(of(many.filter((one) => one.spec?.nodeName === 'node2')), 'node1');
+    const { chains } = rulesOfNode(of(many.filter((one) => one.spec?.nodeName === 'node2')), 'node1');
     expect(chains.map(({ name }) => name)).toEqual(['KUBE-NETWORK-POLICY']);
   });
 
   test('have names that are short enough for the kernel', () => {
-    const { chains } = policyRules(
+    const { chains } = rulesOfNode(
       { ...of([]), pods: [{ ...toPolicyPod(pod({}))!, address: addressToNumber('255.255.255.254') }] },
       'node1',
     );
@@ -271,7 +274,7 @@ describe('the rules of a node', () => {
   test('restrict egress without policyTypes only when there are rules for it', () => {
     const view = of([pod({})]);
     const sets = (spec: NetworkPolicy['spec']): string[] =>
-      policyRules({ ...view, policies: [policy(spec)] }, 'node1')
+      rulesOfNode({ ...view, policies: [policy(spec)] }, 'node1')
         .chains.map(({ name }) => /^KUBE-NP-(IN|OUT)-/.exec(name)?.[1] ?? '')
         .filter(Boolean);
     expect(sets({})).toEqual(['IN']);
@@ -279,7 +282,7 @@ describe('the rules of a node', () => {
   });
 
   test('ignore pods on the host network', () => {
-    const { chains } = policyRules(of([pod({ hostNetwork: true })]), 'node1');
+    const { chains } = rulesOfNode(of([pod({ hostNetwork: true })]), 'node1');
     expect(chains).toHaveLength(1);
   });
 });

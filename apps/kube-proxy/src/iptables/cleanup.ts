@@ -1,5 +1,5 @@
 import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
-import { chainOwnership } from '../core/chain-names.ts';
+import { chainOwnership } from './chain-names.ts';
 
 /**
  * Removes all chains of kube-proxy from both iptables backends, and returns their number. Rules of other programs stay.

@@ -2,20 +2,19 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { diff, type ObservedRules } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
 import { endpointChain, chainOwnership, servicePortChain } from './chain-names.ts';
-import { createRulePlanner, type ServiceView } from './rule-set.ts';
+import type { ServiceView } from '../core/service-model.ts';
+import { createRulePlanner } from '../testing/rule-planner.ts';
 import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.ts';
 
 const testdata = new URL('./testdata/', import.meta.url);
 const nothing: ObservedRules = new Map();
 
 /** What a scenario adds to the rules of a cluster without Services. `UPDATE_GOLDEN=1` rewrites them: review that. */
-describe('the rules of each scenario are as kept in testdata', () => {
-  test.each(scenarios)('$name', ({ name, views, config, ruleContext }) => {
-    const set = createRulePlanner({ ...defaultConfig, ...config })(views, ruleContext).rules;
+describe('the rules of each scenario match its golden file', () => {
+  test.each(scenarios)('$name', ({ name, views, config, modelContext }) => {
+    const set = createRulePlanner({ ...defaultConfig, ...config })(views, modelContext);
     const before =
-      name === 'no-services'
-        ? nothing
-        : diff(createRulePlanner(defaultConfig)([]).rules, nothing, chainOwnership).after;
+      name === 'no-services' ? nothing : diff(createRulePlanner(defaultConfig)([]), nothing, chainOwnership).after;
     const rules = diff(set, before, chainOwnership).input;
     const file = new URL(`${name}.rules`, testdata);
     if (process.env['UPDATE_GOLDEN'] === '1') {
@@ -25,7 +24,7 @@ describe('the rules of each scenario are as kept in testdata', () => {
     expect(rules).toBe(readFileSync(file, 'utf8'));
   });
 
-  test('and no file is left over', () => {
+  test('each golden file has a scenario', () => {
     expect(readdirSync(testdata).toSorted()).toEqual(scenarios.map(({ name }) => `${name}.rules`).toSorted());
   });
 });
@@ -49,18 +48,18 @@ describe('planner', () => {
       return { service: one, slices: [slice(one, [['p', 8080]], [{ ip: `10.244.${n >> 8}.${n & 255}` }])] };
     });
 
-  test('gives the same rules whatever order the Services come in', () => {
+  test('creates the same rules for any order of the Services', () => {
     const views = many(20);
     const input = (order: readonly ServiceView[]): string =>
-      diff(createRulePlanner(defaultConfig)(order).rules, nothing, chainOwnership).input;
+      diff(createRulePlanner(defaultConfig)(order), nothing, chainOwnership).input;
     expect(input(views.toReversed())).toBe(input(views));
   });
 
-  test('keeps the very same chains for a Service that did not change', () => {
+  test('keeps the same chain objects for a Service that did not change', () => {
     const build = createRulePlanner(defaultConfig);
     const views = many(3);
-    const first = build(views).rules.nat?.chains ?? [];
-    const second = build([...views]).rules.nat?.chains ?? [];
+    const first = build(views).nat?.chains ?? [];
+    const second = build([...views]).nat?.chains ?? [];
     const own = (chains: typeof first): typeof first => chains.filter((chain) => /^KUBE-(SVC|SEP)/.test(chain.name));
     expect(own(second)).toHaveLength(6);
     own(second).forEach((chain, index) => expect(chain).toBe(own(first)[index]));
@@ -69,17 +68,17 @@ describe('planner', () => {
   test('writes two chains when one endpoint of a thousand Services is replaced', () => {
     const build = createRulePlanner(defaultConfig);
     const views = many(1000);
-    const before = diff(build(views).rules, nothing, chainOwnership).after;
+    const before = diff(build(views), nothing, chainOwnership).after;
     const changed = views[500] as ServiceView;
     views[500] = { ...changed, slices: [slice(changed.service, [['p', 8080]], [{ ip: '10.244.9.9' }])] };
-    const difference = diff(build(views).rules, before, chainOwnership);
+    const difference = diff(build(views), before, chainOwnership);
     expect(difference).toMatchObject({ tables: ['nat'], chainsWritten: 2, chainsDeleted: 1, jumpsAdded: 0 });
     expect(difference.input.split('\n').length).toBeLessThan(15);
   });
 
   test('writes nothing when slices are written again with the same content', () => {
     const build = createRulePlanner(defaultConfig);
-    const before = diff(build(many(5)).rules, nothing, chainOwnership).after;
-    expect(diff(build(structuredClone(many(5))).rules, before, chainOwnership).input).toBe('');
+    const before = diff(build(many(5)), nothing, chainOwnership).after;
+    expect(diff(build(structuredClone(many(5))), before, chainOwnership).input).toBe('');
   });
 });

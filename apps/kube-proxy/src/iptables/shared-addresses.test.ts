@@ -3,7 +3,8 @@ import { renderRule } from '@wherry/node-iptables';
 import { describe, expect, test } from 'vitest';
 import { simulatePacket } from '../testing/packet-simulation.ts';
 import { defaultConfig, slice } from '../testing/scenarios.ts';
-import { createRulePlanner, type ServiceView } from './rule-set.ts';
+import type { ServiceView } from '../core/service-model.ts';
+import { createRulePlanner } from '../testing/rule-planner.ts';
 
 const nodeAddress = '192.168.1.1';
 const poolAddress = '192.168.1.200';
@@ -29,7 +30,7 @@ function balancer(source: 'nodes' | 'pool', ip: string, spec: Service['spec'] = 
 /** Returns the endpoint that receives a connection from outside, or else the verdict. */
 function receiver(views: ServiceView[], destination: string, port: number, plan = createRulePlanner(config)): string {
   const packet = { source: '203.0.113.9', destination, protocol: 'tcp', port, fromHost: false };
-  const { sentTo, verdict } = simulatePacket(plan(views).rules, packet, [nodeAddress, poolAddress], () => 0);
+  const { sentTo, verdict } = simulatePacket(plan(views), packet, [nodeAddress, poolAddress], () => 0);
   return sentTo ?? verdict;
 }
 
@@ -70,14 +71,14 @@ describe('external IPs', () => {
 
   test.each([nodeAddress, '192.168.1.2'])('get no rule at the node address %s of a load balancer', (address) => {
     const views = [view('a', 9, { externalIPs: [address] }), balancer('nodes', address)];
-    const { nat, filter } = createRulePlanner(config)(views).rules;
+    const { nat, filter } = createRulePlanner(config)(views);
     const rules = [...(nat?.chains ?? []), ...(filter?.chains ?? [])].flatMap((chain) => chain.rules.map(renderRule));
     expect(rules.filter((rule) => rule.includes('default/a:') && rule.includes(address))).toEqual([]);
   });
 
   test('of a Service without endpoints do not reject the traffic of the owner', () => {
     const tenant = { ...view('a', 1, { externalIPs: ['192.0.2.1'] }), slices: [] };
-    const { filter } = createRulePlanner(config)([tenant, view('web', 2, { externalIPs: ['192.0.2.1'] })]).rules;
+    const { filter } = createRulePlanner(config)([tenant, view('web', 2, { externalIPs: ['192.0.2.1'] })]);
     expect(filter?.chains.find(({ name }) => name === 'KUBE-EXTERNAL-SERVICES')?.rules).toEqual([]);
   });
 

@@ -1,0 +1,95 @@
+import type { ProxyConfig } from './config.ts';
+import { findEntranceHolders, lostEntrances, serviceKey, type EntranceHolders } from './external-ips.ts';
+import { policyModel, type PolicyModel } from './policy/policy-model.ts';
+import type { PolicyView } from './policy/policy-view.ts';
+import { serviceModel, type ServiceModel, type ServiceView, type SharedPort } from './service-model.ts';
+import { poolAddressesOf } from './service-ports.ts';
+import type { UdpServicePort } from './udp-flows.ts';
+
+/** The way in which this node must treat traffic. Everything is sorted, so that equal input gives equal output. */
+export interface ProxyModel {
+  readonly config: ProxyConfig;
+  /** A Service remains the same object until it, its endpoints or `config` change. */
+  readonly services: readonly ServiceModel[];
+  /** CIDR ranges of cluster IPs. Traffic to unused addresses and ports in these ranges is rejected. */
+  readonly serviceCidrs: readonly string[];
+  /** Load balancer addresses from the pool. Traffic to their unused ports is rejected. */
+  readonly poolAddresses: readonly string[];
+  /** Undefined until the policies are known. The kernel then keeps the policies that it has. */
+  readonly policies: PolicyModel | undefined;
+  readonly udpPorts: readonly UdpServicePort[];
+  readonly sharedPorts: readonly SharedPort[];
+}
+
+/** The objects that the model depends on besides Services and EndpointSlices. */
+export interface ModelContext {
+  /** Undefined until the policies are known. */
+  readonly policies?: PolicyView | undefined;
+  /** IPv4 CIDR ranges of cluster IPs. */
+  readonly serviceCidrs?: readonly string[] | undefined;
+}
+
+export type ModelBuilder = (views: readonly ServiceView[], context?: ModelContext) => ProxyModel;
+
+/** Returns a function that computes the model. It computes only the parts whose objects have changed. */
+export function createModelBuilder(config: ProxyConfig): ModelBuilder {
+  const own = config.ownAddresses ?? [];
+  /** By namespace/name of the Service, with sorted keys. */
+  let cache = new Map<string, CachedService>();
+  let holders: EntranceHolders = new Map();
+  let policyView: PolicyView | undefined;
+  let policies: PolicyModel | undefined;
+  return (views, context = {}) => {
+    if (context.policies !== policyView) policies = context.policies && policyModel(context.policies, config.nodeName);
+    policyView = context.policies;
+    const objects = views.map(({ service }) => service);
+    holders = findEntranceHolders(objects, own, holders);
+    cache = updateCache(cache, views, holders, config);
+    const services = Array.from(cache.values(), ({ model }) => model);
+    return {
+      config,
+      services,
+      serviceCidrs: context.serviceCidrs ?? [],
+      // A pool that contains an address of this node by mistake must not disconnect the node.
+      poolAddresses: [...new Set(objects.flatMap(poolAddressesOf))].filter((ip) => !own.includes(ip)).toSorted(),
+      policies,
+      udpPorts: services.flatMap(({ udpPorts }) => udpPorts),
+      sharedPorts: services.flatMap(({ sharedPorts }) => sharedPorts),
+    };
+  };
+}
+
+interface CachedService {
+  readonly view: ServiceView;
+  readonly lost: readonly string[];
+  readonly model: ServiceModel;
+}
+
+/** The keys are sorted again only if a Service was added or deleted. */
+function updateCache(
+  cache: Map<string, CachedService>,
+  views: readonly ServiceView[],
+  holders: EntranceHolders,
+  config: ProxyConfig,
+): Map<string, CachedService> {
+  let hasSameKeys = cache.size === views.length;
+  const next = views.map((view): [key: string, CachedService] => {
+    const key = serviceKey(view.service);
+    const old = cache.get(key);
+    hasSameKeys &&= old !== undefined;
+    const lost = lostEntrances(view.service, holders);
+    const isUnchanged = old !== undefined && isSameView(old.view, view) && old.lost.join() === lost.join();
+    return [key, isUnchanged ? old : { view, lost, model: serviceModel(view, config, new Set(lost)) }];
+  });
+  if (!hasSameKeys) return new Map(next.toSorted(([a], [b]) => (a < b ? -1 : 1)));
+  for (const [key, one] of next) if (cache.get(key) !== one) cache.set(key, one);
+  return cache;
+}
+
+function isSameView(a: ServiceView, b: ServiceView): boolean {
+  return (
+    a.service === b.service &&
+    a.slices.length === b.slices.length &&
+    a.slices.every((slice, index) => slice === b.slices[index])
+  );
+}

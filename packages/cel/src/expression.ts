@@ -3,7 +3,7 @@ import { CompilationError } from './language/errors.ts';
 import { checkExpression } from './language/checker.ts';
 import type { Environment } from './language/environment.ts';
 import { estimateCost } from './language/estimate.ts';
-import { createProgram, type Program } from './language/program.ts';
+import { createProgram, type Program } from './evaluation/program.ts';
 import type { CelType } from './language/types.ts';
 import { checkLiterals } from './literals.ts';
 

@@ -1,8 +1,8 @@
 export { compileExpression, compileStoredExpression, type Expression } from './expression.ts';
 export { type Environment, type StructDefinition } from './language/environment.ts';
 export { CompilationError, CostLimitError } from './language/errors.ts';
-export { type EvaluationResult } from './language/program.ts';
-export { EvaluationPause, TimeSlices } from './language/state.ts';
+export { type EvaluationResult } from './evaluation/program.ts';
+export { EvaluationPause, TimeSlices } from './evaluation/state.ts';
 export {
   anyType,
   boolType,
@@ -27,6 +27,7 @@ export {
   markUnordered,
   Optional,
   registerValueClass,
+  Timestamp,
   UnsignedInt,
 } from './language/values.ts';
 export { countValues } from './language/work-cost.ts';

@@ -1,6 +1,13 @@
 import type { EndpointSlice, NetworkPolicy, Service } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
-import { createModelBuilder, toPolicyPod, Proxier, type PolicyView, type ProxyConfig, type ServiceView } from '@wherry/kube-proxy';
+import {
+  createModelBuilder,
+  toPolicyPod,
+  Proxier,
+  type PolicyView,
+  type ProxyConfig,
+  type ServiceView,
+} from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
 import { duration, median, type Table } from '../report.ts';
 

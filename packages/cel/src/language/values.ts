@@ -3,7 +3,7 @@ import type { CelType } from './types.ts';
 import { EvaluationError } from './errors.ts';
 
 /*
- * Values of expressions: int is bigint, uint is UnsignedInt, double is number, bytes is Uint8Array, timestamp is Date,
+ * Values of expressions: int is bigint, uint is UnsignedInt, double is number, bytes is Uint8Array,
  * a list is an array, and a map is a Map or a plain object. Structs are plain objects or instances of a class.
  */
 
@@ -12,6 +12,10 @@ export class UnsignedInt {
   constructor(value: bigint) {
     if (value < 0n || value >= 2n ** 64n) throw new EvaluationError('unsigned integer overflow');
     this.value = value;
+  }
+
+  toString(): string {
+    return String(this.value);
   }
 }
 
@@ -24,11 +28,55 @@ export class Duration {
 
   toString(): string {
     const [sign, size] = this.nanos < 0n ? ['-', -this.nanos] : ['', this.nanos];
-    const fraction = String(size % 1_000_000_000n)
-      .padStart(9, '0')
-      .replace(/0+$/, '');
-    return `${sign}${size / 1_000_000_000n}${fraction === '' ? '' : `.${fraction}`}s`;
+    return `${sign}${size / nanosPerSecond}${decimalsOf(size % nanosPerSecond)}s`;
   }
+}
+
+export class Timestamp {
+  /** Nanoseconds since 1970. */
+  readonly nanos: bigint;
+  constructor(nanos: bigint) {
+    this.nanos = nanos;
+  }
+
+  /** Parses the same texts as Date, but keeps nanoseconds. */
+  static parse(text: string): Timestamp | undefined {
+    const ms = Date.parse(text);
+    const belowMs = /:\d\d\.\d{3}(\d{1,6})/.exec(text)?.[1] ?? '';
+    return Number.isNaN(ms) ? undefined : new Timestamp(BigInt(ms) * 1_000_000n + BigInt(belowMs.padEnd(6, '0')));
+  }
+
+  /** Seconds since 1970, rounded down. */
+  get seconds(): bigint {
+    return this.nanos / nanosPerSecond - (this.nanos % nanosPerSecond < 0n ? 1n : 0n);
+  }
+
+  get #nanosOfSecond(): bigint {
+    return this.nanos - this.seconds * nanosPerSecond;
+  }
+
+  toDate(): Date {
+    return new Date(Number(this.seconds * 1000n + this.#nanosOfSecond / 1_000_000n));
+  }
+
+  toString(): string {
+    return `${this.toDate().toISOString().slice(0, -5)}${decimalsOf(this.#nanosOfSecond)}Z`;
+  }
+
+  /** As in protobuf's JSON, there are 0, 3, 6 or 9 decimals. */
+  toJSON(): string {
+    return this.toString().replace(/(?<=\.)\d+/, (digits) => digits.padEnd(Math.ceil(digits.length / 3) * 3, '0'));
+  }
+}
+
+export const nanosPerSecond = 1_000_000_000n;
+
+/** The start of year 1, which is the earliest timestamp and Go's zero value for times. */
+export const firstTimestamp = new Timestamp(-62_135_596_800n * nanosPerSecond);
+
+/** Returns a fraction of a second without trailing zeros, such as `.25`. */
+function decimalsOf(nanos: bigint): string {
+  return nanos === 0n ? '' : `.${String(nanos).padStart(9, '0').replace(/0+$/, '')}`;
 }
 
 export class Optional {
@@ -96,7 +144,7 @@ export function typeNameOf(value: unknown): string {
   if (Array.isArray(value)) return 'list';
   if (value instanceof UnsignedInt) return 'uint';
   if (value instanceof Uint8Array) return 'bytes';
-  if (value instanceof Date) return 'google.protobuf.Timestamp';
+  if (value instanceof Timestamp) return 'google.protobuf.Timestamp';
   if (value instanceof Duration) return 'google.protobuf.Duration';
   if (value instanceof Optional) return 'optional_type';
   if (value instanceof TypeValue) return 'type';
@@ -225,11 +273,11 @@ export function itemIdentityOf(list: readonly unknown[]): ((item: unknown) => st
 export function areValuesEqual(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   checkCpuTime();
-  const [left, right] = [toNumber(a), toNumber(b)];
-  if (left !== undefined || right !== undefined) return left !== undefined && right !== undefined && left == right;
+  const [left, right] = inSamePrecision(toNumber(a), toNumber(b));
+  if (left !== undefined || right !== undefined) return left !== undefined && right !== undefined && left === right;
   if (typeof a !== 'object' || typeof b !== 'object' || a === null || b === null) return false;
   if (Array.isArray(a)) return Array.isArray(b) && areListsEqual(a, b);
-  if (a instanceof Date) return b instanceof Date && a.getTime() === b.getTime();
+  if (a instanceof Timestamp) return b instanceof Timestamp && a.nanos === b.nanos;
   if (a instanceof Duration) return b instanceof Duration && a.nanos === b.nanos;
   if (a instanceof Uint8Array) return b instanceof Uint8Array && Buffer.compare(a, b) === 0;
   if (a instanceof TypeValue) return b instanceof TypeValue && a.name === b.name;
@@ -269,10 +317,16 @@ function areMapsEqual(a: CelMap, b: CelMap): boolean {
  * @throws {EvaluationError} if the values have no order
  */
 export function compareValues(a: unknown, b: unknown): number {
-  const [left, right] = [ordered(a), ordered(b)];
+  const [left, right] = inSamePrecision(ordered(a), ordered(b));
   if (left === undefined || right === undefined) throw noSuchOverload('compare', [a, b]);
   if (Number.isNaN(left) || Number.isNaN(right)) throw new EvaluationError('NaN values cannot be ordered');
   return left < right ? -1 : left > right ? 1 : 0;
+}
+
+/** As in cel-go, an integer is rounded to a double before it is compared with one. */
+function inSamePrecision<T>(a: T, b: T): [T | number, T | number] {
+  if (typeof a === 'bigint' && typeof b === 'number') return [Number(a), b];
+  return [a, typeof a === 'number' && typeof b === 'bigint' ? Number(b) : b];
 }
 
 function ordered(value: unknown): number | bigint | string | undefined {
@@ -280,8 +334,7 @@ function ordered(value: unknown): number | bigint | string | undefined {
   if (number !== undefined) return number;
   if (typeof value === 'boolean') return Number(value);
   if (typeof value === 'string') return value;
-  if (value instanceof Date) return value.getTime();
-  if (value instanceof Duration) return value.nanos;
+  if (value instanceof Timestamp || value instanceof Duration) return value.nanos;
   return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : undefined;
 }
 

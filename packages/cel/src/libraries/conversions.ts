@@ -1,9 +1,10 @@
-import { checkCpuTime } from '../limits/cpu-limit.ts';
+import { parseDurationNanos } from '@wherry/basics';
+import { interruptAfterCpuTime } from '../limits/cpu-limit.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
-import { Duration, typeNameOf, TypeValue, UnsignedInt } from '../language/values.ts';
+import { Duration, nanosPerSecond, Timestamp, typeNameOf, TypeValue, UnsignedInt } from '../language/values.ts';
 import { formatCelValue } from './format-text.ts';
-import { checkTimestamp, checkInt64 } from './operators.ts';
+import { checkInt64, timestampAt } from './operators.ts';
 
 /** Declares the functions that convert values to other types. */
 export function registerConversions(environment: Environment): void {
@@ -18,16 +19,16 @@ export function registerConversions(environment: Environment): void {
     .function('double(uint): double', ({ value }: UnsignedInt) => Number(value))
     .function('double(string): double', parseDouble)
     .function('duration(string): duration', parseDuration)
-    .function('int(double): int', (value: number) => toWhole(value, 'integer overflow'))
+    .function('int(double): int', doubleToInt)
     .function('int(uint): int', ({ value }: UnsignedInt) => checkInt64(value))
     .function('int(string): int', (text: string) => checkInt64(parseWhole(text, 'int')))
-    .function('int(timestamp): int', (time: Date) => BigInt(Math.floor(time.getTime() / 1000)))
+    .function('int(timestamp): int', ({ seconds }: Timestamp) => seconds)
     .function('int(duration): int', ({ nanos }: Duration) => nanos)
     .function('uint(int): uint', (value: bigint) => new UnsignedInt(value))
-    .function('uint(double): uint', (value: number) => new UnsignedInt(toWhole(value, 'unsigned integer overflow')))
+    .function('uint(double): uint', doubleToUint)
     .function('uint(string): uint', (text: string) => new UnsignedInt(parseWhole(text, 'uint')))
     .function('string(bytes): string', decode)
-    .function('timestamp(int): timestamp', (seconds: bigint) => checkTimestamp(new Date(Number(seconds) * 1000)))
+    .function('timestamp(int): timestamp', (seconds: bigint) => timestampAt(seconds * nanosPerSecond))
     .function('timestamp(string): timestamp', parseTimestamp);
   for (const type of ['bool', 'double', 'duration', 'int', 'timestamp', 'uint'])
     environment.function(`string(${type}): string`, formatCelValue);
@@ -55,10 +56,14 @@ function parseWhole(text: string, type: string): bigint {
   return BigInt(text.replace('+', ''));
 }
 
-function toWhole(value: number, message: string): bigint {
-  if (!Number.isFinite(value) || Math.abs(value) >= 2 ** 64) throw new EvaluationError(message);
-  const whole = BigInt(Math.trunc(value));
-  return message.startsWith('unsigned') ? whole : checkInt64(whole);
+function doubleToInt(value: number): bigint {
+  if (Math.abs(value) < 2 ** 63) return BigInt(Math.trunc(value));
+  throw new EvaluationError('integer overflow');
+}
+
+function doubleToUint(value: number): UnsignedInt {
+  if (value >= 0 && value < 2 ** 64) return new UnsignedInt(BigInt(Math.trunc(value)));
+  throw new EvaluationError('unsigned integer overflow');
 }
 
 function decode(bytes: Uint8Array): string {
@@ -69,42 +74,20 @@ function decode(bytes: Uint8Array): string {
   }
 }
 
-const units: Readonly<Record<string, bigint>> = {
-  h: 3_600_000_000_000n,
-  m: 60_000_000_000n,
-  s: 1_000_000_000n,
-  ms: 1_000_000n,
-  us: 1_000n,
-  µs: 1_000n,
-  μs: 1_000n,
-  ns: 1n,
-};
-
-const maxDigits = 30;
+/** Parsing a duration up to this length takes a few milliseconds at most. */
+const shortDuration = 10_000;
 
 /** Parses a duration as Go writes it: `1h2m3.5s`. */
 export function parseDuration(text: string): Duration {
-  const [, sign = '', rest = ''] = /^([+-]?)(.*)$/s.exec(text) ?? [];
-  if (rest === '0') return new Duration(0n);
-  let [nanos, end] = [0n, 0];
-  for (const [part, digits = '', decimals = '', name = ''] of rest.matchAll(
-    /(\d*)(?:\.(\d*))?(h|ms|m|s|us|µs|μs|ns)/gy,
-  )) {
-    if (digits === '' && decimals === '') break;
-    checkCpuTime();
-    end += part.length;
-    // More digits overflow, or are below a nanosecond. Calculations with them would take long.
-    const [whole, fraction] = [digits.replace(/^0+/, '').slice(0, maxDigits), decimals.slice(0, maxDigits)];
-    const unit = units[name]!;
-    nanos += BigInt(whole) * unit + (BigInt(fraction) * unit) / 10n ** BigInt(fraction.length);
-  }
-  if (end === 0 || end < rest.length) throw failure('string', 'google.protobuf.Duration');
-  return new Duration(sign === '-' ? -nanos : nanos);
+  const parse = () => parseDurationNanos(text);
+  const nanos = text.length <= shortDuration ? parse() : interruptAfterCpuTime('parsing the duration', parse);
+  if (nanos === undefined) throw failure('string', 'google.protobuf.Duration');
+  return new Duration(nanos);
 }
 
-export function parseTimestamp(text: string): Date {
+export function parseTimestamp(text: string): Timestamp {
   const isValid = /^\d{4}-\d\d-\d\d[Tt]\d\d:\d\d:\d\d(?:\.\d+)?(?:[Zz]|[+-]\d\d:\d\d)$/.test(text);
-  const time = new Date(isValid ? text : NaN);
-  if (Number.isNaN(time.getTime())) throw failure('string', 'google.protobuf.Timestamp');
-  return checkTimestamp(time);
+  const time = isValid ? Timestamp.parse(text) : undefined;
+  if (time === undefined) throw failure('string', 'google.protobuf.Timestamp');
+  return timestampAt(time.nanos);
 }

@@ -233,6 +233,20 @@ test.each(
 });
 
 test.each([
+  "int(timestamp('1969-12-31T23:59:59.5Z')) == -1",
+  "string(timestamp('1969-12-31T23:59:59.000000001Z')) == '1969-12-31T23:59:59.000000001Z'",
+  "timestamp('2020-01-01T00:00:00.000002Z') - timestamp('2020-01-01T00:00:00Z') == duration('2us')",
+  "'%.2f %.2f %.0f %.1f'.format([0.125, 0.375, -2.5, 0.15]) == '0.12 0.38 -2 0.1'",
+  "'a😀'.replace('', '-') == '-a-😀-' && 'ab'.replace('', '-', 2) == '-a-b'",
+  "!isIP('fe80::1%eth0') && !isIP('::ffff:10.0.0.1') && !isIP('010.0.0.1') && !isCIDR('10.0.0.0/08')",
+  "cidr('10.0.0.0/8').containsIP(cidr('10.0.0.0/4').ip())",
+])('%s is true', (expression) => {
+  expect(evaluate(expression)).toBe(true);
+});
+
+test.each([
+  ['uint(-0.5)', /unsigned integer overflow/],
+  ['[1][dyn(1u)]', /index out of bounds: 1$/],
   ["ip('a')", /IP Address "a" parse error/],
   ["cidr('1.2.3.4/33')", /network address parse error/],
   ["semver('1.2')", /invalid semantic version/],

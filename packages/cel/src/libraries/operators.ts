@@ -7,6 +7,9 @@ import {
   itemIdentityOf,
   findMapEntry,
   markUnordered,
+  firstTimestamp,
+  nanosPerSecond,
+  Timestamp,
   valueSize,
   UnsignedInt,
   type CelMap,
@@ -17,7 +20,7 @@ const numbers = ['int', 'uint', 'double'];
 
 /**
  * Declares the operators, and the functions `size` and `dyn`. Operators for access and logic are only declared here,
- * and implemented in program.ts.
+ * and implemented in evaluation/compiler.ts.
  */
 export function registerOperators(environment: Environment): void {
   const special = (): never => {
@@ -109,26 +112,16 @@ function registerArithmetic(environment: Environment): void {
     .function('_+_(bytes, bytes): bytes', (a: Uint8Array, b: Uint8Array) => Buffer.concat([a, b]))
     .function('_+_(list(A), list(A)): list(A)', concatenate)
     .function('_+_(duration, duration): duration', (a: Duration, b: Duration) => new Duration(a.nanos + b.nanos))
-    .function('_+_(duration, timestamp): timestamp', (a: Duration, b: Date) => later(b, a.nanos))
-    .function('_+_(timestamp, duration): timestamp', (a: Date, b: Duration) => later(a, b.nanos))
+    .function('_+_(duration, timestamp): timestamp', (a: Duration, b: Timestamp) => timestampAt(a.nanos + b.nanos))
+    .function('_+_(timestamp, duration): timestamp', (a: Timestamp, b: Duration) => timestampAt(a.nanos + b.nanos))
     .function('_-_(duration, duration): duration', (a: Duration, b: Duration) => new Duration(a.nanos - b.nanos))
-    .function('_-_(timestamp, duration): timestamp', (a: Date, b: Duration) => later(a, -b.nanos))
-    .function('_-_(timestamp, timestamp): duration', (a: Date, b: Date) => {
-      return new Duration(BigInt(a.getTime() - b.getTime()) * 1_000_000n);
-    });
+    .function('_-_(timestamp, duration): timestamp', (a: Timestamp, b: Duration) => timestampAt(a.nanos - b.nanos))
+    .function('_-_(timestamp, timestamp): duration', (a: Timestamp, b: Timestamp) => new Duration(a.nanos - b.nanos));
 }
 
-function later(time: Date, nanos: bigint): Date {
-  return checkTimestamp(new Date(time.getTime() + Number(nanos / 1_000_000n)));
-}
-
-/**
- * Returns the time.
- * @throws {EvaluationError} unless it is between the years 1 and 9999
- */
-export function checkTimestamp(time: Date): Date {
-  const at = time.getTime();
-  if (at >= -62_135_596_800_000 && at <= 253_402_300_799_999) return time;
+/** @throws {EvaluationError} unless the time is between the years 1 and 9999 */
+export function timestampAt(nanos: bigint): Timestamp {
+  if (nanos >= firstTimestamp.nanos && nanos < 253_402_300_800n * nanosPerSecond) return new Timestamp(nanos);
   throw new EvaluationError('timestamp overflow');
 }
 

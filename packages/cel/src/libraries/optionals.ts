@@ -6,6 +6,8 @@ import {
   findMapEntry,
   Optional,
   setMapEntry,
+  firstTimestamp,
+  Timestamp,
   valueSize,
   UnsignedInt,
   type CelMap,
@@ -55,13 +57,10 @@ function insert(map: Map<unknown, unknown>, key: unknown, value: unknown): Map<u
   return setMapEntry(map, key, value);
 }
 
-/** The start of year 1 in milliseconds since 1970. In Go, this is the zero value of times. */
-const firstTime = -62_135_596_800_000;
-
 function isZero(value: unknown): boolean {
   if (value instanceof UnsignedInt) return value.value === 0n;
   if (value instanceof Duration) return value.nanos === 0n;
-  if (value instanceof Date) return value.getTime() === firstTime;
+  if (value instanceof Timestamp) return value.nanos === firstTimestamp.nanos;
   if (typeof value === 'object' && value !== null) return valueSize(value) === 0;
   return value === null || value === '' || value === 0 || value === 0n || value === false;
 }

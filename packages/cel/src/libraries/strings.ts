@@ -3,7 +3,7 @@ import { checkCpuTime } from '../limits/cpu-limit.ts';
 import { matchesPattern, withPattern } from '../limits/pattern.ts';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
-import { PausableCall } from '../language/state.ts';
+import { PausableCall } from '../evaluation/state.ts';
 import { formatWithClauses } from './format-text.ts';
 
 /** Declares the functions for strings and regular expressions. Positions count characters, not UTF-16 units. */
@@ -19,26 +19,20 @@ export function registerStrings(environment: Environment): void {
     .function('string.findAll(string): list(string)', findAll)
     .function('string.findAll(string, int): list(string)', findAll)
     .function('string.charAt(int): string', charAt)
-    .function('string.indexOf(string): int', (text: string, part: string) => indexOf(text, part, 0))
-    .function('string.indexOf(string, int): int', (text: string, part: string, from: bigint) =>
-      indexOf(text, part, position(text, from)),
-    )
-    .function('string.lastIndexOf(string): int', (text: string, part: string) => lastIndexOf(text, part, Infinity))
-    .function('string.lastIndexOf(string, int): int', (text: string, part: string, from: bigint) =>
-      lastIndexOf(text, part, position(text, from)),
-    )
+    .function('string.indexOf(string): int', indexOf)
+    .function('string.indexOf(string, int): int', indexOf)
+    .function('string.lastIndexOf(string): int', (text: string, part: string) => letterAt(text, text.lastIndexOf(part)))
+    .function('string.lastIndexOf(string, int): int', lastIndexOf)
     .function('string.lowerAscii(): string', (text: string) => text.replaceAll(/[A-Z]+/g, (part) => part.toLowerCase()))
     .function('string.upperAscii(): string', (text: string) => text.replaceAll(/[a-z]+/g, (part) => part.toUpperCase()))
-    .function('string.replace(string, string): string', (text: string, from: string, to: string) =>
-      text.split(from).join(to),
-    )
-    .function('string.replace(string, string, int): string', replaceSome)
+    .function('string.replace(string, string): string', replace)
+    .function('string.replace(string, string, int): string', replace)
     .function('string.reverse(): string', reverse)
     .function('string.split(string): list(string)', (text: string, separator: string) => split(text, separator, -1n))
     .function('string.split(string, int): list(string)', split)
     .function('string.substring(int): string', (text: string, from: bigint) => substring(text, from))
     .function('string.substring(int, int): string', substring)
-    .function('string.trim(): string', (text: string) => text.trim())
+    .function('string.trim(): string', trim)
     .function('string.format(list(dyn)): string', formatWithClauses)
     .function('strings.quote(string): string', quote)
     .function('list(string).join(): string', (list: string[]) => list.join(''))
@@ -133,16 +127,34 @@ function reverse(text: string): string {
   return units.toString('utf16le').replaceAll(/([\udc00-\udfff])([\ud800-\udbff])/g, '$2$1');
 }
 
-function indexOf(text: string, part: string, from: number): bigint {
-  return letterAt(text, text.indexOf(part, unitAt(text, from)));
+/** Removes the same white space as Go. The method trim() of JavaScript keeps U+0085 and removes U+FEFF. */
+function trim(text: string): string {
+  const start = text.search(/\P{White_Space}/u);
+  if (start < 0) return '';
+  let end = text.length;
+  while (/\p{White_Space}/u.test(text[end - 1]!)) end--;
+  return text.slice(start, end);
 }
 
-function lastIndexOf(text: string, part: string, from: number): bigint {
-  return letterAt(text, text.lastIndexOf(part, unitAt(text, from)));
+function indexOf(text: string, part: string, from = 0n): bigint {
+  return search(text, part, from, (unit) => text.indexOf(part, unit));
 }
 
-function replaceSome(text: string, from: string, to: string, limit: bigint): string {
-  const parts = text.split(from);
+function lastIndexOf(text: string, part: string, from: bigint): bigint {
+  return search(text, part, from, (unit) => text.lastIndexOf(part, unit));
+}
+
+/** As in cel-go, a search from beyond the last character finds nothing. The specification requires an error. */
+function search(text: string, part: string, from: bigint, findAt: (unit: number) => number): bigint {
+  if (part === '') return from;
+  if (from < 0n) throw outOfRange(from);
+  const unit = unitAt(text, Number(from));
+  return unit >= text.length ? -1n : letterAt(text, findAt(unit));
+}
+
+function replace(text: string, from: string, to: string, limit = -1n): string {
+  // An empty text matches before and after each character.
+  const parts = from === '' ? ['', ...Array.from(text), ''] : text.split(from);
   if (limit < 0n || parts.length <= Number(limit)) return parts.join(to);
   const head = parts.slice(0, Number(limit) + 1).join(to);
   const tail = parts.slice(Number(limit) + 1);

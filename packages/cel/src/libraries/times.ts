@@ -1,7 +1,7 @@
 import { LruCache } from '@wherry/basics';
 import type { Environment } from '../language/environment.ts';
 import { EvaluationError } from '../language/errors.ts';
-import type { Duration } from '../language/values.ts';
+import type { Duration, Timestamp } from '../language/values.ts';
 
 /**
  * The methods that return a part of a timestamp. For a time zone, the timestamp is first shifted by the offset of the
@@ -35,8 +35,10 @@ const wholes: Readonly<Record<string, bigint>> = {
 export function registerTimes(environment: Environment): void {
   for (const [name, read] of Object.entries(parts))
     environment
-      .function(`timestamp.${name}(): int`, (time: Date) => BigInt(read(time)))
-      .function(`timestamp.${name}(string): int`, (time: Date, zone: string) => BigInt(read(inZone(time, zone))));
+      .function(`timestamp.${name}(): int`, (time: Timestamp) => BigInt(read(time.toDate())))
+      .function(`timestamp.${name}(string): int`, (time: Timestamp, zone: string) =>
+        BigInt(read(inZone(time.toDate(), zone))),
+      );
   for (const [name, unit] of Object.entries(wholes))
     environment.function(`duration.${name}(): int`, ({ nanos }: Duration) => nanos / unit);
 }

@@ -6,6 +6,7 @@ import {
   registerValueClass,
   stringType,
   structType,
+  Timestamp,
   UnsignedInt,
   type Environment,
   type StructDefinition,
@@ -123,7 +124,7 @@ function jsonOf(value: unknown): unknown {
   if (typeof value === 'bigint') return jsonInteger(value);
   if (typeof value !== 'object' || value === null) return value;
   if (Array.isArray(value)) return value.map(jsonOf);
-  if (value instanceof Date) return value.toISOString().replace('.000Z', 'Z');
+  if (value instanceof Timestamp) return value.toJSON();
   if (value instanceof UnsignedInt) return jsonInteger(value.value);
   if (!isMapValue(value) && !(value instanceof ObjectValue))
     throw new Error('expression evaluated to a type that could not marshal to JSON');

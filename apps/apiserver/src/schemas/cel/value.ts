@@ -1,6 +1,6 @@
 import type { JSONSchemaProps } from '@wherry/api';
 import { getOwn, isMap, setOwn, type JsonMap } from '@wherry/apimachinery';
-import { identityText, markUnordered, parseDuration } from '@wherry/cel';
+import { identityText, markUnordered, parseDuration, Timestamp } from '@wherry/cel';
 import { itemSchemaOf } from '../structural-schema.ts';
 import { listMapKeyOf } from '../validator.ts';
 import { celIdentifiersOf, withObjectProperties } from './schema-type.ts';
@@ -9,7 +9,7 @@ import { celIdentifiersOf, withObjectProperties } from './schema-type.ts';
 export type ConvertedParts = Map<object, { readonly isRoot: boolean; readonly value: unknown }>;
 
 /**
- * Converts a JSON value to the value that CEL expressions use: integers become bigints, and times become Dates. Fields
+ * Converts a JSON value to the value that CEL expressions use: integers become bigints, and times become timestamps. Fields
  * that are not in the schema are kept, because they count when objects are compared.
  */
 export function toCelValue(json: unknown, props: JSONSchemaProps, isRoot: boolean, known?: ConvertedParts): unknown {
@@ -43,9 +43,7 @@ function convertList(json: readonly unknown[], props: JSONSchemaProps, known: Co
 function convertText(text: string, format: string | undefined): unknown {
   if (format === 'byte') return Buffer.from(text, 'base64');
   if (format === 'duration') return parseDuration(text);
-  if (format !== 'date-time' && format !== 'date') return text;
-  const time = new Date(text);
-  return Number.isNaN(time.getTime()) ? text : time;
+  return format === 'date-time' || format === 'date' ? (Timestamp.parse(text) ?? text) : text;
 }
 
 function convertMap(

@@ -1,6 +1,6 @@
 import { cpuTimeMs } from '../limits/cpu-limit.ts';
-import { CostLimitError } from './errors.ts';
-import type { CelMap } from './values.ts';
+import { CostLimitError } from '../language/errors.ts';
+import type { CelMap } from '../language/values.ts';
 
 /** The state of one evaluation, or of one time slice of it. */
 export interface EvaluationState {

@@ -3,7 +3,7 @@ import { expect, test, vi } from 'vitest';
 import { compileExpression } from '../expression.ts';
 import { kubernetesEnvironment } from '../libraries/index.ts';
 import { EvaluationPause, TimeSlices } from './state.ts';
-import { dynType, stringType } from './types.ts';
+import { dynType, stringType } from '../language/types.ts';
 
 const environment = kubernetesEnvironment
   .extend()
@@ -18,7 +18,7 @@ const variables = { list, text, map: new Map(list.slice(0, 60).map((name) => [na
 vi.spyOn(process, 'threadCpuUsage').mockReturnValue({ user: 0, system: 0 });
 
 /** Evaluates with a pause wherever one is possible. */
-function runInPieces(text: string, limit = 10_000_000) {
+function runInSlices(text: string, limit = 10_000_000) {
   const { run } = compileExpression(text, environment);
   const slices = new TimeSlices(() => true);
   for (let count = 1; ; count++) {
@@ -46,7 +46,7 @@ test.each([
   'text.findAll("b").size() == 10000 && list.all(a, list.all(b, a + b != "x"))',
   'list.filter(a, a < "name-2").map(a, text.findAll("b", 1000).size())',
 ])('%s has the same result and cost in slices', (text) => {
-  const { count, ...sliced } = runInPieces(text);
+  const { count, ...sliced } = runInSlices(text);
   const whole = compileExpression(text, environment).run(variables, 10_000_000);
   expect(sliced).toEqual(whole);
   expect(count).toBeGreaterThan(3);
@@ -54,7 +54,7 @@ test.each([
 
 test('an expensive call is not repeated by later slices', () => {
   const search = vi.spyOn(RE2JS.prototype, 'test');
-  const { value, count } = runInPieces('!text.matches("x$") && list.all(a, list.all(b, a + b != "x"))');
+  const { value, count } = runInSlices('!text.matches("x$") && list.all(a, list.all(b, a + b != "x"))');
   expect(value).toBe(true);
   expect(count).toBeGreaterThan(3);
   expect(search).toHaveBeenCalledTimes(1);
@@ -62,7 +62,7 @@ test('an expensive call is not repeated by later slices', () => {
 });
 
 test('an evaluation in slices ends at its limit', () => {
-  const { error, count } = runInPieces('list.all(a, list.all(b, a + b != "x"))', 30_000);
+  const { error, count } = runInSlices('list.all(a, list.all(b, a + b != "x"))', 30_000);
   expect(error?.message).toBe('operation cancelled: actual cost limit exceeded');
   expect(count).toBeGreaterThan(3);
 });

@@ -1,21 +1,6 @@
-import { CpuLimitError, limitCpuTime } from '../limits/cpu-limit.ts';
-import { callCost, listCreationCost, mapCost, structCost } from './call-cost.ts';
-import type { CheckedExpression } from './checker.ts';
-import type { Overload } from './environment.ts';
-import { CostLimitError, EvaluationError } from './errors.ts';
-import { createLoopStep, FailedAccumulator, endsEvaluation } from './loop.ts';
-import {
-  endTimeSlice,
-  newEvaluationState,
-  EvaluationPause,
-  PausableCall,
-  runCallOnce,
-  minSliceCost,
-  addCost,
-  addTimedCost,
-  type TimeSlices,
-  type EvaluationStep,
-} from './state.ts';
+import { listCreationCost, mapCost, structCost } from '../language/call-cost.ts';
+import type { CheckedExpression } from '../language/checker.ts';
+import { EvaluationError } from '../language/errors.ts';
 import {
   accumulatorName,
   isBinding,
@@ -24,67 +9,12 @@ import {
   type Expr,
   type MapExpr,
   type Struct,
-} from './syntax.ts';
-import {
-  areValuesEqual,
-  isMapValue,
-  isOfType,
-  findMapEntry,
-  noSuchOverload,
-  Optional,
-  setMapEntry,
-  typeNameOf,
-  typeValueOf,
-  type CelMap,
-} from './values.ts';
-import { uncountedCost } from './work-cost.ts';
-
-export interface EvaluationResult {
-  /** The cost of the evaluation, even if it has failed. */
-  readonly cost: number;
-  readonly value?: unknown;
-  readonly error?: EvaluationError;
-}
-
-/**
- * Evaluates a compiled expression. With `slices`, it throws an EvaluationPause at the end of each time slice, and
- * calling it again with the same `slices` continues the evaluation.
- */
-export type Program = (
-  variables: Readonly<Record<string, unknown>>,
-  limit: number,
-  slices?: TimeSlices,
-) => EvaluationResult;
-
-/**
- * Compiles a checked expression.
- * @param createStruct creates the value of a struct in the expression
- */
-export function createProgram(checked: CheckedExpression, createStruct: StructFactory): Program {
-  const run = new Compiler(checked, createStruct).compile(checked.root);
-  return (variables, limit, slices) => {
-    const state = newEvaluationState(variables, limit, slices);
-    const { stackTraceLimit } = Error;
-    // An expression can ignore many errors, and their stack traces would take most of the time.
-    Error.stackTraceLimit = 0;
-    try {
-      // The cost cannot end a call that has begun, such as a comparison.
-      return { value: limitCpuTime('the expression', () => run(state)), cost: state.cost };
-    } catch (error) {
-      if (error instanceof CpuLimitError) return { error: new CostLimitError(), cost: limit + 1 };
-      if (error instanceof EvaluationError) return { error, cost: state.cost };
-      if (error instanceof EvaluationPause) {
-        endTimeSlice(state);
-        throw error;
-      }
-      // Functions of libraries throw ordinary errors, which are converted here.
-      const { message } = error as Error;
-      return { error: new EvaluationError(message, { cause: error }), cost: state.cost };
-    } finally {
-      Error.stackTraceLimit = stackTraceLimit;
-    }
-  };
-}
+} from '../language/syntax.ts';
+import { findMapEntry, noSuchOverload, Optional, setMapEntry, typeValueOf } from '../language/values.ts';
+import { access, asOptional, find, findOptional } from './access.ts';
+import { alternative, invocation, membership } from './calls.ts';
+import { createLoopStep, FailedAccumulator, endsEvaluation } from './loop.ts';
+import { newEvaluationState, addCost, addTimedCost, type EvaluationStep } from './state.ts';
 
 export type StructFactory = (name: string, fields: Readonly<Record<string, unknown>>) => unknown;
 
@@ -103,7 +33,7 @@ const freeItems = 100;
 const conversions = new Set(['bool', 'bytes', 'double', 'duration', 'int', 'string', 'timestamp', 'uint']);
 
 /** Compiles a syntax tree to closures. */
-class Compiler {
+export class Compiler {
   readonly #checked: CheckedExpression;
   readonly #createStruct: StructFactory;
   readonly #scope: { readonly name: string; readonly slot: number }[] = [];
@@ -397,96 +327,9 @@ function withoutCost(step: EvaluationStep): EvaluationStep {
   };
 }
 
-/** Compiles `optional.or(other)` and `optional.orValue(other)`. The other value is evaluated only if it is needed. */
-function alternative(name: string, optional: EvaluationStep, other: EvaluationStep): EvaluationStep {
-  return (state) => {
-    const value = optional(state);
-    if (!(value instanceof Optional)) throw noSuchOverload(name, [value]);
-    if (value.hasValue()) return name === 'or' ? value : value.value();
-    return other(state);
-  };
-}
-
-/** Compiles `item in [1, 2]` with a list of constants. As in upstream, it costs nothing. */
-function membership(item: EvaluationStep, constants: EvaluationStep): EvaluationStep {
-  return (state) => {
-    const value = item(state);
-    const list = constants(state) as unknown[];
-    addTimedCost(state, uncountedCost('@in', [value, list]));
-    return list.some((each) => areValuesEqual(value, each));
-  };
-}
-
-/** Compiles a call of the first overload that accepts the arguments. */
-function invocation(overloads: readonly Overload[], name: string, steps: readonly EvaluationStep[]): EvaluationStep {
-  if (name === '_==_' || name === '_!=_') {
-    const [left, right] = steps as [EvaluationStep, EvaluationStep];
-    return (state) => {
-      const values = [left(state), right(state)];
-      addTimedCost(state, callCost(name, overloads[0]!, values));
-      return areValuesEqual(values[0], values[1]) === (name === '_==_');
-    };
-  }
-  const step: EvaluationStep = (state) => {
-    const values = steps.map((arg) => arg(state));
-    const overload = overloads.find(({ params }) => params.every((type, i) => isOfType(values[i], type)));
-    if (overload === undefined) throw noSuchOverload(name, values);
-    // The cost is charged before the call, so that the limit also limits the time.
-    const call = overload.handler as (...args: unknown[]) => unknown;
-    const cost = callCost(name, overload, values);
-    addTimedCost(state, cost);
-    return cost < minSliceCost ? complete(call(...values)) : runCallOnce(state, step, () => call(...values));
-  };
-  return step;
-}
-
-/**
- * Returns the result of a call. A PausableCall runs to its end without a pause, because this function is only used for
- * calls with a low cost.
- */
-function complete(result: unknown): unknown {
-  return result instanceof PausableCall ? result.run(undefined) : result;
-}
-
 /** Whether an expression only reads a variable or a part of one. */
 function isPath(expr: Expr): boolean {
   return expr.op === 'ident' || expr.op === 'select' || (expr.op === 'call' && /^_(?:\[|\?\.)/.test(expr.name));
-}
-
-/**
- * Returns a part of a value, or undefined if there is none.
- * @throws {EvaluationError} if the type of the index is wrong
- */
-function find(value: unknown, key: unknown): { value: unknown } | undefined {
-  if (Array.isArray(value)) {
-    const index = indexOf(key);
-    if (index === undefined) throw new EvaluationError(`unsupported index type '${typeNameOf(key)}' in list`);
-    return index >= 0 && index < value.length ? { value: value[index] as unknown } : undefined;
-  }
-  if (isMapValue(value)) return findMapEntry(value, key);
-  // Other objects are values of libraries, which have fields.
-  return typeof value === 'object' && value !== null ? findMapEntry(value as CelMap, key) : undefined;
-}
-
-function indexOf(key: unknown): number | undefined {
-  if (typeof key === 'bigint') return Number(key);
-  return typeof key === 'number' && Number.isInteger(key) ? key : undefined;
-}
-
-function access(value: unknown, key: unknown): unknown {
-  const found = find(value, key);
-  if (found !== undefined) return found.value;
-  if (Array.isArray(value)) throw new EvaluationError(`index out of bounds: ${String(key)}`);
-  if (typeof value !== 'object') throw new EvaluationError('no such overload');
-  throw new EvaluationError(`no such key: ${String(key)}`);
-}
-
-function findOptional(optional: Optional, key: unknown): Optional {
-  return optional.hasValue() ? asOptional(find(optional.value(), key)) : Optional.none;
-}
-
-function asOptional(found: { value: unknown } | undefined): Optional {
-  return found === undefined ? Optional.none : Optional.of(found.value);
 }
 
 /**

@@ -1,5 +1,5 @@
 import { CpuLimitError } from '../limits/cpu-limit.ts';
-import { CostLimitError, EvaluationError } from './errors.ts';
+import { CostLimitError, EvaluationError } from '../language/errors.ts';
 import {
   addTimedCost,
   saveProgress,
@@ -11,7 +11,7 @@ import {
   type EvaluationState,
   type EvaluationStep,
 } from './state.ts';
-import { findMapEntry, isMapValue, typeNameOf } from './values.ts';
+import { findMapEntry, isMapValue, typeNameOf } from '../language/values.ts';
 
 /** The compiled parts of a comprehension, and the indexes of its variables in `EvaluationState.locals`. */
 export interface LoopParts {

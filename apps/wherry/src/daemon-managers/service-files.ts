@@ -1,5 +1,6 @@
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 
@@ -19,8 +20,9 @@ export interface ServiceFile {
 /** Start order of the daemons. They are stopped in reverse order. */
 const order = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
 
-export function readServiceFiles(paths: ClusterPaths): ServiceFile[] {
-  return namesIn(serviceFolder(paths))
+/** Returns the services with the given names, or all, in start order. */
+export function readServiceFiles(paths: ClusterPaths, names?: readonly string[]): ServiceFile[] {
+  return (names ?? namesIn(serviceFolder(paths)))
     .flatMap((name) => readServiceFile(paths, name) ?? [])
     .sort((a, b) => startRank(a.name) - startRank(b.name) || (a.name < b.name ? -1 : 1));
 }
@@ -34,11 +36,14 @@ export function readServiceFile(paths: ClusterPaths, name: string): ServiceFile 
   }
 }
 
+/** Returns a new generation number, based on the time. So a removed and recreated service never gets an old number. */
+export function newGeneration(before: ServiceFile | undefined): number {
+  return Math.max(Date.now(), (before?.generation ?? 0) + 1);
+}
+
 export function writeServiceFile(paths: ClusterPaths, service: ServiceFile): void {
   mkdirSync(serviceFolder(paths), { recursive: true, mode: 0o700 });
-  const temporary = `${serviceFilePath(paths, service.name)}.${process.pid}.new`;
-  writeFileSync(temporary, `${JSON.stringify(service, null, 2)}\n`, { mode: 0o600 });
-  renameSync(temporary, serviceFilePath(paths, service.name));
+  writeFileAtomicallySync(serviceFilePath(paths, service.name), `${JSON.stringify(service, null, 2)}\n`);
 }
 
 export function removeServiceFile(paths: ClusterPaths, name: string): void {

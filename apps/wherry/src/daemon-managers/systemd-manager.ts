@@ -1,25 +1,24 @@
 import { createHash } from 'node:crypto';
-import { execFile } from 'node:child_process';
-import { chmodSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { promisify } from 'node:util';
+import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import { formatLogLine } from '../daemons/log-line.ts';
 import { daemonCommandLine, daemonEnvironment } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { readFileIfExists, startTimeOf } from '../host/proc.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import {
   readServiceFile,
   readServiceFiles,
   removeServiceFile,
   type ServiceFile,
   writeServiceFile,
+  newGeneration,
 } from './service-files.ts';
-import type { ServiceManager, ServiceState } from './service-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
-const execFileAsync = promisify(execFile);
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
 const timeoutMs = 60_000;
 
@@ -33,8 +32,7 @@ export interface SystemdHost {
 
 const hostSystemd: SystemdHost = {
   unitFolder: '/etc/systemd/system',
-  run: async (program, args) =>
-    (await execFileAsync(program, [...args], { timeout: timeoutMs, maxBuffer: 1 << 26 })).stdout,
+  run: (program, args) => runProgram(program, args, { timeoutMs }),
 };
 
 /** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */
@@ -57,9 +55,8 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     if (readFileIfExists(unitFile(service.name)) === text) return 'same';
     // systemd does not start a unit whose writable folders are missing.
     for (const folder of [host.unitFolder, ...outputFolders(paths, service)]) mkdirSync(folder, { recursive: true });
-    writeFileSync(unitFile(service.name), text);
     // The CIS Benchmark asks for this mode. systemd itself reads the file as root.
-    chmodSync(unitFile(service.name), 0o600);
+    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o600 });
     await systemctl('daemon-reload');
     return 'changed';
   };
@@ -71,7 +68,7 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       const written = await write(service);
       const unit = unitName(paths, service.name);
       await systemctl('enable', unit);
-      if (active && written === 'same') return 'already running';
+      if (active && written === 'same') return alreadyRunning;
       // `restart` also ends the delay after a failure.
       await systemctl('restart', unit);
       return active ? 'restarted' : 'started';
@@ -102,8 +99,8 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       }
       removeServiceFile(paths, name);
     },
-    list: async () => {
-      const services = readServiceFiles(paths);
+    list: async (names) => {
+      const services = readServiceFiles(paths, names);
       return await Promise.all(services.map(async (service) => serviceState(service, await properties(service.name))));
     },
     logTail: async (name, lines = 15) => {
@@ -145,11 +142,11 @@ function outputFolders({ state }: ClusterPaths, { command }: ServiceFile): strin
 
 function serviceFileFor(component: Component, before: ServiceFile | undefined): ServiceFile {
   const { name, health } = component;
-  const generation = Math.max(Date.now(), (before?.generation ?? 0) + 1);
+  const generation = newGeneration(before);
   return { name, app: component.app ?? name, command: daemonCommandLine(component), health, wanted: true, generation };
 }
 
-function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): ServiceState {
+function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {
   const pid = Number(unit['MainPID'] ?? 0);
   const startedAt = pid > 0 ? startTimeOf(pid) : undefined;
   return {

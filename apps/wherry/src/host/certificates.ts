@@ -1,7 +1,7 @@
+import { parseIp } from '@wherry/basics';
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { apiServiceIp, parseEndpoint } from '../init/cluster-configuration.ts';
-import type { Host } from './host.ts';
-import { parseIpv4Address } from './ipv4.ts';
+import { type Host, isSingleHost } from './host.ts';
 import type { ClusterPaths } from './paths.ts';
 
 const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
@@ -17,12 +17,14 @@ export async function ensureControlPlaneCertificates(
   const self = { dnsNames: [host.nodeName], ipAddresses: [host.nodeIp] };
   await ensureEtcdPki({ dir: pki, commonName: host.nodeName, ...self, now });
   const node = { dnsNames: ['localhost', host.nodeName], ipAddresses: ['127.0.0.1', host.nodeIp] };
-  for (const [name, commonName] of [
-    ['scheduler', 'system:kube-scheduler'],
-    ['controller-manager', 'system:kube-controller-manager'],
-  ] as const) {
+  const commonNames = {
+    scheduler: 'system:kube-scheduler',
+    'controller-manager': 'system:kube-controller-manager',
+    // Other kubelets request their certificates from the cluster.
+    ...(isSingleHost(host) ? { kubelet: `system:node:${host.nodeName}` } : {}),
+  };
+  for (const [name, commonName] of Object.entries(commonNames))
     await ensureLeafCertificate(pki, name, ca, now, { commonName, ...node, usages: ['server'] });
-  }
   return { ca };
 }
 
@@ -34,7 +36,7 @@ export function apiserverNames({ nodeName, nodeIp, cluster }: Pick<Host, 'nodeNa
   const { dnsDomain } = cluster.networking;
   const endpoint = cluster.controlPlaneEndpoint === undefined ? undefined : parseEndpoint(cluster.controlPlaneEndpoint);
   const others = [...(endpoint === undefined ? [] : [endpoint.host]), ...(cluster.apiServer?.certSANs ?? [])];
-  const isAddress = (name: string): boolean => parseIpv4Address(name) !== undefined || name.includes(':');
+  const isAddress = (name: string): boolean => parseIp(name) !== undefined || name.includes(':');
   return {
     dnsNames: unique([
       'localhost',

@@ -1,7 +1,6 @@
 import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { retry } from '@wherry/basics';
 import { ensureNodeImage } from '../addons/node-image.ts';
 import { deployFilePath } from '../daemons/program-path.ts';

@@ -137,7 +137,7 @@ async function buildOptions(): Promise<BuildOptions> {
     external: ['esbuild'],
     plugins: [sourceSubstitutionPlugin(new Set(Object.keys(scriptSources)))],
     // Only values that depend on the sources are included, so that the same sources always give the same bytes.
-    define: { WHERRY_BUILD: JSON.stringify(await buildInfo()) },
+    define: { wherryBuild: JSON.stringify(await buildInfo()) },
     legalComments: 'none',
     logLevel: 'warning',
     // CommonJS packages load Node's built-in modules with `require`, which ES modules do not have.

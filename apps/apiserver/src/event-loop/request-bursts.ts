@@ -1,3 +1,5 @@
+import { afterMicrotasks } from './time-slices.ts';
+
 /**
  * Maximum time for the requests that arrive in one iteration of the event loop. The remaining ones wait for the next
  * iteration.
@@ -33,12 +35,10 @@ export function afterRequestBurst(): Promise<void> {
 function releaseHeld(): void {
   const startMs = performance.now();
   const release = (): void => {
-    const first = held.shift();
-    if (first === undefined) return;
-    first();
-    // This request runs before the callback of queueMicrotask().
-    if (performance.now() - startMs < burstMs) queueMicrotask(release);
-    else if (held.length > 0) setImmediate(releaseHeld);
+    if (held.length === 0) return;
+    if (performance.now() - startMs > burstMs) return void setImmediate(releaseHeld);
+    held.shift()!();
+    afterMicrotasks(release);
   };
   release();
 }

@@ -1,7 +1,7 @@
 import type { Steps } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { afterRequestBurst, isRequestTimeUsedUp } from './request-bursts.ts';
-import { isTimeSliceOver, nextTimeSlice, runWithPauses } from './time-slices.ts';
+import { isResting, isTimeSliceOver, nextTimeSlice, pause, pauseIfBlocking, runWithPauses } from './time-slices.ts';
 
 /** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
 let nowMs = 0;
@@ -77,4 +77,28 @@ test('the event loop runs between the long steps of several tasks, and all of th
   }
   expect(await Promise.all([runWithPauses(steps('a')), runWithPauses(steps('b'))])).toEqual(['a', 'b']);
   expect(events.join(' ')).toBe('step other '.repeat(4).trim());
+});
+
+test('paused tasks do not run their long steps in one iteration, even if they await something first', async () => {
+  const events: string[] = [];
+  const task = async (): Promise<void> => {
+    await pause();
+    await pauseIfBlocking();
+    events.push('step');
+    setImmediate(() => events.push('other'));
+    nowMs += 60;
+  };
+  await Promise.all([task(), task(), task()]);
+  expect(events).toEqual(['step', 'other', 'step', 'other', 'step']);
+});
+
+test('a long step is followed by a rest, also if no other task waits yet', async () => {
+  const nextIteration = () => new Promise((resolve) => setImmediate(resolve));
+  await nextIteration();
+  await pauseIfBlocking();
+  nowMs += 400;
+  await nextIteration();
+  expect(isResting()).toBe(true);
+  nowMs += 400;
+  expect(isResting()).toBe(false);
 });

@@ -47,13 +47,23 @@ const maxRestMs = 1_000;
 let stepsSinceMs: number | undefined;
 const paused: (() => void)[] = [];
 let isResuming = false;
+let restEndsMs = 0;
 
 function isBlocking(): boolean {
   const now = performance.now();
   if (stepsSinceMs !== undefined) return now - stepsSinceMs > blockingMs;
   stepsSinceMs = now;
-  setImmediate(() => (stepsSinceMs = undefined));
+  setImmediate(() => {
+    stepsSinceMs = undefined;
+    const endMs = performance.now();
+    if (endMs - now > blockingMs) restEndsMs = endMs + Math.min((endMs - now) / 2, maxRestMs);
+  });
   return false;
+}
+
+/** Whether long steps have run a moment ago. A new task with long steps must then await pause(). Others need not. */
+export function isResting(): boolean {
+  return isResuming || performance.now() < restEndsMs;
 }
 
 /**
@@ -68,33 +78,35 @@ export function pauseIfBlocking(): Promise<void> | undefined {
 export function pause(): Promise<void> {
   return new Promise((resolve) => {
     paused.push(resolve);
-    if (!isResuming) resumeAfterRest(stepsSinceMs ?? performance.now());
+    if (!isResuming) resumeAfterRest();
   });
 }
 
-function resumeAfterRest(startMs: number): void {
+function resumeAfterRest(): void {
   isResuming = true;
-  setImmediate(() => {
-    const blockedMs = performance.now() - startMs;
-    setTimeout(resumePaused, blockedMs > blockingMs ? Math.min(blockedMs / 2, maxRestMs) : 0);
-  });
+  setImmediate(() => setTimeout(resumePaused, Math.max(0, restEndsMs - performance.now())));
 }
 
 /** Continues paused tasks until their steps block the event loop again. */
 function resumePaused(): void {
   isBlocking();
   paused.shift()!();
-  // The step of this task runs before the callback of queueMicrotask().
-  queueMicrotask(() => {
+  afterMicrotasks(() => {
     if (paused.length === 0) isResuming = false;
-    else if (isBlocking()) resumeAfterRest(stepsSinceMs!);
+    else if (isBlocking()) resumeAfterRest();
     else resumePaused();
   });
+}
+
+/** Calls a function when all tasks that have been resumed wait for I/O or a timer again, however often they await. */
+export function afterMicrotasks(callback: () => void): void {
+  queueMicrotask(() => process.nextTick(callback));
 }
 
 /** Runs the steps of a computation, and lets other requests run between them if they take long. */
 export async function runWithPauses<T>(steps: Steps<T>): Promise<T> {
   for (;;) {
+    // Without a pause, no other task may run between the check and the step.
     const waiting = pauseIfBlocking();
     if (waiting !== undefined) await waiting;
     const { done, value } = steps.next();

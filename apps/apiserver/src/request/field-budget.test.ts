@@ -1,9 +1,15 @@
 import { any, maxFields } from '@wherry/apimachinery';
-import { expect, test } from 'vitest';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
 import type { RequestContext } from './context.ts';
 import { chargeFields, withFieldBudget } from './field-budget.ts';
 
 const largeBody = Buffer.alloc(3 * maxFields);
+
+/** The clock stands still, so that only the steps of a test decide whether the event loop was blocked. */
+let nowMs = 0;
+beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
+afterEach(() => void vi.restoreAllMocks());
 
 /** Starts a write that lasts until it is finished or its client leaves. */
 function startWrite(body: Buffer) {
@@ -75,4 +81,15 @@ test('a write whose client leaves stops waiting and reserves nothing', async () 
   const second = fill(largeBody);
   expect(second.running).toHaveLength(first.running.length);
   await finish([...second.running, second.waiting]);
+});
+
+test('after a long step, a large write waits although there is room, and a small one does not', async () => {
+  await new Promise((resolve) => setImmediate(resolve));
+  await pauseIfBlocking();
+  nowMs += 100;
+  await new Promise((resolve) => setImmediate(resolve));
+  const [large, small] = [startWrite(largeBody), startWrite(Buffer.alloc(1_000))];
+  expect([large.isRunning, small.isRunning]).toEqual([false, true]);
+  await finish([large, small]);
+  expect(large.isRunning).toBe(true);
 });

@@ -1,7 +1,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { countFields, maxFields, tooManyFields, tooManyRequests, type Schema } from '@wherry/apimachinery';
 import type { Entry } from '../cache/entry.ts';
-import { pause } from '../event-loop/time-slices.ts';
+import { isResting, pause } from '../event-loop/time-slices.ts';
 import type { RequestContext } from './context.ts';
 
 /*
@@ -41,7 +41,7 @@ export async function withFieldBudget<T>(
   if (hasRoom) reservedFields += fields;
   else await waitForRoom(reservation, context.signal);
   try {
-    if (!hasRoom) await pause();
+    if (!hasRoom || (fields > 0 && isResting())) await pause();
     return await handle();
   } finally {
     resize(reservation, 0);

@@ -1,3 +1,4 @@
+import { varintSize, writeVarint } from '@wherry/basics';
 import { applyPatch, dryRun, json, mapOf, nameOf, request, times, yaml, type Case, type Scene } from './scene.ts';
 
 const metadata = { name: 'a' };
@@ -25,10 +26,9 @@ const apply = (path: string, body: unknown, query = '&dryRun=All', manager = 'on
 
 /** Encodes a field of a protobuf message that has a length. */
 function field(number: number, content: Buffer): Buffer {
-  const length: number[] = [];
-  for (let rest = content.length; rest > 0 || length.length === 0; rest >>= 7)
-    length.push((rest & 0x7f) | (rest > 0x7f ? 0x80 : 0));
-  return Buffer.concat([Buffer.of((number << 3) | 2, ...length), content]);
+  const head = Buffer.alloc(1 + varintSize(content.length), (number << 3) | 2);
+  writeVarint(head, 1, content.length);
+  return Buffer.concat([head, content]);
 }
 
 const decoding: Case[] = [

@@ -4,6 +4,7 @@ import https from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { retry } from '@wherry/basics';
 import { ApiserverProcess } from '../bench/processes/apiserver-process.ts';
 import type { Work } from './work-counter.ts';
 
@@ -72,11 +73,8 @@ export class MeasuredApiserver implements AsyncDisposable {
   async #takeWork(): Promise<Work> {
     await rm(this.#workFile, { force: true });
     process.kill(this.#process.pid!, 'SIGUSR2');
-    for (;;) {
-      const text = await readFile(this.#workFile, 'utf8').catch(() => '');
-      if (text.endsWith('}')) return JSON.parse(text) as Work;
-      await sleep(5);
-    }
+    const read = async () => JSON.parse(await readFile(this.#workFile, 'utf8')) as Work;
+    return retry(read, { timeoutMs: 300_000, intervalMs: 5 });
   }
 
   /**

@@ -13,7 +13,6 @@ test('all fields of a policy are read', () => {
     verbs: ['get'],
     resources: [{ group: 'apps', resources: ['deployments'], resourceNames: ['web'] }],
     namespaces: ['n'],
-    nonResourceURLs: [],
     omitStages: ['Panic'],
     omitManagedFields: true,
   };
@@ -25,8 +24,8 @@ test.each<[message: string, policy: object]>([
   ['unknown group version field audit.k8s.io/v1beta1, Kind=Policy in policy', { apiVersion: 'audit.k8s.io/v1beta1' }],
   ['unknown group version field audit.k8s.io/v1, Kind= in policy', { kind: undefined }],
   ['loaded illegal policy with 0 rules', {}],
-  ['failed decoding: rules must be a list of objects', { rules: ['None'] }],
-  ['failed decoding: rules[0].verbs must be a list of strings', { rules: [{ level: 'None', verbs: 'get' }] }],
+  ['failed decoding: json: cannot unmarshal string into Go struct field Policy.rules', { rules: ['None'] }],
+  ['cannot unmarshal string into Go struct field PolicyRule.rules.verbs', { rules: [{ level: 'None', verbs: 'get' }] }],
   ['rules[0].level: Required value', { rules: [{}] }],
   [
     'rules[0].level: Unsupported value: "metadata": supported values: "None", "Metadata", "Request", "RequestResponse"',
@@ -63,5 +62,5 @@ test.each<[message: string, policy: object]>([
 test('unknown fields are ignored with a warning, as in upstream', () => {
   const warnings: string[] = [];
   expect(parse({ rules: [{ level: 'None', user: ['a'] }] }, warnings).rules).toHaveLength(1);
-  expect(warnings).toEqual(['audit policy contains unknown fields, which are ignored: rules[0].user']);
+  expect(warnings).toEqual(['audit policy contains unknown fields, which are ignored: unknown field "rules[0].user"']);
 });

@@ -1,25 +1,49 @@
 import {
+  any,
+  boolean,
+  decode,
   fieldInvalid,
   fieldNotSupported,
   fieldRequired,
   formatFieldErrors,
   isDns1123Subdomain,
   isMap,
+  list,
+  object,
+  optional,
+  pointer,
+  required,
+  string,
   type FieldError,
-  type JsonMap,
+  type Static,
 } from '@wherry/apimachinery';
 import { readTextFile } from '@wherry/basics';
-import {
-  auditLevels,
-  auditStages,
-  type GroupResources,
-  type AuditLevel,
-  type AuditPolicy,
-  type AuditPolicyRule,
-  type AuditStage,
-} from './policy.ts';
+import { auditLevels, auditStages, type AuditPolicy } from './policy.ts';
 
 const policyApiVersion = 'audit.k8s.io/v1';
+
+const strings = optional(list(string));
+const GroupResources = object('GroupResources', { group: optional(string), resources: strings, resourceNames: strings });
+const PolicyRule = object('PolicyRule', {
+  level: required(string),
+  users: strings,
+  userGroups: strings,
+  verbs: strings,
+  resources: optional(list(GroupResources)),
+  namespaces: strings,
+  nonResourceURLs: strings,
+  omitStages: strings,
+  omitManagedFields: pointer(boolean),
+});
+const Policy = object('Policy', {
+  apiVersion: optional(string),
+  kind: optional(string),
+  metadata: optional(any),
+  rules: optional(list(PolicyRule)),
+  // Upstream does not validate these stages either.
+  omitStages: strings,
+  omitManagedFields: pointer(boolean),
+});
 
 /**
  * Reads the audit policy (--audit-policy-file).
@@ -74,125 +98,47 @@ export function parseAuditPolicy(value: unknown, warn: (text: string) => void): 
     throw new Error(
       `unknown group version field ${text(apiVersion)}, Kind=${text(kind)} in policy: expected ${policyApiVersion}, Kind=Policy`,
     );
-  const reader = new PolicyReader();
-  const policy = reader.policy(value);
-  if (reader.unknown.length > 0)
-    warn(`audit policy contains unknown fields, which are ignored: ${reader.unknown.join(', ')}`);
-  if (reader.mistyped.length > 0) throw new Error(`failed decoding: ${reader.mistyped.join(', ')}`);
-  if (reader.errors.length > 0) throw new Error(formatFieldErrors(reader.errors));
-  if (policy.rules.length === 0) throw new Error('loaded illegal policy with 0 rules');
-  return policy;
+  const { object: policy, errors: mistyped, strict: unknown } = decode(Policy, value);
+  if (unknown.length > 0) warn(`audit policy contains unknown fields, which are ignored: ${unknown.join(', ')}`);
+  if (mistyped.length > 0) throw new Error(`failed decoding: ${mistyped.join(', ')}`);
+  const { rules = [], omitStages, omitManagedFields } = policy;
+  const errors = rules.flatMap((rule, i) => [...validateRule(rule, `rules[${i}]`)]);
+  if (errors.length > 0) throw new Error(formatFieldErrors(errors));
+  if (rules.length === 0) throw new Error('loaded illegal policy with 0 rules');
+  return { rules, omitStages, omitManagedFields } as AuditPolicy;
 }
 
 function text(value: unknown): string {
   return typeof value === 'string' ? value : '';
 }
 
-/** Reads the fields of an audit policy, and collects all errors in them. */
-class PolicyReader {
-  readonly errors: FieldError[] = [];
-  readonly mistyped: string[] = [];
-  readonly unknown: string[] = [];
-
-  policy(map: JsonMap): AuditPolicy {
-    this.#checkFields(map, ['apiVersion', 'kind', 'metadata', 'rules', 'omitStages', 'omitManagedFields'], '');
-    return {
-      rules: this.#list(map['rules'], 'rules', 'object').map((rule, i) => this.#rule(rule as JsonMap, `rules[${i}]`)),
-      // Upstream does not validate these stages either.
-      omitStages: this.#strings(map, 'omitStages', '') as readonly AuditStage[],
-      omitManagedFields: this.#boolean(map, 'omitManagedFields', ''),
-    };
+function* validateRule(rule: Static<typeof PolicyRule>, path: string): Iterable<FieldError> {
+  const { level, nonResourceURLs = [], resources = [], namespaces = [], omitStages = [] } = rule;
+  if (level === '') yield fieldRequired(`${path}.level`);
+  else if (!auditLevels.some((known) => known === level)) yield fieldNotSupported(`${path}.level`, level, auditLevels);
+  for (const [i, url] of nonResourceURLs.entries()) yield* validateUrl(url, `${path}.nonResourceURLs[${i}]`);
+  for (const each of resources) yield* validateResources(each, `${path}.resources`);
+  for (const [i, stage] of omitStages.entries()) {
+    if (!auditStages.some((known) => known === stage))
+      yield fieldInvalid(`${path}.omitStages[${i}]`, stage, `allowed stages are ${auditStages.join(',')}`);
   }
-
-  #rule(map: JsonMap, path: string): AuditPolicyRule {
-    const lists = ['users', 'userGroups', 'verbs', 'namespaces', 'nonResourceURLs', 'omitStages'];
-    this.#checkFields(map, ['level', 'resources', 'omitManagedFields', ...lists], `${path}.`);
-    const level = this.#level(map['level'], `${path}.level`);
-    const [users, userGroups, verbs, namespaces, nonResourceURLs, omitStages] = lists.map((name) =>
-      this.#strings(map, name, `${path}.`),
-    ) as [string[], string[], string[], string[], string[], string[]];
-    for (const [i, url] of nonResourceURLs.entries()) this.#checkUrl(url, `${path}.nonResourceURLs[${i}]`);
-    const resources = this.#list(map['resources'], `${path}.resources`, 'object').map((each) =>
-      this.#resources(each as JsonMap, `${path}.resources`),
-    );
-    for (const [i, stage] of omitStages.entries()) {
-      if ((auditStages as readonly string[]).includes(stage)) continue;
-      const detail = `allowed stages are ${auditStages.join(',')}`;
-      this.errors.push(fieldInvalid(`${path}.omitStages[${i}]`, stage, detail));
-    }
-    if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0)) {
-      const detail = 'rules cannot apply to both regular resources and non-resource URLs';
-      this.errors.push(fieldInvalid(`${path}.nonResourceURLs`, nonResourceURLs, detail));
-    }
-    const omitManagedFields = this.#boolean(map, 'omitManagedFields', `${path}.`);
-    const stageList = omitStages as readonly AuditStage[];
-    return {
-      level,
-      users,
-      userGroups,
-      verbs,
-      resources,
-      namespaces,
-      nonResourceURLs,
-      omitStages: stageList,
-      omitManagedFields,
-    };
+  if (nonResourceURLs.length > 0 && (resources.length > 0 || namespaces.length > 0)) {
+    const detail = 'rules cannot apply to both regular resources and non-resource URLs';
+    yield fieldInvalid(`${path}.nonResourceURLs`, nonResourceURLs, detail);
   }
+}
 
-  #level(value: unknown, path: string): AuditLevel {
-    if (value === undefined || value === null || value === '') this.errors.push(fieldRequired(path));
-    else if (!(auditLevels as readonly unknown[]).includes(value))
-      this.errors.push(fieldNotSupported(path, value, auditLevels));
-    return value as AuditLevel;
-  }
+function* validateUrl(url: string, path: string): Iterable<FieldError> {
+  if (url === '*') return;
+  if (!url.startsWith('/')) yield fieldInvalid(path, url, "non-resource URL rules must begin with a '/' character");
+  if (url.slice(0, -1).includes('*'))
+    yield fieldInvalid(path, url, "non-resource URL wildcards '*' must be the final character of the rule");
+}
 
-  #checkUrl(url: string, path: string): void {
-    if (url === '*') return;
-    if (!url.startsWith('/'))
-      this.errors.push(fieldInvalid(path, url, "non-resource URL rules must begin with a '/' character"));
-    if (url.slice(0, -1).includes('*')) {
-      const detail = "non-resource URL wildcards '*' must be the final character of the rule";
-      this.errors.push(fieldInvalid(path, url, detail));
-    }
-  }
-
-  #resources(map: JsonMap, path: string): GroupResources {
-    this.#checkFields(map, ['group', 'resources', 'resourceNames'], `${path}.`);
-    const group = map['group'] ?? '';
-    if (typeof group !== 'string') this.mistyped.push(`${path}.group must be a string`);
-    else if (group !== '') {
-      const problems = isDns1123Subdomain(group);
-      if (problems.length > 0) this.errors.push(fieldInvalid(`${path}.group`, group, problems.join(',')));
-    }
-    const resources = this.#strings(map, 'resources', `${path}.`);
-    const resourceNames = this.#strings(map, 'resourceNames', `${path}.`);
-    if (resourceNames.length > 0 && resources.length === 0) {
-      const detail = 'using resourceNames requires at least one resource';
-      this.errors.push(fieldInvalid(`${path}.resourceNames`, resourceNames, detail));
-    }
-    return { group: group as string, resources, resourceNames };
-  }
-
-  #boolean(map: JsonMap, name: string, prefix: string): boolean | undefined {
-    const value = map[name] ?? undefined;
-    if (value === undefined || typeof value === 'boolean') return value;
-    this.mistyped.push(`${prefix}${name} must be a boolean`);
-    return undefined;
-  }
-
-  #strings(map: JsonMap, name: string, prefix: string): string[] {
-    return this.#list(map[name], `${prefix}${name}`, 'string') as string[];
-  }
-
-  #list(value: unknown, path: string, type: 'string' | 'object'): unknown[] {
-    if (value === undefined || value === null) return [];
-    const fits = (each: unknown): boolean => (type === 'string' ? typeof each === 'string' : isMap(each));
-    if (Array.isArray(value) && value.every(fits)) return value as unknown[];
-    this.mistyped.push(`${path} must be a list of ${type}s`);
-    return [];
-  }
-
-  #checkFields(map: JsonMap, known: readonly string[], prefix: string): void {
-    for (const name of Object.keys(map)) if (!known.includes(name)) this.unknown.push(`${prefix}${name}`);
-  }
+function* validateResources(given: Static<typeof GroupResources>, path: string): Iterable<FieldError> {
+  const { group = '', resources = [], resourceNames = [] } = given;
+  const problems = group === '' ? [] : isDns1123Subdomain(group);
+  if (problems.length > 0) yield fieldInvalid(`${path}.group`, group, problems.join(','));
+  if (resourceNames.length > 0 && resources.length === 0)
+    yield fieldInvalid(`${path}.resourceNames`, resourceNames, 'using resourceNames requires at least one resource');
 }

@@ -1,5 +1,5 @@
 import type { IncomingMessage } from 'node:http';
-import { isIP } from 'node:net';
+import { parseIp } from '@wherry/basics';
 
 /** Maximum number of addresses that are read from X-Forwarded-For. The nearest proxies are at its end. */
 const maxForwarded = 16;
@@ -30,5 +30,5 @@ export function sourceIps(headers: IncomingMessage['headers'], address: string):
 
 /** As in upstream, an address with a zone is not accepted. A zone can be any text. */
 function isAddress(text: string): boolean {
-  return isIP(text) !== 0 && !text.includes('%');
+  return parseIp(text) !== undefined;
 }

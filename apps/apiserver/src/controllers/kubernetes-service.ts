@@ -12,7 +12,7 @@ import { clone, deepEqual, isAlreadyExists, isConflict, isNotFound, type KubeObj
 import { apiserverUser } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { findServed } from '../registry/registry.ts';
-import { formatIp, type IpRange } from '../registry/services/ip-range.ts';
+import { addressInRange, type IpRange } from '../registry/services/ip-range.ts';
 import { createObject } from '../writes/create.ts';
 import { deleteObject } from '../writes/delete.ts';
 import { updateObject } from '../writes/update.ts';
@@ -72,7 +72,7 @@ export function kubernetesServiceObjects({ apiservers, serviceIps }: KubernetesS
   addresses: Endpoints;
   slices: EndpointSlice[];
 } {
-  const clusterIP = formatIp(serviceIps.base + 1);
+  const clusterIP = addressInRange(serviceIps, 1);
   const component = { component: 'apiserver', provider: 'kubernetes' };
   // Pods cannot reach a loopback address, and it is not valid in endpoints.
   const reachable = apiservers.filter(({ ip }) => !isLoopback(ip));

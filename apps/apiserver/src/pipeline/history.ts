@@ -1,5 +1,5 @@
 import { badRequest, expired, methodNotAllowed } from '@wherry/apimachinery';
-import { mustParseDuration } from '@wherry/basics';
+import { parseDuration } from '@wherry/basics';
 import type { WriteMoment } from '../cache/revision-timestamps/timeline.ts';
 import type { RevisionTimestamps } from '../cache/revision-timestamps/revision-timestamps.ts';
 import { jsonAnswer, type Answer, type RequestContext } from '../request/context.ts';
@@ -9,7 +9,7 @@ import type { HistoryEraser } from '../storage/history-eraser.ts';
 const eraseWaitMs = 25_000;
 
 /**
- * Answers GET requests for HISTORY_PATH, which converts times to resource versions. With the parameter `at`, returns
+ * Answers GET requests for historyPath, which converts times to resource versions. With the parameter `at`, returns
  * the last write at or before this time. Without it, returns the first and the last write whose state can still be
  * read. A DELETE request erases the history.
  * @throws {StatusError} 410 if the time is too old, and 400 if it is invalid
@@ -55,11 +55,8 @@ function parseTime(text: string, nowMs: number): number {
   // The plus sign of a time zone has been decoded to a space, as everywhere in a query.
   const time = text.replace(' ', '+');
   if (rfc3339Pattern.test(time) && !Number.isNaN(Date.parse(time))) return Date.parse(time);
-  try {
-    if (text.startsWith('-')) return nowMs + mustParseDuration(text);
-  } catch {
-    // The error below describes durations too.
-  }
+  const durationMs = text.startsWith('-') ? parseDuration(text) : undefined;
+  if (durationMs !== undefined) return nowMs + durationMs;
   const expected = 'it must be a time such as 2026-01-31T12:00:00Z, or a negative duration such as -5m';
   throw badRequest(`Invalid value for at: ${JSON.stringify(text)}: ${expected}`);
 }

@@ -1,5 +1,5 @@
 import { badRequest } from '@wherry/apimachinery';
-import { mustParseDuration } from '@wherry/basics';
+import { parseDuration } from '@wherry/basics';
 
 /**
  * Returns a boolean parameter as upstream parses it: "false" in any case and "0" are false, every other value is true.
@@ -29,10 +29,8 @@ export function integerParameter(query: URLSearchParams, name: string): number |
 export function requestedTimeoutMs(query: URLSearchParams): number {
   const value = query.get('timeout') ?? '';
   if (value === '') return Infinity;
-  try {
-    const timeoutMs = mustParseDuration(value);
-    return timeoutMs > 0 ? timeoutMs : Infinity;
-  } catch {
+  const timeoutMs = parseDuration(value);
+  if (timeoutMs === undefined)
     throw badRequest(`invalid timeout specified in the request URL - time: invalid duration ${JSON.stringify(value)}`);
-  }
+  return timeoutMs > 0 ? timeoutMs : Infinity;
 }

@@ -1,4 +1,4 @@
-import { isIP, isIPv4, isIPv6 } from 'node:net';
+import { bitsOf, parseIp } from '@wherry/basics';
 import type { JSONSchemaProps } from '@wherry/api';
 import { getOwn, isDns1123Label, isDns1123Subdomain } from '@wherry/apimachinery';
 
@@ -23,8 +23,8 @@ const stringFormats: Readonly<Record<string, Test>> = {
   uri: (text) => isAbsoluteUri(text),
   email: matches(/^[^\s@]{1,64}@[^\s@]{1,255}$/),
   hostname: (text) => isDns1123Subdomain(text.toLowerCase()).length === 0,
-  ipv4: isIPv4,
-  ipv6: (text) => isIPv6(text) && !text.includes('%'),
+  ipv4: (text) => parseIp(text)?.family === 4,
+  ipv6: (text) => parseIp(text)?.family === 6,
   cidr: isCidr,
   mac: matches(
     /^(?:[0-9a-f]{2}[:-]){5}(?:[0-9a-f]{2}|(?:[0-9a-f]{2}[:-]){2}[0-9a-f]{2})$|^(?:[0-9a-f]{4}\.){2,3}[0-9a-f]{4}$/i,
@@ -82,9 +82,10 @@ function isAbsoluteUri(text: string): boolean {
   return URL.canParse(text) || /^\/[^\s]*$/.test(text);
 }
 
+/** Unlike the ranges in built-in kinds, the prefix length may have leading zeros. */
 function isCidr(text: string): boolean {
   const slash = text.lastIndexOf('/');
-  const family = slash < 0 ? 0 : isIP(text.slice(0, slash));
+  const ip = slash < 0 ? undefined : parseIp(text.slice(0, slash));
   const bits = text.slice(slash + 1);
-  return family !== 0 && /^\d{1,3}$/.test(bits) && Number(bits) <= (family === 4 ? 32 : 128);
+  return ip !== undefined && /^\d{1,3}$/.test(bits) && Number(bits) <= bitsOf(ip);
 }

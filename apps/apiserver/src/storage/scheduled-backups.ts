@@ -2,6 +2,7 @@ import { createReadStream } from 'node:fs';
 import { mkdir, open, readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { flushFolder } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import type { Store } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
@@ -80,6 +81,7 @@ async function makeBackup({ member, name, directory, retention, signal }: Backup
     }
     await snapshotStatus(createReadStream(part));
     await rename(part, path);
+    await flushFolder(directory);
   } finally {
     await rm(part, { force: true });
   }

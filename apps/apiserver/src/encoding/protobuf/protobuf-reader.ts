@@ -1,6 +1,5 @@
 import { jsonInteger } from '@wherry/apimachinery';
-
-const maxVarintBytes = 10;
+import { maxVarintBytes, readVarint, type Cursor } from '@wherry/basics';
 
 /**
  * Reads the fields of a protobuf message. Each call of `next` reads one field. The other properties then contain its
@@ -16,17 +15,15 @@ export class ProtobufReader {
   #bytesFrom = 0;
   #bytesTo = 0;
   readonly #message: Buffer;
-  readonly #end: number;
-  #at: number;
+  readonly #cursor: Cursor;
 
   constructor(message: Buffer, from = 0, to = message.length) {
     this.#message = message;
-    this.#at = from;
-    this.#end = to;
+    this.#cursor = { position: from, end: to };
   }
 
   next(): boolean {
-    if (this.#at >= this.#end) return false;
+    if (this.#cursor.position >= this.#cursor.end) return false;
     const tag = Number(this.#varint());
     this.type = tag & 7;
     this.number = tag >>> 3;
@@ -69,35 +66,21 @@ export class ProtobufReader {
   packed(): (number | bigint)[] {
     const reader = this.inner;
     const values: (number | bigint)[] = [];
-    while (reader.#at < reader.#end) values.push(reader.#varint());
+    while (reader.#cursor.position < reader.#cursor.end) values.push(reader.#varint());
     return values;
   }
 
   #skip(length: number): void {
-    if (!(length >= 0) || this.#at + length > this.#end) throw new Error('unexpected EOF');
-    this.#bytesFrom = this.#at;
-    this.#bytesTo = this.#at += length;
+    if (!(length >= 0) || this.#cursor.position + length > this.#cursor.end) throw new Error('unexpected EOF');
+    this.#bytesFrom = this.#cursor.position;
+    this.#bytesTo = this.#cursor.position += length;
   }
 
   #varint(): number | bigint {
-    let value = 0;
-    let unit = 1;
-    for (let i = 0; i < maxVarintBytes; i++) {
-      if (this.#at >= this.#end) throw new Error('unexpected EOF');
-      const byte = this.#message[this.#at++]!;
-      value += (byte & 0x7f) * unit;
-      if (byte < 0x80) return value <= Number.MAX_SAFE_INTEGER ? value : this.#large(i + 1);
-      unit *= 128;
-    }
-    throw new Error('proto: integer overflow');
-  }
-
-  /** Reads a varint again that is negative or not a safe integer. */
-  #large(length: number): number | bigint {
-    let value = 0n;
-    for (let i = 0; i < length; i++) {
-      value |= BigInt(this.#message[this.#at - length + i]! & 0x7f) << BigInt(7 * i);
-    }
-    return jsonInteger(BigInt.asIntN(64, value));
+    const { position, end } = this.#cursor;
+    const value = readVarint(this.#message, this.#cursor);
+    if (value === undefined)
+      throw new Error(end - position < maxVarintBytes ? 'unexpected EOF' : 'proto: integer overflow');
+    return typeof value === 'bigint' ? jsonInteger(BigInt.asIntN(64, value)) : value;
   }
 }

@@ -1,3 +1,5 @@
+import { varintSize, writeVarint } from '@wherry/basics';
+
 const firstBytes = 16 * 1024;
 /** Maximum size of the buffer that is kept for the next message. */
 const keepBytes = 1024 * 1024;
@@ -32,21 +34,10 @@ export class ProtobufWriter {
 
   /** Writes an integer as a varint. As in Go, negative numbers need ten bytes. */
   varint(value: number | bigint): void {
-    this.#reserve(10);
-    if (typeof value === 'bigint' || value < 0 || value > Number.MAX_SAFE_INTEGER) {
-      this.#bigVarint(BigInt.asUintN(64, BigInt(value)));
-      return;
-    }
-    if (value < 0x80) {
-      this.#buffer[--this.#at] = value;
-      return;
-    }
-    let length = 1;
-    for (let rest = value; rest >= 0x80; rest = Math.floor(rest / 0x80)) length++;
-    let at = (this.#at -= length);
-    let rest = value;
-    for (; rest >= 0x80; rest = Math.floor(rest / 0x80)) this.#buffer[at++] = (rest % 0x80) | 0x80;
-    this.#buffer[at] = rest;
+    const size = varintSize(value);
+    this.#reserve(size);
+    this.#at -= size;
+    writeVarint(this.#buffer, this.#at, value);
   }
 
   double(value: number): void {
@@ -66,15 +57,6 @@ export class ProtobufWriter {
     this.#reserve(length);
     this.#at -= length;
     this.#buffer.write(value, this.#at, length, encoding);
-  }
-
-  #bigVarint(value: bigint): void {
-    const bytes: number[] = [];
-    let rest = value;
-    for (; rest > 127n; rest >>= 7n) bytes.push(Number(rest & 127n) | 0x80);
-    bytes.push(Number(rest));
-    this.#at -= bytes.length;
-    this.#buffer.set(bytes, this.#at);
   }
 
   #reserve(bytes: number): void {

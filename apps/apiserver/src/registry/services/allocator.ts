@@ -3,7 +3,7 @@ import { deepEqual, internalError, invalid, type FieldError, type KubeObject } f
 import type { CacheHub } from '../../cache/hub.ts';
 import { noSideEffects, type Allocator, type SideEffects } from '../strategy.ts';
 import type { ClusterIps } from './cluster-ips.ts';
-import { formatIp, isInRange, parseIp, pickFreeOffset, staticBandSize, type IpRange } from './ip-range.ts';
+import { addressInRange, isInRange, pickFreeOffset, staticBandSize, type IpRange } from './ip-range.ts';
 
 const rangesKey = 'ranges';
 const portsPrefix = 'servicenodeports/';
@@ -92,7 +92,7 @@ export class ServiceAllocator implements Allocator {
     const ranges = this.#ranges();
     const wanted = service.spec.clusterIP ?? '';
     if (wanted !== '') {
-      if (!ranges.some((range) => isInRange(parseIp(wanted) ?? 0, range))) {
+      if (!ranges.some((range) => isInRange(wanted, range))) {
         const valid = ranges.map(({ cidr }) => cidr).join(', ');
         throw this.#refuseIp(
           service,
@@ -113,10 +113,10 @@ export class ServiceAllocator implements Allocator {
 
   /** Returns a free address. A range is only used if all earlier ones are full. */
   #freeIp(ranges: readonly IpRange[]): string | undefined {
-    for (const { base, size } of ranges) {
-      const isUsed = (at: number): boolean => this.#addresses.isUsed(formatIp(base + at));
-      const offset = pickFreeOffset(size, staticBandSize(size), isUsed, this.#random());
-      if (offset !== undefined) return formatIp(base + offset);
+    for (const range of ranges) {
+      const isUsed = (at: number): boolean => this.#addresses.isUsed(addressInRange(range, at));
+      const offset = pickFreeOffset(range.size, staticBandSize(range.size), isUsed, this.#random());
+      if (offset !== undefined) return addressInRange(range, offset);
     }
     return undefined;
   }

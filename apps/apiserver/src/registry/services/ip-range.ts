@@ -1,3 +1,5 @@
+import { cidrSize, formatCidr, formatIp, networkOf, parseCidr, parseIp } from '@wherry/basics';
+
 /**
  * An IPv4 range for cluster IPs. Addresses in its lower part are assigned automatically only if the rest is in use, so
  * that users can choose them (KEP-3070).
@@ -20,35 +22,22 @@ const bandStep = 16;
  * @throws {Error} unless the length of its prefix is within the bounds
  */
 export function parseIpRange(cidr: string, [minPrefix, maxPrefix]: readonly [number, number] = [8, 30]): IpRange {
-  const [address, bits] = cidr.split('/');
-  const prefix = Number(bits);
-  const ip = parseIp(address ?? '');
-  if (ip === undefined || bits === undefined || !Number.isInteger(prefix) || prefix < minPrefix || prefix > maxPrefix) {
+  const parsed = parseCidr(cidr);
+  if (parsed?.family !== 4 || parsed.prefix < minPrefix || parsed.prefix > maxPrefix)
     throw new Error(`not an IPv4 service range: ${cidr}`);
-  }
-  const total = 2 ** (32 - prefix);
-  const base = Math.floor(ip / total) * total;
-  return { cidr: `${formatIp(base)}/${prefix}`, base, size: Math.max(0, total - 2) };
+  const network = networkOf(parsed);
+  return { cidr: formatCidr(network), base: Number(network.value), size: Math.max(0, Number(cidrSize(network)) - 2) };
 }
 
 /** Whether the address belongs to the usable addresses of the range. */
-export function isInRange(ip: number, { base, size }: IpRange): boolean {
-  return ip > base && ip <= base + size;
+export function isInRange(address: string, { base, size }: IpRange): boolean {
+  const ip = parseIp(address);
+  return ip?.family === 4 && ip.value > base && ip.value <= base + size;
 }
 
-export function parseIp(text: string): number | undefined {
-  const parts = text.split('.');
-  if (parts.length !== 4) return undefined;
-  let value = 0;
-  for (const part of parts) {
-    if (!/^(0|[1-9]\d{0,2})$/.test(part) || Number(part) > 255) return undefined;
-    value = value * 256 + Number(part);
-  }
-  return value;
-}
-
-export function formatIp(value: number): string {
-  return [24, 16, 8, 0].map((shift) => Math.floor(value / 2 ** shift) % 256).join('.');
+/** Returns the address at an offset from the network address. */
+export function addressInRange({ base }: IpRange, offset: number): string {
+  return formatIp({ family: 4, value: BigInt(base + offset) });
 }
 
 /**

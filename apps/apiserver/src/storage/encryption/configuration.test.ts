@@ -53,8 +53,9 @@ test.each([
   [
     'an unknown field',
     text({ resources: ['secrets'], providers: [identity], x: 1 } as object),
-    'resources[0].x: Invalid value: unknown field',
+    'strict decoding error: unknown field "resources[0].x"',
   ],
+  ['a secret in place of a key', entry(['secrets'], [{ aesgcm: { keys: [secret] } }]), 'cannot unmarshal string'],
   ['capital letters', entry(['Secrets']), 'resource name should not contain capital letters'],
   [
     'a star without a group',

@@ -1,11 +1,19 @@
 import {
+  any,
+  decode,
   fieldInvalid,
   fieldRequired,
   formatFieldErrors,
   isMap,
+  list,
+  object,
   omittedValue,
+  optional,
+  pointer,
+  required,
+  string,
   type FieldError,
-  type JsonMap,
+  type Static,
 } from '@wherry/apimachinery';
 import { parseDocument } from 'yaml';
 import { validateEncryptedResources, parseGroupResource, type GroupResource } from './group-resources.ts';
@@ -23,9 +31,26 @@ export interface ResourceConfiguration {
   providers: EncryptionProvider[];
 }
 
+const Key = object('Key', { name: required(string), secret: required(string) });
+const AesConfiguration = object('AESConfiguration', { keys: optional(list(Key)) });
+const Provider = object('ProviderConfiguration', {
+  kms: pointer(any),
+  aesgcm: pointer(AesConfiguration),
+  aescbc: pointer(AesConfiguration),
+  secretbox: pointer(any),
+  identity: pointer(object('IdentityConfiguration', {})),
+});
+const Entry = object('ResourceConfiguration', { resources: optional(list(string)), providers: optional(list(Provider)) });
+const EncryptionConfiguration = object('EncryptionConfiguration', {
+  apiVersion: optional(string),
+  kind: optional(string),
+  metadata: optional(any),
+  resources: optional(list(Entry)),
+});
+
 const apiVersions: readonly unknown[] = ['apiserver.config.k8s.io/v1', 'v1'];
 const aesKeyBytes = [16, 24, 32];
-const providerTypes = ['kms', 'aesgcm', 'aescbc', 'secretbox', 'identity'];
+const providerTypes = ['kms', 'aesgcm', 'aescbc', 'secretbox', 'identity'] as const;
 const maxAliases = 100;
 
 /**
@@ -35,14 +60,16 @@ const maxAliases = 100;
 export function parseEncryptionConfiguration(text: string): ResourceConfiguration[] {
   const document = parseYaml(text);
   if (!isMap(document)) throw new Error('it is not an EncryptionConfiguration');
-  const { kind, apiVersion, resources } = document;
+  const { kind, apiVersion } = document;
   if (kind !== 'EncryptionConfiguration' || !apiVersions.includes(apiVersion)) {
     const seen = `kind ${JSON.stringify(kind ?? '')}, version ${JSON.stringify(apiVersion ?? '')}`;
     throw new Error(`expected kind "EncryptionConfiguration", version "apiserver.config.k8s.io/v1", not ${seen}`);
   }
+  const decoded = decode(EncryptionConfiguration, document);
+  const problems = [...decoded.errors, ...decoded.strict.map((problem) => `strict decoding error: ${problem}`)];
+  if (problems.length > 0) throw new Error(problems.join(', '));
   const errors: FieldError[] = [];
-  checkFields(document, ['kind', 'apiVersion', 'metadata', 'resources'], '', errors);
-  const entries = listOf(resources, 'resources', errors);
+  const entries = decoded.object.resources ?? [];
   if (entries.length === 0) errors.push(fieldRequired('resources', 'at least one resources is required'));
   const parsed = entries.map((entry, i) => parseEntry(entry, `resources[${i}]`, errors));
   if (errors.length > 0) throw new Error(formatFieldErrors(errors).replaceAll('\n', ' '));
@@ -58,20 +85,13 @@ function parseYaml(text: string): unknown {
   return document.toJS({ maxAliasCount: maxAliases }) as unknown;
 }
 
-function parseEntry(entry: unknown, path: string, errors: FieldError[]): ResourceConfiguration {
-  const map = mapOf(entry, path, errors);
-  checkFields(map, ['resources', 'providers'], `${path}.`, errors);
-  const names: string[] = [];
-  for (const [i, name] of listOf(map['resources'], `${path}.resources`, errors).entries()) {
-    if (typeof name === 'string') names.push(name);
-    else errors.push(fieldInvalid(`${path}.resources[${i}]`, omittedValue, 'must be a string'));
-  }
-  const providers = listOf(map['providers'], `${path}.providers`, errors);
-  for (const [field, list] of [
+function parseEntry(entry: Static<typeof Entry>, path: string, errors: FieldError[]): ResourceConfiguration {
+  const { resources: names = [], providers = [] } = entry;
+  for (const [field, items] of [
     ['resources', names],
     ['providers', providers],
   ] as const) {
-    if (list.length === 0) {
+    if (items.length === 0) {
       errors.push(fieldRequired(`${path}.${field}`, `at least one ${path}.${field} is required`));
     }
   }
@@ -82,10 +102,8 @@ function parseEntry(entry: unknown, path: string, errors: FieldError[]): Resourc
   };
 }
 
-function parseProvider(provider: unknown, path: string, errors: FieldError[]): EncryptionProvider {
-  const map = mapOf(provider, path, errors);
-  checkFields(map, providerTypes, `${path}.`, errors);
-  const given = providerTypes.filter((type) => Object.hasOwn(map, type) && map[type] !== null);
+function parseProvider(provider: Static<typeof Provider>, path: string, errors: FieldError[]): EncryptionProvider {
+  const given = providerTypes.filter((type) => provider[type] !== undefined);
   const [type] = given;
   if (given.length > 1) {
     const detail = 'more than one provider specified in a single element, should split into different list elements';
@@ -97,26 +115,14 @@ function parseProvider(provider: unknown, path: string, errors: FieldError[]): E
     const detail = 'this provider is not supported, use one of aesgcm, aescbc, identity';
     errors.push(fieldInvalid(`${path}.${type}`, omittedValue, detail));
   } else if (type === 'aesgcm' || type === 'aescbc') {
-    const settings = mapOf(map[type], `${path}.${type}`, errors);
-    checkFields(settings, ['keys'], `${path}.${type}.`, errors);
-    return { type, keys: parseKeys(settings['keys'], `${path}.${type}.keys`, errors) };
-  } else {
-    checkFields(mapOf(map[type], `${path}.${type}`, errors), [], `${path}.${type}.`, errors);
+    const { keys = [] } = provider[type]!;
+    if (keys.length === 0) errors.push(fieldRequired(`${path}.${type}.keys`, 'at least one keys is required'));
+    return { type, keys: keys.map((key, i) => parseKey(key, `${path}.${type}.keys[${i}]`, errors)) };
   }
   return { type: 'identity' };
 }
 
-function parseKeys(given: unknown, path: string, errors: FieldError[]): EncryptionKey[] {
-  const keys = listOf(given, path, errors);
-  if (keys.length === 0) errors.push(fieldRequired(path, 'at least one keys is required'));
-  return keys.map((key, i) => parseKey(key, `${path}[${i}]`, errors));
-}
-
-function parseKey(given: unknown, path: string, errors: FieldError[]): EncryptionKey {
-  const map = mapOf(given, path, errors);
-  checkFields(map, ['name', 'secret'], `${path}.`, errors);
-  const name = typeof map['name'] === 'string' ? map['name'] : '';
-  const text = typeof map['secret'] === 'string' ? map['secret'] : '';
+function parseKey({ name, secret: text }: Static<typeof Key>, path: string, errors: FieldError[]): EncryptionKey {
   if (name === '') errors.push(fieldRequired(`${path}.name`, 'name is a mandatory field for a key'));
   // In a stored value, the name of the key ends with a colon.
   if (name.includes(':')) errors.push(fieldInvalid(`${path}.name`, name, "must not contain ':'"));
@@ -130,22 +136,4 @@ function parseKey(given: unknown, path: string, errors: FieldError[]): Encryptio
     errors.push(fieldInvalid(`${path}.secret`, 'REDACTED', detail));
   }
   return { name, secret };
-}
-
-function checkFields(map: JsonMap, known: readonly string[], prefix: string, errors: FieldError[]): void {
-  for (const name of Object.keys(map)) {
-    if (!known.includes(name)) errors.push(fieldInvalid(`${prefix}${name}`, omittedValue, 'unknown field'));
-  }
-}
-
-function mapOf(value: unknown, path: string, errors: FieldError[]): JsonMap {
-  if (isMap(value)) return value;
-  errors.push(fieldInvalid(path, omittedValue, 'must be an object'));
-  return {};
-}
-
-function listOf(value: unknown, path: string, errors: FieldError[]): unknown[] {
-  if (Array.isArray(value)) return value as unknown[];
-  if (value !== undefined && value !== null) errors.push(fieldInvalid(path, omittedValue, 'must be a list'));
-  return [];
 }

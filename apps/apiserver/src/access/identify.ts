@@ -15,8 +15,6 @@ export interface AccessControl {
 /** The user for writes by the apiserver itself, like upstream's loopback client. */
 export const apiserverUser: User = { name: 'system:apiserver', groups: ['system:masters', 'system:authenticated'] };
 
-const noQuery = new URLSearchParams();
-
 export interface IdentifiedRequest {
   readonly info: RequestInfo;
   readonly query: URLSearchParams;
@@ -35,7 +33,7 @@ export async function identify(request: IncomingMessage, access: AccessControl):
   const url = request.url ?? '/';
   const mark = url.indexOf('?');
   const path = mark < 0 ? url : url.slice(0, mark);
-  const query = mark < 0 ? noQuery : new URLSearchParams(url.slice(mark + 1));
+  const query = new URLSearchParams(mark < 0 ? '' : url.slice(mark + 1));
   const info = parseRequestInfo(request.method ?? 'GET', path, query);
   if (info === undefined) throw badRequest('the request path is malformed');
   const sender = await access.authenticator.authenticateRequest(request);

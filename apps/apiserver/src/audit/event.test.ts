@@ -1,16 +1,14 @@
 import { expect, test } from 'vitest';
 import { parseRequestInfo } from '../request/request-info.ts';
-import { formatObjectRef, isPlainUri } from './event.ts';
-import { quoteJson } from './quote-json.ts';
+import { objectRefOf } from './event.ts';
 
-/** The object reference of a GET request, read back from JSON. */
+/** The object reference of a GET request. */
 function referenceOf(uri: string): unknown {
   const { pathname, searchParams } = new URL(uri, 'https://localhost');
-  const text = formatObjectRef(parseRequestInfo('GET', pathname, searchParams)!, isPlainUri(uri), undefined);
-  return (JSON.parse(`{"a":1${text}}`) as { objectRef: unknown }).objectRef;
+  return objectRefOf(parseRequestInfo('GET', pathname, searchParams)!, undefined);
 }
 
-test('object references are valid JSON for any path and field selector', () => {
+test('an object reference has the decoded parts of the path, or the name in a field selector', () => {
   const pods = { resource: 'pods', apiVersion: 'v1' };
   expect(referenceOf('/api/v1/namespaces/a/pods/b/log')).toEqual({
     ...pods,
@@ -25,9 +23,4 @@ test('object references are valid JSON for any path and field selector', () => {
     apiGroup: 'apps',
     apiVersion: 'v1',
   });
-});
-
-test('text is quoted as JSON.stringify() does', () => {
-  for (const text of ['', 'a b', '"', '\\', '\n', '\u007f', 'ü', '\ud800', '\u2028', '~!#[]^'])
-    expect(quoteJson(text)).toBe(JSON.stringify(text));
 });

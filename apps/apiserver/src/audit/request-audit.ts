@@ -5,19 +5,11 @@ import { isAllowed, type IdentifiedRequest } from '../access/identify.ts';
 import type { Answer, AuditNotes, Response } from '../request/context.ts';
 import { hasSecretValues, maxName, maxText, omitted, truncate } from '../request/recorded-text.ts';
 import { isLongRunning } from '../request/request-info.ts';
-import {
-  formatObjectRef,
-  formatResponseStatus,
-  isPlainUri,
-  withoutQuotes,
-  type RequestBodyReference,
-} from './event.ts';
+import { objectRefOf, responseStatusOf, userInfoOf, withoutQuotes, type RequestBodyReference } from './event.ts';
 import { formatAuditObject, bodyObjectAsJson, withJoinedBody, type NonStreamingAnswer } from './object-json.ts';
 import { clientWithoutRights } from './log-shares.ts';
 import type { RequestAuditConfig, AuditStage } from './policy.ts';
-import { quotePlainText, quoteJson } from './quote-json.ts';
-import { formatSender, formatUser, type FormattedSender } from './sender.ts';
-import { remoteAddress } from './source-ips.ts';
+import { remoteAddress, sourceIps } from './source-ips.ts';
 import { formatMicroTime } from './timestamp.ts';
 
 /** Receives the audit events of all requests. */
@@ -40,25 +32,22 @@ export interface AuditedRequest {
   readonly request: IncomingMessage;
   readonly seen: IdentifiedRequest;
   readonly authorizer: Authorizer;
-  /** The audit ID. It must not contain characters that JSON escapes. */
   readonly auditId: string;
   /** The arrival time of the request, as a value of performance.now(). */
   readonly arrivedAt: number;
 }
 
-/**
- * Creates the audit events of one request. Most fields are formatted without JSON.stringify(), because every request
- * waits for this code.
- */
+const maxUserAgent = 1_024;
+
+/** Creates the audit events of one request. */
 export class RequestAudit implements AuditNotes {
   readonly #sink: AuditEventSink;
   readonly #config: RequestAuditConfig;
   readonly #uri: string;
-  /**
-   * The user and addresses of the client. They are read in the constructor, because a closed connection has no address.
-   */
-  readonly #from: FormattedSender;
+  /** The addresses of the client are read in the constructor, because a closed connection has none. */
   readonly #address: string;
+  readonly #sourceIps: string[];
+  readonly #userAgent: string;
   readonly #seen: IdentifiedRequest;
   readonly #authorizer: Authorizer;
   readonly #auditId: string;
@@ -68,7 +57,7 @@ export class RequestAudit implements AuditNotes {
   /** The request object as JSON. */
   #requestObject: string | undefined;
   #responseObject: string | undefined;
-  #status: string | undefined;
+  #status: object | undefined;
   #code: number | undefined;
   #isStarted = false;
   #isComplete = false;
@@ -81,8 +70,9 @@ export class RequestAudit implements AuditNotes {
     this.#sink = sink;
     this.#config = config;
     this.#uri = request.url ?? '';
-    this.#from = formatSender(request, seen.sender);
     this.#address = remoteAddress(request);
+    this.#sourceIps = sourceIps(request.headers, this.#address);
+    this.#userAgent = truncate(request.headers['user-agent'] ?? '', maxUserAgent);
     this.#seen = seen;
     this.#authorizer = authorizer;
     this.#auditId = auditId;
@@ -93,16 +83,13 @@ export class RequestAudit implements AuditNotes {
    * Creates the event for the stage RequestReceived.
    * @throws {StatusError} 500 if the event cannot be stored and the mode is blocking-strict
    */
-  begin(): Promise<void> | undefined {
+  async begin(): Promise<void> {
     // As in upstream, there is no such event for a request with invalid credentials.
-    if (this.#seen.sender === undefined) return undefined;
-    return this.#write('RequestReceived')?.then((stored) => {
-      if (stored) return;
-      // As in upstream, a rejected request has no further events.
-      this.#isComplete = true;
-      this.#sink.countRejected();
-      throw internalError('failed to store audit event');
-    });
+    if (this.#seen.sender === undefined || (await this.#write('RequestReceived')) !== false) return;
+    // As in upstream, a rejected request has no further events.
+    this.#isComplete = true;
+    this.#sink.countRejected();
+    throw internalError('failed to store audit event');
   }
 
   annotate(key: string, value: string): void {
@@ -134,11 +121,11 @@ export class RequestAudit implements AuditNotes {
    * Records a response before it is sent. Call `complete` when it has been sent.
    * @returns the response to send. In the blocking modes, the promise resolves when the event is stored.
    */
-  answer(answer: Answer): Answer | Promise<Answer> {
+  async answer(answer: Answer): Promise<Answer> {
     if ('stream' in answer) return isLongRunning(this.#seen.info) ? this.#observeStart(answer) : answer;
     this.#code = answer.status;
     const status = statusOf(answer);
-    this.#status = status && this.#formatStatus(status, answer.status);
+    this.#status = status && this.#recordedStatus(status, answer.status);
     if (this.#config.level === 'RequestResponse' && this.#seen.info.isResource) return this.#recordObject(answer);
     return this.#storeFirst(answer);
   }
@@ -148,7 +135,7 @@ export class RequestAudit implements AuditNotes {
     if (this.#isComplete) return;
     const message = `APIServer panic'd: ${error instanceof Error ? error.message : String(error)}`;
     this.#code = 500;
-    this.#status = this.#formatStatus({ status: 'Failure', message, reason: 'InternalError' }, 500);
+    this.#status = this.#recordedStatus({ status: 'Failure', message, reason: 'InternalError' }, 500);
     this.#isComplete = true;
     void this.#write('Panic');
   }
@@ -168,8 +155,8 @@ export class RequestAudit implements AuditNotes {
     void this.#complete(headersSent ? statusCode : this.#code);
   }
 
-  #formatStatus(status: Partial<Status>, code: number): string {
-    return formatResponseStatus(
+  #recordedStatus(status: Partial<Status>, code: number): object {
+    return responseStatusOf(
       status.status === 'Failure' && this.#hidesQuotes() ? withoutQuotes(status) : status,
       code,
     );
@@ -186,7 +173,7 @@ export class RequestAudit implements AuditNotes {
     if (this.#isComplete) return undefined;
     this.#isComplete = true;
     if (code !== undefined) this.#setCode(code);
-    else this.#status = formatResponseStatus({ status: 'Success', message: 'Connection closed early' }, 200);
+    else this.#status = responseStatusOf({ status: 'Success', message: 'Connection closed early' }, 200);
     const isUnauthenticated = this.#seen.sender === undefined;
     if (isUnauthenticated || (!this.#isStarted && isLongRunning(this.#seen.info))) {
       const stored = this.#write('ResponseStarted');
@@ -208,13 +195,13 @@ export class RequestAudit implements AuditNotes {
 
   #observeStart(answer: Extract<Answer, { stream: unknown }>): Answer {
     return {
-      stream: (response) => {
+      stream: (response, headers) => {
         const { writeHead } = response;
         response.writeHead = ((...given: Parameters<typeof writeHead>) => {
           this.start(given[0]);
           return writeHead.apply(response, given);
         }) as typeof writeHead;
-        return answer.stream(response);
+        return answer.stream(response, headers);
       },
     };
   }
@@ -230,9 +217,9 @@ export class RequestAudit implements AuditNotes {
     return this.#storeFirst(answer);
   }
 
-  #storeFirst(answer: NonStreamingAnswer): Answer | Promise<Answer> {
-    if (!this.#sink.isBlocking) return answer;
-    return this.#complete(answer.status)?.then(() => answer) ?? answer;
+  async #storeFirst(answer: NonStreamingAnswer): Promise<Answer> {
+    if (this.#sink.isBlocking) await this.#complete(answer.status);
+    return answer;
   }
 
   /** Formats and stores an event. The fields have upstream's order. */
@@ -241,29 +228,41 @@ export class RequestAudit implements AuditNotes {
     if (omitStages.includes(stage)) return undefined;
     const { info, sender, user } = this.#seen;
     const isReceived = stage === 'RequestReceived';
-    const from = this.#from;
-    const isPlain = isPlainUri(this.#uri);
-    const show = isPlain ? quotePlainText : quoteJson;
-    let event = `{"kind":"Event","apiVersion":"audit.k8s.io/v1","level":"${level}","auditID":"${this.#auditId}","stage":"${stage}","requestURI":${show(truncate(this.#uri, maxText))},"verb":${quoteJson(truncate(info.verb, maxName))},"user":${from.user}`;
-    if (user !== sender && user !== undefined && !isReceived) event += `,"impersonatedUser":${formatUser(user)}`;
-    event += from.client;
-    if (info.isResource) event += formatObjectRef(info, isPlain, this.#body);
-    if (!isReceived) event += `,"responseStatus":${this.#status ?? `{"metadata":{},"code":${this.#code}}`}`;
-    if (this.#requestObject !== undefined) event += `,"requestObject":${this.#requestObject}`;
-    if (this.#responseObject !== undefined) event += `,"responseObject":${this.#responseObject}`;
-    const reached = isReceived ? this.#received : formatMicroTime(performance.now());
-    event += `,"requestReceivedTimestamp":"${this.#received}","stageTimestamp":"${reached}"`;
+    const head = JSON.stringify({
+      kind: 'Event',
+      apiVersion: 'audit.k8s.io/v1',
+      level,
+      auditID: this.#auditId,
+      stage,
+      requestURI: truncate(this.#uri, maxText),
+      verb: truncate(info.verb, maxName),
+      user: userInfoOf(sender),
+      impersonatedUser: user !== sender && user !== undefined && !isReceived ? userInfoOf(user) : undefined,
+      sourceIPs: this.#sourceIps,
+      userAgent: this.#userAgent || undefined,
+      objectRef: info.isResource ? objectRefOf(info, this.#body) : undefined,
+      responseStatus: isReceived ? undefined : (this.#status ?? { metadata: {}, code: this.#code }),
+    });
+    // The objects are JSON already.
+    let objects = this.#requestObject === undefined ? '' : `,"requestObject":${this.#requestObject}`;
+    if (this.#responseObject !== undefined) objects += `,"responseObject":${this.#responseObject}`;
+    const tail = JSON.stringify({
+      requestReceivedTimestamp: this.#received,
+      stageTimestamp: isReceived ? this.#received : formatMicroTime(performance.now()),
+      annotations: this.#allAnnotations(),
+    });
     const outsider = clientWithoutRights(this.#seen, this.#address, this.#authorizer);
-    return this.#sink.write(`${event}${this.#formatAnnotations()}}\n`, outsider);
+    return this.#sink.write(`${head.slice(0, -1)}${objects},${tail.slice(1)}\n`, outsider);
   }
 
-  #formatAnnotations(): string {
+  #allAnnotations(): Record<string, string> | undefined {
     const { decision } = this.#seen;
-    const others = this.#annotations === undefined ? '' : JSON.stringify(this.#annotations).slice(1, -1);
-    if (decision === undefined) return others === '' ? '' : `,"annotations":{${others}}`;
-    const verdict = decision.allowed ? 'allow' : 'forbid';
-    const reason = quoteJson(truncate(decision.reason, maxText));
-    return `,"annotations":{"authorization.k8s.io/decision":"${verdict}","authorization.k8s.io/reason":${reason}${others === '' ? '' : `,${others}`}}`;
+    if (decision === undefined) return this.#annotations;
+    return {
+      'authorization.k8s.io/decision': decision.allowed ? 'allow' : 'forbid',
+      'authorization.k8s.io/reason': truncate(decision.reason, maxText),
+      ...this.#annotations,
+    };
   }
 }
 

@@ -1,4 +1,4 @@
-import { randomBytes, randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import {
   badRequest,
   conflict,
@@ -12,17 +12,11 @@ import type { Served } from './served.ts';
 
 const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
 const suffixLength = 5;
-const randomPool = 1_024;
 const maxName = 63;
-
-/** The last result of formatMetaTime. All writes of one second need the same text, and toISOString() is slow. */
-let formatted = { seconds: Number.NaN, text: '' };
 
 /** Formats a time as metav1.Time: RFC 3339 with whole seconds. */
 export function formatMetaTime(now: Date): string {
-  const seconds = Math.floor(now.getTime() / 1_000);
-  if (seconds !== formatted.seconds) formatted = { seconds, text: `${now.toISOString().slice(0, 19)}Z` };
-  return formatted.text;
+  return `${now.toISOString().slice(0, 19)}Z`;
 }
 
 export function groupResource(served: Served): GroupResource {
@@ -70,23 +64,8 @@ export function removeRepeatedOwners(meta: ObjectMeta, warn: ((text: string) => 
 /** Returns `base` with five random characters. A long base is truncated. */
 export function generateName(base: string): string {
   let suffix = '';
-  for (let i = 0; i < suffixLength; i++) suffix += alphabet[randomByte() % alphabet.length];
+  for (let i = 0; i < suffixLength; i++) suffix += alphabet[randomInt(alphabet.length)];
   return base.slice(0, maxName - suffixLength) + suffix;
-}
-
-let random = randomBytes(0);
-let used = 0;
-
-/**
- * Returns a random byte. The bytes are generated in blocks, because single ones took half of the time of admission for
- * a pod.
- */
-function randomByte(): number {
-  if (used === random.length) {
-    random = randomBytes(randomPool);
-    used = 0;
-  }
-  return random[used++]!;
 }
 
 /**

@@ -1,6 +1,4 @@
 import type { Pod } from '@wherry/api';
-import type { KubeObject } from '@wherry/apimachinery';
-import { quoteJson } from '../audit/quote-json.ts';
 import { formatMicroTime } from '../audit/timestamp.ts';
 import type { Entry } from '../cache/entry.ts';
 import type { WatchEventType } from '../cache/watcher.ts';
@@ -38,19 +36,20 @@ export interface AnsweredRequest {
 const maxUserAgent = 256;
 const maxPath = 8_192;
 
-/**
- * Formats a request as a line of JSON. The text is built without JSON.stringify(), which would delay the request for
- * longer.
- */
+/** Formats a request as a line of JSON. Names are truncated, because one long URL must not fill a reader's buffer. */
 export function formatRequestMessage(request: AnsweredRequest): string {
-  const { info, subject, written, code } = request;
-  let text = `{"type":"REQUEST","time":"${formatMicroTime(request.startedAt)}","endTime":"${formatMicroTime(request.endedAt)}"`;
-  text += formatClient(request.client);
-  text += `,"verb":${quoteName(info.verb)},"code":${code}`;
-  if (!info.isResource) return `${text},"path":${quoteJson(truncate(info.path, maxPath))}}\n`;
-  text += formatSubject(subject);
-  if (info.subresource !== '') text += `,"subresource":${quoteName(info.subresource)}`;
-  return `${text}${written === undefined ? '' : formatEntry(subject, written)}}\n`;
+  const { info, subject, written } = request;
+  const head = {
+    type: 'REQUEST',
+    time: formatMicroTime(request.startedAt),
+    endTime: formatMicroTime(request.endedAt),
+    ...clientFields(request.client),
+    verb: truncate(info.verb, maxName),
+    code: request.code,
+  };
+  if (!info.isResource) return line({ ...head, path: truncate(info.path, maxPath) });
+  const subresource = truncate(info.subresource, maxName) || undefined;
+  return line({ ...head, ...subjectFields(subject), subresource, ...(written && entryFields(subject, written)) });
 }
 
 /** Formats a watch event as a line of JSON. `at` is a time of performance.now(). */
@@ -61,69 +60,50 @@ export function formatEventMessage(
   entry: Entry,
   at: number,
 ): string {
-  const head = `{"type":"EVENT","time":"${formatMicroTime(at)}"${formatClient(client)},"event":"${event}"`;
-  return `${head}${formatSubject(subject)}${formatEntry(subject, entry)}}\n`;
+  const head = { type: 'EVENT', time: formatMicroTime(at), ...clientFields(client), event };
+  return line({ ...head, ...subjectFields(subject), ...entryFields(subject, entry) });
 }
 
 /** Formats the message that tells a reader how many messages were dropped. */
 export function formatLostMessage(count: number): string {
-  return `{"type":"LOST","count":${count}}\n`;
+  return line({ type: 'LOST', count });
 }
 
 /** Formats the first message that a reader of the trace receives. `apiserver` is the address of this apiserver. */
 export function formatOpenedMessage(apiserver: string, at: number): string {
-  return `{"type":"OPENED","time":"${formatMicroTime(at)}","apiserver":${quoteJson(apiserver)}}\n`;
+  return line({ type: 'OPENED', time: formatMicroTime(at), apiserver });
 }
 
 /** Formats the message that tells readers whether the store's leader is in the process of this apiserver. */
 export function formatStoreMessage(isLeader: boolean, at: number): string {
-  return `{"type":"STORE","time":"${formatMicroTime(at)}","isLeader":${isLeader}}\n`;
+  return line({ type: 'STORE', time: formatMicroTime(at), isLeader });
 }
 
-function formatClient({ user, userAgent, from }: TraceClient): string {
-  const text = `,"user":${quoteJson(user)},"userAgent":${quoteJson(userAgent.slice(0, maxUserAgent))}`;
-  return from === '' ? text : `${text},"from":${quoteJson(from)}`;
+function line(message: object): string {
+  return `${JSON.stringify(message)}\n`;
 }
 
-function formatSubject({ group, kind, namespace, name }: TraceSubject): string {
-  let text = group === '' ? '' : `,"group":${quoteName(group)}`;
-  text += `,"kind":${quoteJson(kind)}`;
-  if (namespace !== '') text += `,"namespace":${quoteName(namespace)}`;
-  return name === '' ? text : `${text},"name":${quoteName(name)}`;
+function clientFields({ user, userAgent, from }: TraceClient): object {
+  return { user, userAgent: userAgent.slice(0, maxUserAgent), from: from || undefined };
 }
 
-/** Quotes a part of a request. One long URL must not fill the buffer of a reader. */
-function quoteName(text: string): string {
-  return quoteJson(truncate(text, maxName));
+function subjectFields({ group, kind, namespace, name }: TraceSubject): object {
+  const shown = (text: string) => truncate(text, maxName) || undefined;
+  return { group: shown(group), kind, namespace: shown(namespace), name: shown(name) };
 }
 
-/** The object that was formatted last. Many watches deliver the same event, one after the other. */
-let last: { readonly entry: Entry; readonly text: string } | undefined;
-
-/**
- * Formats the UID, resource version and owners of an object, and the state of a pod. Returns an empty text for a
- * Secret.
- */
-function formatEntry({ group, kind }: TraceSubject, entry: Entry): string {
-  if (kind === 'Secret' && group === '') return '';
-  if (last?.entry === entry) return last.text;
-  const { uid = '', ownerReferences } = entry.object.metadata;
-  let text = `,"uid":${quoteJson(uid)},"resourceVersion":"${entry.revision}"`;
-  if (ownerReferences !== undefined && ownerReferences.length > 0) text += `,"owners":${formatOwners(ownerReferences)}`;
-  if (kind === 'Pod' && group === '') text += formatPodState(entry.object as Pod);
-  last = { entry, text };
-  return text;
+/** Returns the UID, resource version and owners of an object, and the state of a pod. Returns nothing of a Secret. */
+function entryFields({ group, kind }: TraceSubject, entry: Entry): object {
+  if (kind === 'Secret' && group === '') return {};
+  const { uid = '', ownerReferences = [] } = entry.object.metadata;
+  const owners = ownerReferences.map((owner) => ({ kind: owner.kind, name: owner.name, uid: owner.uid }));
+  const fields = { uid, resourceVersion: String(entry.revision), owners: owners.length > 0 ? owners : undefined };
+  return kind === 'Pod' && group === '' ? { ...fields, ...podFields(entry.object as Pod) } : fields;
 }
 
-/** Formats the node and the state of a pod, so that readers can follow its start without further requests. */
-function formatPodState({ metadata, spec, status }: Pod): string {
-  let text = spec.nodeName === undefined ? '' : `,"node":${quoteJson(spec.nodeName)}`;
-  if (status?.phase !== undefined) text += `,"phase":${quoteJson(status.phase)}`;
-  if (metadata.deletionTimestamp !== undefined) text += ',"deleting":true';
+/** Returns the node and the state of a pod, so that readers can follow its start without further requests. */
+function podFields({ metadata, spec, status }: Pod): object {
   const isReady = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
-  return isReady === true ? `${text},"ready":true` : text;
-}
-
-function formatOwners(owners: NonNullable<KubeObject['metadata']['ownerReferences']>): string {
-  return JSON.stringify(owners.map(({ kind, name, uid }) => ({ kind, name, uid })));
+  const deleting = metadata.deletionTimestamp !== undefined || undefined;
+  return { node: spec.nodeName, phase: status?.phase, deleting, ready: isReady || undefined };
 }

@@ -68,8 +68,7 @@ export async function createObject(
   const { validateCreate, warningsAbout } = await loadValidation();
   await pauseIfBlocking();
   const errors = validateCreate(resource, object, () => findTemplateSources(registry, served, object, options.user));
-  const evaluated = resource.rules?.evaluateExpressions?.(object, undefined, errors);
-  if (evaluated) await evaluated;
+  await resource.rules?.evaluateExpressions?.(object, undefined, errors);
   const findNamespace = () => registry.hub.sync().then(() => findCachedObject(registry, '/v1/namespaces', namespace));
   if (errors.length === 0 && strategy.checkNew) errors.push(...(await strategy.checkNew(object, findNamespace)));
   if (errors.length > 0) throw invalid(resource, meta.name ?? '', errors);

@@ -63,8 +63,7 @@ export async function updateObject(
     await pauseIfBlocking();
     const effects = noSideEffects();
     if (!options.applied && (!options.raw || options.subresource === 'status')) {
-      const tracking = updateManagedFields(registry, served, object, old, options.subresource, options);
-      if (tracking) await tracking;
+      await updateManagedFields(registry, served, object, old, options.subresource, options);
     }
     if (!options.raw) await prepare(registry, served, object, old, options, effects);
     delete object.metadata.resourceVersion;

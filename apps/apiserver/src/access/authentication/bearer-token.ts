@@ -14,8 +14,7 @@ export function takeBearerToken(headers: IncomingHttpHeaders): BearerToken | und
   if (typeof authorization === 'string') {
     const [scheme = '', token = ''] = authorization.trim().split(' ');
     if (scheme.toLowerCase() === 'bearer') {
-      // The header is set to undefined, because deleting a property would slow down every later access to the headers.
-      headers.authorization = undefined;
+      delete headers.authorization;
       if (token !== '') return { token };
     }
   }

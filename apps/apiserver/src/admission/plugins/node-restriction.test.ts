@@ -26,9 +26,9 @@ const registry = {
 } as unknown as ServerRegistry;
 
 /** Returns the error for a request from the kubelet of `node`, or undefined if the request is allowed. */
-function refusalOf(node: string, resource: Resource, request: Partial<AdmissionRequest>): string | undefined {
+async function refusalOf(node: string, resource: Resource, request: Partial<AdmissionRequest>): Promise<string | undefined> {
   try {
-    void nodeRestriction.mutate?.(
+    await nodeRestriction.mutate?.(
       {
         operation: 'CREATE',
         served: { resource } as unknown as Served,
@@ -50,7 +50,7 @@ function refusalOf(node: string, resource: Resource, request: Partial<AdmissionR
   }
 }
 
-test('a kubelet gets tokens only for its own pods and for the audiences in their volumes', () => {
+test('a kubelet gets tokens only for its own pods and for the audiences in their volumes', async () => {
   const pod: Pod = {
     metadata: { name: 'p', namespace: 'a', uid: 'u' },
     spec: {
@@ -72,34 +72,34 @@ test('a kubelet gets tokens only for its own pods and for the audiences in their
     return refusalOf(node, serviceAccounts as Resource, { subresource: 'token', object });
   };
   const bound = { apiVersion: 'v1', kind: 'Pod', name: 'p', uid: 'u' };
-  expect(ask('n1', ['vault'], bound)).toBeUndefined();
-  expect(ask('n1', ['driver-audience'], bound)).toBeUndefined();
-  expect(ask('n1', ['vault'])).toBe('node requested token not bound to a pod');
-  expect(ask('n1', ['vault'], { ...bound, uid: '' })).toBe('node requested token with a pod binding without a uid');
-  expect(ask('n1', ['vault'], { ...bound, uid: 'old' })).toContain('does not match the UID in record');
-  expect(ask('n2', ['vault'], bound)).toBe('node requested token bound to a pod scheduled on a different node');
-  expect(ask('n1', ['vault', 'other'], bound)).toBe('node may only request 0 or 1 audiences');
-  expect(ask('n1', ['other'], bound)).toBe('audience "other" not found in pod spec volume');
-  expect(ask('n1', [], bound)).toBe('audience "" not found in pod spec volume');
-  expect(ask('n1', ['vault'], { ...bound, name: 'gone' })).toBe('pods "gone" not found');
+  expect(await ask('n1', ['vault'], bound)).toBeUndefined();
+  expect(await ask('n1', ['driver-audience'], bound)).toBeUndefined();
+  expect(await ask('n1', ['vault'])).toBe('node requested token not bound to a pod');
+  expect(await ask('n1', ['vault'], { ...bound, uid: '' })).toBe('node requested token with a pod binding without a uid');
+  expect(await ask('n1', ['vault'], { ...bound, uid: 'old' })).toContain('does not match the UID in record');
+  expect(await ask('n2', ['vault'], bound)).toBe('node requested token bound to a pod scheduled on a different node');
+  expect(await ask('n1', ['vault', 'other'], bound)).toBe('node may only request 0 or 1 audiences');
+  expect(await ask('n1', ['other'], bound)).toBe('audience "other" not found in pod spec volume');
+  expect(await ask('n1', [], bound)).toBe('audience "" not found in pod spec volume');
+  expect(await ask('n1', ['vault'], { ...bound, name: 'gone' })).toBe('pods "gone" not found');
 });
 
-test('a kubelet can request node certificates only for its own name', () => {
+test('a kubelet can request node certificates only for its own name', async () => {
   const ask = (node: string, request: string, signerName = 'kubernetes.io/kubelet-serving') =>
     refusalOf(node, certificateSigningRequests as Resource, {
       object: { metadata: { name: 'x' }, spec: { request, signerName } } as unknown as KubeObject,
     });
-  expect(ask('n1', signingRequest)).toBeUndefined();
-  expect(ask('n2', signingRequest)).toBe('can only create a node CSR with CN=system:node:n2');
-  expect(ask('n2', signingRequest, 'example.com/other')).toBeUndefined();
-  expect(ask('n1', 'bm9uZQ==')).toBe('unable to parse csr: PEM block type must be CERTIFICATE REQUEST');
+  expect(await ask('n1', signingRequest)).toBeUndefined();
+  expect(await ask('n2', signingRequest)).toBe('can only create a node CSR with CN=system:node:n2');
+  expect(await ask('n2', signingRequest, 'example.com/other')).toBeUndefined();
+  expect(await ask('n1', 'bm9uZQ==')).toBe('unable to parse csr: PEM block type must be CERTIFICATE REQUEST');
   for (let length = 0; length < signingRequest.length; length += 16) {
-    const cut = ask('n1', signingRequest.slice(0, length));
+    const cut = await ask('n1', signingRequest.slice(0, length));
     expect(cut === undefined || cut.startsWith('unable to parse csr') || cut.startsWith('can only create')).toBe(true);
   }
 });
 
-test('a kubelet can change only the resize fields in the status of a claim', () => {
+test('a kubelet can change only the resize fields in the status of a claim', async () => {
   const claim = (status: object, labels?: Record<string, string>) =>
     ({ metadata: { name: 'x', namespace: 'a', labels }, spec: {}, status }) as unknown as KubeObject;
   const ask = (object: KubeObject, subresource = 'status') => {
@@ -107,12 +107,12 @@ test('a kubelet can change only the resize fields in the status of a claim', () 
     const operation = 'UPDATE';
     return refusalOf('n1', persistentVolumeClaims as Resource, { operation, subresource, object, old });
   };
-  expect(ask(claim({ phase: 'Bound', capacity: { storage: '1Gi' }, conditions: [] }))).toBeUndefined();
-  expect(ask(claim({ phase: 'Lost' }))).toContain('is not allowed to update fields other than');
-  expect(ask(claim({ phase: 'Bound' }, { a: 'b' }))).toContain('is not allowed to update fields other than');
-  expect(ask(claim({ phase: 'Bound' }), '')).toBe('may only update PVC status');
+  expect(await ask(claim({ phase: 'Bound', capacity: { storage: '1Gi' }, conditions: [] }))).toBeUndefined();
+  expect(await ask(claim({ phase: 'Lost' }))).toContain('is not allowed to update fields other than');
+  expect(await ask(claim({ phase: 'Bound' }, { a: 'b' }))).toContain('is not allowed to update fields other than');
+  expect(await ask(claim({ phase: 'Bound' }), '')).toBe('may only update PVC status');
 });
 
-test('a node user without a node name is rejected', () => {
-  expect(refusalOf('', serviceAccounts as Resource, {})).toBe('could not determine node from user "system:node:"');
+test('a node user without a node name is rejected', async () => {
+  expect(await refusalOf('', serviceAccounts as Resource, {})).toBe('could not determine node from user "system:node:"');
 });

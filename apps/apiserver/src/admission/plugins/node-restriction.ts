@@ -14,7 +14,6 @@ import { namesReferencedByPod } from '../../access/authorization/node/pod-refere
 import { groupResource } from '../../registry/object-meta.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
-import { requestedCommonName } from './signing-request.ts';
 
 const mirror = 'kubernetes.io/config.mirror';
 const leases = 'kube-node-lease';
@@ -30,7 +29,7 @@ interface NodeRequest extends AdmissionRequest {
 /** Limits the writes of a kubelet to its own node and the pods on it, with upstream's rules and messages. */
 export const nodeRestriction: AdmissionPlugin = {
   name: 'NodeRestriction',
-  mutate(request, registry) {
+  async mutate(request, registry) {
     const node = kubeletNodeName(request.user);
     if (node === undefined) return;
     const refuse = (why: string): never => {
@@ -38,11 +37,11 @@ export const nodeRestriction: AdmissionPlugin = {
     };
     if (node === '') refuse(`could not determine node from user ${JSON.stringify(request.user.name)}`);
     const { group, plural } = request.served.resource;
-    rules[`${group}/${plural}`]?.({ ...request, node, registry, refuse });
+    return rules[`${group}/${plural}`]?.({ ...request, node, registry, refuse });
   },
 };
 
-const rules: Readonly<Record<string, (request: NodeRequest) => void>> = {
+const rules: Readonly<Record<string, (request: NodeRequest) => void | Promise<void>>> = {
   '/pods': admitPod,
   '/nodes': admitNode,
   '/persistentvolumeclaims': admitClaim,
@@ -240,13 +239,15 @@ function admitSlice({ operation, object, node, refuse }: NodeRequest): void {
     refuse('can only create ResourceSlice with the same NodeName as the requesting node');
 }
 
-function admitSigningRequest({ operation, subresource, node, refuse, ...request }: NodeRequest): void {
+async function admitSigningRequest({ operation, subresource, node, refuse, ...request }: NodeRequest): Promise<void> {
   if (operation !== 'CREATE' || subresource !== '') return;
   const { spec } = request.object as CertificateSigningRequest;
   if (!kubeletSigners.has(spec.signerName)) return;
+  // The X.509 library takes 30 MB, so it is loaded on demand.
+  const { readCertificateRequest } = await import('@wherry/pki/certificate-request');
   let commonName = '';
   try {
-    commonName = requestedCommonName(spec.request);
+    ({ commonName } = await readCertificateRequest(Buffer.from(spec.request, 'base64').toString('latin1')));
   } catch (error) {
     refuse(`unable to parse csr: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -23,7 +23,11 @@ import { auditLevels, auditStages, type AuditPolicy } from './policy.ts';
 const policyApiVersion = 'audit.k8s.io/v1';
 
 const strings = optional(list(string));
-const GroupResources = object('GroupResources', { group: optional(string), resources: strings, resourceNames: strings });
+const GroupResources = object('GroupResources', {
+  group: optional(string),
+  resources: strings,
+  resourceNames: strings,
+});
 const PolicyRule = object('PolicyRule', {
   level: required(string),
   users: strings,

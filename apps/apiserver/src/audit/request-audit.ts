@@ -156,10 +156,7 @@ export class RequestAudit implements AuditNotes {
   }
 
   #recordedStatus(status: Partial<Status>, code: number): object {
-    return responseStatusOf(
-      status.status === 'Failure' && this.#hidesQuotes() ? withoutQuotes(status) : status,
-      code,
-    );
+    return responseStatusOf(status.status === 'Failure' && this.#hidesQuotes() ? withoutQuotes(status) : status, code);
   }
 
   /** Whether the texts about this request can quote secret values, which its level does not record. */

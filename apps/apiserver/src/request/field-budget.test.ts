@@ -1,6 +1,6 @@
 import { any, maxFields } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { pauseIfBlocking } from '../event-loop/time-slices.ts';
+import { isResting, pauseIfBlocking } from '../event-loop/time-slices.ts';
 import type { RequestContext } from './context.ts';
 import { chargeFields, withFieldBudget } from './field-budget.ts';
 
@@ -8,7 +8,10 @@ const largeBody = Buffer.alloc(3 * maxFields);
 
 /** The clock stands still, so that only the steps of a test decide whether the event loop was blocked. */
 let nowMs = 0;
-beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => nowMs));
+beforeEach(async () => {
+  vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
+  await vi.waitUntil(() => !isResting());
+});
 afterEach(() => void vi.restoreAllMocks());
 
 /** Starts a write that lasts until it is finished or its client leaves. */

@@ -26,7 +26,11 @@ const registry = {
 } as unknown as ServerRegistry;
 
 /** Returns the error for a request from the kubelet of `node`, or undefined if the request is allowed. */
-async function refusalOf(node: string, resource: Resource, request: Partial<AdmissionRequest>): Promise<string | undefined> {
+async function refusalOf(
+  node: string,
+  resource: Resource,
+  request: Partial<AdmissionRequest>,
+): Promise<string | undefined> {
   try {
     await nodeRestriction.mutate?.(
       {
@@ -75,7 +79,9 @@ test('a kubelet gets tokens only for its own pods and for the audiences in their
   expect(await ask('n1', ['vault'], bound)).toBeUndefined();
   expect(await ask('n1', ['driver-audience'], bound)).toBeUndefined();
   expect(await ask('n1', ['vault'])).toBe('node requested token not bound to a pod');
-  expect(await ask('n1', ['vault'], { ...bound, uid: '' })).toBe('node requested token with a pod binding without a uid');
+  expect(await ask('n1', ['vault'], { ...bound, uid: '' })).toBe(
+    'node requested token with a pod binding without a uid',
+  );
   expect(await ask('n1', ['vault'], { ...bound, uid: 'old' })).toContain('does not match the UID in record');
   expect(await ask('n2', ['vault'], bound)).toBe('node requested token bound to a pod scheduled on a different node');
   expect(await ask('n1', ['vault', 'other'], bound)).toBe('node may only request 0 or 1 audiences');
@@ -114,5 +120,7 @@ test('a kubelet can change only the resize fields in the status of a claim', asy
 });
 
 test('a node user without a node name is rejected', async () => {
-  expect(await refusalOf('', serviceAccounts as Resource, {})).toBe('could not determine node from user "system:node:"');
+  expect(await refusalOf('', serviceAccounts as Resource, {})).toBe(
+    'could not determine node from user "system:node:"',
+  );
 });

@@ -40,7 +40,10 @@ const Provider = object('ProviderConfiguration', {
   secretbox: pointer(any),
   identity: pointer(object('IdentityConfiguration', {})),
 });
-const Entry = object('ResourceConfiguration', { resources: optional(list(string)), providers: optional(list(Provider)) });
+const Entry = object('ResourceConfiguration', {
+  resources: optional(list(string)),
+  providers: optional(list(Provider)),
+});
 const EncryptionConfiguration = object('EncryptionConfiguration', {
   apiVersion: optional(string),
   kind: optional(string),

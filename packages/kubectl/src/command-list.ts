@@ -10,7 +10,15 @@ const settings = 'Settings Commands';
 const other = 'Other Commands';
 
 function entry(group: string, name: string, summary: string, load: () => Promise<CommandSpec>): CommandEntry {
-  return { name, group, summary, load };
+  return {
+    name,
+    group,
+    summary,
+    async load() {
+      const [{ withKustomize }, command] = await Promise.all([import('./commands/kustomize.ts'), load()]);
+      return withKustomize(command);
+    },
+  };
 }
 
 /** Commands of kubectl. The module of a command is loaded when the command runs, so that every command starts fast. */
@@ -191,8 +199,8 @@ export const kubectlCommands: readonly CommandEntry[] = [
   entry(
     advanced,
     'kustomize',
-    'Build a kustomization target from a directory (not supported)',
-    async () => (await import('./resources/kustomize.ts')).kustomize,
+    'Build a kustomization target from a directory',
+    async () => (await import('./commands/kustomize.ts')).kustomize,
   ),
   entry(
     settings,

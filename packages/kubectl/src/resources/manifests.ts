@@ -13,6 +13,11 @@ export interface Manifest {
   readonly source: string;
 }
 
+/** The input of a command. With -k it includes the output of kustomize, which replaces the files. */
+export interface ManifestInput extends Pick<Io, 'stdin' | 'cwd'> {
+  readonly kustomized?: string;
+}
+
 /** A List holds many objects, so a document may be larger than a request. */
 const maxExpandedBytes = 16 * 1024 * 1024;
 const extensions = ['.json', '.yaml', '.yml'];
@@ -21,10 +26,14 @@ const extensions = ['.json', '.yaml', '.yml'];
 export async function readManifests(
   names: readonly string[],
   options: { recursive: boolean; verb: string },
-  io: Pick<Io, 'stdin' | 'cwd'>,
+  io: ManifestInput,
 ): Promise<Manifest[]> {
   const manifests: Manifest[] = [];
   for (const name of names) {
+    if (io.kustomized !== undefined) {
+      manifests.push(...parseManifests(io.kustomized, name));
+      continue;
+    }
     if (name === '-') {
       manifests.push(...parseManifests(await readInput(name, io), 'STDIN'));
       continue;

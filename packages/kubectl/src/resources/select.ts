@@ -1,7 +1,6 @@
 import { bool, CliError, type Invocation, type Io, list, type Session, string } from '@wherry/command-line';
 import { parseResourceArguments } from './arguments.ts';
 import { serverResources } from './discovery.ts';
-import { kustomizeFlag, rejectKustomize } from './kustomize.ts';
 import { type Manifest, readManifests } from './manifests.ts';
 import {
   type ApiResource,
@@ -166,7 +165,6 @@ export async function filterBySelector(
 
 /** Flags for selecting objects by file or label selector. */
 export const selectionFlags = {
-  ...kustomizeFlag,
   all: bool('Select all resources in the namespace of the specified resource types.'),
   'all-namespaces': bool('If present, select the requested object(s) across all namespaces.', false, { short: 'A' }),
   'field-selector': string("Selector (field query) to filter on, supports '=', '==', and '!='."),
@@ -176,7 +174,6 @@ export const selectionFlags = {
 };
 
 interface SelectionValues {
-  readonly kustomize?: string;
   readonly all?: boolean;
   readonly 'all-namespaces'?: boolean;
   readonly 'field-selector'?: string;
@@ -192,7 +189,6 @@ export async function listTargetsFromFlags(
   defaultType?: string,
 ): Promise<readonly ResourceInfo[]> {
   const { flags, session, io } = invocation;
-  rejectKustomize(flags.kustomize ?? '', verb);
   return await listTargets(session, io, {
     args,
     filenames: flags.filename ?? [],

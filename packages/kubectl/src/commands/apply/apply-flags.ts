@@ -1,6 +1,5 @@
 import { bool, duration, int, type Invocation, list, string } from '@wherry/command-line';
 import { outputFlags } from '../../printing/result-printer.ts';
-import { kustomizeFlag } from '../../resources/kustomize.ts';
 import { selectionFlags } from '../../resources/select.ts';
 import { dryRunFlag, validateFlag } from '../../resources/write-options.ts';
 import { clientSideApplyManager } from './last-applied.ts';
@@ -10,7 +9,6 @@ export const applyFlags = {
   ...outputFlags,
   ...dryRunFlag,
   ...validateFlag,
-  ...kustomizeFlag,
   all: bool('Select all resources in the namespace of the specified resource types.'),
   cascade: string(
     'Must be "background", "orphan", or "foreground". Selects the deletion cascading strategy for the dependents.',

@@ -2,7 +2,6 @@ import { CliError, type CommandSpec, defineCommand, throwCollected, addSourceToE
 import { ResultPrinter } from '../../printing/result-printer.ts';
 import { createPrinter } from '../../printing/printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
-import { rejectKustomize } from '../../resources/kustomize.ts';
 import type { ApiResource } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';
 import { filterBySelector, resolveTargets } from '../../resources/select.ts';
@@ -78,7 +77,6 @@ function checkFlags({ flags }: ApplyInvocation, dryRun: DryRun): void {
   if (dryRun === 'client' && flags['server-side']) {
     throw new CliError("--dry-run=client doesn't work with --server-side (did you mean --dry-run=server instead?)");
   }
-  rejectKustomize(flags.kustomize, 'apply');
   if (flags.filename.length === 0) throw new CliError('must specify one of -f and -k');
   if (flags.force && flags['server-side']) throw new CliError('--force cannot be used with --server-side');
   if (flags.force && dryRun === 'server') throw new CliError('--dry-run=server cannot be used with --force');

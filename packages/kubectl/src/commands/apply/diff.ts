@@ -18,7 +18,6 @@ import {
 import { sortKeys } from '../../printing/json.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
-import { kustomizeFlag, rejectKustomize } from '../../resources/kustomize.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { getObjectIfExists, type ResourceInfo } from '../../resources/read-objects.ts';
 import { filterBySelector, resolveTargets, selectionFlags } from '../../resources/select.ts';
@@ -30,7 +29,6 @@ import { clientSideApplyManager, lastAppliedOf, serverSideApplyManager, withoutL
 const { filename, recursive, selector } = selectionFlags;
 
 const diffFlags = {
-  ...kustomizeFlag,
   filename,
   recursive,
   selector,
@@ -71,7 +69,6 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
   if (args.length > 0) {
     throw new CliError(`Unexpected args: [${args.join(' ')}]\nSee 'wherry diff -h' for help and examples`);
   }
-  rejectKustomize(flags.kustomize, 'diff');
   if (flags.filename.length === 0) throw new CliError('must specify one of -f and -k');
   if (flags['force-conflicts'] && !flags['server-side']) {
     throw new CliError('--force-conflicts only works with --server-side');

@@ -10,7 +10,6 @@ import {
 } from '@wherry/command-line';
 import { withLastApplied } from '../apply/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
-import { kustomizeFlag, rejectKustomize } from '../../resources/kustomize.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { resolveTargets } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
@@ -32,7 +31,6 @@ const flags = {
   ...outputFlags,
   ...dryRunFlag,
   ...validateFlag,
-  ...kustomizeFlag,
   filename: list('Filename, directory, or - to use to create the resource', { short: 'f' }),
   recursive: bool('Process the directory used in -f, --filename recursively.', false, { short: 'R' }),
   raw: string('Raw URI to POST to the server. Uses the transport specified by the kubeconfig file.'),
@@ -46,7 +44,6 @@ const fromFiles = defineCommand({
   flags,
   run: async (invocation) => {
     const { session, io, args } = invocation;
-    rejectKustomize(invocation.flags.kustomize, 'create');
     if (invocation.flags.filename.length === 0) {
       if (args.length > 0)
         throw new CliError(`Unexpected args: [${args.join(' ')}]\nSee 'wherry create -h' for help and examples`);

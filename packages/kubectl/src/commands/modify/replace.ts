@@ -11,7 +11,6 @@ import {
 } from '@wherry/command-line';
 import { hasLastApplied, withLastApplied } from '../apply/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
-import { kustomizeFlag, rejectKustomize } from '../../resources/kustomize.ts';
 import { resourcePath, singularName } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';
 import { resolveTargets, selectionFlags } from '../../resources/select.ts';
@@ -23,7 +22,6 @@ const replaceFlags = {
   ...outputFlags,
   ...dryRunFlag,
   ...validateFlag,
-  ...kustomizeFlag,
   filename,
   recursive,
   cascade: string(
@@ -58,7 +56,6 @@ wherry replace --force -f job.yaml`,
     }
     if (flags['grace-period'] >= 0 && !flags.force) throw new CliError('--grace-period must have --force specified');
     if (flags.timeout !== 0 && !flags.force) throw new CliError('--timeout must have --force specified');
-    rejectKustomize(flags.kustomize, 'replace');
     const dryRun = parseDryRun(flags['dry-run']);
     if (flags.force && dryRun !== 'none') throw new CliError('--dry-run can not be used when --force is set');
     if (flags.filename.length === 0) throw new CliError('must specify one of -f and -k');

@@ -48,9 +48,16 @@ spec:
             - --port=8080
           ports:
             - { name: http, containerPort: 8080 }
+          # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          startupProbe:
+            httpGet: { path: /page/style.css, port: http }
+            periodSeconds: 1
+            timeoutSeconds: 10
+            failureThreshold: 600
           readinessProbe:
             httpGet: { path: /page/style.css, port: http }
             periodSeconds: 5
+            timeoutSeconds: 5
           livenessProbe:
             httpGet: { path: /page/style.css, port: http }
             periodSeconds: 30

@@ -102,6 +102,12 @@ spec:
             - { name: metrics, containerPort: 9153, protocol: TCP }
             - { name: liveness-probe, containerPort: 8080, protocol: TCP }
             - { name: readiness-probe, containerPort: 8181, protocol: TCP }
+          # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          startupProbe:
+            httpGet: { path: /health, port: liveness-probe }
+            periodSeconds: 1
+            timeoutSeconds: 10
+            failureThreshold: 600
           livenessProbe:
             httpGet: { path: /health, port: liveness-probe }
             initialDelaySeconds: 60
@@ -110,6 +116,7 @@ spec:
           readinessProbe:
             httpGet: { path: /ready, port: readiness-probe }
             periodSeconds: 2
+            timeoutSeconds: 5
           resources:
             requests: { cpu: 100m, memory: 70Mi }
             limits: { memory: 170Mi }

@@ -93,6 +93,12 @@ spec:
             - { name: web, containerPort: 8000, protocol: TCP }
             - { name: websecure, containerPort: 8443, protocol: TCP }
             - { name: ping, containerPort: 8080, protocol: TCP }
+          # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          startupProbe:
+            httpGet: { path: /ping, port: ping }
+            periodSeconds: 1
+            timeoutSeconds: 10
+            failureThreshold: 600
           livenessProbe:
             httpGet: { path: /ping, port: ping }
             initialDelaySeconds: 10
@@ -101,6 +107,7 @@ spec:
           readinessProbe:
             httpGet: { path: /ping, port: ping }
             periodSeconds: 2
+            timeoutSeconds: 5
           resources:
             requests: { cpu: 100m, memory: 60Mi }
           securityContext:

@@ -145,6 +145,12 @@ spec:
           imagePullPolicy: Never
           ports:
             - { name: health, containerPort: 10258, protocol: TCP }
+          # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          startupProbe:
+            httpGet: { path: /healthz, port: health }
+            periodSeconds: 1
+            timeoutSeconds: 10
+            failureThreshold: 600
           livenessProbe:
             httpGet: { path: /healthz, port: health }
             initialDelaySeconds: 30

@@ -125,6 +125,12 @@ spec:
             - --metric-resolution=15s
           ports:
             - { name: https, containerPort: 10250, protocol: TCP }
+          # The other probes begin after this one has passed. It allows ten minutes, for hosts with little CPU.
+          startupProbe:
+            httpGet: { path: /livez, port: https, scheme: HTTPS }
+            periodSeconds: 1
+            timeoutSeconds: 10
+            failureThreshold: 600
           # Ready as soon as there are values.
           readinessProbe:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }

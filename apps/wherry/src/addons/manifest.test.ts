@@ -1,5 +1,6 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Deployment } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { expect, test } from 'vitest';
 import { addOns, addOnManifestPath } from './add-on-list.ts';
@@ -65,4 +66,15 @@ test('a kind that is not built in is rejected', () => {
   expect(() => builtInResourceOf({ apiVersion: 'example.com/v1', kind: 'Boat' })).toThrow(
     'an add-on cannot have objects of kind Boat in version example.com/v1',
   );
+});
+
+test('every container has more than five minutes to start, and no probe has the default timeout of a second', () => {
+  const workloads = addOns.flatMap(readManifest).filter(({ kind }) => kind === 'Deployment') as Deployment[];
+  const containers = workloads.flatMap(({ spec }) => spec?.template.spec?.containers ?? []);
+  expect(containers).not.toEqual([]);
+  for (const { name, startupProbe, livenessProbe, readinessProbe } of containers) {
+    expect((startupProbe?.periodSeconds ?? 0) * (startupProbe?.failureThreshold ?? 0), name).toBeGreaterThan(300);
+    for (const probe of [startupProbe, livenessProbe, readinessProbe].filter((one) => one !== undefined))
+      expect(probe.timeoutSeconds, name).toBeGreaterThanOrEqual(5);
+  }
 });

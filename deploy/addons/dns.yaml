@@ -13,7 +13,7 @@ metadata:
 rules:
   # Pods are read only with --pods=verified.
   - apiGroups: ['']
-    resources: [services, pods, namespaces]
+    resources: [services, pods, namespaces, nodes]
     verbs: [list, watch]
   - apiGroups: [discovery.k8s.io]
     resources: [endpointslices]
@@ -28,6 +28,35 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
   name: system:cluster-dns
+subjects:
+  - kind: ServiceAccount
+    name: cluster-dns
+    namespace: kube-system
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: wherry:cluster-dns
+  namespace: kube-system
+rules:
+  # The settings (docs/dns.md), and Events about mistakes in them. The ConfigMap belongs to the user.
+  - apiGroups: ['']
+    resources: [configmaps]
+    resourceNames: [cluster-dns]
+    verbs: [list, watch]
+  - apiGroups: ['']
+    resources: [events]
+    verbs: [create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: wherry:cluster-dns
+  namespace: kube-system
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: wherry:cluster-dns
 subjects:
   - kind: ServiceAccount
     name: cluster-dns
@@ -96,6 +125,9 @@ spec:
           image: wherry/cluster-dns:1
           imagePullPolicy: Never
           args: [--lameduck=5s]
+          env:
+            # This address replaces DNS servers on the node's loopback address.
+            - { name: NODE_IP, valueFrom: { fieldRef: { apiVersion: v1, fieldPath: status.hostIP } } }
           ports:
             - { name: dns, containerPort: 53, protocol: UDP }
             - { name: dns-tcp, containerPort: 53, protocol: TCP }

@@ -28,3 +28,11 @@ test('normalizes the cluster domain and rejects invalid ones', () => {
   for (const text of ['', '.', 'a..b', '-a', 'a_b', 'x'.repeat(201)])
     expect(() => parseClusterDomain(text)).toThrow('--cluster-domain');
 });
+
+test.each([
+  ['nameserver 127.0.0.1\nnameserver ::1\n', ['192.0.2.1']],
+  ['nameserver 127.0.0.1\nnameserver 192.0.2.53\n', ['192.0.2.53']],
+  ['', []],
+])('in a pod, the resolv.conf %j of the node results in the servers %j', (text, hosts) => {
+  expect(upstreamsOf({ upstream: [] }, () => text, '192.0.2.1')).toEqual(hosts.map((host) => ({ host, port: 53 })));
+});

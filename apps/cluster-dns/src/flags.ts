@@ -1,5 +1,5 @@
 import { durationFlag, integerFlag, listFlag, stringFlag, type FlagTable, type FlagValues } from '@wherry/daemon';
-import { parseResolvConf, parseUpstream, type UpstreamServer } from './core/upstreams.ts';
+import { parseResolvConf, parseUpstream, reachableFromPod, type UpstreamServer } from './core/upstreams.ts';
 
 /** The flags of cluster-dns. They correspond to the settings in kubeadm's Corefile, and have the same defaults. */
 export const dnsFlags = {
@@ -64,12 +64,14 @@ export function parseListenAddress(flag: string, text: string): ListenAddress | 
 }
 
 /**
- * Returns the upstream servers from --upstream, or else from the content of resolv.conf. @throws {Error} for an invalid
- * address
+ * Returns the upstream servers from --upstream, or else from the content of resolv.conf.
+ * @param nodeIp the address of the node, if this process runs in a pod
+ * @throws {Error} for an invalid address
  */
-export function upstreamsOf(flags: Pick<DnsFlags, 'upstream'>, resolvConf: () => string): UpstreamServer[] {
-  if (flags.upstream.length === 0) return parseResolvConf(resolvConf());
-  return flags.upstream.filter((text) => text !== 'none').map(parseUpstream);
+export function upstreamsOf(flags: Pick<DnsFlags, 'upstream'>, resolvConf: () => string, nodeIp?: string): UpstreamServer[] {
+  if (flags.upstream.length > 0) return flags.upstream.filter((text) => text !== 'none').map(parseUpstream);
+  const servers = parseResolvConf(resolvConf());
+  return nodeIp ? reachableFromPod(servers, nodeIp) : servers;
 }
 
 /** Normalizes the cluster domain. @throws {Error} for an invalid domain */

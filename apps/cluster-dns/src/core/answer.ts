@@ -2,7 +2,7 @@ import { isReverseName, ipFromReverseName } from './addresses.ts';
 import type { ClusterSnapshot } from './cluster-index.ts';
 import { responseCodes, recordType } from './codes.ts';
 import { findNameTarget } from './find-name.ts';
-import { dualStackRecords, minimalAnyRecord, createRecords } from './create-records.ts';
+import { addressRecords, dualStackRecords, minimalAnyRecord, createRecords } from './create-records.ts';
 import type { ResourceRecord, ResponseSections } from './records.ts';
 import type { AnswerLimits, ZoneConfig } from './zone.ts';
 
@@ -38,8 +38,14 @@ export function answerQuestion(
   if (type === recordType.AXFR || type === recordType.IXFR) return errorAnswer(responseCodes.REFUSED);
   if (isReverseName(labels)) return answerReverse(question, snapshot, zone);
   const labelsInZone = withoutDomain(labels, zone.domain);
-  if (labelsInZone === undefined) return { kind: 'forward' };
   const name = labels.join('.');
+  const answerHost = (host: string, aliases: readonly ResourceRecord[]): DnsAnswer | undefined => {
+    // Other types are forwarded, so that a domain keeps its MX and TXT records.
+    const isAddress = type === recordType.A || type === recordType.AAAA;
+    const ips = isAddress ? snapshot.hostNames.addressesOf(host.toLowerCase()) : undefined;
+    return ips && positiveAnswer([...aliases, ...addressRecords(host, ips, type, zone.ttl).slice(0, limits.maxRecords)]);
+  };
+  if (labelsInZone === undefined) return answerHost(name, []) ?? { kind: 'forward' };
   if (labelsInZone.length === 0 && type === recordType.SOA) return positiveAnswer([soaRecord(zone, snapshot)]);
   if (labelsInZone.length === 0 && type === recordType.NS) return nsRecords(name, snapshot, zone);
   const aliases: ResourceRecord[] = [];
@@ -55,7 +61,7 @@ export function answerQuestion(
     if (type === recordType.CNAME) return positiveAnswer(aliases);
     const targetLabels = target.toLowerCase().split('.');
     const targetInZone = withoutDomain(targetLabels, zone.domain);
-    if (targetInZone === undefined) return { kind: 'alias', answers: aliases, target };
+    if (targetInZone === undefined) return answerHost(target, aliases) ?? { kind: 'alias', answers: aliases, target };
     if (aliases.length === maxAliases) return errorAnswer(responseCodes.SERVFAIL);
     owner = target;
     nameTarget = findNameTarget(targetInZone, snapshot, zone);
@@ -81,7 +87,10 @@ function answerReverse({ labels, type }: DnsQuestion, snapshot: ClusterSnapshot,
           hostname === undefined ? [] : [`${hostname}.${of}`],
         )
       : [service];
-  if (targets.length === 0) return { kind: 'forward' };
+  if (targets.length === 0) {
+    const host = snapshot.hostNames.nameOf(ip);
+    return host === undefined ? { kind: 'forward' } : positiveAnswer([{ name, type: 'PTR', ttl: zone.ttl, data: host }]);
+  }
   const ptr = (target: string): ResourceRecord => ({
     name,
     type: 'PTR',

@@ -1,5 +1,6 @@
 import type { EndpointSlice, Namespace, Pod, Service } from '@wherry/api';
 import { normalizeIp, ipToLabel } from './addresses.ts';
+import { HostNames } from './host-names.ts';
 
 export interface PortView {
   readonly name: string;
@@ -36,6 +37,7 @@ export interface ClusterSnapshot {
   readonly synced: boolean;
   /** Serial number of the zone for SOA records. It increases with each change. */
   readonly serial: number;
+  readonly hostNames: Pick<HostNames, 'addressesOf' | 'nameOf'>;
   hasNamespace(namespace: string): boolean;
   service(namespace: string, name: string): ServiceView | undefined;
   endpoints(namespace: string, name: string): EndpointSet;
@@ -70,6 +72,7 @@ interface SliceView {
 export class ClusterIndex implements ClusterSnapshot {
   synced = false;
   serial: number;
+  readonly hostNames = new HostNames();
   readonly #namespaces = new Set<string>();
   readonly #services = new Map<string, ServiceView>();
   readonly #slices = new Map<string, SliceView>();

@@ -100,7 +100,7 @@ export function dualStackRecords(name: string, ips: readonly string[], ttl: numb
   return [...addressRecords(name, ips, recordType.A, ttl), ...addressRecords(name, ips, recordType.AAAA, ttl)];
 }
 
-function addressRecords(name: string, ips: readonly string[], type: number, ttl: number): ResourceRecord[] {
+export function addressRecords(name: string, ips: readonly string[], type: number, ttl: number): ResourceRecord[] {
   if (type !== recordType.A && type !== recordType.AAAA) return [];
   const isIPv6 = type === recordType.AAAA;
   return ips

@@ -6,6 +6,7 @@ export interface UpstreamServer {
   readonly port: number;
 }
 
+export const maxUpstreams = 15;
 /** Number of consecutive failures after which a server is moved to the end of the order for a while. */
 const maxFailures = 2;
 const lowPriorityMs = 10_000;
@@ -72,5 +73,18 @@ export function parseResolvConf(resolvConf: string): UpstreamServer[] {
     .flatMap(([word, address]) =>
       word === 'nameserver' && address !== undefined ? [parseUpstream(address.split('%', 1)[0] ?? '')] : [],
     )
-    .slice(0, 15);
+    .slice(0, maxUpstreams);
+}
+
+export function isLoopback({ host }: UpstreamServer): boolean {
+  return host.startsWith('127.') || host === '::1';
+}
+
+/**
+ * Adapts the servers in a node's resolv.conf for a pod, in which a loopback address is the pod itself. If no other
+ * server remains, the node's own address is used: resolvers such as dnsmasq also answer there.
+ */
+export function reachableFromPod(servers: readonly UpstreamServer[], nodeIp: string): UpstreamServer[] {
+  const others = servers.filter((server) => !isLoopback(server));
+  return others.length === 0 && servers.length > 0 ? [parseUpstream(nodeIp)] : others;
 }

@@ -40,11 +40,14 @@ const totalTimeoutMs = 5_000;
  */
 export class Forwarder {
   readonly #options: ForwarderOptions;
-  readonly #upstreams: UpstreamServers;
+  #upstreams: UpstreamServers;
+  #stubDomains: ReadonlyMap<string, UpstreamServers> = new Map();
+  /** Counts the changes of the servers. It is part of all keys, so that no response of an earlier server is used. */
+  #generation = 0;
   readonly #cache: TtlCache<UpstreamResponse>;
   readonly #pending = new Map<string, Promise<UpstreamResponse | undefined>>();
   readonly #now: () => number;
-  /** Whether an upstream server has sent a question back to this server. Forwarding is then disabled. */
+  /** Whether an upstream server has sent a question back to this server. Only stub domains are then forwarded. */
   hasForwardingLoop = false;
 
   constructor(options: ForwarderOptions) {
@@ -65,39 +68,61 @@ export class Forwarder {
     return this.#pending.size;
   }
 
+  /** Replaces the servers. Those of a stub domain receive the questions for the domain and all names below it. */
+  setServers(upstreams: readonly UpstreamServer[], stubDomains: ReadonlyMap<string, readonly UpstreamServer[]>): void {
+    this.#upstreams = new UpstreamServers(upstreams);
+    this.#stubDomains = new Map([...stubDomains].map(([domain, servers]) => [domain, new UpstreamServers(servers)]));
+    this.#generation++;
+    this.hasForwardingLoop = false;
+  }
+
   /** Returns the cached response to a question, or undefined. */
   getCached(request: DnsRequest): ForwardedResponse | undefined {
-    const cached = this.#cache.get(cacheKey(request), this.#now());
+    const cached = this.#cache.get(cacheKey(request, this.#generation), this.#now());
     this.#options.observe?.cache(cached !== undefined);
     return cached === undefined ? undefined : { upstreamResponse: cached.value, ageSeconds: cached.ageSeconds };
   }
 
   /** Forwards a question. @returns undefined if no server responds, or if there are too many open questions */
   async forward(request: DnsRequest): Promise<ForwardedResponse | undefined> {
-    if (this.#upstreams.size === 0 || this.hasForwardingLoop) return undefined;
-    const key = cacheKey(request);
+    const servers = this.#serversFor(request);
+    if (servers === undefined || servers.size === 0) return undefined;
+    const key = cacheKey(request, this.#generation);
     let pending = this.#pending.get(key);
     if (pending === undefined) {
       if (this.#pending.size >= this.#options.maxConcurrent) {
         this.#options.observe?.limitExceeded();
         return undefined;
       }
-      pending = this.#tryUpstreams(key, request).finally(() => this.#pending.delete(key));
+      pending = this.#tryUpstreams(servers, key, request).finally(() => this.#pending.delete(key));
       this.#pending.set(key, pending);
     }
     const upstreamResponse = await pending;
     return upstreamResponse === undefined ? undefined : { upstreamResponse, ageSeconds: 0 };
   }
 
-  async #tryUpstreams(key: string, request: DnsRequest): Promise<UpstreamResponse | undefined> {
+  /** Returns the servers of the longest stub domain that matches, or else the upstream servers. */
+  #serversFor({ labels }: DnsRequest): UpstreamServers | undefined {
+    for (let start = 0; start < labels.length && this.#stubDomains.size > 0; start++) {
+      const servers = this.#stubDomains.get(labels.slice(start).join('.'));
+      if (servers !== undefined) return servers;
+    }
+    return this.hasForwardingLoop ? undefined : this.#upstreams;
+  }
+
+  async #tryUpstreams(servers: UpstreamServers, key: string, request: DnsRequest): Promise<UpstreamResponse | undefined> {
     const startMs = this.#now();
-    const order = this.#upstreams.order(startMs);
+    const order = servers.order(startMs);
     for (let index = 0; index < Math.min(maxAttempts, Math.max(2, order.length)); index++) {
       const upstream = order[index % order.length] as UpstreamServer;
       const remainingMs = startMs + totalTimeoutMs - this.#now();
       if (remainingMs < 50) return undefined;
       const upstreamResponse = await this.#queryUpstream(upstream, request, remainingMs);
-      if (upstreamResponse === undefined) continue;
+      if (upstreamResponse === undefined) {
+        servers.reportFailure(upstream, this.#now());
+        continue;
+      }
+      servers.reportSuccess(upstream);
       this.#cacheResponse(key, upstreamResponse);
       return upstreamResponse;
     }
@@ -120,12 +145,10 @@ export class Forwarder {
       const upstreamResponse = udpResponse.truncated
         ? await exchangeTcp(upstream, query, parseResponse, timeoutMs)
         : udpResponse;
-      this.#upstreams.reportSuccess(upstream);
       observe(upstreamResponse.rcode);
       return upstreamResponse;
     } catch {
       // After any failure, such as a timeout or an unreachable host, the next server is tried.
-      this.#upstreams.reportFailure(upstream, this.#now());
       observe('failed');
       return undefined;
     }
@@ -139,7 +162,7 @@ export class Forwarder {
   }
 }
 
-function cacheKey({ labels, type, flags, edns }: DnsRequest): string {
+function cacheKey({ labels, type, flags, edns }: DnsRequest, generation: number): string {
   const variant = (edns?.dnssecOk === true ? 1 : 0) + ((flags & flagCheckingDisabled) === 0 ? 0 : 2);
-  return `${variant} ${type} ${labels.map((label) => `${label.length}.${label}`).join('')}`;
+  return `${generation} ${variant} ${type} ${labels.map((label) => `${label.length}.${label}`).join('')}`;
 }

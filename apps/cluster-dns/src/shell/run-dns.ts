@@ -8,9 +8,10 @@ import { normalizeIp } from '../core/addresses.ts';
 import { ClusterIndex } from '../core/cluster-index.ts';
 import type { ZoneConfig } from '../core/zone.ts';
 import { dnsFlags, parseClusterDomain, upstreamsOf, type DnsFlags } from '../flags.ts';
+import { ActiveSettings } from './active-settings.ts';
 import { watchCluster } from './watch-cluster.ts';
+import { watchSettings } from './watch-settings.ts';
 import { Forwarder } from './forwarder.ts';
-import { LoopProbe } from './loop-probe.ts';
 import { createDnsMetrics } from './metrics.ts';
 import { Resolver } from './resolver.ts';
 import { serveHealthEndpoints } from './health-endpoints.ts';
@@ -27,7 +28,7 @@ export async function runDns(context: Context): Promise<void> {
   const { flags, log, signal } = context;
   const index = new ClusterIndex(Math.floor(Date.now() / 1_000));
   const zone = zoneOf(flags);
-  const upstreams = upstreamsOf(flags, () => readFileSync(flags.resolvConf, 'utf8'));
+  const upstreams = upstreamsOf(flags, () => readFileSync(flags.resolvConf, 'utf8'), process.env['NODE_IP']);
   if (upstreams.length === 0) log.warn('no upstream servers, names outside the cluster domain are not resolved');
   const { version } = context;
   const labels = { server: `dns://:${flags.port}`, domain: zone.domain, version: version.gitVersion };
@@ -47,21 +48,17 @@ export async function runDns(context: Context): Promise<void> {
     cacheMaxTtl,
     observe: metrics.forward,
   });
-  const probe = new LoopProbe(() => {
-    if (!forwarder.hasForwardingLoop)
-      log.error({ upstreams }, 'forwarding loop detected, upstream servers are no longer used');
-    forwarder.hasForwardingLoop = true;
-  });
+  const settings = new ActiveSettings({ hostNames: index.hostNames, forwarder, domain: zone.domain, upstreams, log });
   const resolver = new Resolver({
     snapshot: index,
     zone,
     forwarder,
     random: Math.random,
     observe: metrics.answered,
-    isLoopProbe: probe.isProbe,
+    isLoopProbe: settings.isLoopProbe,
   });
   await using servers = new AsyncDisposableStack();
-  servers.use(await serveHealthEndpoints({ flags, context, isReady: () => index.synced }));
+  servers.use(await serveHealthEndpoints({ flags, context, isReady: () => index.synced && settings.isLoaded }));
   const listen = {
     host: flags.bindAddress,
     port: flags.port,
@@ -71,21 +68,22 @@ export async function runDns(context: Context): Promise<void> {
   log.info({ port, domain: zone.domain, upstreams }, 'serving DNS');
   // The informers have their own signal, because they must continue during the lameduck time.
   const stop = new AbortController();
-  const indexAndProbe = Promise.all([updateIndex(context, index, stop.signal), probe.run(forwarder)]);
+  const updating = updateIndex(context, index, settings, stop.signal);
   const stopAfterLameduck = waitForAbort(signal).then(() => sleep(flags.lameduck));
   try {
-    await Promise.race([indexAndProbe.then(() => stopAfterLameduck), stopAfterLameduck]);
+    await Promise.race([updating.then(() => stopAfterLameduck), stopAfterLameduck]);
   } finally {
     stop.abort();
-    await Promise.allSettled([indexAndProbe]);
+    await Promise.allSettled([updating]);
   }
 }
 
 /** Fills the index from the static snapshot, or updates it from the cluster until the signal aborts. */
-async function updateIndex(context: Context, index: ClusterIndex, signal: AbortSignal): Promise<void> {
+async function updateIndex(context: Context, index: ClusterIndex, settings: ActiveSettings, signal: AbortSignal): Promise<void> {
   const { flags, log, metrics, version } = context;
   if (flags.staticSnapshot !== undefined) {
     const objects = loadStaticSnapshot(flags.staticSnapshot, index);
+    settings.update({});
     log.info({ objects, file: flags.staticSnapshot }, 'serving a static snapshot');
     return;
   }
@@ -96,7 +94,11 @@ async function updateIndex(context: Context, index: ClusterIndex, signal: AbortS
     onError: (resource: string, error: unknown, delayMs: number) =>
       log.warn({ err: error, resource, delayMs }, 'list or watch failed'),
   };
-  await watchCluster(client, index, options, signal);
+  const { hostNames } = index;
+  await Promise.all([
+    watchCluster(client, index, options, signal),
+    watchSettings(client, { settings, hostNames, log }, signal),
+  ]);
 }
 
 function clientConfig(flags: DnsFlags): ClientConfig {

@@ -1,12 +1,35 @@
 import { existsSync, readFileSync } from 'node:fs';
 
 const systemdResolvConf = '/run/systemd/resolve/resolv.conf';
+const networkManagerResolvConf = '/run/NetworkManager/no-stub-resolv.conf';
 
 /**
  * Returns the resolver configuration for pods. With systemd-resolved, /etc/resolv.conf names a server on the loopback
- * address, which pods cannot reach. kubeadm configures the kubelet in the same way.
+ * address, which pods cannot reach. kubeadm configures the kubelet in the same way. The same holds for the dnsmasq that
+ * NetworkManager starts.
  */
-export function resolvConfForPods(etc = '/etc/resolv.conf', resolved = systemdResolvConf): string | undefined {
-  const isStub = existsSync(etc) && /^nameserver\s+127\.0\.0\.53\s*$/m.test(readFileSync(etc, 'utf8'));
-  return isStub && existsSync(resolved) ? resolved : undefined;
+export function resolvConfForPods(
+  etc = '/etc/resolv.conf',
+  resolved = systemdResolvConf,
+  networkManager = networkManagerResolvConf,
+): string | undefined {
+  if (serversIn(etc).includes('127.0.0.53') && existsSync(resolved)) return resolved;
+  const isFromNetworkManager = hasOnlyLoopbackServers(etc) && readFileSync(etc, 'utf8').includes('NetworkManager');
+  return isFromNetworkManager && serversIn(networkManager).some((server) => !isLoopback(server))
+    ? networkManager
+    : undefined;
+}
+
+export function hasOnlyLoopbackServers(file: string): boolean {
+  const servers = serversIn(file);
+  return servers.length > 0 && servers.every(isLoopback);
+}
+
+function serversIn(file: string): string[] {
+  if (!existsSync(file)) return [];
+  return [...readFileSync(file, 'utf8').matchAll(/^nameserver[ \t]+(\S+)/gm)].map(([, server = '']) => server);
+}
+
+function isLoopback(server: string): boolean {
+  return server.startsWith('127.') || server === '::1';
 }

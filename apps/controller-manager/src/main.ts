@@ -4,6 +4,7 @@ import { runDaemon } from '@wherry/daemon';
 import { queueMetrics, requestMetrics } from '@wherry/daemon/metrics';
 import { selectControllers, createControllers } from './controllers.ts';
 import { runAsLeader } from './leader-election.ts';
+import { ManifestsController } from './manifests/controller.ts';
 import { flags } from './options.ts';
 import { readControllerFiles } from './read-files.ts';
 import { serveHealthAndMetrics } from './serving.ts';
@@ -30,7 +31,10 @@ runDaemon({
     await using _server = await serveHealthAndMetrics(context, client);
     const work = (leading: AbortSignal): Promise<void> =>
       runControllers({ client, controllers: wanted(), log, observeQueue }, leading);
-    if (options.leaderElect) await runAsLeader(context, client, work);
-    else await work(signal);
+    const { manifestsDir: folder, manifestsKubeconfig: kubeconfig, manifestsSyncPeriod: syncPeriodMs } = options;
+    if (folder && !kubeconfig) throw new Error('--manifests-dir needs --manifests-kubeconfig');
+    const manifests =
+      folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;
+    await Promise.all([options.leaderElect ? runAsLeader(context, client, work) : work(signal), manifests?.run(signal)]);
   },
 });

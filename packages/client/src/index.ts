@@ -13,6 +13,7 @@ export {
 export {
   formatMicroTime,
   formatTime,
+  pause,
   systemClock,
   type Clock,
   type Timer,

@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { findResourceByKind, splitApiVersion, type Resource } from '@wherry/api';
 import { clone, isMap, type JsonMap, type KubeObject } from '@wherry/apimachinery';
+import { creationRank } from '@wherry/client/manifests';
 import { parseAllDocuments } from 'yaml';
 import { type AddOn, addOnManifestPath } from './add-on-list.ts';
 
@@ -18,10 +19,6 @@ export interface ManifestValues {
 }
 
 const appImage = /^wherry\/([\w-]+):1$/;
-/** Kinds that other objects need. They are applied first, in this order. */
-const firstKinds = ['Namespace', 'CustomResourceDefinition', 'ServiceAccount', 'ConfigMap', 'Secret'];
-/** Kinds that make the cluster use an add-on, for example send requests to its webhook. They are applied last. */
-const lastKinds = ['APIService', 'IngressClass', 'ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'];
 
 export function readManifest({ name }: AddOn): KubeObject[] {
   const documents = parseAllDocuments(readFileSync(addOnManifestPath(name), 'utf8'));
@@ -61,11 +58,7 @@ export function renderManifest(addOn: AddOn, manifest: readonly KubeObject[], va
 
 /** Sorts objects in the order in which they can be created. Objects of equal rank keep the order of the manifest. */
 export function sortForCreation(objects: readonly KubeObject[]): KubeObject[] {
-  const rank = ({ kind = '' }: KubeObject): number => {
-    const first = firstKinds.indexOf(kind);
-    return first >= 0 ? first - firstKinds.length : lastKinds.includes(kind) ? 1 : 0;
-  };
-  return objects.toSorted((a, b) => rank(a) - rank(b));
+  return objects.toSorted((a, b) => creationRank(a.kind) - creationRank(b.kind));
 }
 
 /** @throws {Error} for a kind that is not built in */

@@ -109,6 +109,9 @@ export function controllerManagerComponent(
     `--cluster-signing-cert-file=${pki('ca.crt')}`,
     `--cluster-signing-key-file=${pki('ca.key')}`,
     `--cluster-cidr=${settings.podCidr}`,
+    `--manifests-dir=${join(paths.config, 'cluster-manifests')}`,
+    // Manifests can grant any role. Only root can write them, and root can read this kubeconfig anyway.
+    `--manifests-kubeconfig=${paths.adminKubeconfig}`,
     '--leader-elect=true',
     ...servingFlags(paths, 'controller-manager'),
   ]);

@@ -1,9 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
-import { parseExactJson } from '@wherry/apimachinery';
-import { LineCounter, parseAllDocuments } from 'yaml';
-import { yamlToData } from '@wherry/client/yaml-data';
-import { exactYamlOptions } from '@wherry/client/yaml-options';
+import { manifestDocuments } from '@wherry/client/manifests';
 import { CliError, type Io, readInput } from '@wherry/command-line';
 import { fieldAt, isUnstructured, type Unstructured } from './unstructured.ts';
 
@@ -18,8 +15,6 @@ export interface ManifestInput extends Pick<Io, 'stdin' | 'cwd'> {
   readonly kustomized?: string;
 }
 
-/** A List holds many objects, so a document may be larger than a request. */
-const maxExpandedBytes = 16 * 1024 * 1024;
 const extensions = ['.json', '.yaml', '.yml'];
 
 /** Reads all objects from files, folders (in alphabetical order) and standard input (`-`). */
@@ -67,33 +62,9 @@ async function filesOf(name: string, cwd: string, recursive: boolean): Promise<s
 
 /** Parses the objects in YAML or JSON. A List is replaced with its items. */
 export function parseManifests(text: string, source: string): Manifest[] {
-  return parseValues(text, source).flatMap((value) => expand(value, source));
-}
-
-function parseValues(text: string, source: string): unknown[] {
-  if (/^\s*\{/.test(text)) {
-    try {
-      return [parseExactJson(text)];
-    } catch {
-      // YAML can start with a brace too. If the text is neither JSON nor YAML, the YAML parser reports the error.
-    }
-  }
-  const lineCounter = new LineCounter();
-  const lineAt = (offset: number): number => lineCounter.linePos(offset).line;
   const invalid = (reason: string) =>
     new CliError(`error parsing ${source}: error converting YAML to JSON: yaml: ${reason}`);
-  const documents = parseAllDocuments(text, {
-    ...exactYamlOptions,
-    uniqueKeys: false,
-    prettyErrors: false,
-    lineCounter,
-  });
-  return (Array.isArray(documents) ? documents : []).flatMap(({ errors: [problem], contents }) => {
-    if (problem) throw invalid(`line ${lineAt(problem.pos[0])}: ${problem.message.split('\n')[0]}`);
-    const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: maxExpandedBytes });
-    if (duplicates[0] !== undefined) throw invalid(duplicates[0]);
-    return value === null || value === undefined ? [] : [value];
-  });
+  return [...manifestDocuments(text, invalid)].flatMap((value) => expand(value, source));
 }
 
 function expand(value: unknown, source: string): Manifest[] {

@@ -40,6 +40,11 @@ export const proxyFlags = {
   nodeportAddresses: listFlag(
     'CIDR ranges of the node addresses on which to accept NodePort connections, or "primary"; if empty, all addresses',
   ),
+  conntrackMaxPerCore: integerFlag(
+    'Number of connections to track for each CPU core; a larger limit of the host stays; 0 leaves the limit as it is',
+    32_768,
+  ),
+  conntrackMin: integerFlag('Minimum number of connections to track, unless --conntrack-max-per-core is 0', 131_072),
   networkPolicies: booleanFlag(
     'Enforce NetworkPolicies; disable this if another program enforces them (not in upstream kube-proxy)',
     true,

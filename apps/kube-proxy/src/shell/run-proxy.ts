@@ -10,6 +10,7 @@ import { openIptablesBackend } from '../iptables/backend.ts';
 import { ClusterView } from './cluster-view.ts';
 import { createProxyConfig, nodeNameOf } from './proxy-config.ts';
 import { UdpFlowCleaner } from './conntrack.ts';
+import { sizeConntrackTable } from './conntrack-size.ts';
 import { HealthCheckServers } from './health-check-servers.ts';
 import { HostPorts } from './host-ports.ts';
 import { ProxyMetrics } from './metrics.ts';
@@ -76,12 +77,14 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     modelContext: () => cluster.modelContext(),
     config: () => createProxyConfig(flags, cluster.node),
   });
+  let tableSized: Promise<void> | undefined;
   const loop = new SyncLoop({
     limits: { minPeriodMs: flags.iptablesMinSyncPeriod, fullPeriodMs: flags.iptablesSyncPeriod },
     now: () => performance.now(),
     sync: async (full) => {
       await sync(full);
       announcer.notify();
+      await (tableSized ??= sizeConntrackTable(flags, log));
     },
     onError: (error, failures) => log.error({ err: error, failures }, 'could not sync iptables rules, will retry'),
   });

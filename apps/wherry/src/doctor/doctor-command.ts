@@ -6,8 +6,10 @@ import { hostDefaults } from '../host/host-defaults.ts';
 import { type Host, requiredPorts, readHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { readUpSettings } from '../host/single-host.ts';
 import { toSocketUrl } from '../init/init-options.ts';
 import { checkBackups } from '../status/check-backups.ts';
+import { checkResolver } from './check-resolver.ts';
 import { checkCisBenchmark } from './cis/check-benchmark.ts';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
 import { evaluateFirewall, gatherFirewall } from './firewall.ts';
@@ -55,6 +57,7 @@ each host.`,
       ...recordFindings,
       ...evaluateHost(facts, role),
       ...(firewall === undefined ? [] : [evaluateFirewall(firewall, role)]),
+      ...(await checkKubeletResolver(paths, host, defaults.nodeIp)),
       ...(await checkClocks(paths)),
       ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
     ];
@@ -93,6 +96,16 @@ async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
   } catch (error) {
     const remedy = 'run "wherry doctor" as root; if the kubeconfig is damaged, run "wherry reset" and join again';
     return [{ check: 'kubeconfig', ok: false, fatal: false, problem: (error as Error).message, remedy }];
+  }
+}
+
+/** Checks the resolver that the kubelet's settings name. Only root can read them, so other users get no findings. */
+async function checkKubeletResolver(paths: ClusterPaths, host: Host | undefined, nodeIp: string): Promise<Finding[]> {
+  if (process.getuid?.() !== 0) return [];
+  try {
+    return await checkResolver(nodeIp, (host ?? readUpSettings(paths)).kubeletExtraArgs);
+  } catch (error) {
+    return [{ check: 'resolver', ok: false, fatal: false, problem: (error as Error).message, remedy: 'repair the file' }];
   }
 }
 

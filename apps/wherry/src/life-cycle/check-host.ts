@@ -1,3 +1,4 @@
+import { checkResolver } from '../doctor/check-resolver.ts';
 import { evaluateHost } from '../doctor/evaluate-host.ts';
 import { gatherHost } from '../doctor/gather-host.ts';
 import { hasAddress } from '../host/host-address.ts';
@@ -9,7 +10,7 @@ import { hasStoreData } from './start-control-plane.ts';
 const leftoverStoreMessage =
   'this host still has the store data of another cluster; if you no longer need it, delete it with "wherry down" or "wherry reset"';
 
-type CheckedHost = Pick<Host, 'role' | 'nodeName' | 'nodeIp' | 'dockerEndpoint'> & {
+type CheckedHost = Pick<Host, 'role' | 'nodeName' | 'nodeIp' | 'dockerEndpoint' | 'kubeletExtraArgs'> & {
   paths: ClusterPaths;
   ignorePreflightErrors: readonly string[];
 };
@@ -29,7 +30,7 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   // An interrupted run may have started daemons that use their ports.
   const ports = existing === undefined ? requiredPorts(role) : [];
   const facts = await gatherHost({ paths, nodeName, nodeIp, dockerEndpoint, ports, evictsForDisk: true });
-  const findings = evaluateHost(facts, role);
+  const findings = [...evaluateHost(facts, role), ...(await checkResolver(nodeIp, options.kubeletExtraArgs))];
   failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
   return warningTexts(findings);
 }

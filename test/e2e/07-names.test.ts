@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { eventually, get, kubectl, ok, run } from './run.ts';
 import { must, Scene, sh, stays } from './scene.ts';
 import { suiteUp } from './suite.ts';
@@ -78,6 +79,19 @@ describe('a pod finds', () => {
     expect(await ask(`await dns.reverse('10.96.0.1')`)).toEqual(['kubernetes.default.svc.cluster.local']);
     expect(await ask(`await dns.resolveCname('alias.${domain}')`)).toEqual([`plain.${domain}`]);
     expect(await lookup('alias')).toEqual([await clusterIp('plain')]);
+  });
+
+  test('its node, and the names in a ConfigMap from the folder of manifests', async () => {
+    const { spec, status } = await get<{ spec: { nodeName: string }; status: { hostIP: string } }>('pod', 'client', '-n', namespace);
+    expect(await lookup(`${spec.nodeName}.`)).toEqual([status.hostIP]);
+    const folder = '/etc/wherry/cluster-manifests';
+    mkdirSync(folder, { mode: 0o755 });
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const metadata = { name: 'cluster-dns', namespace: 'kube-system' };
+    const manifest = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { hosts: '192.0.2.5 nas.home.test' } };
+    writeFileSync(`${folder}/dns.json`, JSON.stringify(manifest), { mode: 0o600 });
+    await eventually('the ConfigMap', () => get('configmap', 'cluster-dns', '-n', 'kube-system'));
+    await eventually('the name', async () => (await lookup('nas.home.test.'))[0] === '192.0.2.5');
   });
 
   test('no names that do not exist, and follows new and deleted Services', async () => {

@@ -25,11 +25,10 @@ export async function isolate(): Promise<void> {
     if (runningPid(pidFile, name) === undefined) {
       if (onHost === undefined) throw new Error(`${name} does not run on the host`);
       const command = readFileSync(`/proc/${onHost}/cmdline`, 'utf8').split('\0').slice(0, -1);
-      const kubeconfig = isolatedKubeconfig(name);
+      const kubeconfigs = [`--kubeconfig=${isolatedKubeconfig(name)}`, `--manifests-kubeconfig=${isolatedKubeconfig('admin')}`];
+      const replaced = (word: string): string => kubeconfigs.find((flag) => word.startsWith(`${flag.split('=')[0]}=`)) ?? word;
       const log = openSync(`/var/log/wherry/${name}.log`, 'a');
-      const [program, args] = inside(
-        ...command.map((word) => (word.startsWith('--kubeconfig=') ? `--kubeconfig=${kubeconfig}` : word)),
-      );
+      const [program, args] = inside(...command.map(replaced));
       const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log] });
       closeSync(log);
       child.unref();
@@ -46,6 +45,7 @@ export async function endIsolation(): Promise<void> {
     if (pid !== undefined) process.kill(pid, 'SIGKILL');
     for (const file of [isolatedPidFile(name), isolatedKubeconfigFile(name)]) rmSync(file, { force: true });
   }
+  rmSync(isolatedKubeconfigFile('admin'), { force: true });
   if (existsSync(`/run/netns/${namespace}`)) await ok('ip', ['netns', 'delete', namespace]);
 }
 

@@ -82,7 +82,12 @@ describe('a pod finds', () => {
   });
 
   test('its node, and the names in a ConfigMap from the folder of manifests', async () => {
-    const { spec, status } = await get<{ spec: { nodeName: string }; status: { hostIP: string } }>('pod', 'client', '-n', namespace);
+    const { spec, status } = await get<{ spec: { nodeName: string }; status: { hostIP: string } }>(
+      'pod',
+      'client',
+      '-n',
+      namespace,
+    );
     expect(await lookup(`${spec.nodeName}.`)).toEqual([status.hostIP]);
     const folder = '/etc/wherry/cluster-manifests';
     mkdirSync(folder, { mode: 0o755 });

@@ -25,8 +25,12 @@ export async function isolate(): Promise<void> {
     if (runningPid(pidFile, name) === undefined) {
       if (onHost === undefined) throw new Error(`${name} does not run on the host`);
       const command = readFileSync(`/proc/${onHost}/cmdline`, 'utf8').split('\0').slice(0, -1);
-      const kubeconfigs = [`--kubeconfig=${isolatedKubeconfig(name)}`, `--manifests-kubeconfig=${isolatedKubeconfig('admin')}`];
-      const replaced = (word: string): string => kubeconfigs.find((flag) => word.startsWith(`${flag.split('=')[0]}=`)) ?? word;
+      const kubeconfigs = [
+        `--kubeconfig=${isolatedKubeconfig(name)}`,
+        `--manifests-kubeconfig=${isolatedKubeconfig('admin')}`,
+      ];
+      const replaced = (word: string): string =>
+        kubeconfigs.find((flag) => word.startsWith(`${flag.split('=')[0]}=`)) ?? word;
       const log = openSync(`/var/log/wherry/${name}.log`, 'a');
       const [program, args] = inside(...command.map(replaced));
       const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log] });

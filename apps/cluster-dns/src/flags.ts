@@ -68,7 +68,11 @@ export function parseListenAddress(flag: string, text: string): ListenAddress | 
  * @param nodeIp the address of the node, if this process runs in a pod
  * @throws {Error} for an invalid address
  */
-export function upstreamsOf(flags: Pick<DnsFlags, 'upstream'>, resolvConf: () => string, nodeIp?: string): UpstreamServer[] {
+export function upstreamsOf(
+  flags: Pick<DnsFlags, 'upstream'>,
+  resolvConf: () => string,
+  nodeIp?: string,
+): UpstreamServer[] {
   if (flags.upstream.length > 0) return flags.upstream.filter((text) => text !== 'none').map(parseUpstream);
   const servers = parseResolvConf(resolvConf());
   return nodeIp ? reachableFromPod(servers, nodeIp) : servers;

@@ -35,6 +35,9 @@ runDaemon({
     if (folder && !kubeconfig) throw new Error('--manifests-dir needs --manifests-kubeconfig');
     const manifests =
       folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;
-    await Promise.all([options.leaderElect ? runAsLeader(context, client, work) : work(signal), manifests?.run(signal)]);
+    await Promise.all([
+      options.leaderElect ? runAsLeader(context, client, work) : work(signal),
+      manifests?.run(signal),
+    ]);
   },
 });

@@ -43,7 +43,9 @@ export function answerQuestion(
     // Other types are forwarded, so that a domain keeps its MX and TXT records.
     const isAddress = type === recordType.A || type === recordType.AAAA;
     const ips = isAddress ? snapshot.hostNames.addressesOf(host.toLowerCase()) : undefined;
-    return ips && positiveAnswer([...aliases, ...addressRecords(host, ips, type, zone.ttl).slice(0, limits.maxRecords)]);
+    return (
+      ips && positiveAnswer([...aliases, ...addressRecords(host, ips, type, zone.ttl).slice(0, limits.maxRecords)])
+    );
   };
   if (labelsInZone === undefined) return answerHost(name, []) ?? { kind: 'forward' };
   if (labelsInZone.length === 0 && type === recordType.SOA) return positiveAnswer([soaRecord(zone, snapshot)]);
@@ -89,7 +91,9 @@ function answerReverse({ labels, type }: DnsQuestion, snapshot: ClusterSnapshot,
       : [service];
   if (targets.length === 0) {
     const host = snapshot.hostNames.nameOf(ip);
-    return host === undefined ? { kind: 'forward' } : positiveAnswer([{ name, type: 'PTR', ttl: zone.ttl, data: host }]);
+    return host === undefined
+      ? { kind: 'forward' }
+      : positiveAnswer([{ name, type: 'PTR', ttl: zone.ttl, data: host }]);
   }
   const ptr = (target: string): ResourceRecord => ({
     name,

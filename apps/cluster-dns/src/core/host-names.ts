@@ -20,7 +20,8 @@ export class HostNames {
     if (this.#names === undefined) {
       this.#names = new Map();
       for (const name of new Set([...this.#settings.hosts.keys(), ...this.#nodes.keys()]))
-        for (const address of this.addressesOf(name) ?? []) if (!this.#names.has(address)) this.#names.set(address, name);
+        for (const address of this.addressesOf(name) ?? [])
+          if (!this.#names.has(address)) this.#names.set(address, name);
     }
     return this.#names.get(ip);
   }

@@ -85,7 +85,9 @@ function parseStubDomains(text: string, clusterDomain: string, attempt: Attempt)
   });
   const domains = new Map<string, readonly UpstreamServer[]>();
   for (const [domain, servers] of entries ?? [])
-    attempt(`stubDomains[${quote(domain)}]`, () => domains.set(parseName(domain, clusterDomain), parseServers(servers)));
+    attempt(`stubDomains[${quote(domain)}]`, () =>
+      domains.set(parseName(domain, clusterDomain), parseServers(servers)),
+    );
   return domains;
 }
 

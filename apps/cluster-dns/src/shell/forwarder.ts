@@ -110,7 +110,11 @@ export class Forwarder {
     return this.hasForwardingLoop ? undefined : this.#upstreams;
   }
 
-  async #tryUpstreams(servers: UpstreamServers, key: string, request: DnsRequest): Promise<UpstreamResponse | undefined> {
+  async #tryUpstreams(
+    servers: UpstreamServers,
+    key: string,
+    request: DnsRequest,
+  ): Promise<UpstreamResponse | undefined> {
     const startMs = this.#now();
     const order = servers.order(startMs);
     for (let index = 0; index < Math.min(maxAttempts, Math.max(2, order.length)); index++) {

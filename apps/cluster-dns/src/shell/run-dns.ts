@@ -79,7 +79,12 @@ export async function runDns(context: Context): Promise<void> {
 }
 
 /** Fills the index from the static snapshot, or updates it from the cluster until the signal aborts. */
-async function updateIndex(context: Context, index: ClusterIndex, settings: ActiveSettings, signal: AbortSignal): Promise<void> {
+async function updateIndex(
+  context: Context,
+  index: ClusterIndex,
+  settings: ActiveSettings,
+  signal: AbortSignal,
+): Promise<void> {
   const { flags, log, metrics, version } = context;
   if (flags.staticSnapshot !== undefined) {
     const objects = loadStaticSnapshot(flags.staticSnapshot, index);

@@ -52,5 +52,11 @@ export async function watchSettings(
 }
 
 function withAddressesOnly({ apiVersion, kind, metadata: { name, uid, resourceVersion }, status }: Node): Node {
-  return { apiVersion, kind, metadata: { name, uid, resourceVersion }, spec: {}, status: { addresses: status?.addresses } };
+  return {
+    apiVersion,
+    kind,
+    metadata: { name, uid, resourceVersion },
+    spec: {},
+    status: { addresses: status?.addresses },
+  };
 }

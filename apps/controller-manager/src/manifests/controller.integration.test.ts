@@ -73,7 +73,10 @@ async function messages(): Promise<string> {
 test('applies namespaces and definitions before their objects, and roles of any power', async () => {
   await startControlPlane({
     'a.yaml': 'apiVersion: example.com/v1\nkind: Boat\nmetadata: {name: one, namespace: harbour}\n',
-    'b.json': JSON.stringify({ kind: 'List', items: [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'harbour' } }] }),
+    'b.json': JSON.stringify({
+      kind: 'List',
+      items: [{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: 'harbour' } }],
+    }),
     'c.yml': `apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata: {name: boats.example.com}
@@ -97,7 +100,10 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-
 });
 
 test('repairs changed and deleted objects, follows files, and deletes nothing', async () => {
-  const { folder, write } = await startControlPlane({ 'a.yaml': configMap('a', 'one'), 'b.yaml': configMap('b', 'one') });
+  const { folder, write } = await startControlPlane({
+    'a.yaml': configMap('a', 'one'),
+    'b.yaml': configMap('b', 'one'),
+  });
   await expect.poll(values, patiently).toEqual({ a: 'one', b: 'one' });
   const maps = cluster.client.resource(configMaps);
   await maps.patch('a', { data: { value: 'drift', other: 'kept' } }, { type: 'merge', ...inDefault });

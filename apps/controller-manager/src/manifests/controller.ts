@@ -92,9 +92,12 @@ export class ManifestsController {
     const end = new AbortController();
     const stop = AbortSignal.any([signal, end.signal]);
     const waitForChange = async (): Promise<void> => {
-      while (await this.#pause(stop)) if (this.#folder.files.length === 0 || (await readFile(path, 'utf8')) !== text) return;
+      while (await this.#pause(stop))
+        if (this.#folder.files.length === 0 || (await readFile(path, 'utf8')) !== text) return;
     };
-    const results = await Promise.allSettled([elector.run(stop), waitForChange()].map((one) => one.finally(() => end.abort())));
+    const results = await Promise.allSettled(
+      [elector.run(stop), waitForChange()].map((one) => one.finally(() => end.abort())),
+    );
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 

@@ -105,7 +105,9 @@ async function checkKubeletResolver(paths: ClusterPaths, host: Host | undefined,
   try {
     return await checkResolver(nodeIp, (host ?? readUpSettings(paths)).kubeletExtraArgs);
   } catch (error) {
-    return [{ check: 'resolver', ok: false, fatal: false, problem: (error as Error).message, remedy: 'repair the file' }];
+    return [
+      { check: 'resolver', ok: false, fatal: false, problem: (error as Error).message, remedy: 'repair the file' },
+    ];
   }
 }
 

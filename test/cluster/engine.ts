@@ -8,7 +8,7 @@ import { eventually } from '../e2e/run.ts';
 export class Engine {
   readonly socket: string;
   readonly docker: Docker;
-  /** The cgroup of all containers of this engine, which distinguishes them from those of others. */
+  /** The cgroup of this engine's containers, except those of pods. It distinguishes them from those of others. */
   readonly cgroup: string;
   /** Folder for its data and sockets. */
   readonly folder: string;

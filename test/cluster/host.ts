@@ -1,6 +1,7 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { cgroupRootOf } from '../../apps/wherry/src/host/paths.ts';
 import { kubectl, ok, type Result, run, wherry } from '../e2e/run.ts';
 import { Engine } from './engine.ts';
 import type { Fabric, Way } from './fabric.ts';
@@ -147,10 +148,12 @@ export class Host {
 
   /** Kills all processes at once and removes everything in memory, as if the power had failed. */
   async powerOff(): Promise<void> {
-    await killProcesses(this.netns, this.engine.cgroup);
+    const pods = cgroupRootOf(this)!;
+    await killProcesses(this.netns, this.engine.cgroup, pods);
     await this.#fabric.remove(this.#number);
     await unmountBelow(this.folder);
     await removeCgroups(this.engine.cgroup);
+    await removeCgroups(pods);
     this.engine.forgetRun();
     rmSync(join(this.home, 'run'), { recursive: true, force: true });
   }

@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { cgroupRootOf } from '../../apps/wherry/src/host/paths.ts';
 import { readFileIfExists } from '../../apps/wherry/src/host/proc.ts';
 import { ok } from '../e2e/run.ts';
 import { Fabric } from './fabric.ts';
@@ -131,8 +132,10 @@ export async function sweep(run: number): Promise<void> {
   const prefix = `${fabric.netns(0).slice(0, -1)}`;
   const names = readdirSync('/run/netns').filter((name) => name.startsWith(prefix));
   for (const name of names) {
-    await killProcesses(name, name);
+    const pods = cgroupRootOf({ home: join(`${folderPrefix}${run}`, name.slice(prefix.length), 'home') })!;
+    await killProcesses(name, name, pods);
     await removeCgroups(name);
+    await removeCgroups(pods);
   }
   await unmountBelow(`${folderPrefix}${run}`);
   for (const name of names) await ok('ip', ['netns', 'del', name]);

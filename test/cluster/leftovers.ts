@@ -32,9 +32,9 @@ export function processesOf(netns: string): number[] {
 }
 
 /** Kills all processes, including those that they start in the meantime. */
-export async function killProcesses(netns: string, cgroup: string): Promise<void> {
+export async function killProcesses(netns: string, ...groups: string[]): Promise<void> {
   await eventually(`no process in ${netns}`, async () => {
-    const pids = new Set([...processesOf(netns), ...processesIn(cgroup)]);
+    const pids = new Set([...processesOf(netns), ...groups.flatMap(processesIn)]);
     for (const pid of pids) {
       try {
         process.kill(pid, 'SIGKILL');

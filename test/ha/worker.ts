@@ -101,6 +101,7 @@ export class Worker implements AsyncDisposable {
       `--hostname-override=${nodeName}`,
       `--node-ip=${this.#cluster.fabric.address(this.#host)}`,
       `--root-dir=${join(this.#folder, 'kubelet')}`,
+      `--cgroup-root=/${this.engine.cgroup}`,
       `--cluster-cidr=${podCidr}`,
       `--container-runtime-endpoint=${this.engine.endpoint}`,
     ]);

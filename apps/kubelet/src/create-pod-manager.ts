@@ -8,6 +8,7 @@ import { PullRecords } from './images/pull-records.ts';
 import type { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { computeNodeStatus } from './node/node-object.ts';
 import type { NodeObserver, LocalNode } from './node/node-observer.ts';
+import { openCgroupTree } from './open-cgroup-tree.ts';
 import type { KubeletContext } from './options.ts';
 import { parseAllowedSysctls } from './pod/admission/sysctls.ts';
 import { ProbeMetrics } from './probes/probe-metrics.ts';
@@ -59,6 +60,7 @@ export async function createPodManager(
     runtime,
     imageService,
     containerCache,
+    cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
     images: new ImageManager(imageService, now, (image, pull) => pulled.record(image, now(), pull), pullRecords),
     volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result)),
     metrics,

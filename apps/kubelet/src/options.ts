@@ -1,3 +1,4 @@
+import { cpus, totalmem } from 'node:os';
 import { quantityValue, tryParseQuantity } from '@wherry/apimachinery';
 import {
   booleanFlag,
@@ -9,6 +10,8 @@ import {
   type DaemonContext,
   type FlagValues,
 } from '@wherry/daemon';
+import { parseCgroupRoot } from './cgroups/cgroup-paths.ts';
+import { parseReserved } from './cgroups/reserved-resources.ts';
 import { defaultHardThresholds, parseThresholds } from './eviction/thresholds.ts';
 import { defaultPauseImage } from './runtime/container-config.ts';
 
@@ -164,8 +167,18 @@ export const kubeletFlags = {
     'The part of --shutdown-grace-period for critical pods, which stop last; 0 uses a third',
     0,
   ),
+  systemReserved: mapFlag(
+    'Resources that pods cannot use, because they are reserved for the operating system, such as cpu=200m,memory=500Mi,ephemeral-storage=1Gi,pid=1000',
+  ),
+  kubeReserved: mapFlag(
+    'Resources that pods cannot use, because they are reserved for the daemons of the cluster and the container runtime; the format is that of --system-reserved',
+  ),
+  cgroupRoot: stringFlag(
+    'The cgroup in which the cgroup "kubepods" is created, which must be unique if several kubelets run on one machine',
+    '/',
+  ),
   maxPods: integerFlag('Maximum number of pods on this node', 110, { min: 1, max: 10_000 }),
-  podPidsLimit: integerFlag('Maximum number of processes and threads in each container; -1 for no limit', -1, {
+  podPidsLimit: integerFlag('Maximum number of processes and threads in each pod; -1 for no limit', -1, {
     min: -1,
     flag: 'pod-max-pids',
   }),
@@ -224,4 +237,6 @@ export function checkKubeletFlags(options: FlagValues<typeof kubeletFlags>): voi
     );
   }
   parseThresholds(options);
+  parseCgroupRoot(options.cgroupRoot);
+  parseReserved(options, { cpuMilli: cpus().length * 1000, memoryBytes: totalmem() });
 }

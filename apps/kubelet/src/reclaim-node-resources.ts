@@ -26,6 +26,8 @@ export interface NodeReclaimOptions {
 
 /** Interval between collections of containers, as in upstream. */
 const containerCollectionPeriodMs = 60_000;
+/** Interval at which the group kill is enabled again, because `systemctl daemon-reload` disables it. */
+const groupKillPeriodMs = 10_000;
 
 /** Runs garbage collection and evictions, so that the node does not run out of memory and disk space. */
 export function reclaimNodeResources(
@@ -39,7 +41,7 @@ export function reclaimNodeResources(
     thresholds: parseThresholds(flags),
     transitionPeriodMs: flags.evictionPressureTransitionPeriod,
     maxGraceSeconds: flags.evictionMaxPodGracePeriod,
-    observe: () => measureSignals(flags.rootDir, parts.runtime.info.imageFsPath),
+    observe: () => measureSignals(flags.rootDir, parts.runtime.info.imageFsPath, parts.cgroups.availableMemoryBytes()),
     pods: () => manager.workers.filter((worker) => isActive(worker)).map((worker) => evictable(worker)),
     usage: (pods, measured, fresh) => usage.read(pods, measured, fresh),
     async freeDisk() {
@@ -58,6 +60,9 @@ export function reclaimNodeResources(
       () => collectContainers(flags, parts, manager, false),
       'containers not collected',
     ),
+    parts.cgroups.collect().catch((error: unknown) => log.warn({ err: error }, 'cgroups not collected')),
+    every(containerCollectionPeriodMs, () => parts.cgroups.collect(), 'cgroups not collected'),
+    every(groupKillPeriodMs, async () => keepGroupKill(parts), 'group kill not enabled'),
     every(imageCollectionPeriodMs, () => images.collect(), 'images not collected'),
     pulled.follow(signal, (id) => parts.images.noteLoaded(id)),
     every(evictionPeriodMs, () => evictions.check(), 'eviction thresholds not checked'),
@@ -78,6 +83,10 @@ async function collectContainers(
   };
   const pods = workers.map(({ uid, history }) => ({ observed: containerCache.pod(uid), hasEnded: history.released }));
   for (const id of deadContainersToRemove(pods, policy, now(), removeEnded)) await containerCache.remove(id);
+}
+
+function keepGroupKill({ cgroups, containerCache }: KubeletComponents): void {
+  cgroups.killAsGroups(containerCache.podUids().flatMap((uid) => runningContainers(containerCache.pod(uid))));
 }
 
 function createImageCollector(flags: KubeletOptions, parts: KubeletComponents, pulled: PulledImages): ImageCollector {

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
+import { cgroupFolder, isCgroupV2 } from './cgroupfs.ts';
 
 export interface CgroupUsage {
   readonly cpuNanoseconds: number;
@@ -39,6 +40,18 @@ export function readCgroupUsage(container: ContainerProcess, root = ''): CgroupU
     const unified = paths.get('');
     if (paths.size === 1 && unified !== undefined) return usageV2(`${root}/sys/fs/cgroup${unified}`);
     return usageV1(`${root}/sys/fs/cgroup`, paths.get('cpuacct') ?? '', paths.get('memory') ?? '');
+  } catch (error) {
+    if (isProcessGone(error)) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the working set of a cgroup with those below it, or undefined if it does not exist. */
+export function readWorkingSet(path: string, root: string): number | undefined {
+  const [usage, keys] = isCgroupV2(root) ? ['memory.current', v2Keys] : ['memory.usage_in_bytes', v1Keys];
+  const read = (file: string): string => readFileSync(`${cgroupFolder(path, 'memory', root)}/${file}`, 'utf8');
+  try {
+    return memoryOf(read(usage), read('memory.stat'), keys).workingSetBytes;
   } catch (error) {
     if (isProcessGone(error)) return undefined;
     throw error;

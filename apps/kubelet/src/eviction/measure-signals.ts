@@ -12,8 +12,10 @@ export interface SignalMeasurement {
  * Measures the resources for all eviction signals.
  * @param rootDir root directory of the kubelet, with the volumes of pods
  * @param imageFsPath directory with the runtime's images and containers
+ * @param memoryForPodsBytes memory that pods can use before they reach their common limit. With reserved memory, this
+ * can be less than the node has available.
  */
-export async function measureSignals(rootDir: string, imageFsPath: string): Promise<SignalMeasurement> {
+export async function measureSignals(rootDir: string, imageFsPath: string, memoryForPodsBytes: number): Promise<SignalMeasurement> {
   const [memory, processes, nodeFs, imageFs] = await Promise.all([
     readNodeMemory(),
     readProcessCount(),
@@ -22,7 +24,7 @@ export async function measureSignals(rootDir: string, imageFsPath: string): Prom
   ]);
   return {
     observations: {
-      'memory.available': { available: memory.availableBytes, capacity: memory.totalBytes },
+      'memory.available': { available: Math.min(memory.availableBytes, memoryForPodsBytes), capacity: memory.totalBytes },
       'pid.available': { available: processes.max - processes.running, capacity: processes.max },
       ...filesystemSignals('nodefs', nodeFs),
       ...filesystemSignals('imagefs', imageFs),

@@ -1,7 +1,8 @@
-import { readFile, statfs } from 'node:fs/promises';
+import { readFile, statfs, writeFile } from 'node:fs/promises';
 import { arch, cpus, hostname, networkInterfaces, release } from 'node:os';
 import type { NodeSystemInfo } from '@wherry/api';
 import { versionInfo, wherryVersion } from '@wherry/daemon';
+import { sandboxOomScore } from '../pod/settings/resource-settings.ts';
 import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import { readNodeMemory } from '../stats/node-usage.ts';
 
@@ -77,15 +78,21 @@ export function goArchitecture(): string {
 }
 
 /**
- * Returns the lowest OOM score adjustment that this process may set. Without CAP_SYS_RESOURCE, it cannot go below its
- * own value.
+ * Returns the lowest OOM score adjustment that containers can get. Without CAP_SYS_RESOURCE, a process cannot lower its
+ * value. The kubelet tries it on itself, because in a user namespace the capability is listed but has no effect.
  */
 export async function lowestOomScore(): Promise<number> {
-  const status = await readFile('/proc/self/status', 'utf8');
-  const effective = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);
-  const sysResource = 24n;
-  if ((effective >> sysResource) & 1n) return -1000;
-  return Number(await readFile('/proc/self/oom_score_adj', 'utf8'));
+  const file = '/proc/self/oom_score_adj';
+  const own = Number(await readFile(file, 'utf8'));
+  if (own <= sandboxOomScore) return own;
+  try {
+    await writeFile(file, String(sandboxOomScore));
+  } catch (error) {
+    if (['EACCES', 'EPERM', 'EROFS'].includes((error as NodeJS.ErrnoException).code ?? '')) return own;
+    throw error;
+  }
+  await writeFile(file, String(own));
+  return sandboxOomScore;
 }
 
 async function osName(): Promise<string> {

@@ -27,7 +27,7 @@ const input = {
   port: 10_250,
   images: [],
   pressure: [],
-  reserved: { memoryBytes: 0, diskBytes: 0 },
+  reserved: { cpuMilli: 0, memoryBytes: 0, diskBytes: 0 },
   notReady: [],
 };
 const log = { debug: () => undefined, info: () => undefined, warn: () => undefined, error: () => undefined };

@@ -18,7 +18,7 @@ const input = {
   port: 10_250,
   images: [],
   pressure: [],
-  reserved: { memoryBytes: 100 * mebibyte, diskBytes: 50 * mebibyte },
+  reserved: { cpuMilli: 0, memoryBytes: 100 * mebibyte, diskBytes: 50 * mebibyte },
   notReady: [],
 } as unknown as NodeStatusInput;
 
@@ -36,4 +36,10 @@ test('a shortage is a condition of the node', () => {
     ['PIDPressure', 'False', 'KubeletHasSufficientPID'],
     ['Ready', 'True', 'KubeletReady'],
   ]);
+});
+
+test('pods cannot request the reserved CPU', () => {
+  const reserved = { ...input.reserved, cpuMilli: 300 };
+  const { capacity, allocatable } = computeNodeStatus({ ...input, reserved }, undefined, '');
+  expect([capacity?.['cpu'], allocatable?.['cpu']]).toEqual(['2', '1700m']);
 });

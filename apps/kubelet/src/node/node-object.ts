@@ -22,7 +22,7 @@ export interface NodeStatusInput {
   /** Pressure conditions that are True, such as DiskPressure. */
   readonly pressure: readonly PressureCondition[];
   /** Resources of the host that are not allocatable to pods. */
-  readonly reserved: { readonly memoryBytes: number; readonly diskBytes: number };
+  readonly reserved: { readonly cpuMilli: number; readonly memoryBytes: number; readonly diskBytes: number };
   /** Reasons why the node is not Ready; empty if it is. */
   readonly notReady: readonly string[];
   /** The condition NetworkUnavailable. `none`: another program writes it. Undefined: not known yet. */
@@ -83,6 +83,7 @@ export function computeNodeStatus(input: NodeStatusInput, old: NodeStatus | unde
     capacity,
     allocatable: {
       ...capacity,
+      cpu: cores(host.cpus * 1000 - reserved.cpuMilli),
       'ephemeral-storage': kibibytes(host.diskBytes - reserved.diskBytes),
       memory: kibibytes(host.memoryBytes - reserved.memoryBytes),
     },
@@ -94,6 +95,10 @@ export function computeNodeStatus(input: NodeStatusInput, old: NodeStatus | unde
     nodeInfo: host.info,
     images: [...input.images],
   };
+}
+
+function cores(milli: number): string {
+  return milli % 1000 === 0 ? String(milli / 1000) : `${milli}m`;
 }
 
 function kibibytes(bytes: number): string {

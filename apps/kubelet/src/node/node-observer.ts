@@ -1,4 +1,5 @@
 import type { ContainerImage, Node } from '@wherry/api';
+import { parseReserved } from '../cgroups/reserved-resources.ts';
 import type { EvictionManager } from '../eviction/eviction-manager.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
 import { parseThresholds, absoluteAmount, type EvictionThreshold } from '../eviction/thresholds.ts';
@@ -47,7 +48,7 @@ export class NodeObserver {
     this.#options = options;
     this.#local = local;
     this.#availability = availability;
-    this.#reserved = reservedFor(parseThresholds(options), local.host);
+    this.#reserved = reservedFor(options, local.host);
   }
 
   /** Pressure conditions of the node that are True, such as DiskPressure. */
@@ -80,19 +81,22 @@ export class NodeObserver {
 }
 
 /**
- * Returns the memory and disk space below the hard eviction thresholds. Pods cannot use them, so they are not
- * allocatable.
+ * Returns the resources that pods cannot use, so that they are not allocatable: the reserved ones, and the memory and
+ * disk space below the hard eviction thresholds.
  */
 function reservedFor(
-  thresholds: readonly EvictionThreshold[],
+  options: KubeletOptions,
   { memoryBytes, diskBytes }: HostInfo,
 ): NodeStatusInput['reserved'] {
-  const reserved = (signal: EvictionThreshold['signal'], capacity: number): number => {
+  const thresholds = parseThresholds(options);
+  const reserved = parseReserved(options);
+  const below = (signal: EvictionThreshold['signal'], capacity: number): number => {
     const hard = thresholds.find((threshold) => threshold.signal === signal && threshold.graceMs === 0);
     return hard === undefined ? 0 : absoluteAmount(hard.amount, { capacity });
   };
   return {
-    memoryBytes: reserved('memory.available', memoryBytes),
-    diskBytes: reserved('nodefs.available', diskBytes),
+    cpuMilli: reserved.cpuMilli,
+    memoryBytes: reserved.memoryBytes + below('memory.available', memoryBytes),
+    diskBytes: reserved.diskBytes + below('nodefs.available', diskBytes),
   };
 }

@@ -170,6 +170,10 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     pod: pod({ restartPolicy: 'Never' }),
     observed: { sandboxes: [sandbox()], containers: [exited('app', 137, 0, { oomKilled: true })] },
   },
+  'a container that succeeds after a child process ran out of memory has completed': {
+    pod: pod({ restartPolicy: 'Never' }),
+    observed: { sandboxes: [sandbox()], containers: [exited('app', 0, 0, { oomKilled: true })] },
+  },
   'the status of a container that could not be started has the error': {
     pod: pod({ restartPolicy: 'Never' }),
     observed: {

@@ -4,7 +4,7 @@ import type { Pod, Container } from '@wherry/api';
 export interface SandboxPlacement {
   /** The handler of the pod's RuntimeClass; undefined for the default one. */
   readonly handler?: string | undefined;
-  /** Parent cgroup of the pod's containers, if the pod as a whole has limits. */
+  /** Parent cgroup of the pod's containers; undefined for the default of the runtime. */
   readonly cgroupParent?: string | undefined;
 }
 
@@ -52,13 +52,13 @@ export interface ContainerMount {
 export interface NodeContainerSettings {
   /** Memory of the node. The OOM scores of containers depend on it. */
   readonly memoryBytes: number;
-  /** The lowest OOM score adjustment that the runtime may set: -1000 unless CAP_SYS_RESOURCE is missing. */
+  /** The lowest OOM score adjustment that the runtime may set: -998 or less, unless CAP_SYS_RESOURCE is missing. */
   readonly lowestOomScore: number;
   /** Size at which the log file of a container is rotated. */
   readonly logFileBytes: number;
   /** Maximum number of log files for each container. */
   readonly logFiles: number;
-  /** Maximum number of processes and threads of a container; -1 for no limit. */
+  /** Maximum number of processes and threads of a container, also if its pod has no cgroup; -1 for no limit. */
   readonly pids: number;
   /** Whether containers without a seccomp profile get the runtime's default profile. */
   readonly seccompDefault: boolean;

@@ -1,7 +1,7 @@
 import type { Duplex, Readable, Writable } from 'node:stream';
 import type { Pod } from '@wherry/api';
 import type { TerminalSize } from '@wherry/streaming';
-import type { CgroupDriver } from '../cgroups/pod-cgroup.ts';
+import type { CgroupDriver } from '../cgroups/cgroup-paths.ts';
 import type { ResourceSettings, ObservedContainer, ObservedSandbox } from '../pod/state/observed-pod.ts';
 import type { SandboxConfig, ContainerConfig } from './container-config.ts';
 

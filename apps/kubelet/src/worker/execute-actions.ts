@@ -37,7 +37,7 @@ export async function executeActions(
         await resizeContainer(worker, pod, action);
         break;
       case 'resizePod':
-        await resizePod(worker, pod);
+        await resizePod(worker);
         break;
       case 'createSandbox':
         sandbox = createSandbox(worker, pod, action.attempt, action.changed);

@@ -1,5 +1,6 @@
 import type { Node, Service } from '@wherry/api';
 import type { EventRecorder, RestClient } from '@wherry/client';
+import type { CgroupTree } from '../cgroups/cgroup-tree.ts';
 import type { ImageManager } from '../images/image-manager.ts';
 import type { Logger } from '../logger.ts';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
@@ -17,6 +18,7 @@ import type { StatusWriter } from './status-writer.ts';
 /** The components and settings of the kubelet that all pod workers share. */
 export interface KubeletComponents extends StatsSources {
   readonly client: RestClient;
+  readonly cgroups: CgroupTree;
   readonly imageService: ImageService;
   readonly images: ImageManager;
   readonly objects: ConfigObjectManager;

@@ -25,6 +25,11 @@ export class PodManager {
     return this.workers.map((worker) => worker.pod);
   }
 
+  /** The pods that use resources of this node, with the resources that were granted to them. */
+  get activePods(): Pod[] {
+    return this.workers.filter((worker) => this.#isActive(worker)).map((worker) => worker.granted);
+  }
+
   get workers(): PodWorker[] {
     return [...this.#workers.values()];
   }
@@ -158,11 +163,11 @@ export class PodManager {
 
   /** Returns the other pods that use resources of this node, with the resources that were granted to them. */
   #othersOf(pod: Pod): Pod[] {
-    return [...this.#workers.values()].filter((worker) => this.#isActive(worker, pod)).map((worker) => worker.granted);
+    return this.activePods.filter(({ metadata }) => metadata.uid !== pod.metadata.uid);
   }
 
-  #isActive({ uid, pod, history }: PodWorker, except: Pod): boolean {
-    if (uid === except.metadata.uid || history.released || isPodTerminal(pod)) return false;
+  #isActive({ uid, pod, history }: PodWorker): boolean {
+    if (history.released || isPodTerminal(pod)) return false;
     const isRefused = history.failed !== undefined && this.#parts.containerCache.pod(uid).containers.length === 0;
     return !isRefused;
   }
@@ -192,7 +197,7 @@ export class PodManager {
         history.resize.restarts[container.name] = instance.id;
       }
     }
-    if (changedResources(history.allocation.pod, pod.spec.resources).length > 0) history.resize.isPodStale = true;
+    history.resize.isPodStale = true;
     history.allocation = undefined;
     history.resize.error = undefined;
     history.resize.generation = generation;

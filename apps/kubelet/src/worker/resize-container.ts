@@ -1,9 +1,11 @@
 import type { Pod } from '@wherry/api';
 import { readCgroupUsage } from '../cgroups/cgroup-usage.ts';
-import { setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
 import { recordPodEvent } from '../events.ts';
 import type { PodAction } from '../pod/plan/action.ts';
-import { resizeEventMessage } from '../pod/plan/resize.ts';
+import { hasContainersToResize, resizeEventMessage } from '../pod/plan/resize.ts';
+import { withAllocation } from '../pod/state/allocation.ts';
+import { readySandbox } from '../pod/state/pod-properties.ts';
+import { killAsGroup, setPodCgroup } from './pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 type Resize = Extract<PodAction, { type: 'resizeContainer' }>;
@@ -19,31 +21,46 @@ export async function resizeContainer(worker: PodHandle, pod: Pod, action: Resiz
   await reportFailure(worker, pod, async () => {
     checkMemory(action);
     await runtime.updateContainerResources(action.id, action.settings);
+    worker.history.resize.error = undefined;
   });
   await containerCache.refresh(action.id);
+  killAsGroup(worker, action.id);
   worker.wake();
 }
 
-/** Changes the resource limits of the pod as a whole. */
-export async function resizePod(worker: PodHandle, pod: Pod): Promise<void> {
+/**
+ * Changes the weight and the limits of the pod as a whole. Limits rise before those of the containers, and fall after
+ * them. So this is repeated until all containers have their new limits.
+ */
+export async function resizePod(worker: PodHandle): Promise<void> {
   const { parts, history } = worker;
-  await reportFailure(worker, pod, async () => {
-    await setPodCgroupLimits(pod, parts.runtime.info.cgroupDriver);
+  const pod = withAllocation(worker.pod, history.allocation);
+  const observed = parts.containerCache.pod(worker.uid);
+  const isLast = !hasContainersToResize(pod, observed, history);
+  const { generation } = history.resize;
+  const isSet = await reportFailure(worker, pod, () => setPodCgroup(worker, pod, readySandbox(observed)?.cgroupParent));
+  // The change of a container wakes the worker.
+  if (isSet && !isLast) return;
+  // Another resize may have been granted in the meantime.
+  if (isSet && generation === history.resize.generation) {
     history.resize.isPodStale = false;
-  });
+    history.resize.error = undefined;
+  }
   worker.wake();
 }
 
-async function reportFailure({ parts, history }: PodHandle, pod: Pod, resize: () => Promise<void>): Promise<void> {
+/** Returns whether the change has succeeded. */
+async function reportFailure({ parts, history }: PodHandle, pod: Pod, resize: () => Promise<void>): Promise<boolean> {
   try {
     await resize();
-    history.resize.error = undefined;
+    return true;
   } catch (error) {
     const message = (error as Error).message;
     if (message !== history.resize.error?.message) {
       recordPodEvent(parts, pod, 'Warning', 'ResizeError', resizeEventMessage('Pod resize error', pod, message));
     }
     history.resize.error = { message, untilMs: parts.now() + retryMs };
+    return false;
   }
 }
 

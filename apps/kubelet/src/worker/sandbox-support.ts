@@ -1,19 +1,16 @@
 import { runtimeClasses, type Pod, resourceClaims } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
-import { podCgroupParent, hasPodLimits } from '../cgroups/pod-cgroup.ts';
-import type { SandboxPlacement } from '../runtime/container-config.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
- * Returns the runtime handler and the parent cgroup for a pod's containers. The handler of a RuntimeClass never
- * changes, so it is read only once for each pod.
+ * Returns the handler of a pod's RuntimeClass, or undefined for the default one. It never changes, so it is read only
+ * once for each pod.
  */
-export async function sandboxPlacement(worker: PodHandle, pod: Pod): Promise<SandboxPlacement> {
+export async function runtimeHandlerOf(worker: PodHandle, pod: Pod): Promise<string | undefined> {
   const { runtimeClassName } = pod.spec;
-  const parent = hasPodLimits(pod) ? podCgroupParent(pod, worker.parts.runtime.info.cgroupDriver) : undefined;
-  if (!runtimeClassName) return { cgroupParent: parent };
+  if (!runtimeClassName) return undefined;
   worker.history.runtimeHandler ??= await handlerOf(worker, runtimeClassName);
-  return { handler: worker.history.runtimeHandler, cgroupParent: parent };
+  return worker.history.runtimeHandler;
 }
 
 async function handlerOf({ parts }: PodHandle, name: string): Promise<string> {
@@ -32,7 +29,7 @@ async function handlerOf({ parts }: PodHandle, name: string): Promise<string> {
 export async function checkSandboxSupport(worker: PodHandle, pod: Pod): Promise<void> {
   if (pod.spec.resourceClaims?.length) await rejectResourceClaims(worker, pod);
   if (pod.spec.hostUsers !== false || worker.parts.runtime.info.mapsUsers) return;
-  const { handler } = await sandboxPlacement(worker, pod);
+  const handler = await runtimeHandlerOf(worker, pod);
   const subject = handler === undefined ? 'runtime' : `RuntimeClass handler "${handler}"`;
   throw new Error(`can't set \`spec.hostUsers: false\`, ${subject} does not support user namespaces`);
 }

@@ -1,6 +1,5 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
-import { hasPodLimits, setPodCgroupLimits } from '../cgroups/pod-cgroup.ts';
 import { recordPodEvent } from '../events.ts';
 import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-files.ts';
 import { createPodResolvConf } from '../network/resolv-conf.ts';
@@ -8,8 +7,9 @@ import { podNames } from '../pod/settings/hostname.ts';
 import type { ObservedSandbox } from '../pod/state/observed-pod.ts';
 import { isHostNetwork } from '../pod/state/pod-properties.ts';
 import { PodPaths } from '../volumes/disk/pod-paths.ts';
+import { setPodCgroup } from './pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { checkSandboxSupport, sandboxPlacement, DynamicResourcesError } from './sandbox-support.ts';
+import { checkSandboxSupport, runtimeHandlerOf, DynamicResourcesError } from './sandbox-support.ts';
 import { releaseAddresses } from './tear-down.ts';
 
 /**
@@ -26,13 +26,15 @@ export interface PendingSandbox {
   readonly id: Promise<string>;
   /** Resolves when the sandbox runs and its network is ready, so that other containers can start. */
   readonly ready: Promise<void>;
+  /** The parent cgroup of the sandbox, which its containers get too. */
+  readonly cgroupParent: string | undefined;
 }
 
 const retryMs = 1_000;
 
 /** Converts a running sandbox to a PendingSandbox whose promises are already resolved. */
-export function toPendingSandbox(sandbox: ObservedSandbox): PendingSandbox {
-  return { ip: Promise.resolve(sandbox.ip), id: Promise.resolve(sandbox.id), ready: Promise.resolve() };
+export function toPendingSandbox({ ip, id, cgroupParent }: ObservedSandbox): PendingSandbox {
+  return { ip: Promise.resolve(ip), id: Promise.resolve(id), ready: Promise.resolve(), cgroupParent };
 }
 
 /**
@@ -44,18 +46,21 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
     const message = 'Pod sandbox changed, it will be killed and re-created.';
     recordPodEvent(worker.parts, pod, 'Normal', 'SandboxChanged', message);
   }
+  const cgroupParent = worker.parts.cgroups.parentOf(pod);
+  worker.history.hasCgroupSettings = false;
   const ip = reserveAddress(worker, pod, attempt);
   // The files are written while the runtime creates the sandbox. Containers that mount them wait for both.
   const files = ip.then((address) => writeFiles(worker, pod, address));
-  const id = Promise.all([ip.then(() => createContainer(worker, pod, attempt)), files]).then(([created]) => created);
-  const ready = Promise.all([ip, id]).then(([, sandboxId]) => startSandbox(worker, pod, attempt, sandboxId));
+  const created = ip.then(() => createContainer(worker, pod, attempt, cgroupParent));
+  const id = Promise.all([created, files]).then(([sandboxId]) => sandboxId);
+  const ready = Promise.all([ip, id]).then(([, sandboxId]) => startSandbox(worker, pod, attempt, sandboxId, cgroupParent));
   ready.then(
     () => {
       worker.history.sandboxHold = undefined;
     },
     (error: unknown) => reportFailure(worker, pod, error),
   );
-  return { ip, id, ready };
+  return { ip, id, ready, cgroupParent };
 }
 
 /** Removes the network of earlier sandboxes, and reserves an IP address for the new one. */
@@ -67,23 +72,27 @@ async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Pro
   return network.reserve({ podUid: worker.uid, attempt });
 }
 
-async function createContainer(worker: PodHandle, pod: Pod, attempt: number): Promise<string> {
+async function createContainer(worker: PodHandle, pod: Pod, attempt: number, cgroupParent: string | undefined): Promise<string> {
   const { runtime, dns } = worker.parts;
   const hostname = podNames(pod, dns.clusterDomain).kernelHostname;
   await checkSandboxSupport(worker, pod);
-  return runtime.createSandbox({ pod, attempt, hostname, placement: await sandboxPlacement(worker, pod) });
+  const placement = { handler: await runtimeHandlerOf(worker, pod), cgroupParent };
+  return runtime.createSandbox({ pod, attempt, hostname, placement });
 }
 
-async function startSandbox(worker: PodHandle, pod: Pod, attempt: number, id: string): Promise<void> {
+async function startSandbox(worker: PodHandle, pod: Pod, attempt: number, id: string, cgroupParent: string | undefined): Promise<void> {
   const { runtime, containerCache } = worker.parts;
   await runtime.startSandbox(id);
-  if (hasPodLimits(pod)) await setPodCgroupLimits(pod, runtime.info.cgroupDriver);
-  if (!isHostNetwork(pod)) {
-    const status = await runtime.status(id);
-    if (status?.kind !== 'sandbox') throw new Error(`sandbox ${id} was removed`);
-    await worker.parts.network()?.setUp({ podUid: worker.uid, attempt }, status.sandbox.pid);
-  }
+  // The limits are set only now, because a low CPU limit would slow down the start of the sandbox.
+  const steps = [setPodCgroup(worker, pod, cgroupParent), isHostNetwork(pod) ? Promise.resolve() : connect(worker, attempt, id)];
+  for (const step of await Promise.allSettled(steps)) if (step.status === 'rejected') throw step.reason;
   await containerCache.refresh(id);
+}
+
+async function connect({ parts, uid }: PodHandle, attempt: number, id: string): Promise<void> {
+  const status = await parts.runtime.status(id);
+  if (status?.kind !== 'sandbox') throw new Error(`sandbox ${id} was removed`);
+  await parts.network()?.setUp({ podUid: uid, attempt }, status.sandbox.pid);
 }
 
 async function writeFiles(worker: PodHandle, pod: Pod, address: string): Promise<void> {

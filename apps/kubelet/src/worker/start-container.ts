@@ -22,8 +22,9 @@ import { VolumeSetupError } from '../volumes/volume-manager.ts';
 import { findImage } from './find-image.ts';
 import { runPostStart } from './hooks.ts';
 import { findImageVolumes, hasImageVolumes, type ImageVolumes } from './image-volumes.ts';
+import { killAsGroup, setPodCgroup } from './pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
-import { sandboxPlacement } from './sandbox-support.ts';
+import { runtimeHandlerOf } from './sandbox-support.ts';
 import type { PendingSandbox } from './sandbox.ts';
 
 type Start = Extract<PodAction, { type: 'startContainer' }>;
@@ -180,7 +181,7 @@ async function createAndStart(
     imageId,
     ...users,
     seccompFile: profile && join(rootDir, 'seccomp', profile),
-    placement: await sandboxPlacement(worker, pod),
+    placement: { handler: await runtimeHandlerOf(worker, pod), cgroupParent: sandbox.cgroupParent },
     env,
     mounts,
     messageFile,
@@ -188,6 +189,8 @@ async function createAndStart(
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Created', 'Container created');
   // The container was created while the sandbox was starting. It can start when the sandbox is ready.
   await sandbox.ready;
+  // The settings are missing if they could not be written, or if a kubelet was killed after it started the sandbox.
+  if (worker.history.hasCgroupSettings !== true) await setPodCgroup(worker, pod, sandbox.cgroupParent);
   await startCreated(worker, pod, container, sandboxId, id);
   runPostStart(worker, pod, container, id, context.podIp);
 }
@@ -214,6 +217,7 @@ async function startCreated(
   }
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Started', 'Container started');
   await containerCache.refresh(id);
+  killAsGroup(worker, id);
   // The container can vanish before the next sync, which waits for the start of the other containers.
   history.lastRuns = findLastRuns(pod, containerCache.pod(worker.uid), history, parts.now());
 }
@@ -279,7 +283,7 @@ function withHandledRejections(sandbox: PendingSandbox): PendingSandbox {
     own.catch(() => undefined);
     return own;
   };
-  return { ip: guard(sandbox.ip), id: guard(sandbox.id), ready: guard(sandbox.ready) };
+  return { ...sandbox, ip: guard(sandbox.ip), id: guard(sandbox.id), ready: guard(sandbox.ready) };
 }
 
 function delayRetry(worker: PodHandle, pod: Pod, container: Container, error: unknown): void {

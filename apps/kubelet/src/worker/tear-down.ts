@@ -1,11 +1,11 @@
 import { pods, type Pod } from '@wherry/api';
 import { isConflict, isNotFound } from '@wherry/apimachinery';
-import { hasPodLimits, removePodCgroup } from '../cgroups/pod-cgroup.ts';
+import type { ObservedPod } from '../pod/state/observed-pod.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
- * Releases the resources of a pod that has ended but still exists in the API: its sandbox, address and volumes. The
- * containers stay, because the runtime stores their logs.
+ * Releases the resources of a pod that has ended but still exists in the API: its sandbox, address, cgroup and volumes.
+ * The containers stay, because the runtime stores their logs.
  */
 export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   const { parts, history } = worker;
@@ -16,7 +16,7 @@ export async function releasePod(worker: PodHandle, pod: Pod): Promise<void> {
   await releaseAddresses(worker);
   parts.objects.unwatch(worker.uid);
   parts.tokens.forget(worker.uid);
-  if (hasPodLimits(pod)) await removePodCgroup(pod, parts.runtime.info.cgroupDriver);
+  await removeCgroup(worker, pod, observed);
   await parts.volumes.release(worker.uid);
   await parts.statuses.flush(pod);
 }
@@ -30,7 +30,7 @@ export async function tearDownPod(worker: PodHandle, pod: Pod): Promise<void> {
   const observed = await containerCache.readPod(worker.uid);
   await Promise.all(observed.sandboxes.map((sandbox) => removeSandbox(worker, sandbox.id, sandbox.attempt)));
   await releaseAddresses(worker);
-  if (worker.removed || hasPodLimits(pod)) await removePodCgroup(pod, parts.runtime.info.cgroupDriver);
+  await removeCgroup(worker, pod, observed);
   await volumes.remove(worker.uid);
   await statuses.flush(pod);
   for (const { id } of observed.containers) await containerCache.remove(id);
@@ -42,6 +42,11 @@ async function removeSandbox(worker: PodHandle, id: string, attempt: number): Pr
   const { containerCache, network } = worker.parts;
   await network()?.tearDown({ podUid: worker.uid, attempt });
   await containerCache.remove(id);
+}
+
+function removeCgroup({ parts }: PodHandle, pod: Pod, { sandboxes }: ObservedPod): Promise<void> {
+  const parents = sandboxes.flatMap(({ cgroupParent }) => cgroupParent ?? []);
+  return parts.cgroups.removePod(pod, parents);
 }
 
 /** Releases all addresses and host ports of the pod, also of sandboxes that another program has removed. */

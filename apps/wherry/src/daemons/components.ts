@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
+import { cgroupRootOf, clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { type ControlPlane, apiserverDataFolder } from './control-plane.ts';
 import { deployFilePath } from './program-path.ts';
 
@@ -26,8 +26,8 @@ export interface Component {
   health: { url: string; path: string };
 }
 
-/** Maximum number of threads in a container, so that one container cannot reach the limit of the node. */
-const maxContainerPids = 16_384;
+/** Maximum number of threads in a pod, so that one pod cannot reach the limit of the node. */
+const maxPodPids = 16_384;
 /** Difference between the health ports of two instances of a daemon on the same host. */
 const replicaPortOffset = 100;
 
@@ -142,6 +142,7 @@ export interface KubeletSettings
 
 /** @param more additional flags, such as those for certificates */
 export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings, more: readonly string[]): Component {
+  const cgroupRoot = cgroupRootOf(paths);
   return {
     name: 'kubelet',
     args: [
@@ -150,7 +151,8 @@ export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings,
       `--node-ip=${settings.nodeIp}`,
       `--root-dir=${join(paths.state, 'kubelet')}`,
       ...(paths.podLogs === clusterPaths().podLogs ? [] : [`--pod-logs-dir=${paths.podLogs}`]),
-      `--pod-max-pids=${maxContainerPids}`,
+      ...(cgroupRoot === undefined ? [] : [`--cgroup-root=${cgroupRoot}`]),
+      `--pod-max-pids=${maxPodPids}`,
       ...more,
       `--cluster-cidr=${settings.podCidr}`,
       `--cluster-dns=${settings.clusterDns}`,

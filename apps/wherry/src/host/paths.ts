@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
 
 /** Folders and files of a cluster on this host. */
@@ -34,4 +35,12 @@ export function clusterPaths(folder?: string): ClusterPaths {
   return home === undefined
     ? of(defaultHome, '/etc/wherry', '/run/wherry', '/var/log/wherry')
     : of(join(home, 'state'), home, join(home, 'run'), join(home, 'log'));
+}
+
+/**
+ * Returns the cgroup that contains the pods of a cluster with --home, so that clusters on one machine do not change
+ * each other's limits. Returns undefined for the default cluster, whose pods are where upstream has them.
+ */
+export function cgroupRootOf({ home }: Pick<ClusterPaths, 'home'>): string | undefined {
+  return home === defaultHome ? undefined : `/wherry_${createHash('sha256').update(home).digest('hex').slice(0, 8)}`;
 }

@@ -9,6 +9,7 @@ import {
   removePodNetworkInterfaces,
 } from '../reset/clean-host.ts';
 import { unmountPods } from '../reset/mounts.ts';
+import { removePodCgroups } from '../reset/remove-cgroups.ts';
 import { type RemovalOptions, removeFiles } from '../reset/remove-files.ts';
 import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
 import { restoreSysctls } from './sysctls.ts';
@@ -37,6 +38,7 @@ export async function undoHostChanges(step: Step, paths: ClusterPaths, dockerEnd
     await step('containers', () => removeContainers(dockerClient(dockerEndpoint), paths));
     await step('images', () => removeImages(dockerClient(dockerEndpoint)));
   }
+  await step('cgroups', () => removePodCgroups(paths));
   await step('iptables rules', removeIptablesRules);
   await step('pod network', removePodNetworkInterfaces);
   await step('mounts', () => unmountPods(paths));

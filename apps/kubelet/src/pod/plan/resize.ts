@@ -5,6 +5,7 @@ import { createResourceSettings } from '../settings/resource-settings.ts';
 import { needsRestart, resizableContainers, type ResizableResource } from '../state/allocation.ts';
 import type { ObservedContainer, ObservedPod, ResourceSettings } from '../state/observed-pod.ts';
 import type { PendingResize, PodHistory, ConditionState } from '../state/pod-history.ts';
+import { readySandbox } from '../state/pod-properties.ts';
 
 /** Checks whether the node has enough free resources to resize a pod. Returns undefined if it has. */
 export function checkResize(
@@ -46,9 +47,13 @@ export function changedResourceSettings(actual: ResourceSettings, wanted: Resour
   return memoryBytes === actual.memoryBytes ? cpu : wanted;
 }
 
-/** Reports whether a running container of the pod does not have its granted limits yet. */
+/** Reports whether the pod or one of its running containers does not have its granted limits yet. */
 export function isResizing(pod: Pod, observed: ObservedPod, history: PodHistory): boolean {
-  if (history.resize.isPodStale === true) return true;
+  const isPodStale = history.resize.isPodStale === true && readySandbox(observed) !== undefined;
+  return isPodStale || hasContainersToResize(pod, observed, history);
+}
+
+export function hasContainersToResize(pod: Pod, observed: ObservedPod, history: PodHistory): boolean {
   return resizableContainers(pod).some((container) => {
     const instance = observed.containers.find(({ name }) => name === container.name);
     return instance?.state === 'running' && requiredResizeStep(pod, container, instance, history) !== 'none';

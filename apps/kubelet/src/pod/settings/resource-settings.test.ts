@@ -1,6 +1,5 @@
 import type { Container, Pod, PodSpec } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { cgroupLimitFiles, podCgroupParent, podCgroupLimits, systemdProperties } from '../../cgroups/pod-cgroup.ts';
 import { oomScore, createResourceSettings } from './resource-settings.ts';
 
 const uid = '0f-1e';
@@ -55,20 +54,4 @@ test('a container without limits has those of its pod', () => {
     cpuShares: 102,
     memoryBytes: 32 * mebibyte,
   });
-});
-
-test('the limits of a pod are written to its cgroup, or set as properties of its slice', () => {
-  const pod = podOf({ resources: { limits: { cpu: '1500m', memory: '1Ki' } } });
-  const limits = podCgroupLimits(pod);
-  expect(cgroupLimitFiles(limits, false)).toEqual([
-    ['memory/memory.limit_in_bytes', '1024'],
-    ['cpu/cpu.cfs_quota_us', '150000'],
-  ]);
-  expect(cgroupLimitFiles(limits, true)).toEqual([
-    ['/memory.max', '1024'],
-    ['/cpu.max', '150000 100000'],
-  ]);
-  expect(systemdProperties(limits)).toEqual(['MemoryMax=1024', 'CPUQuota=150%']);
-  expect(podCgroupParent(pod, 'cgroupfs')).toBe('/kubepods/pod0f-1e');
-  expect(podCgroupParent(pod, 'systemd')).toBe('kubepods-pod0f_1e.slice');
 });

@@ -32,6 +32,8 @@ export function cpuQuota(milli: number): number {
   return Math.max(Math.floor((milli * cpuPeriodUs) / 1000), minCpuQuotaUs);
 }
 
+/** The sandbox is killed after all containers, because the whole pod would have to start again. */
+export const sandboxOomScore = -998;
 const guaranteedScore = -997;
 const bestEffortScore = 1000;
 

@@ -17,6 +17,8 @@ export interface ObservedSandbox {
   readonly running: boolean;
   readonly pid: number;
   readonly createdAtMs: number;
+  /** The cgroup of the pod, in the form that the runtime takes; undefined if the pod has none. */
+  readonly cgroupParent?: string | undefined;
   /** IP address of the pod; '' until its network is set up, and for pods in the host network. */
   readonly ip: string;
   /** Whether the sandbox runs and its network is set up. */

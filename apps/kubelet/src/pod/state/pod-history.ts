@@ -43,6 +43,8 @@ export interface PodHistory {
   /** The granted resources, if the pod's spec requests other ones. Undefined if all requested resources are granted. */
   allocation?: ResourceAllocation | undefined;
   readonly resize: ResizeState;
+  /** Whether this run of the kubelet has set the weight and the limits of the pod's cgroup. */
+  hasCgroupSettings?: boolean;
   /** The handler of the pod's RuntimeClass, after it was read from the API. */
   runtimeHandler?: string | undefined;
   /** Whether the pod has ended and its resources were released. Only its containers remain. */

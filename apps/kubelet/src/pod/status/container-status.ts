@@ -148,8 +148,9 @@ export function containerState(instance: ObservedContainer): ContainerState {
 }
 
 function reasonOf(instance: ObservedContainer): string {
-  if (instance.oomKilled) return 'OOMKilled';
-  return instance.exitCode === 0 ? 'Completed' : 'Error';
+  // The runtime also reports a lack of memory if the kernel killed only a child process, or another container of the pod.
+  if (instance.exitCode === 0) return 'Completed';
+  return instance.oomKilled ? 'OOMKilled' : 'Error';
 }
 
 /**

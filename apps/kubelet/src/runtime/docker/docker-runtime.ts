@@ -91,7 +91,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async createSandbox(config: SandboxConfig): Promise<string> {
-    const settings = createSandboxConfig(this.#options.owner, this.info.sandboxImage, config);
+    const settings = createSandboxConfig(this.#options.owner, this.info.sandboxImage, config, this.#options.limits);
     try {
       return await this.#create(settings);
     } catch (error) {

@@ -38,7 +38,8 @@ export function parseInspection(
   const createdAtMs = timeMs(info.Created);
   if (found[containerLabels.type] === 'podsandbox') {
     const hostNetwork = info.HostConfig.NetworkMode === 'host';
-    const sandbox = { ...ids, attempt, running, pid: state.Pid, createdAtMs, hostNetwork };
+    const cgroupParent = info.HostConfig.CgroupParent || undefined;
+    const sandbox = { ...ids, attempt, running, pid: state.Pid, createdAtMs, hostNetwork, cgroupParent };
     return { kind: 'sandbox', pod, sandbox };
   }
   const startError = startErrorMessage(info);

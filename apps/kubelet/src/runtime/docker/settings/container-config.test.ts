@@ -189,8 +189,15 @@ test('sandbox and containers have the runtime and the cgroup of their pod', () =
   const settings = { Runtime: 'runsc', CgroupParent: '/kubepods/podu1' };
   expect(hostOf({}, {}, { placement })).toMatchObject(settings);
   expect(
-    createSandboxConfig(owner, 'pause', { pod: podOf({}), attempt: 0, hostname: 'p', placement }).HostConfig,
+    createSandboxConfig(owner, 'pause', { pod: podOf({}), attempt: 0, hostname: 'p', placement }, limits).HostConfig,
   ).toMatchObject(settings);
+});
+
+test('the sandbox has the OOM score -998, or the lowest one that the host allows', () => {
+  const config = { pod: podOf({}), attempt: 0, hostname: 'p', placement: {} };
+  const scoreWith = (lowestOomScore: number) =>
+    createSandboxConfig(owner, 'pause', config, { ...limits, lowestOomScore }).HostConfig?.OomScoreAdj;
+  expect([-999, -500, 0].map(scoreWith)).toEqual([-998, -500, 0]);
 });
 
 test('sysctls are set in the sandbox, under names with dots', () => {
@@ -203,7 +210,7 @@ test('sysctls are set in the sandbox, under names with dots', () => {
     attempt: 0,
     hostname: 'p',
     placement: {},
-  });
+  }, limits);
   expect(config.HostConfig?.Sysctls).toEqual({ 'net.ipv4.tcp_syncookies': '0', 'kernel.shm_rmid_forced': '1' });
 });
 

@@ -3,7 +3,7 @@ import type { ContainerCreateOptions, HostConfig } from 'dockerode';
 import { EnvError } from '../../../env/container-env.ts';
 import { expandVariables, processBudget } from '../../../env/expand.ts';
 import { sysctlName } from '../../../pod/admission/sysctls.ts';
-import { oomScore, createResourceSettings, cpuPeriodUs } from '../../../pod/settings/resource-settings.ts';
+import { oomScore, createResourceSettings, cpuPeriodUs, sandboxOomScore } from '../../../pod/settings/resource-settings.ts';
 import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
 import { specHash } from '../../../pod/state/pod-properties.ts';
 import type {
@@ -33,6 +33,7 @@ export function createSandboxConfig(
   owner: ContainerOwner,
   image: string,
   { pod, attempt, hostname, placement }: SandboxConfig,
+  limits: NodeContainerSettings,
 ): ContainerCreateOptions {
   const hostNetwork = pod.spec.hostNetwork === true;
   return {
@@ -51,7 +52,7 @@ export function createSandboxConfig(
       LogConfig: { Type: 'none', Config: {} },
       SecurityOpt: ['no-new-privileges'],
       CpuShares: 2,
-      OomScoreAdj: 0,
+      OomScoreAdj: Math.max(sandboxOomScore, limits.lowestOomScore),
       ...placementSettings(placement),
       ...(pod.spec.securityContext?.sysctls === undefined
         ? {}

@@ -6,6 +6,9 @@ test('inactive files do not count as used memory of a node', () => {
     'MemTotal:       1000 kB',
     'MemFree:         200 kB',
     'MemAvailable:    600 kB',
+    'Buffers:          50 kB',
+    'Cached:          490 kB',
+    'SwapCached:       10 kB',
     'Inactive:        500 kB',
     'Inactive(file):  300 kB',
     'AnonPages:       250 kB',
@@ -17,4 +20,10 @@ test('inactive files do not count as used memory of a node', () => {
     availableBytes: 500 * 1024,
     rssBytes: 250 * 1024,
   });
+});
+
+test('caches of the kernel do not count as used memory of a node', () => {
+  const sizes = { MemTotal: 2000, MemFree: 60, AnonPages: 500, Cached: 200, 'Inactive(file)': 30, SReclaimable: 1150 };
+  const lines = Object.entries(sizes).map(([name, size]) => `${name}: ${size} kB`);
+  expect(parseMeminfo(lines.join('\n')).availableBytes).toBe(1330 * 1024);
 });

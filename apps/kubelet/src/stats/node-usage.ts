@@ -12,12 +12,15 @@ export interface NodeMemory {
   readonly rssBytes: number;
 }
 
-/** Parses /proc/meminfo. The values are computed as in upstream. */
+/**
+ * Parses /proc/meminfo. As in upstream, the usage is anonymous memory and page cache. The kernel's own memory does not
+ * count, because it can consist mostly of caches that are freed on demand.
+ */
 export function parseMeminfo(text: string): NodeMemory {
   const bytes = (name: string): number =>
     Number(new RegExp(`^${name}:\\s+(\\d+) kB$`, 'm').exec(text)?.[1] ?? 0) * 1024;
   const totalBytes = bytes('MemTotal');
-  const usageBytes = totalBytes - bytes('MemFree');
+  const usageBytes = bytes('AnonPages') + bytes('Cached') + bytes('Buffers') + bytes('SwapCached');
   const workingSetBytes = Math.max(usageBytes - bytes('Inactive\\(file\\)'), 0);
   return {
     totalBytes,

@@ -15,6 +15,7 @@ import type {
 import type { DockerClients } from './engine/docker-client.ts';
 import { ignoreNotFound, waitForSuccess } from './engine/engine-error.ts';
 import { followEngineEvents } from './engine/events.ts';
+import { type ImageStoreInfo, usesContainerdStore } from './engine/image-store.ts';
 
 /** The images of a Docker engine. */
 export class DockerImages implements ImageService {
@@ -63,8 +64,7 @@ export class DockerImages implements ImageService {
 
   /** Only Docker's classic image store can do this. */
   async reusesLayers(): Promise<boolean> {
-    const { DriverStatus } = (await this.#docker.info()) as { DriverStatus?: readonly (readonly string[])[] | null };
-    return !DriverStatus?.some(([, value]) => value?.startsWith('io.containerd.snapshotter'));
+    return !usesContainerdStore((await this.#docker.info()) as ImageStoreInfo);
   }
 
   followEvents({ resume, received, failed }: ImageEventHandler, signal: AbortSignal): Promise<void> {

@@ -1,13 +1,13 @@
 import type { RuntimeInfo } from '../../container-runtime.ts';
+import { findImageStore, type ImageStoreInfo } from './image-store.ts';
 
 /** The fields of Docker's response to GET /info that the kubelet reads. */
-export interface EngineInfo {
+export interface EngineInfo extends ImageStoreInfo {
   readonly Runtimes?: Readonly<Record<string, unknown>> | undefined;
   readonly SecurityOptions?: readonly string[] | undefined;
   readonly ServerVersion?: string | undefined;
   readonly KernelVersion?: string | undefined;
   readonly CgroupDriver?: string | undefined;
-  readonly DockerRootDir?: string | undefined;
 }
 
 export function parseEngineFeatures(info: EngineInfo, sandboxImage: string): RuntimeInfo {
@@ -24,7 +24,7 @@ export function parseEngineFeatures(info: EngineInfo, sandboxImage: string): Run
     recursiveReadOnly: isAtLeast(info.ServerVersion, 25, 0) && isAtLeast(info.KernelVersion, 5, 12),
     cgroupDriver: info.CgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs',
     sandboxImage,
-    imageFsPath: info.DockerRootDir ?? '',
+    imageFsPath: findImageStore(info),
   };
 }
 

@@ -1,4 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodes, secrets, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -80,6 +81,16 @@ test('an image that was pulled with a Secret runs only in pods with its credenti
   await node.pod('never', isRunning);
   await Promise.all(['owner', 'puller', 'colleague', 'never'].map(remove));
 }, 180_000);
+
+test('a pod without Secrets uses the login of its node', async () => {
+  const file = join(node.rootDir, 'root/config.json');
+  await writeFile(file, JSON.stringify({ auths: { [privateHost]: { auth: btoa('owner:hunter2') } } }));
+  const container = { name: 'app', image: `${privateHost}/of-node:1`, command: ['sleep', '1000'] };
+  await node.create('of-node', { containers: [container] });
+  await node.pod('of-node', (pod) => pod.status?.phase === 'Running');
+  await rm(file);
+  await remove('of-node');
+});
 
 test('a full disk costs the unused images that the kubelet pulled, and none that somebody else has', async () => {
   await eventually('the registry answers', () => node.docker('pull', `${host}/before:1`));

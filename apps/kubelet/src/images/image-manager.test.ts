@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { RegistryLogin, ImageService } from '../runtime/image-service.ts';
 import { ImageManager } from './image-manager.ts';
 import { PullRecords } from './pull-records.ts';
-import { findRegistryCredentials } from './registry-credentials.ts';
+import { findNodeCredentials, findRegistryCredentials } from './registry-credentials.ts';
 
 const log = { debug() {}, info() {}, warn() {}, error() {} };
 const image = 'r.example.com/team/web:1';
@@ -92,6 +92,19 @@ test('the error of a pull contains the reason for each of the credentials, and n
   const error = '[a: [redacted] is wrong, b: [redacted] is wrong]';
   expect(await pull(secretOf('a'), secretOf('b'))).toEqual({ error, delayMs: 10_000 });
   expect(await pull()).toMatchObject({ error: 'anonymous: no login is wrong' });
+});
+
+const loginOfNode = (username: string) => findNodeCredentials(image, { auths: { 'r.example.com': { username } } });
+
+test('all pods can use an image that was pulled with the login of the node', async () => {
+  expect(await images.pull(image, loginOfNode('owner'))).toBeUndefined();
+  expect([engine.requested, await outcome(image)]).toEqual([['owner'], 'present']);
+});
+
+test('a public image is pulled although the registry rejects the login of the node', async () => {
+  engine.accepted = [undefined];
+  expect(await images.pull(image, loginOfNode('outdated'))).toBeUndefined();
+  expect(engine.requested).toEqual(['outdated', undefined]);
 });
 
 describe('an image that was pulled with credentials', () => {

@@ -86,7 +86,7 @@ export class ImageManager {
   }
 
   /**
-   * Pulls an image. Tries all credentials in turn, or pulls without credentials if there are none. If all attempts
+   * Pulls an image. Tries all credentials in turn, and then none unless the pod has a Secret for it. If all attempts
    * fail, returns the error and the delay before the next pull.
    */
   async pull(image: string, credentials: readonly RegistryCredentials[]): Promise<PullFailure | undefined> {
@@ -122,7 +122,9 @@ export class ImageManager {
    */
   async #tryEach(image: string, credentials: readonly RegistryCredentials[]): Promise<void> {
     const failures = new Set<string>();
-    for (const entry of credentials.length === 0 ? [undefined] : credentials) {
+    // An outdated login of the node must not keep pods without Secrets from pulling public images.
+    const hasSecret = credentials.some(({ secret }) => secret !== undefined);
+    for (const entry of hasSecret ? credentials : [...credentials, undefined]) {
       try {
         return await this.#access.record(image, entry, () => this.#service.pull(image, entry));
       } catch (error) {

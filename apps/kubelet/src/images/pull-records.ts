@@ -10,7 +10,7 @@ import { RecordFile } from './record-file.ts';
 import { fullImageName, repositoryOf } from './registry-address.ts';
 import { findRegistryCredentials, type RegistryCredentials } from './registry-credentials.ts';
 
-/** Credentials that a registry has accepted for a repository. Without `login`, it has answered an anonymous pull. */
+/** Credentials that a registry has accepted for a repository. Without `login`, all pods can use the image. */
 interface Grant {
   readonly repository: string;
   readonly login?: { readonly secret: string; readonly hash: string } | undefined;
@@ -202,7 +202,8 @@ export class PullRecords {
   }
 
   #grantOf(repository: string, credentials: RegistryCredentials | undefined): Grant {
-    if (credentials === undefined) return { repository };
+    // The login of the node is available to every pod.
+    if (credentials?.secret === undefined) return { repository };
     const { username, password, secret } = credentials;
     const hash = createHmac('sha256', this.#salt)
       .update(JSON.stringify([username, password]))

@@ -7,10 +7,10 @@ import {
   type RegistryAddress,
 } from './registry-address.ts';
 
-/** Credentials from a Secret for the registry of an image. */
+/** Credentials from a Secret or from the node for the registry of an image. */
 export interface RegistryCredentials extends RegistryLogin {
-  /** The Secret, as namespace/name/uid. */
-  readonly secret: string;
+  /** The Secret, as namespace/name/uid; undefined for a login of the node. */
+  readonly secret: string | undefined;
 }
 
 /** Credentials for one registry in a Docker configuration file, before validation. */
@@ -26,17 +26,32 @@ interface Entry {
  * Credentials for a more specific address come first. Malformed secrets and entries are skipped.
  */
 export function findRegistryCredentials(image: string, secrets: readonly Secret[]): RegistryCredentials[] {
+  const sources = secrets.map((secret) => {
+    const { namespace = '', name, uid = '' } = secret.metadata;
+    return { secret: `${namespace}/${name}/${uid}`, entries: entriesOf(secret) };
+  });
+  return findCredentials(image, sources);
+}
+
+/** Returns the credentials for the registry of an image in a config.json of Docker, in the same order. */
+export function findNodeCredentials(image: string, config: unknown): RegistryCredentials[] {
+  return findCredentials(image, [{ secret: undefined, entries: objectOf((objectOf(config) as { auths?: unknown }).auths) }]);
+}
+
+function findCredentials(
+  image: string,
+  sources: readonly { readonly secret: string | undefined; readonly entries: object }[],
+): RegistryCredentials[] {
   const found: { readonly address: RegistryAddress; readonly credentials: RegistryCredentials }[] = [];
   const { host } = parseImageAddress(image);
   const server = host === 'docker.io' ? 'https://index.docker.io/v1/' : host;
-  for (const secret of secrets) {
-    const { namespace = '', name, uid = '' } = secret.metadata;
-    for (const [text, entry] of Object.entries(entriesOf(secret))) {
+  for (const { secret, entries } of sources) {
+    for (const [text, entry] of Object.entries(entries)) {
       const address = parseRegistryAddress(text);
       if (!matchesRegistryOfImage(address, image)) continue;
       const login = loginOf(entry);
       if (login !== undefined)
-        found.push({ address, credentials: { ...login, server, secret: `${namespace}/${name}/${uid}` } });
+        found.push({ address, credentials: { ...login, server, secret } });
     }
   }
   return found.toSorted((a, b) => compareSpecific(a.address, b.address)).map(({ credentials }) => credentials);

@@ -1,4 +1,5 @@
 import type { Pod, Secret } from '@wherry/api';
+import { readNodeCredentials } from '../images/node-credentials.ts';
 import { findRegistryCredentials } from '../images/registry-credentials.ts';
 import type { PodHandle } from './pod-handle.ts';
 
@@ -60,7 +61,9 @@ async function pull(worker: PodHandle, pod: Pod, wanted: WantedImage, beganMs: n
   const { parts, history } = worker;
   const { key, image } = wanted;
   try {
-    const failure = await parts.images.pull(image, findRegistryCredentials(image, await pullSecrets(worker, pod)));
+    const ofPod = findRegistryCredentials(image, await pullSecrets(worker, pod));
+    const ofNode = await readNodeCredentials(image, parts.rootDir, parts.log);
+    const failure = await parts.images.pull(image, [...ofPod, ...ofNode]);
     const now = parts.now();
     const found = failure === undefined ? await parts.images.inspect(image) : undefined;
     if (found === undefined) {

@@ -1,0 +1,31 @@
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { readNodeCredentials } from './node-credentials.ts';
+
+let folder: string;
+const configOf = (user: string): string => JSON.stringify({ auths: { 'r.example.com': { auth: btoa(`${user}:p`) } } });
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'logins-'));
+  mkdirSync(join(folder, '.docker'));
+  writeFileSync(join(folder, '.docker/config.json'), configOf('home'));
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+vi.mock('node:os', async (original) => ({ ...(await original<object>()), homedir: () => folder }));
+
+test('the file in the root directory has priority over the login of the user, and is only for its registries', async () => {
+  const users = async (image: string): Promise<string[]> =>
+    (await readNodeCredentials(image, folder, { warn() {} })).map(({ username }) => username);
+  expect(await users('r.example.com/web')).toEqual(['home']);
+  writeFileSync(join(folder, 'config.json'), configOf('kubelet'));
+  expect([await users('r.example.com/web'), await users('other.example.com/web')]).toEqual([['kubelet'], []]);
+});
+
+test('a damaged file is skipped, and reported without its content', async () => {
+  const path = join(folder, 'config.json');
+  writeFileSync(path, '{"password": hunter2}');
+  const warn = vi.fn();
+  expect(await readNodeCredentials('r.example.com/web', folder, { warn })).toMatchObject([{ username: 'home' }]);
+  expect(warn.mock.calls).toEqual([[{ path, reason: 'invalid JSON' }, 'registry logins not read']]);
+});

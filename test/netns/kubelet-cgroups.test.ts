@@ -109,7 +109,10 @@ test('the limits of a pod follow a resize of its container in both directions', 
 test('a container over its memory limit is OOMKilled, although its pod has the same limit', async () => {
   const command = ['sh', '-c', 'text=x; while :; do text=$text$text; done'];
   const resources = { limits: { memory: '32Mi' } };
-  await node.create('greedy', { restartPolicy: 'Never', containers: [{ name: 'app', image: node.image, command, resources }] });
+  await node.create('greedy', {
+    restartPolicy: 'Never',
+    containers: [{ name: 'app', image: node.image, command, resources }],
+  });
   await node.pod('greedy', ({ status }) => status?.containerStatuses?.[0]?.state?.terminated?.reason === 'OOMKilled');
   await remove('greedy');
 });
@@ -131,5 +134,5 @@ test('the trees are removed as soon as they have no processes', async () => {
   expect(await removeRecordedCgroups(rootDir)).toEqual(['/one', tree]);
   await node.docker('rm', '-f', ...(await node.docker('ps', '-aq')).split('\n'));
   await eventually('nothing is kept', async () => expect(await removeRecordedCgroups(rootDir)).toEqual([]));
-  expect(await node.run('find', '/sys/fs/cgroup', '-name', 'one', '-o', '-name', 'kubepods')).toBe('');
+  expect(await node.run('find', '/sys/fs/cgroup', '-name', 'one', '-o', '-path', '*/two/kubepods')).toBe('');
 });

@@ -5,11 +5,13 @@ import { nodeNameOf, lowestOomScore, findNodeAddress, readHostInfo } from './nod
 import type { LocalNode } from './node/node-observer.ts';
 import type { KubeletContext } from './options.ts';
 import { type DockerOptions, openDocker } from './runtime/docker/docker-runtime.ts';
+import { openFilesLimit } from './runtime/open-files.ts';
 import { readNodeMemory } from './stats/node-usage.ts';
 
 /** Connects to the container runtime, and reads the properties of this host. Only this file chooses the runtime. */
 export async function openLocalNode({ flags, signal }: KubeletContext, metrics: KubeletMetrics): Promise<LocalNode> {
   const name = nodeNameOf(flags.hostnameOverride);
+  const lowestScore = await lowestOomScore();
   const options: DockerOptions = {
     endpoint: flags.containerRuntimeEndpoint,
     timeoutMs: flags.runtimeRequestTimeout,
@@ -17,7 +19,9 @@ export async function openLocalNode({ flags, signal }: KubeletContext, metrics: 
     sandboxImage: flags.podInfraContainerImage,
     limits: {
       memoryBytes: (await readNodeMemory()).totalBytes,
-      lowestOomScore: await lowestOomScore(),
+      lowestOomScore: lowestScore,
+      // The same capability allows negative scores and higher limits.
+      openFiles: await openFilesLimit(lowestScore < 0),
       logFileBytes: quantityValue(flags.containerLogMaxSize),
       logFiles: flags.containerLogMaxFiles,
       pids: flags.podPidsLimit,

@@ -113,7 +113,10 @@ describe('with the driver cgroupfs', () => {
     write('proc/8/cgroup', '0::/other\n');
     for (const path of ['kubepods/poda/docker-c1.scope', 'other']) write(`sys/fs/cgroup/${path}/memory.oom.group`, '0');
     tree.killAsGroups([7, 8, 9].map((pid) => ({ id: 'c1', pid }) as ObservedContainer));
-    expect([read('kubepods/poda/docker-c1.scope/memory.oom.group'), read('other/memory.oom.group')]).toEqual(['1', '0']);
+    expect([read('kubepods/poda/docker-c1.scope/memory.oom.group'), read('other/memory.oom.group')]).toEqual([
+      '1',
+      '0',
+    ]);
     expect(failures).toEqual([]);
   });
 });

@@ -66,7 +66,11 @@ export class CgroupTree {
     const { cpuMilli, memoryBytes, pids } = this.#options.forPods;
     try {
       await this.#create();
-      await this.#set(this.#path(), { cpuShares: cpuShares(cpuMilli), memoryBytes, pids }, 'the memory limit of all pods');
+      await this.#set(
+        this.#path(),
+        { cpuShares: cpuShares(cpuMilli), memoryBytes, pids },
+        'the memory limit of all pods',
+      );
       this.#failure = undefined;
     } catch (error) {
       const effect = this.#exists ? 'Failed to limit the cgroup of all pods' : 'Pods run without cgroups of their own';

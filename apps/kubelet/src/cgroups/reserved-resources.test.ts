@@ -13,7 +13,10 @@ test.each([
   [{ gpu: '1' }, 'cannot reserve "gpu" resource'],
   [{ memory: 'much' }, 'invalid quantity "much" for "memory"'],
   [{ memory: '-1Mi' }, 'resource quantity for "memory" cannot be negative'],
-  [{ cpu: '1500m' }, 'nothing is left for pods, because resource "cpu" has a reservation of 2500m, but a capacity of 2000m'],
+  [
+    { cpu: '1500m' },
+    'nothing is left for pods, because resource "cpu" has a reservation of 2500m, but a capacity of 2000m',
+  ],
 ])('the reservation %j is refused', (kubeReserved, message) => {
   expect(() => parseReserved({ systemReserved: { cpu: '1' }, kubeReserved }, { cpuMilli: 2000 })).toThrow(
     `kubeReserved (--kube-reserved): ${message}`,

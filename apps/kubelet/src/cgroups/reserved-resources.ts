@@ -36,7 +36,8 @@ export function parseReserved(options: ReservationOptions, capacity: Partial<Nod
         throw new Error(`${flag}: cannot reserve "${name}" resource; use ${[...fields.keys()].join(', ')}`);
       }
       const quantity = tryParseQuantity(text);
-      if (typeof quantity === 'string') throw new Error(`${flag}: invalid quantity "${text}" for "${name}": ${quantity}`);
+      if (typeof quantity === 'string')
+        throw new Error(`${flag}: invalid quantity "${text}" for "${name}": ${quantity}`);
       const amount = name === 'cpu' ? quantityMilliValue(quantity) : quantityValue(quantity);
       if (amount < 0) throw new Error(`${flag}: resource quantity for "${name}" cannot be negative: ${text}`);
       sum[field] += amount;

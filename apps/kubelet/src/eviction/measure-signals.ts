@@ -15,7 +15,11 @@ export interface SignalMeasurement {
  * @param memoryForPodsBytes memory that pods can use before they reach their common limit. With reserved memory, this
  * can be less than the node has available.
  */
-export async function measureSignals(rootDir: string, imageFsPath: string, memoryForPodsBytes: number): Promise<SignalMeasurement> {
+export async function measureSignals(
+  rootDir: string,
+  imageFsPath: string,
+  memoryForPodsBytes: number,
+): Promise<SignalMeasurement> {
   const [memory, processes, nodeFs, imageFs] = await Promise.all([
     readNodeMemory(),
     readProcessCount(),
@@ -24,7 +28,10 @@ export async function measureSignals(rootDir: string, imageFsPath: string, memor
   ]);
   return {
     observations: {
-      'memory.available': { available: Math.min(memory.availableBytes, memoryForPodsBytes), capacity: memory.totalBytes },
+      'memory.available': {
+        available: Math.min(memory.availableBytes, memoryForPodsBytes),
+        capacity: memory.totalBytes,
+      },
       'pid.available': { available: processes.max - processes.running, capacity: processes.max },
       ...filesystemSignals('nodefs', nodeFs),
       ...filesystemSignals('imagefs', imageFs),

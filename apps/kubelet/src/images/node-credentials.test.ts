@@ -12,11 +12,10 @@ beforeEach(() => {
   writeFileSync(join(folder, '.docker/config.json'), configOf('home'));
 });
 afterEach(() => rmSync(folder, { recursive: true }));
-vi.mock('node:os', async (original) => ({ ...(await original<object>()), homedir: () => folder }));
 
 test('the file in the root directory has priority over the login of the user, and is only for its registries', async () => {
   const users = async (image: string): Promise<string[]> =>
-    (await readNodeCredentials(image, folder, { warn() {} })).map(({ username }) => username);
+    (await readNodeCredentials(image, folder, { warn() {} }, folder)).map(({ username }) => username);
   expect(await users('r.example.com/web')).toEqual(['home']);
   writeFileSync(join(folder, 'config.json'), configOf('kubelet'));
   expect([await users('r.example.com/web'), await users('other.example.com/web')]).toEqual([['kubelet'], []]);
@@ -26,6 +25,8 @@ test('a damaged file is skipped, and reported without its content', async () => 
   const path = join(folder, 'config.json');
   writeFileSync(path, '{"password": hunter2}');
   const warn = vi.fn();
-  expect(await readNodeCredentials('r.example.com/web', folder, { warn })).toMatchObject([{ username: 'home' }]);
+  expect(await readNodeCredentials('r.example.com/web', folder, { warn }, folder)).toMatchObject([
+    { username: 'home' },
+  ]);
   expect(warn.mock.calls).toEqual([[{ path, reason: 'invalid JSON' }, 'registry logins not read']]);
 });

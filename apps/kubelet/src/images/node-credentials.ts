@@ -12,8 +12,9 @@ export async function readNodeCredentials(
   image: string,
   rootDir: string,
   log: Pick<Logger, 'warn'>,
+  home = homedir(),
 ): Promise<RegistryCredentials[]> {
-  for (const folder of [rootDir, join(homedir(), '.docker'), '/.docker']) {
+  for (const folder of [rootDir, join(home, '.docker'), '/.docker']) {
     const path = join(folder, 'config.json');
     try {
       return findNodeCredentials(image, JSON.parse(await readTextFile(path)));

@@ -35,7 +35,9 @@ export function findRegistryCredentials(image: string, secrets: readonly Secret[
 
 /** Returns the credentials for the registry of an image in a config.json of Docker, in the same order. */
 export function findNodeCredentials(image: string, config: unknown): RegistryCredentials[] {
-  return findCredentials(image, [{ secret: undefined, entries: objectOf((objectOf(config) as { auths?: unknown }).auths) }]);
+  return findCredentials(image, [
+    { secret: undefined, entries: objectOf((objectOf(config) as { auths?: unknown }).auths) },
+  ]);
 }
 
 function findCredentials(
@@ -50,8 +52,7 @@ function findCredentials(
       const address = parseRegistryAddress(text);
       if (!matchesRegistryOfImage(address, image)) continue;
       const login = loginOf(entry);
-      if (login !== undefined)
-        found.push({ address, credentials: { ...login, server, secret } });
+      if (login !== undefined) found.push({ address, credentials: { ...login, server, secret } });
     }
   }
   return found.toSorted((a, b) => compareSpecific(a.address, b.address)).map(({ credentials }) => credentials);

@@ -84,10 +84,7 @@ export class NodeObserver {
  * Returns the resources that pods cannot use, so that they are not allocatable: the reserved ones, and the memory and
  * disk space below the hard eviction thresholds.
  */
-function reservedFor(
-  options: KubeletOptions,
-  { memoryBytes, diskBytes }: HostInfo,
-): NodeStatusInput['reserved'] {
+function reservedFor(options: KubeletOptions, { memoryBytes, diskBytes }: HostInfo): NodeStatusInput['reserved'] {
   const thresholds = parseThresholds(options);
   const reserved = parseReserved(options);
   const below = (signal: EvictionThreshold['signal'], capacity: number): number => {

@@ -60,6 +60,8 @@ export interface NodeContainerSettings {
   readonly logFiles: number;
   /** Maximum number of processes and threads of a container, also if its pod has no cgroup; -1 for no limit. */
   readonly pids: number;
+  /** Maximum number of open files of a process; undefined for the default of the runtime. */
+  readonly openFiles?: number | undefined;
   /** Whether containers without a seccomp profile get the runtime's default profile. */
   readonly seccompDefault: boolean;
 }

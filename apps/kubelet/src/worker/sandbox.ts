@@ -53,7 +53,9 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
   const files = ip.then((address) => writeFiles(worker, pod, address));
   const created = ip.then(() => createContainer(worker, pod, attempt, cgroupParent));
   const id = Promise.all([created, files]).then(([sandboxId]) => sandboxId);
-  const ready = Promise.all([ip, id]).then(([, sandboxId]) => startSandbox(worker, pod, attempt, sandboxId, cgroupParent));
+  const ready = Promise.all([ip, id]).then(([, sandboxId]) =>
+    startSandbox(worker, pod, attempt, sandboxId, cgroupParent),
+  );
   ready.then(
     () => {
       worker.history.sandboxHold = undefined;
@@ -72,7 +74,12 @@ async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Pro
   return network.reserve({ podUid: worker.uid, attempt });
 }
 
-async function createContainer(worker: PodHandle, pod: Pod, attempt: number, cgroupParent: string | undefined): Promise<string> {
+async function createContainer(
+  worker: PodHandle,
+  pod: Pod,
+  attempt: number,
+  cgroupParent: string | undefined,
+): Promise<string> {
   const { runtime, dns } = worker.parts;
   const hostname = podNames(pod, dns.clusterDomain).kernelHostname;
   await checkSandboxSupport(worker, pod);
@@ -80,11 +87,20 @@ async function createContainer(worker: PodHandle, pod: Pod, attempt: number, cgr
   return runtime.createSandbox({ pod, attempt, hostname, placement });
 }
 
-async function startSandbox(worker: PodHandle, pod: Pod, attempt: number, id: string, cgroupParent: string | undefined): Promise<void> {
+async function startSandbox(
+  worker: PodHandle,
+  pod: Pod,
+  attempt: number,
+  id: string,
+  cgroupParent: string | undefined,
+): Promise<void> {
   const { runtime, containerCache } = worker.parts;
   await runtime.startSandbox(id);
   // The limits are set only now, because a low CPU limit would slow down the start of the sandbox.
-  const steps = [setPodCgroup(worker, pod, cgroupParent), isHostNetwork(pod) ? Promise.resolve() : connect(worker, attempt, id)];
+  const steps = [
+    setPodCgroup(worker, pod, cgroupParent),
+    isHostNetwork(pod) ? Promise.resolve() : connect(worker, attempt, id),
+  ];
   for (const step of await Promise.allSettled(steps)) if (step.status === 'rejected') throw step.reason;
   await containerCache.refresh(id);
 }

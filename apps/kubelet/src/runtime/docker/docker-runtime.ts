@@ -31,7 +31,7 @@ import { ensurePauseImage } from './pause-image.ts';
 import { createSandboxConfig, createContainerConfig, resourceConfig } from './settings/container-config.ts';
 import { type ImageAccounts, needsImageAccounts, determineContainerGroups } from './settings/container-groups.ts';
 import { type ContainerOwner, dockerName, podLabels, ownerFilter, containerLabels } from './settings/labels.ts';
-import { readSeccompProfile } from './settings/security-options.ts';
+import { checkAppArmorProfile, readSeccompProfile } from './settings/security-options.ts';
 import { execInContainer } from './streams/exec-sync.ts';
 import { execWithStreams, attach } from './streams/exec.ts';
 import { readLogs, logBytes } from './streams/logs.ts';
@@ -121,6 +121,7 @@ class DockerRuntime implements ContainerRuntime {
     const identity = needsImageAccounts(pod, user ?? imageUser)
       ? determineContainerGroups(pod, user, imageUser, await this.#accountsOf(config))
       : { user, groups: [] };
+    await checkAppArmorProfile(pod, config.container);
     const seccompJson = seccompFile === undefined ? undefined : await readSeccompProfile(seccompFile);
     return this.#create(
       createContainerConfig({ ...config, ...identity, seccompJson, owner, limits, engine: this.info }),

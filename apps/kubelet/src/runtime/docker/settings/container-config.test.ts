@@ -146,6 +146,12 @@ test('--pod-max-pids limits the processes of each container', () => {
   expect(hostOf({})).not.toHaveProperty('PidsLimit');
 });
 
+test('containers get the limit of open files', () => {
+  const Ulimits = [{ Name: 'nofile', Soft: 1000, Hard: 1000 }];
+  expect(hostOf({}, {}, { limits: { ...limits, openFiles: 1000 } })).toMatchObject({ Ulimits });
+  expect(hostOf({})).not.toHaveProperty('Ulimits');
+});
+
 test('capabilities and privileged mode are passed on', () => {
   const securityContext = { privileged: true, capabilities: { add: ['SYS_TIME'], drop: ['ALL'] } };
   expect(hostOf({ securityContext })).toMatchObject({ Privileged: true, CapAdd: ['SYS_TIME'], CapDrop: ['ALL'] });
@@ -205,12 +211,17 @@ test('sysctls are set in the sandbox, under names with dots', () => {
     { name: 'net/ipv4/tcp_syncookies', value: '0' },
     { name: 'kernel.shm_rmid_forced', value: '1' },
   ];
-  const config = createSandboxConfig(owner, 'pause', {
-    pod: podOf({ securityContext: { sysctls } }),
-    attempt: 0,
-    hostname: 'p',
-    placement: {},
-  }, limits);
+  const config = createSandboxConfig(
+    owner,
+    'pause',
+    {
+      pod: podOf({ securityContext: { sysctls } }),
+      attempt: 0,
+      hostname: 'p',
+      placement: {},
+    },
+    limits,
+  );
   expect(config.HostConfig?.Sysctls).toEqual({ 'net.ipv4.tcp_syncookies': '0', 'kernel.shm_rmid_forced': '1' });
 });
 

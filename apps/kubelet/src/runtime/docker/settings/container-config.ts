@@ -3,7 +3,12 @@ import type { ContainerCreateOptions, HostConfig } from 'dockerode';
 import { EnvError } from '../../../env/container-env.ts';
 import { expandVariables, processBudget } from '../../../env/expand.ts';
 import { sysctlName } from '../../../pod/admission/sysctls.ts';
-import { oomScore, createResourceSettings, cpuPeriodUs, sandboxOomScore } from '../../../pod/settings/resource-settings.ts';
+import {
+  oomScore,
+  createResourceSettings,
+  cpuPeriodUs,
+  sandboxOomScore,
+} from '../../../pod/settings/resource-settings.ts';
 import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
 import { specHash } from '../../../pod/state/pod-properties.ts';
 import type {
@@ -124,6 +129,10 @@ function hostConfig(input: ContainerInput): HostConfig {
     ],
     OomScoreAdj: Math.max(oomScore(pod, container, limits.memoryBytes), limits.lowestOomScore),
     ...(limits.pids > 0 ? { PidsLimit: limits.pids } : {}),
+    // A rootless engine cannot raise its own limit.
+    ...(limits.openFiles === undefined || engine.mapsUsers
+      ? {}
+      : { Ulimits: [{ Name: 'nofile', Soft: limits.openFiles, Hard: limits.openFiles }] }),
     ...placementSettings(input.placement),
     ...resourceConfig(createResourceSettings(pod, container)),
   };

@@ -40,6 +40,27 @@ function localAppArmorOption(name: string): string {
 }
 
 /**
+ * Checks that the kernel has the AppArmor profile of type Localhost that a container uses. Docker's own error does not
+ * name the profile.
+ * @param root the folder that contains /sys
+ * @throws {Error} with upstream's message
+ */
+export async function checkAppArmorProfile(pod: Pod, container: Container, root = ''): Promise<void> {
+  const { type, localhostProfile: name = '' } = appArmorProfile(pod, container) ?? {};
+  if (type !== 'Localhost') return;
+  const loaded = await readFile(`${root}/sys/kernel/security/apparmor/profiles`, 'utf8').catch(
+    (error: NodeJS.ErrnoException) => {
+      // A kubelet in a container may not see the list. The runtime then decides.
+      if (error.code === 'ENOENT' || error.code === 'EACCES') return undefined;
+      throw error;
+    },
+  );
+  // Each line has a name and a mode, such as `docker-default (enforce)`.
+  const names = loaded?.split('\n').map((line) => line.replace(/ \(\w+\)$/, ''));
+  if (names?.includes(name) === false) throw new Error(`apparmor profile not found ${name}`);
+}
+
+/**
  * Reads a seccomp profile, because Docker needs its content.
  * @throws {Error} with upstream's message
  */

@@ -125,6 +125,35 @@ test('can be reached from outside, and exactly one node has it', async () => {
   expect(holders()).toEqual([await holderOfLease()]);
 });
 
+test('a client learns the hardware address of the new node after every move', async () => {
+  const [first = ''] = holders();
+  const other = first === 'node1' ? 'node2' : 'node1';
+  const ip = (netns: string, ...args: string[]): string =>
+    execFileSync('ip', ['-n', netns, ...args], { encoding: 'utf8' });
+  const hardwareAddress = (text: string): string | undefined => /(?:ether|lladdr) (\S+)/.exec(text)?.[1];
+  const change = (patch: object) =>
+    api.running.client.resource(services).patch('web', patch, { type: 'merge', ...inDefault });
+  const moveEndpoint = (node: string) => {
+    const pod = network.pods.find((one) => one.node === node);
+    const endpoints = [{ addresses: [pod?.address], nodeName: node, conditions: { ready: true } }];
+    return api.running.client.resource(endpointSlices).patch('web-1', { endpoints }, { type: 'merge', ...inDefault });
+  };
+  await change({ spec: { externalTrafficPolicy: 'Local' } });
+  // The client sends nothing meanwhile, so only an announcement can change its entry.
+  for (const name of [other, first, other, first]) {
+    await moveEndpoint(name);
+    const netns = network.nodes.find((node) => node.name === name)?.netns ?? '';
+    const expected = hardwareAddress(ip(netns, 'link', 'show', 'eth0'));
+    await until(
+      () => hardwareAddress(ip(network.outside.netns, 'neighbour', 'show', address)),
+      (found) => found === expected,
+    );
+  }
+  await change({ spec: { externalTrafficPolicy: 'Cluster' } });
+  await moveEndpoint('node1');
+  await until(ask, (answer) => answer.startsWith('pod '));
+});
+
 test('moves to another node when its node fails, and is never on two nodes', async () => {
   const [first = ''] = holders();
   // A paused process is the most difficult case, because the address must be removed without it.

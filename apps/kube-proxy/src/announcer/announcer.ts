@@ -147,14 +147,16 @@ export class Announcer {
     const all = held.flat();
     try {
       await runIp(all.flatMap(addressCommand));
-      await runIp(all.flatMap((one) => this.#announcement(one)));
     } catch (error) {
       this.#failedMs = performance.now();
-      log.error(
-        { err: error, addresses: all.map(({ address }) => address) },
-        'could not announce load balancer addresses',
-      );
+      log.error({ err: error, addresses: all.map(({ address }) => address) }, 'could not add load balancer addresses');
+      return;
     }
+    // The addresses also work without an announcement, after the caches of the neighbours have expired.
+    await runIp(
+      all.flatMap((one) => this.#announcement(one)),
+      ['-force'],
+    ).catch((error: unknown) => log.warn({ err: error }, 'could not announce load balancer addresses'));
   }
 
   async #hold(address: string, signal: AbortSignal): Promise<HeldAddress[]> {
@@ -235,14 +237,17 @@ export class Announcer {
   }
 
   /**
-   * Returns the command that makes the kernel send a gratuitous ARP request, which updates the neighbour caches of
-   * other hosts. Returns none if the last request was sent a short time ago.
+   * Returns the command that makes the kernel send gratuitous ARP requests, which update the neighbour caches of other
+   * hosts. Returns none if the last ones were sent a short time ago.
+   *
+   * The kernel probes a neighbour at the hardware address of its entry. That must be the broadcast address: an entry
+   * from an earlier move has the address of the last holder.
    */
   #announcement({ address, device }: HeldAddress): string[] {
     const nowMs = performance.now();
     if (nowMs - (this.#announcedMs.get(address) ?? -Infinity) < repeatMs) return [];
     this.#announcedMs.set(address, nowMs);
-    return [`neighbour replace ${address} dev ${device} use`];
+    return [`neighbour replace ${address} dev ${device} lladdr ff:ff:ff:ff:ff:ff nud probe`];
   }
 }
 
@@ -269,7 +274,7 @@ function requestOptions(signal: AbortSignal): { namespace: string; signal: Abort
 }
 
 /** Runs several `ip` commands in one process. */
-async function runIp(commands: readonly string[]): Promise<void> {
+async function runIp(commands: readonly string[], flags: readonly string[] = []): Promise<void> {
   if (commands.length === 0) return;
-  await runProgram('ip', ['-batch', '-'], { input: `${commands.join('\n')}\n`, timeoutMs: programTimeoutMs });
+  await runProgram('ip', [...flags, '-batch', '-'], { input: `${commands.join('\n')}\n`, timeoutMs: programTimeoutMs });
 }

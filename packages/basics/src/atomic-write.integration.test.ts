@@ -11,7 +11,9 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 describe.each([writeFileAtomically, writeFileAtomicallySync].map((write) => ({ name: write.name, write })))(
   '$name',
-  ({ name, write }) => {
+  ({ name, write: writeFile }) => {
+    const write = async (...args: Parameters<typeof writeFileAtomicallySync>): Promise<void> => writeFile(...args);
+
     test('replaces a file, which is private by default', async () => {
       const path = join(folder, 'file');
       await write(path, 'old', { mode: 0o666 });
@@ -23,7 +25,7 @@ describe.each([writeFileAtomically, writeFileAtomicallySync].map((write) => ({ n
 
     test('leaves no temporary file after a failure', async () => {
       mkdirSync(join(folder, 'folder'));
-      await expect(async () => write(join(folder, 'folder'), 'text')).rejects.toThrow('EISDIR');
+      await expect(write(join(folder, 'folder'), 'text')).rejects.toThrow('EISDIR');
       expect(readdirSync(folder)).toEqual(['folder']);
     });
 

@@ -85,6 +85,27 @@ test('the files of cgroup version 1 are read', async () => {
   expect(readCgroupStats({ pid: 7 }, root)).toEqual({ ...expected, pressure: [] });
 });
 
+test.each([
+  {
+    version: 1,
+    cpu: 'cpuacct/a/cpuacct.usage',
+    usage: 'memory/a/memory.usage_in_bytes',
+    threads: 'pids/a/pids.current',
+  },
+  { version: 2, cpu: 'a/cpu.stat', usage: 'a/memory.current', threads: 'a/pids.current' },
+])('without CPU usage, only values that the kernel changes are read again (version $version)', async (files) => {
+  const container = { pid: 7 };
+  const cpu = (time: number): string => (files.version === 1 ? `${time}000` : `usage_usec ${time}`);
+  const cgroup = files.version === 1 ? '1:memory,cpuacct,pids:/a' : '0::/a';
+  await write('proc/7', { cgroup });
+  await write('sys/fs/cgroup', { [files.cpu]: cpu(5), [files.usage]: '1000', [files.threads]: '3' });
+  expect(readCgroupStats(container, root)).toMatchObject({ memory: { usage: 1000 }, threads: 3 });
+  await write('sys/fs/cgroup', { [files.usage]: '900', [files.threads]: '4' });
+  expect(readCgroupStats(container, root)).toMatchObject({ memory: { usage: 900 }, threads: 3 });
+  await write('sys/fs/cgroup', { [files.cpu]: cpu(6) });
+  expect(readCgroupStats(container, root)).toMatchObject({ memory: { usage: 900 }, threads: 4 });
+});
+
 test('a process that has ended has no statistics', () => {
   expect(readCgroupStats({ pid: 7 }, root)).toBeUndefined();
 });

@@ -56,72 +56,97 @@ export interface IoStats {
 /** Length of a clock tick in nanoseconds. It is the unit of the times in cpuacct.stat. */
 const tickNs = 1e7;
 
+/** The last statistics of each container. */
+const latest = new WeakMap<ContainerProcess, CgroupStats>();
+
 /**
  * Reads the statistics of a container. Returns undefined if the container has ended. The files are read synchronously,
  * because asynchronous reads need ten times as much CPU time.
+ *
+ * If the container has used no CPU time since the last call, its processes have done nothing. Then only the values that
+ * the kernel can change by itself are read: it frees memory, swaps it out, and writes changed files to the disk.
  */
 export function readCgroupStats(container: ContainerProcess, root = ''): CgroupStats | undefined {
   try {
     const paths = cgroupPathsOf(container, root);
     const unified = paths.get('');
+    const last = latest.get(container);
     const groups = `${root}/sys/fs/cgroup`;
-    return paths.size === 1 && unified !== undefined ? readV2(unified, groups) : readV1(paths, groups);
+    const stats =
+      paths.size === 1 && unified !== undefined ? readV2(unified, groups, last) : readV1(paths, groups, last);
+    latest.set(container, stats);
+    return stats;
   } catch (error) {
     if (isProcessGone(error)) return undefined;
     throw error;
   }
 }
 
-function readV2(path: string, groups: string): CgroupStats {
+function readV2(path: string, groups: string, last: CgroupStats | undefined): CgroupStats {
   const read = (file: string): string => readOptional(`${groups}${path}/${file}`);
   const usage = Number(readFileSync(`${groups}${path}/memory.current`, 'utf8'));
   const cpu = numbersOf(read('cpu.stat'));
   const stat = numbersOf(read('memory.stat'));
+  const total = cpu('usage_usec') * 1000;
+  const io = parseIoV2(read('io.stat'));
+  const memory = {
+    usage,
+    workingSet: Math.max(usage - stat('inactive_file'), 0),
+    cache: stat('file'),
+    rss: stat('anon'),
+    swap: Number(read('memory.swap.current')),
+    mappedFile: stat('file_mapped'),
+    kernel: stat('kernel') || stat('slab') + stat('kernel_stack'),
+    pageFaults: stat('pgfault'),
+    majorPageFaults: stat('pgmajfault'),
+  };
+  if (last?.cpu.total === total) return { ...last, io, memory: { ...last.memory, ...memory } };
   const events = numbersOf(read('memory.events'));
   return {
     path,
     cpu: {
-      total: cpu('usage_usec') * 1000,
+      total,
       user: cpu('user_usec') * 1000,
       system: cpu('system_usec') * 1000,
       periods: cpu('nr_periods'),
       throttledPeriods: cpu('nr_throttled'),
       throttled: cpu('throttled_usec') * 1000,
     },
-    memory: {
-      usage,
-      workingSet: Math.max(usage - stat('inactive_file'), 0),
-      cache: stat('file'),
-      rss: stat('anon'),
-      swap: Number(read('memory.swap.current')),
-      mappedFile: stat('file_mapped'),
-      kernel: stat('kernel') || stat('slab') + stat('kernel_stack'),
-      pageFaults: stat('pgfault'),
-      majorPageFaults: stat('pgmajfault'),
-      max: Number(read('memory.peak')),
-      limitHits: events('max'),
-    },
+    memory: { ...memory, max: Number(read('memory.peak')), limitHits: events('max') },
     processes: countLines(read('cgroup.procs')),
     threads: Number(read('pids.current')),
     oomKills: events('oom_kill'),
-    io: parseIoV2(read('io.stat')),
+    io,
     pressure: ['cpu', 'memory', 'io'].flatMap((resource) => pressureOf(resource, read(`${resource}.pressure`))),
   };
 }
 
-function readV1(paths: ReadonlyMap<string, string>, groups: string): CgroupStats {
+function readV1(paths: ReadonlyMap<string, string>, groups: string, last: CgroupStats | undefined): CgroupStats {
   const read = (file: string): string => {
     const [controller = '', name] = file.split('/');
     return readOptional(`${groups}/${controller}${paths.get(controller) ?? ''}/${name}`);
   };
   const path = paths.get('memory') ?? '';
   const usage = Number(readFileSync(`${groups}/memory${path}/memory.usage_in_bytes`, 'utf8'));
+  const total = Number(read('cpuacct/cpuacct.usage'));
   const stat = numbersOf(read('memory/memory.stat'));
+  const memory = {
+    usage,
+    workingSet: Math.max(usage - stat('total_inactive_file'), 0),
+    cache: stat('total_cache'),
+    rss: stat('total_rss'),
+    swap: stat('total_swap'),
+    mappedFile: stat('total_mapped_file'),
+    kernel: Number(read('memory/memory.kmem.usage_in_bytes')),
+    pageFaults: stat('total_pgfault'),
+    majorPageFaults: stat('total_pgmajfault'),
+  };
+  if (last?.cpu.total === total) return { ...last, memory: { ...last.memory, ...memory } };
   const [times, quota] = [numbersOf(read('cpuacct/cpuacct.stat')), numbersOf(read('cpu/cpu.stat'))];
   return {
     path,
     cpu: {
-      total: Number(read('cpuacct/cpuacct.usage')),
+      total,
       user: times('user') * tickNs,
       system: times('system') * tickNs,
       periods: quota('nr_periods'),
@@ -129,15 +154,7 @@ function readV1(paths: ReadonlyMap<string, string>, groups: string): CgroupStats
       throttled: quota('throttled_time'),
     },
     memory: {
-      usage,
-      workingSet: Math.max(usage - stat('total_inactive_file'), 0),
-      cache: stat('total_cache'),
-      rss: stat('total_rss'),
-      swap: stat('total_swap'),
-      mappedFile: stat('total_mapped_file'),
-      kernel: Number(read('memory/memory.kmem.usage_in_bytes')),
-      pageFaults: stat('total_pgfault'),
-      majorPageFaults: stat('total_pgmajfault'),
+      ...memory,
       max: Number(read('memory/memory.max_usage_in_bytes')),
       limitHits: Number(read('memory/memory.failcnt')),
     },

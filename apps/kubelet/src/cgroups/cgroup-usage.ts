@@ -10,7 +10,7 @@ export interface CgroupUsage {
   readonly rssBytes: number;
 }
 
-/** The first process of a container. */
+/** The first process of a container. The kubelet creates a new object when the container has been started again. */
 export interface ContainerProcess {
   readonly pid: number;
 }
@@ -19,9 +19,16 @@ export interface ContainerProcess {
 const v1Keys = { inactive: 'total_inactive_file', rss: 'total_rss' };
 const v2Keys = { inactive: 'inactive_file', rss: 'anon' };
 
+/** The cgroups of the measured containers. They do not change while a container runs. */
+const knownPaths = new WeakMap<ContainerProcess, ReadonlyMap<string, string>>();
+
 /** Returns the path of the cgroup of a container for each controller, as parseCgroupPaths() does. */
 export function cgroupPathsOf(container: ContainerProcess, root: string): ReadonlyMap<string, string> {
-  return parseCgroupPaths(readFileSync(`${root}/proc/${container.pid}/cgroup`, 'utf8'));
+  const known = knownPaths.get(container);
+  if (known !== undefined) return known;
+  const paths = parseCgroupPaths(readFileSync(`${root}/proc/${container.pid}/cgroup`, 'utf8'));
+  knownPaths.set(container, paths);
+  return paths;
 }
 
 /** Reports whether a file in /proc or a cgroup could not be read because the process or cgroup no longer exists. */

@@ -106,6 +106,16 @@ test('shares one HTTP/2 session between requests and watches', async () => {
   await Promise.all(watches);
 });
 
+test('sends many large requests at the same time', async () => {
+  await using server = await startFakeServer(async (request, response) => {
+    sendJson(response, 200, { length: (await readBody(request)).length });
+  });
+  await using client = new RestClient(server.config);
+  const body = { text: 'x'.repeat(2 ** 20) };
+  const answers = Array.from({ length: 40 }, () => client.request({ method: 'POST', path: '/api', body }));
+  expect(await Promise.all(answers)).toEqual(new Array(40).fill({ length: JSON.stringify(body).length }));
+});
+
 test('throws the StatusError in an ERROR event of a watch', async () => {
   const status = { kind: 'Status', status: 'Failure', reason: 'Expired', code: 410, message: 'too old' };
   await using server = await startFakeServer((_request, response) => {

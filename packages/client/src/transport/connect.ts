@@ -22,6 +22,8 @@ export async function connect(server: URL, tls: TlsIdentity, timing: ConnectTimi
   const session = connectHttp2(server.origin, {
     createConnection: () => socket,
     settings: { initialWindowSize: streamWindowBytes, enablePush: false },
+    // In megabytes. Node fails requests while more than this waits to be sent, and its default is 10.
+    maxSessionMemory: 2_000,
   });
   return new Http2Transport(server.origin, session, timing.liveness);
 }

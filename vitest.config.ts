@@ -162,7 +162,7 @@ export default defineConfig({
     // Node runs the sources itself, as it does in production. Files of one worker share the modules that they import.
     experimental: { viteModuleRunner: false, nodeLoader: false },
     sequence: { sequencer: ByName },
-    // What fails first tells more than what fails because of it.
+    // Later failures are often caused by the first one.
     bail: process.env['CI'] === undefined ? 0 : 1,
     projects: named !== undefined ? [...everywhere, ...onThisHost] : everywhere,
   },

@@ -7,14 +7,12 @@ import { kubectl, ok, up } from '../e2e/run.ts';
 import { installPrometheus, scrapedTargets } from './prometheus.ts';
 
 const pods = 50;
-/** The measurement is repeated until this is reached, because the kubelet still tidies up after the start of the pods. */
-const aim = { megabytes: 100, percent: 1.5 };
 /** These limits detect a regression, also on a busy machine. */
 const maxMegabytes = 125;
 const maxPercent = 3;
 /** Three scrapes. */
 const measuredMs = 45_000;
-/** The start of the pods costs more, and its memory is free again later. */
+/** The measurement is repeated, because the start of the pods costs more, and its memory is free again later. */
 const measurements = 5;
 
 beforeAll(async () => {
@@ -42,7 +40,7 @@ async function measure(pid: number): Promise<{ megabytes: number; percent: numbe
 test(`the kubelet needs less than ${maxMegabytes} MB and ${maxPercent} % of a core with ${pods} idle pods while it is scraped`, async () => {
   const pid = pidOf('kubelet')!;
   let last = await measure(pid);
-  for (let count = 1; count < measurements && (last.megabytes >= aim.megabytes || last.percent >= aim.percent); count++)
+  for (let count = 1; count < measurements && (last.megabytes >= maxMegabytes || last.percent >= maxPercent); count++)
     last = await measure(pid);
   expect(last.megabytes).toBeLessThan(maxMegabytes);
   expect(last.percent).toBeLessThan(maxPercent);

@@ -9,7 +9,7 @@ import { defaultConfig, scenarios, service, slice } from '../testing/scenarios.t
 const testdata = new URL('./testdata/', import.meta.url);
 const nothing: ObservedRules = new Map();
 
-/** What a scenario adds to the rules of a cluster without Services. `UPDATE_GOLDEN=1` rewrites them: review that. */
+/** The rules that a scenario adds to a cluster without Services. `UPDATE_GOLDEN=1` rewrites them; review the diff. */
 describe('the rules of each scenario match its golden file', () => {
   test.each(scenarios)('$name', ({ name, views, config, modelContext }) => {
     const set = createRulePlanner({ ...defaultConfig, ...config })(views, modelContext);

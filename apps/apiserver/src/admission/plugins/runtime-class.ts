@@ -66,7 +66,7 @@ function mergeNodeSelector(request: AdmissionRequest, { spec }: Pod, wanted: Rea
 /** Joins two lists of tolerations. Omits each toleration that another one in the lists covers. */
 function merged(own: readonly Toleration[], more: readonly Toleration[]): Toleration[] {
   const all = [...own, ...more];
-  // Of the tolerations that differ only in their seconds, the first of the longest covers the others.
+  // If tolerations differ only in their seconds, the first one with the longest time covers the others.
   const longest = new Map<string, Toleration>();
   for (const toleration of all) {
     const known = longest.get(idOf(toleration));

@@ -95,7 +95,7 @@ function paramsType({ served }: Registry, { paramKind }: ValidatingAdmissionPoli
 function kindsOf(registry: Registry, { matchConstraints }: ValidatingAdmissionPolicy['spec']): Served[] {
   const found = new Map<string, Served>();
   for (const { apiGroups = [], apiVersions = [], resources = [] } of matchConstraints?.resourceRules ?? []) {
-    // Of three long lists, only the beginnings are combined.
+    // If the three lists are long, only their beginnings are combined.
     const isLarge = apiGroups.length * apiVersions.length * resources.length > maxCombinations;
     const [groups, versions, plurals] = [apiGroups, apiVersions, resources].map((list) =>
       isLarge ? list.slice(0, maxKinds) : list,

@@ -1,5 +1,6 @@
 import { nodes, pods, services, type Node, type Pod } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
+import { retry } from '@wherry/basics';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
 import { CertificateFiles } from './bootstrap/certificate-files.ts';
@@ -21,6 +22,7 @@ import type { KubeletContext } from './options.ts';
 import { reclaimNodeResources, type NodeReclaimOptions } from './reclaim-node-resources.ts';
 import { followRuntime } from './runtime/follow-runtime.ts';
 import { RuntimeAvailability } from './runtime/runtime-availability.ts';
+import { isConnectionError } from './runtime/runtime-error.ts';
 import { readServingFiles } from './server/serving-certificate.ts';
 import { startServers } from './server/start-servers.ts';
 import { followShutdown } from './shutdown/follow-shutdown.ts';
@@ -40,7 +42,6 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const metrics = new KubeletMetrics(context.metrics);
   const local = await openLocalNode(context, metrics);
   const { name: nodeName, address, runtime } = local;
-  const sandboxImage = runtime.prepareSandboxImage();
 
   const certDir = options.certDir || `${options.rootDir}/pki`;
   const credentials = await openCredentials(context, nodeName, certDir);
@@ -82,7 +83,9 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     signal,
   );
   // Pod workers need the existing containers, the sandbox image and the Services.
-  await Promise.all([containerCache.relist(), sandboxImage, serviceInformer.waitForSync(signal)]);
+  const prepareRuntime = () => Promise.all([containerCache.relist(), runtime.prepareSandboxImage()]);
+  await retry(prepareRuntime, { timeoutMs: 120_000, intervalMs: 1_000, isTemporary: isConnectionError, signal });
+  await serviceInformer.waitForSync(signal);
   const podInformer = createPodInformer(client, nodeName, manager);
   const relist = () => Promise.all([metrics.relist(() => containerCache.relist(), now), network.bridge.ensure()]);
   running.push(

@@ -1,5 +1,5 @@
 export {
-  requestCertificate,
+  isTemporaryFailure, requestCertificate,
   type CertificateWaitOptions,
   type CertificateSigningSpec,
 } from './rest/certificate-signing.ts';

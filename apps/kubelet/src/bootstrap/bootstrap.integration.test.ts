@@ -1,4 +1,7 @@
+import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -222,6 +225,18 @@ test('an unknown token ends the start of a kubelet, and an apiserver that cannot
   await eventually(() => messages.includes('apiserver not reachable, will retry'));
   stop.abort();
   await expect(waiting).rejects.toThrow('aborted');
+});
+
+test('a dropped connection and a busy apiserver do not end the request for the first certificate', async () => {
+  const failures = ['drop', 504, 500, 429];
+  await using apiserver = createServer((request, response) => {
+    const failure = failures.shift() ?? 401;
+    if (typeof failure === 'number') response.writeHead(failure).end();
+    else request.socket.destroy();
+  }).listen(0, '127.0.0.1');
+  await once(apiserver, 'listening');
+  await writeBootstrap(cluster, [`http://127.0.0.1:${(apiserver.address() as AddressInfo).port}`]);
+  await expect(openClientCredentials(optionsOf(), stop.signal)).rejects.toThrow('the apiserver rejected the token');
 });
 
 test('without a kubeconfig and a bootstrap kubeconfig, the error names the missing file', async () => {

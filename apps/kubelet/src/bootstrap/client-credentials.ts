@@ -3,7 +3,7 @@ import { mkdir } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { writeFileAtomically } from '@wherry/basics';
-import { ConnectionError, RestClient, clusterEntryOf, loadKubeconfig, type ClientConfig } from '@wherry/client';
+import { RestClient, clusterEntryOf, isTemporaryFailure, loadKubeconfig, type ClientConfig } from '@wherry/client';
 import type { Logger } from '../logger.ts';
 import type { CertificateFiles } from './certificate-files.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';
@@ -134,7 +134,7 @@ function nextSteps({ bootstrapKubeconfig: path }: ClientCredentialsOptions): str
 }
 
 /**
- * Requests the first certificate. Retries while the apiserver cannot be reached, because the hosts of a cluster may
+ * Requests the first certificate. Retries while the apiserver is unreachable or busy, because the hosts of a cluster may
  * start in any order.
  */
 async function requestFirstCertificate(
@@ -148,7 +148,7 @@ async function requestFirstCertificate(
       const pair = await requestNodeCertificate(client, 'client', options.nodeName, {}, signal);
       return await options.files.store(pair, new Date(options.now()));
     } catch (error) {
-      if (signal.aborted || !(error instanceof ConnectionError)) throw explainError(error, options);
+      if (signal.aborted || !isTemporaryFailure(error)) throw explainError(error, options);
       options.log.warn({ err: error }, 'apiserver not reachable, will retry');
       await sleep(retryMs, undefined, { signal });
     }

@@ -1,4 +1,5 @@
-import { requestCertificate, type RestClient, type CertificateWaitOptions } from '@wherry/client';
+import { retry } from '@wherry/basics';
+import { isTemporaryFailure, requestCertificate, type RestClient, type CertificateWaitOptions } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import type { KeyPair } from '@wherry/pki';
 
@@ -20,6 +21,8 @@ export async function requestClientCertificate(
 ): Promise<KeyPair> {
   const { request, key } = await createCertificateRequest({ commonName, organizations });
   const usages = ['digital signature', 'client auth'];
-  const cert = await requestCertificate(client, { request, signerName, usages }, { timeoutMs, ...timeouts });
+  const limits = { timeoutMs: timeouts.timeoutMs ?? timeoutMs, signal: timeouts.signal };
+  const attempt = () => requestCertificate(client, { request, signerName, usages }, limits);
+  const cert = await retry(attempt, { ...limits, intervalMs: 1_000, isTemporary: isTemporaryFailure });
   return { cert, key };
 }

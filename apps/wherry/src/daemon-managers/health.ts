@@ -1,14 +1,19 @@
-import { poll } from '@wherry/basics';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Component } from '../daemons/components.ts';
+import { isBusy } from '../host/proc.ts';
 import type { DaemonManager } from './daemon-manager.ts';
 import { requestEndpoint } from './endpoint.ts';
 
 const requestTimeoutMs = 4_000;
+const minPauseMs = 20;
+const maxPauseMs = 3_000;
 
 export interface HealthLimits {
-  /** Time limit. The default is enough for a start on a slow host. */
+  /** Limit for the whole wait. */
   timeoutMs?: number;
-  /** Number of restarts after a crash that end the wait. With Infinity, only the time limit ends it. */
+  /** Limit for the part of the wait in which the daemon neither computes nor waits for a CPU or a disk. */
+  idleTimeoutMs?: number;
+  /** Number of restarts after a crash that end the wait. With Infinity, only the time limits end it. */
   maxRestarts?: number;
 }
 
@@ -16,28 +21,46 @@ export interface HealthLimits {
 export async function waitUntilHealthy(
   daemons: DaemonManager,
   { name, health }: Pick<Component, 'name' | 'health'>,
-  { timeoutMs = 180_000, maxRestarts = 3 }: HealthLimits = {},
+  limits: HealthLimits = {},
 ): Promise<void> {
-  let restartsBefore: number | undefined;
-  const hasFailed = async (): Promise<boolean> => {
-    const [found] = await daemons.list([name]);
-    if (found === undefined || found.state === 'stopped') return true;
-    restartsBefore ??= found.restarts;
-    return found.restarts - restartsBefore >= maxRestarts;
-  };
-  let problem: string | undefined;
-  const outcome = await poll(
-    async () => {
-      problem = await healthProblem(health);
-      if (problem === undefined) return 'healthy';
-      return maxRestarts < Infinity && (await hasFailed()) && 'stopped';
-    },
-    { timeoutMs },
-  );
-  if (outcome === 'healthy') return;
-  const failure = outcome ?? `is not healthy after ${timeoutMs / 1000} s: ${problem}`;
+  const failure = await waitForDaemon(daemons, name, () => healthProblem(health), limits);
+  if (failure === undefined) return;
+  const { hasStopped, seconds, problem } = failure;
+  const reason = hasStopped ? 'stopped' : `is not healthy after ${seconds} s: ${problem}`;
   const log = daemons.logFile?.(name) ?? 'its log';
-  throw new Error(`${name} ${failure}; last lines of ${log}:\n${await daemons.logTail(name)}`);
+  throw new Error(`${name} ${reason}; last lines of ${log}:\n${await daemons.logTail(name)}`);
+}
+
+/**
+ * Waits until `findProblem` returns nothing. A daemon that is busy gets more time, because a slow host needs minutes to
+ * start one. Returns the last problem if the wait has failed.
+ */
+export async function waitForDaemon(
+  daemons: DaemonManager,
+  name: string,
+  findProblem: () => Promise<string | undefined>,
+  limits: HealthLimits = {},
+): Promise<{ hasStopped: boolean; seconds: number; problem: string } | undefined> {
+  const { timeoutMs = 900_000, idleTimeoutMs = limits.timeoutMs ?? 180_000, maxRestarts = 3 } = limits;
+  const startMs = performance.now();
+  let restartsBefore: number | undefined;
+  let waitedMs = 0;
+  let idleMs = 0;
+  for (;;) {
+    const problem = await findProblem();
+    if (problem === undefined) return undefined;
+    const [found] = await daemons.list([name]);
+    restartsBefore ??= found?.restarts ?? 0;
+    const hasEnded = found === undefined || found.state === 'stopped' || found.restarts - restartsBefore >= maxRestarts;
+    const hasStopped = hasEnded && maxRestarts < Infinity;
+    if (hasStopped || waitedMs >= timeoutMs || idleMs >= idleTimeoutMs)
+      return { hasStopped, seconds: Math.round(waitedMs / 1000), problem };
+    // The pause grows, because on a slow host the checks take the CPU that the daemon needs.
+    await sleep(Math.min(maxPauseMs, Math.max(minPauseMs, waitedMs / 20)));
+    const passedMs = performance.now() - startMs - waitedMs;
+    waitedMs += passedMs;
+    if (found?.pid === undefined || !isBusy(found.pid)) idleMs += passedMs;
+  }
 }
 
 /** Returns the problem of a daemon's health endpoint, if it has one. */

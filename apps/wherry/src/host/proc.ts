@@ -31,6 +31,12 @@ export function hasEnded(pid: number): boolean {
   return stat === undefined || ['Z', 'X'].includes(stat.charAt(stat.lastIndexOf(')') + 2));
 }
 
+/** Returns whether the main thread of a process is running, or is waiting for a CPU or a disk. */
+export function isBusy(pid: number): boolean {
+  const stat = readFileIfExists(`/proc/${pid}/stat`) ?? '';
+  return ['R', 'D'].includes(stat.charAt(stat.lastIndexOf(')') + 2));
+}
+
 /** Returns the file to which a process writes its standard output. */
 export function stdoutPathOf(pid: number): string | undefined {
   try {

@@ -1,16 +1,14 @@
 import { existsSync, rmSync } from 'node:fs';
 import { type Node, nodes } from '@wherry/api';
-import { poll } from '@wherry/basics';
-import type { RestClient } from '@wherry/client';
+import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
 import { alreadyRunning } from '../daemon-managers/daemon-manager.ts';
+import { waitForDaemon } from '../daemon-managers/health.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
 import { bootstrapKubeconfigPath, hostDaemon } from '../daemons/host-daemons.ts';
 import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
 import { startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
-
-const readyTimeoutMs = 120_000;
 
 export interface NodeCredentials {
   /** CA certificate of the cluster (PEM). */
@@ -44,18 +42,23 @@ export async function startNode(
 }
 
 /** Waits until the kubelet of this host has reported Ready, at the given time or later. */
-export function waitForNode({ host, progress }: SetupContext, client: RestClient, sinceMs = 0): Promise<void> {
+export function waitForNode({ host, daemons, progress }: SetupContext, client: RestClient, sinceMs = 0): Promise<void> {
+  const findProblem = async (): Promise<string | undefined> => {
+    try {
+      const node = await findNode(client, host.nodeName);
+      if (node !== undefined && isNodeReadySince(node, sinceMs)) return undefined;
+      const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+      return ready?.message ?? 'the kubelet has not registered the node';
+    } catch (error) {
+      if (!isTemporaryFailure(error)) throw error;
+      return (error as Error).message;
+    }
+  };
   return progress.step(`node ${host.nodeName}`, async () => {
-    let node: Node | undefined;
-    const isReady = async (): Promise<boolean> => {
-      node = await findNode(client, host.nodeName);
-      return node !== undefined && isNodeReadySince(node, sinceMs);
-    };
-    if (await poll(isReady, { timeoutMs: readyTimeoutMs, intervalMs: 100 })) return 'Ready';
-    const reason =
-      node?.status?.conditions?.find(({ type }) => type === 'Ready')?.message ??
-      'the kubelet has not registered the node';
-    throw new Error(`node ${host.nodeName} is not Ready after ${readyTimeoutMs / 1000} s: ${reason}`);
+    const limits = { idleTimeoutMs: 120_000, maxRestarts: Infinity };
+    const failure = await waitForDaemon(daemons, 'kubelet', findProblem, limits);
+    if (failure === undefined) return 'Ready';
+    throw new Error(`node ${host.nodeName} is not Ready after ${failure.seconds} s: ${failure.problem}`);
   });
 }
 

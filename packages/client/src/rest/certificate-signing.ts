@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { certificateSigningRequests, type CertificateSigningRequest } from '@wherry/api';
+import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';
 
@@ -51,12 +52,18 @@ export async function requestCertificate(
   }
 }
 
-/** Returns the result of `get`, or undefined if the apiserver is unreachable. The caller then tries again later. */
+/** Returns whether a request may succeed later: the connection failed, or the apiserver is busy or starting. */
+export function isTemporaryFailure(error: unknown): boolean {
+  if (!(error instanceof StatusError)) return error instanceof ConnectionError;
+  return [429, 500, 502, 503, 504].includes(error.status.code ?? 0);
+}
+
+/** Returns the result of `get`, or undefined after a temporary failure. The caller then tries again later. */
 async function getIfReachable<T>(get: () => Promise<T>): Promise<T | undefined> {
   try {
     return await get();
   } catch (error) {
-    if (error instanceof ConnectionError) return undefined;
+    if (isTemporaryFailure(error)) return undefined;
     throw error;
   }
 }

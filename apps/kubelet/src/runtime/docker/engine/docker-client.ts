@@ -1,4 +1,5 @@
 import type { Readable } from 'node:stream';
+import { inspect } from 'node:util';
 import Docker from 'dockerode';
 import { type OperationObserver, interceptRequests } from './engine-operations.ts';
 
@@ -10,11 +11,8 @@ const newestTested = '1.51';
  * there is no limit.
  */
 export function createDockerClient(endpoint: string, timeoutMs?: number, observe?: OperationObserver): Docker {
-  // An engine that is shutting down still serves open connections. The kubelet would restart the stopped containers
-  // through them, and the next engine would have to stop these again. An Agent without keep-alive is no alternative:
-  // for each call, the library formats it with all its sockets for a debug message.
-  const headers = { Connection: 'close' };
-  const client = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, headers });
+  const options = { socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs, agent: createAgent() };
+  const client = new Docker(options);
   // The library would repeat all settings of a new container in the URL, which Docker and proxies write to their logs.
   // The environment variables contain values of Secrets.
   const create = client.createContainer.bind(client) as (options: object) => Promise<Docker.Container>;
@@ -22,6 +20,20 @@ export function createDockerClient(endpoint: string, timeoutMs?: number, observe
     create({ _query: name === undefined ? {} : { name }, _body: settings });
   interceptRequests(client, observe);
   return client;
+}
+
+/**
+ * Replaces Node's global agent, which has two faults here:
+ *
+ * - It keeps connections open, and an engine that is shutting down still serves them. The kubelet would restart the
+ *   stopped containers through them, and the next engine would have to stop these again.
+ * - It ends a call with "socket hang up" if the kubelet is busy for the five seconds after the call has begun.
+ */
+function createAgent(): object {
+  // A static import of node:http also loads Node's WebSocket client.
+  const { Agent } = process.getBuiltinModule('node:http');
+  // For each call, the library formats the agent with all its sockets for a debug message.
+  return Object.assign(new Agent(), { [inspect.custom]: () => 'Agent' });
 }
 
 /** The connections to a Docker engine. */

@@ -1,10 +1,9 @@
-import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { Component } from '../daemons/components.ts';
-import { daemonCommandLine } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import type { ServiceManager } from './daemon-manager.ts';
@@ -26,11 +25,8 @@ const component = (name: string, ...args: string[]): Component => ({
   health: { url: 'http://127.0.0.1:1', path: '/healthz' },
 });
 
-const textOf = (app: string, paths: ClusterPaths = clusterPaths(), version = 254): string => {
-  const { name, health, args } = component(app, '--v=2');
-  const command = daemonCommandLine({ name, health, args });
-  return unitText(paths, { name, app, command, health, wanted: true, generation: 1 }, version);
-};
+const textOf = (app: string, paths = clusterPaths(), command = ['/bin/sh', `/opt/wherry/${app}.mjs`]): string =>
+  unitText(paths, { name: app, app, command, health: component(app).health, wanted: true, generation: 1 });
 
 /** Parses a systemd unit to a map of sections, with the values of each key. */
 function parseUnit(text: string): Map<string, Map<string, string[]>> {
@@ -62,7 +58,9 @@ describe('the systemd units', () => {
     expect([...parseUnit(text).keys()]).toEqual(['Unit', 'Service', 'Install']);
     expect(parseUnit(text).get('Unit')?.get('StartLimitIntervalSec')).toEqual(['0']);
     expect(service.get('Restart')).toEqual(['always']);
-    expect(service.get('RestartMaxDelaySec')).toEqual(['60s']);
+    // A delay that grows would stay long for ever.
+    expect([service.get('RestartSec'), service.get('RestartSteps')]).toEqual([['2s'], undefined]);
+    expect(service.get('SyslogIdentifier')).toEqual([`wherry-${app}`]);
     expect(service.get('WatchdogSec')).toEqual(['3min']);
     // The signs of life come from a child process of the daemon.
     expect(service.get('NotifyAccess')).toEqual(['all']);
@@ -99,33 +97,33 @@ describe('the systemd units', () => {
     expect(service?.get('ReadWritePaths')).toEqual(['"/root/my cluster/state"']);
   });
 
-  test('allow the apiserver to write its audit log, and backups to another disk', () => {
-    const paths = clusterPaths();
-    const flags = ['--audit-log-path=/var/log/wherry/audit/apiserver.log', '--backup-dir=/mnt/a b'];
-    const { health, args } = component('apiserver', ...flags);
-    const command = daemonCommandLine({ name: 'apiserver', health, args });
-    const service = { name: 'apiserver', app: 'apiserver', command, health, wanted: true, generation: 1 };
-    expect(
-      parseUnit(unitText(paths, service, 254))
-        .get('Service')
-        ?.get('ReadWritePaths'),
-    ).toEqual(['/var/lib/wherry "/mnt/a b" /var/log/wherry/audit']);
+  test.each([
+    { command: ['/home/me/wherry/node', '/home/me/wherry/main.ts'], protectHome: 'read-only', privateTmp: 'yes' },
+    { command: ['/home/me/.nvm/node', '/opt/wherry/main.ts'], protectHome: 'read-only', privateTmp: 'yes' },
+    { command: ['/bin/node', '/opt/main.ts', '--config=/root/a.yaml'], protectHome: 'read-only', privateTmp: 'yes' },
+    { command: ['/bin/node', '/tmp/wherry/main.ts'], protectHome: 'yes', privateTmp: 'no' },
+  ])('do not hide the files of $command', ({ command, protectHome, privateTmp }) => {
+    for (const app of apps.filter((name) => name !== 'kubelet')) {
+      const service = parseUnit(textOf(app, clusterPaths(), command)).get('Service');
+      expect([service?.get('ProtectHome'), service?.get('PrivateTmp')]).toEqual([[protectHome], [privateTmp]]);
+      expect(service?.get('CapabilityBoundingSet')?.[0]).toContain('CAP_DAC_READ_SEARCH');
+    }
   });
 
-  test('wait five seconds on systemd versions without back-off', () => {
-    const service = parseUnit(textOf('kubelet', clusterPaths(), 252)).get('Service');
-    expect(service?.get('RestartSec')).toEqual(['5s']);
-    expect(service?.has('RestartSteps')).toBe(false);
+  test("create the folders of the apiserver's audit log and backups at each start, and allow it to write there", () => {
+    const flags = ['--audit-log-path=/var/log/wherry/audit/apiserver.log', '--backup-dir=/mnt/a b'];
+    const service = parseUnit(textOf('apiserver', clusterPaths(), ['/bin/node', 'main.ts', ...flags])).get('Service');
+    expect(service?.get('ExecStartPre')).toEqual(['-+mkdir -p /var/lib/wherry "/mnt/a b" /var/log/wherry/audit']);
+    expect(service?.get('ReadWritePaths')).toEqual(['/var/lib/wherry "-/mnt/a b" -/var/log/wherry/audit']);
   });
 
   test('quote characters with a special meaning for systemd', () => {
     const facts = {
       home: '/h%',
-      writable: ['/s'],
+      state: '/s',
+      outputFolders: [],
       command: ['/bin/node', '--a=$HOME', '--b=x y', '--c=50%', String.raw`--d="q"\ `],
       environment: { A: 'b c' },
-      isInHomeDirectory: false,
-      systemdVersion: 254,
     };
     expect(renderUnit('@EXEC_START@', facts)).toBe(
       String.raw`/bin/node "--a=$$HOME" "--b=x y" --c=50%% "--d=\"q\"\\ "`,
@@ -138,10 +136,9 @@ describe('the systemd units', () => {
   });
 
   test.skipIf(!hasAnalyze)('pass systemd-analyze verify without warnings', () => {
-    const version = Number(/\d+/.exec(execFileSync('systemd-analyze', ['--version'], { encoding: 'utf8' }))?.[0]);
     const paths = clusterPaths('/srv/a b');
     // Units of other packages are not installed on the test machine.
-    const texts = apps.map((app) => [app, textOf(app, paths, version).replaceAll(/^(Wants|After)=.*$/gm, '')] as const);
+    const texts = apps.map((app) => [app, textOf(app, paths).replaceAll(/^(Wants|After)=.*$/gm, '')] as const);
     expect(verify(texts.map(([app, text]) => [unitName(paths, app), text]))).toBe('');
     const wrong = texts[0]![1].replace('ProtectSystem=strict', 'ProtectSystem=strictly\nNonsense=1');
     expect(verify([['wrong.service', wrong]])).toMatch(/strictly[^]*Nonsense/);
@@ -181,7 +178,6 @@ describe('daemons as systemd units', () => {
     const [verb = '', ...rest] = args;
     const unit = rest.at(-1) ?? '';
     if (program === 'journalctl') return 'one\ntwo\n';
-    if (verb === '--version') return 'systemd 254 (254.1)\n+PAM\n';
     if (verb === 'show') {
       const running = active.has(rest[0]!);
       return `ActiveState=${running ? 'active' : 'inactive'}\nSubState=${running ? 'running' : 'dead'}\nMainPID=${running ? process.pid : 0}\nNRestarts=3\n`;
@@ -204,6 +200,8 @@ describe('daemons as systemd units', () => {
     expect(calls).toEqual([`enable ${unit}`]);
     expect(await services.ensure(component('kubelet', '--v=4'))).toBe('restarted');
     expect(readFileSync(join(folder(), unit), 'utf8')).toContain(' --v=4\n');
+    // systemd warns about other modes.
+    expect(statSync(join(folder(), unit)).mode & 0o777).toBe(0o644);
     expect(await services.list()).toMatchObject([{ name: 'kubelet', state: 'running', pid: process.pid, restarts: 3 }]);
     expect(await services.logTail('kubelet')).toBe('one\ntwo');
   });

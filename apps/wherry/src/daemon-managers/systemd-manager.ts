@@ -50,13 +50,11 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     ['active', 'activating', 'reloading'].includes((await properties(name))['ActiveState'] ?? '');
   const write = async (service: ServiceFile): Promise<'same' | 'changed'> => {
     writeServiceFile(paths, service);
-    const version = Number(/\d+/.exec(await systemctl('--version'))?.[0] ?? 0);
-    const text = unitText(paths, service, version);
+    const text = unitText(paths, service);
     if (readFileIfExists(unitFile(service.name)) === text) return 'same';
-    // systemd does not start a unit whose writable folders are missing.
-    for (const folder of [host.unitFolder, ...outputFolders(paths, service)]) mkdirSync(folder, { recursive: true });
-    // The CIS Benchmark asks for this mode. systemd itself reads the file as root.
-    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o600 });
+    mkdirSync(host.unitFolder, { recursive: true });
+    // systemd shows units to all users, and logs a warning at each reload if the file's mode suggests otherwise.
+    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o644 });
     await systemctl('daemon-reload');
     return 'changed';
   };
@@ -116,16 +114,14 @@ export function unitName(paths: ClusterPaths, name: string): string {
   return paths.state === clusterPaths().state ? `wherry-${name}.service` : `wherry-${hash}-${name}.service`;
 }
 
-export function unitText(paths: ClusterPaths, service: ServiceFile, systemdVersion: number): string {
+export function unitText(paths: ClusterPaths, service: ServiceFile): string {
   const { app, command } = service;
-  const folders = [paths.state, paths.config, ...outputFolders(paths, service)];
   return renderUnit(readFileSync(join(deployFilePath('systemd'), `${app}.service`), 'utf8'), {
     home: paths.home,
-    writable: [paths.state, ...outputFolders(paths, service)],
+    state: paths.state,
+    outputFolders: outputFolders(paths, service),
     command,
     environment: daemonEnvironment(command),
-    isInHomeDirectory: folders.some((path) => /^\/(home|root|run\/user)(\/|$)/.test(path)),
-    systemdVersion,
   });
 }
 

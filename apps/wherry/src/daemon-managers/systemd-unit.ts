@@ -1,37 +1,46 @@
 export interface UnitFacts {
   home: string;
-  /** Folders to which the daemon may write. */
-  writable: readonly string[];
+  /** Folder of the store. */
+  state: string;
+  /** Further folders to which the daemon writes. It also starts if they cannot be created. */
+  outputFolders: readonly string[];
   command: readonly string[];
   environment: Readonly<Record<string, string>>;
-  /** Whether the cluster's folder is in a home directory, which ProtectHome would hide. */
-  isInHomeDirectory: boolean;
-  systemdVersion: number;
 }
 
-/** First version of systemd that can increase the delay with each restart of a service. */
-const restartStepsVersion = 254;
+/** Folders that ProtectHome hides. On some distributions, /home and /root are links into /var. */
+const homeFolders = /^\/(home|root|run\/user|var\/home|var\/roothome)(\/|$)/;
+/** Folders that PrivateTmp hides. */
+const temporaryFolders = /^(\/var)?\/tmp(\/|$)/;
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
+  const { home, state, outputFolders, command } = facts;
+  const folders = [home, state, ...outputFolders];
+  const paths = [...folders, ...command.map((arg) => arg.replace(/^--[^=]+=/, ''))];
+  const usesHome = paths.some((path) => homeFolders.test(path));
+  const usesTemporary = paths.some((path) => temporaryFolders.test(path));
   const values: Readonly<Record<string, string>> = {
-    HOME: escapeSpecifiers(facts.home),
-    WRITABLE: facts.writable.map(quote).join(' '),
-    EXEC_START: facts.command.map((arg) => quote(arg).replaceAll('$', '$$$$')).join(' '),
+    HOME: escapeSpecifiers(home),
+    FOLDERS: commandLine([state, ...outputFolders]),
+    WRITABLE: [state, ...outputFolders.map((folder) => `-${folder}`)].map(quote).join(' '),
+    EXEC_START: commandLine(command),
     ENVIRONMENT: Object.entries(facts.environment)
       .map(([name, value]) => `Environment=${quote(`${name}=${value}`)}`)
       .join('\n'),
-    RESTART:
-      facts.systemdVersion >= restartStepsVersion
-        ? 'RestartSec=1s\nRestartSteps=6\nRestartMaxDelaySec=60s'
-        : '# systemd 254 and newer support a delay that increases after each failure.\nRestartSec=5s',
-    PROTECT_HOME: facts.isInHomeDirectory ? 'no' : 'yes',
+    PROTECT_HOME: folders.some((path) => homeFolders.test(path)) ? 'no' : usesHome ? 'read-only' : 'yes',
+    PRIVATE_TMP: usesTemporary ? 'no' : 'yes',
+    READ_CAPABILITY: usesHome || usesTemporary ? 'CAP_DAC_READ_SEARCH' : '',
   };
   return template.replaceAll(/@([A-Z_]+)@/g, (_, name: string) => {
     const value = values[name];
     if (value === undefined) throw new Error(`unknown placeholder @${name}@`);
     return value;
   });
+}
+
+function commandLine(args: readonly string[]): string {
+  return args.map((arg) => quote(arg).replaceAll('$', '$$$$')).join(' ');
 }
 
 /** Quotes a value for a unit file. In commands, `$` must be doubled as well. */

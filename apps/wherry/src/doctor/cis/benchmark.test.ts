@@ -114,6 +114,15 @@ describe('the CIS benchmark', () => {
     for (const id of byDefault) expect(page).toMatch(new RegExp(`^\\| [\\d., ]*\\b${id}\\b`, 'm'));
   });
 
+  test('accepts a unit that all users can read, but not one that they can write', () => {
+    const failsWith = (mode: number): boolean => {
+      const own = [file('/etc/wherry/host.json', 0o600), file('/etc/systemd/system/wherry-kubelet.service', mode)];
+      const files = { ...facts.files, definitions: new Map([['kubelet' as const, own]]) };
+      return failures({ ...facts, files }).includes('4.1.1');
+    };
+    expect([failsWith(0o644), failsWith(0o664)]).toEqual([false, true]);
+  });
+
   test('passes with the settings that it suggests', () => {
     const hardened = withFlags('apiserver', {
       'enable-admission-plugins': 'DenyServiceExternalIPs',

@@ -61,10 +61,12 @@ export const nodeFileControls: readonly CisControl[] = createControls([
   ['4.1.10', "Owner of the kubelet's configuration file", ownerCheck((files) => files.kubeletConfig)],
 ]);
 
+/** A unit may be readable, because systemd shows its content to all users whatever its mode is. */
 function definitionMode(name: DaemonName): ControlCheck {
+  const isReadableUnit = ({ path, mode }: FileFacts): boolean => path.endsWith('.service') && mode === publicMode;
   return ifRunning(
     name,
-    modeCheck((files) => files.definitions.get(name) ?? [], ownerOnly),
+    modeCheck((files) => (files.definitions.get(name) ?? []).filter((file) => !isReadableUnit(file)), ownerOnly),
   );
 }
 

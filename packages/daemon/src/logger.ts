@@ -1,4 +1,5 @@
-import { destination, pino, stdTimeFunctions, type Logger } from 'pino';
+import { fstatSync } from 'node:fs';
+import { destination, pino, stdSerializers, stdTimeFunctions, type Logger } from 'pino';
 
 export type { Logger } from 'pino';
 
@@ -9,6 +10,12 @@ export interface LoggerOptions {
   readonly file?: string | undefined;
 }
 
+/** Syslog priorities by the first digit of pino's level. */
+const priorities: Readonly<Record<string, number>> = { 1: 7, 2: 7, 3: 6, 4: 4, 5: 3, 6: 2 };
+const levelOffset = '{"level":'.length;
+/** Errors that indicate a bug. Others, such as a refused connection, are explained by their message. */
+const bugs = new Set(['TypeError', 'RangeError', 'ReferenceError', 'AssertionError']);
+
 /**
  * Creates a logger that writes JSON lines. Writes are synchronous, so that the last messages before a crash are not
  * lost.
@@ -17,5 +24,26 @@ export function createLogger(name: string, options: LoggerOptions = {}): Logger 
   const v = options.v ?? 0;
   const level = v >= 6 ? 'trace' : v >= 4 ? 'debug' : 'info';
   const to = destination({ dest: options.file ?? 2, append: true, mkdir: true, sync: true });
-  return pino({ name, level, timestamp: stdTimeFunctions.isoTime, base: { name, pid: process.pid } }, to);
+  const toJournal = { write: (line: string) => to.write(`<${priorities[line.charAt(levelOffset)] ?? 6}>${line}`) };
+  const serializers = { err: (error: unknown) => serializeError(error, v >= 4) };
+  return pino(
+    { name, level, serializers, timestamp: stdTimeFunctions.isoTime, base: { name, pid: process.pid } },
+    options.file === undefined && isJournal() ? toJournal : to);
+}
+
+/** Returns whether standard error is systemd's journal, which reads a priority from the start of each line. */
+function isJournal(): boolean {
+  const stream = process.env['JOURNAL_STREAM'];
+  if (stream === undefined) return false;
+  // The variable may be inherited from a parent process that has redirected the output.
+  const { dev, ino } = fstatSync(2, { bigint: true });
+  return stream === `${dev}:${ino}`;
+}
+
+function serializeError(error: unknown, isVerbose: boolean): unknown {
+  if (!(error instanceof Error)) return error;
+  const serialized = stdSerializers.err(error);
+  if (isVerbose || bugs.has(error.name)) return serialized;
+  const aggregateErrors = error instanceof AggregateError ? error.errors.map((one) => serializeError(one, false)) : undefined;
+  return { ...serialized, stack: undefined, aggregateErrors };
 }

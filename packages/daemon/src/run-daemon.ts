@@ -1,3 +1,4 @@
+import { stdSerializers } from 'pino';
 import type { Registry } from 'prom-client';
 import type { FlagTable, FlagValues } from './flags.ts';
 import { freeMemoryWhenIdle } from './free-memory.ts';
@@ -58,7 +59,8 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
   const flags = values as unknown as FlagValues<F> & CommonFlagValues;
   const log = createLogger(spec.name, { v: flags.v, file: flags.logFile });
   const exitWithError = (error: unknown, what: string): never => {
-    log.fatal({ err: error }, what);
+    // The logger omits the stack of most errors.
+    log.fatal({ err: error instanceof Error ? { ...stdSerializers.err(error) } : error }, what);
     process.exit(1);
   };
   process.on('uncaughtException', (error) => exitWithError(error, 'uncaught exception'));

@@ -1,5 +1,6 @@
 export {
-  isTemporaryFailure, requestCertificate,
+  isTemporaryFailure,
+  requestCertificate,
   type CertificateWaitOptions,
   type CertificateSigningSpec,
 } from './rest/certificate-signing.ts';

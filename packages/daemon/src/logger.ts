@@ -28,7 +28,8 @@ export function createLogger(name: string, options: LoggerOptions = {}): Logger 
   const serializers = { err: (error: unknown) => serializeError(error, v >= 4) };
   return pino(
     { name, level, serializers, timestamp: stdTimeFunctions.isoTime, base: { name, pid: process.pid } },
-    options.file === undefined && isJournal() ? toJournal : to);
+    options.file === undefined && isJournal() ? toJournal : to,
+  );
 }
 
 /** Returns whether standard error is systemd's journal, which reads a priority from the start of each line. */
@@ -44,6 +45,7 @@ function serializeError(error: unknown, isVerbose: boolean): unknown {
   if (!(error instanceof Error)) return error;
   const serialized = stdSerializers.err(error);
   if (isVerbose || bugs.has(error.name)) return serialized;
-  const aggregateErrors = error instanceof AggregateError ? error.errors.map((one) => serializeError(one, false)) : undefined;
+  const aggregateErrors =
+    error instanceof AggregateError ? error.errors.map((one) => serializeError(one, false)) : undefined;
   return { ...serialized, stack: undefined, aggregateErrors };
 }

@@ -27,6 +27,8 @@ interface ApprovalView {
   readonly message: string | undefined;
   /** The reason why the serving certificate of a kubelet is not approved. */
   readonly refusal?: string | undefined;
+  /** Whether the request would be approved if its node had the label of a control plane. */
+  readonly lacksLabel?: boolean | undefined;
 }
 
 /**
@@ -76,8 +78,11 @@ export function certificateApprovingController(workers: number): Controller<Appr
       const request = await readOrNone(csr);
       if (request === undefined) return undefined;
       if (csr.spec.signerName !== kubeletServingSigner) return { csr, message: await approval(csr, request, live) };
-      const refusal = kubeletServingRefusal(await readKubeletServingFacts(csr, request, cache, live));
-      return refusal === undefined ? { csr, message: servingMessage } : { csr, message: undefined, refusal };
+      const facts = await readKubeletServingFacts(csr, request, cache, live);
+      const refusal = kubeletServingRefusal(facts);
+      if (refusal === undefined) return { csr, message: servingMessage };
+      const lacksLabel = kubeletServingRefusal({ ...facts, apiservers: new Set() }) === undefined;
+      return { csr, message: undefined, refusal, lacksLabel };
     },
     reconcile: reconcileApproval,
   };
@@ -85,7 +90,12 @@ export function certificateApprovingController(workers: number): Controller<Appr
 
 const servingMessage = "Auto approving kubelet serving certificate for the node's own name and addresses.";
 
-export function reconcileApproval({ csr, message, refusal }: ApprovalView, now: number): Plan {
+/** Time in which `wherry init` and `wherry join` label a control plane, after its kubelet has sent the request. */
+const labelDelayMs = 600_000;
+
+export function reconcileApproval({ csr, message, refusal, lacksLabel }: ApprovalView, now: number): Plan {
+  const requeueAfterMs = Date.parse(csr.metadata.creationTimestamp ?? '') + labelDelayMs - now;
+  if (lacksLabel === true && requeueAfterMs > 0) return { requeueAfterMs };
   if (refusal !== undefined)
     return { events: [{ about: csr, type: 'Warning', reason: 'NotAutoApproved', message: refusal }] };
   if (message === undefined) return {};

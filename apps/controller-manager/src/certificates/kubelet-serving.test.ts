@@ -1,6 +1,7 @@
 import type { CertificateSigningRequest, Node } from '@wherry/api';
 import type { CertificateRequest } from '@wherry/pki/certificate-request';
 import { expect, test } from 'vitest';
+import { reconcileApproval } from './approve.ts';
 import { kubeletServingRefusal, type KubeletServingFacts } from './kubelet-serving.ts';
 
 const node = (name: string, addresses: string[], labels: Record<string, string> = {}): Node => ({
@@ -166,4 +167,17 @@ test('a DNS name in a nodeâ€™s status is refused unless it starts with the nodeâ
     expect(refusal({ node: own, request: { dnsNames: [name], ipAddresses: [] } })).toBe(
       `DNS subjectAltName "${name}" is not the name of node "n1"`,
     );
+});
+
+test('a new control plane has ten minutes to get its label before its request causes a warning', () => {
+  const creationTimestamp = '2026-01-01T00:00:00Z';
+  const csr = { metadata: { name: 'csr', creationTimestamp }, spec: { signerName: '', request: '' } };
+  const planAfter = (minutes: number, lacksLabel: boolean) =>
+    reconcileApproval(
+      { csr, message: undefined, refusal: 'refused', lacksLabel },
+      Date.parse(creationTimestamp) + minutes * 60_000,
+    );
+  expect(planAfter(1, true)).toEqual({ requeueAfterMs: 540_000 });
+  expect(planAfter(10, true).events).toMatchObject([{ reason: 'NotAutoApproved' }]);
+  expect(planAfter(0, false).events).toMatchObject([{ reason: 'NotAutoApproved' }]);
 });

@@ -48,6 +48,7 @@ const apiserver = '^apps/apiserver/src/';
 const kubeletLayers = [
   'server',
   'shutdown',
+  'static-pods',
   'node',
   'options',
   'eviction',
@@ -145,7 +146,7 @@ module.exports = {
       name: 'only-the-apiserver-defaults-and-validates',
       comment: "The kubelet's static pods are the one exception.",
       severity: 'error',
-      from: { path: '^(apps|packages|test)/', pathNot: '^(apps/apiserver|packages/api)/' },
+      from: { path: '^(apps|packages|test)/', pathNot: '^(apps/apiserver|apps/kubelet/src/static-pods|packages/api)/' },
       to: { path: '^packages/api/src/(defaults|validation)/' },
     },
     {

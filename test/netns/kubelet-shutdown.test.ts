@@ -1,4 +1,4 @@
-import { mkdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getCondition, nodes, pods, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
@@ -16,7 +16,7 @@ beforeAll(async () => {
   logind = new FakeLogind(join(node.rootDir, 'bin'), runDir);
   vi.stubEnv('PATH', `${logind.dir}:${process.env['PATH']}`);
   await mkdir(join(node.rootDir, 'shared'));
-  await node.startKubelet();
+  await node.startKubelet([`--pod-manifest-path=${node.rootDir}/static.json`]);
 });
 afterAll(async () => {
   await node?.close();
@@ -38,6 +38,10 @@ function recording(name: string, onTerm: string): Partial<PodSpec> {
 const readiness = async () => getCondition((await node.client.resource(nodes).get('node')).status?.conditions, 'Ready');
 
 test('a shutdown waits for the hooks and the end of pods, within a limit, and critical pods are last', async () => {
+  const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'] }] };
+  const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static' }, spec });
+  await writeFile(join(node.rootDir, 'static.json'), manifest, { mode: 0o644 });
+  await node.pod('static-node', (pod) => pod.status?.phase === 'Running');
   await node.create('slow', recording('slow', 'sleep 1; echo slow end >> /shared/log; exit 0'));
   await node.create('stubborn', { terminationGracePeriodSeconds: 3_600 });
   await node.create('critical', { ...recording('critical', 'exit 0'), priorityClassName: 'system-node-critical' });
@@ -63,9 +67,11 @@ test('a shutdown waits for the hooks and the end of pods, within a limit, and cr
   }
 });
 
-test('after a cancelled shutdown, the node runs pods again', async () => {
+test('after a cancelled shutdown, the node runs pods again, and its static pods too', async () => {
+  await node.pod('static-node', (pod) => pod.status?.reason === 'Terminated');
   logind.setShuttingDown(false);
   await expect.poll(readiness, patience).toMatchObject({ status: 'True' });
+  await node.pod('static-node', (pod) => pod.status?.phase === 'Running');
   await node.create('after', {});
   await node.pod('after', (pod) => pod.status?.phase === 'Running');
 });

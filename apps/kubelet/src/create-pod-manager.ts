@@ -17,6 +17,7 @@ import { Prober, type ProbedContainer } from './probes/prober.ts';
 import { ContainerCache } from './runtime/container-cache.ts';
 import type { ContainerRuntime } from './runtime/container-runtime.ts';
 import { PodLogLinks } from './runtime/pod-logs.ts';
+import { MirrorPods } from './static-pods/mirror-pods.ts';
 import { DiskUsage } from './stats/disk-usage.ts';
 import { ClaimResolver } from './volumes/objects/claim-resolver.ts';
 import { ConfigObjectManager } from './volumes/objects/config-objects.ts';
@@ -36,11 +37,18 @@ export interface PodManagerOptions {
   readonly now: () => number;
 }
 
+export interface NodePods {
+  readonly manager: PodManager;
+  readonly mirrors: MirrorPods;
+  readonly parts: KubeletComponents;
+  readonly pulled: PulledImages;
+}
+
 /** Creates the pod manager and the components that all pods of this node share. It does not start any pod. */
 export async function createPodManager(
   { flags: options, log }: KubeletContext,
   { client, recorder, local, observer, services, metrics, now }: PodManagerOptions,
-): Promise<{ readonly manager: PodManager; readonly parts: KubeletComponents; readonly pulled: PulledImages }> {
+): Promise<NodePods> {
   const { name: nodeName, address, runtime, imageService } = local;
   const addresses = { address: (uid: string, attempt: number) => observer.network?.address(uid, attempt) };
   const podLogs = new PodLogLinks(options.podLogsDir, log);
@@ -86,11 +94,13 @@ export async function createPodManager(
     node: () => observer.node,
     pressure: () => observer.pressure,
     isShuttingDown: () => observer.isShuttingDown,
+    staticPodChanged: () => mirrors.changed(),
     services: () => services.store.list(),
     network: () => observer.network,
   };
   const manager: PodManager = new PodManager(parts, parseAllowedSysctls(options.allowedUnsafeSysctls));
-  return { manager, parts, pulled };
+  const mirrors: MirrorPods = new MirrorPods(parts, manager);
+  return { manager, mirrors, parts, pulled };
 }
 
 /**

@@ -42,6 +42,12 @@ export const kubeletFlags = {
     'Value of the label io.wherry.home on the containers of this kubelet, which must be unique if several kubelets use the same Docker engine; defaults to --root-dir',
     '',
   ),
+  staticPodPath: stringFlag(
+    'Directory with the manifests of static pods, or a single manifest; it is read only if root alone can write it',
+    '',
+    { flag: 'pod-manifest-path' },
+  ),
+  fileCheckFrequency: durationFlag('Interval at which --pod-manifest-path is checked for changes', 2_000, { min: 100 }),
   certDir: stringFlag(
     'Directory for certificates that the kubelet requests or generates; defaults to "pki" in --root-dir',
     '',

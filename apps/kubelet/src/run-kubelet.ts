@@ -1,4 +1,4 @@
-import { nodes, pods, services, type Node, type Pod } from '@wherry/api';
+import { nodes, pods, services, type Node, type Pod, type Service } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
 import { retry } from '@wherry/basics';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
@@ -7,7 +7,7 @@ import { CertificateFiles } from './bootstrap/certificate-files.ts';
 import { registerCertificateMetrics } from './bootstrap/certificate-metrics.ts';
 import { openClientCredentials, type ClientCredentials } from './bootstrap/client-credentials.ts';
 import { keepServingCertificateRenewed, mayRenewServingCertificate } from './bootstrap/serving-renewal.ts';
-import { createPodManager } from './create-pod-manager.ts';
+import { createPodManager, type NodePods } from './create-pod-manager.ts';
 import { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
 import { registerVolumeMetrics } from './metrics/volume-metrics.ts';
@@ -17,9 +17,10 @@ import { keepNodeLeaseRenewed } from './node/node-lease.ts';
 import { parseTaint } from './node/node-object.ts';
 import { NodeObserver } from './node/node-observer.ts';
 import { openLocalNode } from './open-local-node.ts';
-import { openPodNetwork } from './open-pod-network.ts';
+import { PodNetworkOpener } from './open-pod-network.ts';
 import type { KubeletContext } from './options.ts';
 import { reclaimNodeResources, type NodeReclaimOptions } from './reclaim-node-resources.ts';
+import { startStaticPods } from './run-static-pods.ts';
 import { followRuntime } from './runtime/follow-runtime.ts';
 import { RuntimeAvailability } from './runtime/runtime-availability.ts';
 import { isConnectionError } from './runtime/runtime-error.ts';
@@ -28,6 +29,7 @@ import { startServers } from './server/start-servers.ts';
 import { followShutdown } from './shutdown/follow-shutdown.ts';
 import { Logind } from './shutdown/logind.ts';
 import { podShutdown } from './shutdown/pod-shutdown.ts';
+import { isMirrorPod } from './static-pods/mirror-pods.ts';
 import { runPeriodically } from './timers.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
@@ -36,12 +38,12 @@ import type { PodManager } from './worker/pod-manager.ts';
 
 /** Starts the kubelet and runs it until the signal is aborted. */
 export async function runKubelet(context: KubeletContext): Promise<void> {
-  const { flags: options, log, signal, health } = context;
+  const { flags: options, log, signal } = context;
   const now = Date.now;
   const settings = parseNetworkSettings(options);
   const metrics = new KubeletMetrics(context.metrics);
   const local = await openLocalNode(context, metrics);
-  const { name: nodeName, address, runtime } = local;
+  const { name: nodeName, runtime } = local;
 
   const certDir = options.certDir || `${options.rootDir}/pki`;
   const credentials = await openCredentials(context, nodeName, certDir);
@@ -58,45 +60,71 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const changed = (): void => agent.changed();
   const serviceInformer = new Informer(client, services);
   const shared = { client, recorder, local, observer, services: serviceInformer, metrics, now };
-  const { manager, parts, pulled } = await createPodManager(context, shared);
+  const nodePods = await createPodManager(context, shared);
+  const { manager, parts } = nodePods;
   const { containerCache } = parts;
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
   const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
   await using _shutdown = stopPodsAtShutdown(context, { parts, manager, observer, changed });
 
+  // Pod workers need the existing containers and the sandbox image. Static pods need nothing of the apiserver.
+  const network = new PodNetworkOpener({ options, settings, client, recorder, local, observer, log, changed });
+  const prepareRuntime = () => Promise.all([containerCache.relist(), runtime.prepareSandboxImage()]);
+  const patience = { timeoutMs: 120_000, intervalMs: 1_000, isTemporary: isConnectionError, signal };
+  const started = retry(prepareRuntime, patience).then(() =>
+    startStaticPods(context, { parts, manager, openNetwork: () => network.openRecorded() }),
+  );
+  const relist = () => metrics.relist(() => containerCache.relist(), now);
+  await Promise.all([
+    started.then((followManifests) => followManifests()),
+    started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
+    runPeriodically(options.relistPeriod, relist, (error) => log.warn({ err: error }, 'containers not listed'), signal),
+    runInCluster(context, { ...nodePods, observer, agent, serviceInformer, network, started, renewCertificates }),
+  ]);
+}
+
+interface ClusterParts extends NodePods {
+  readonly observer: NodeObserver;
+  readonly agent: NodeAgent;
+  readonly serviceInformer: Informer<Service>;
+  readonly network: PodNetworkOpener;
+  /** Resolved when pod workers can start. */
+  readonly started: Promise<unknown>;
+  readonly renewCertificates: () => Promise<unknown>;
+}
+
+/** Runs everything that needs an apiserver: registers the node, and runs the pods that are bound to it. */
+async function runInCluster(context: KubeletContext, cluster: ClusterParts): Promise<void> {
+  const { flags, log, signal, health } = context;
+  const { parts, manager, mirrors, observer, agent, serviceInformer } = cluster;
+  const { client, nodeName, now } = parts;
+  const changed = (): void => agent.changed();
   const node = await agent.register(signal);
   observer.node = node;
-  log.info({ node: nodeName, address }, 'node registered');
+  log.info({ node: nodeName, address: parts.hostIPs[0] }, 'node registered');
   const ownNode = createNodeInformer(context, client, observer, nodeName, changed);
   const lease = { name: nodeName, uid: () => node.metadata.uid ?? '' };
   const running: Promise<unknown>[] = [
     ownNode.run(signal),
     serviceInformer.run(signal),
-    keepNodeLeaseRenewed({ client, log, node: lease, durationSeconds: options.nodeLeaseDurationSeconds, now }, signal),
+    keepNodeLeaseRenewed({ client, log, node: lease, durationSeconds: flags.nodeLeaseDurationSeconds, now }, signal),
     agent.run(signal),
-    renewCertificates(),
+    cluster.renewCertificates(),
   ];
 
-  const network = await openPodNetwork(
-    { options, settings, client, recorder, local, ownNode, observer, log, changed },
-    signal,
-  );
-  // Pod workers need the existing containers, the sandbox image and the Services.
-  const prepareRuntime = () => Promise.all([containerCache.relist(), runtime.prepareSandboxImage()]);
-  await retry(prepareRuntime, { timeoutMs: 120_000, intervalMs: 1_000, isTemporary: isConnectionError, signal });
-  await serviceInformer.waitForSync(signal);
-  const podInformer = createPodInformer(client, nodeName, manager);
-  const relist = () => Promise.all([metrics.relist(() => containerCache.relist(), now), network.bridge.ensure()]);
+  const network = await cluster.network.open(ownNode, signal);
+  await Promise.all([cluster.started, serviceInformer.waitForSync(signal)]);
+  const podInformer = createPodInformer(client, nodeName, cluster);
+  const notRepaired = (error: unknown): void => log.warn({ err: error }, 'pod network not checked');
   running.push(
     podInformer.run(signal),
-    followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal),
-    runPeriodically(options.relistPeriod, relist, (error) => log.warn({ err: error }, 'containers not listed'), signal),
+    runPeriodically(flags.relistPeriod, () => network.bridge.ensure(), notRepaired, signal),
     network.followNodes(signal),
   );
   await podInformer.waitForSync(signal);
   await manager.synced();
-  running.push(reclaimNodeResources(context, { parts, manager, pulled, observer, changed }));
+  running.push(mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
 }
@@ -214,13 +242,18 @@ function createNodeInformer(
   return informer;
 }
 
-/** Creates the informer that passes the pods of this node to the pod manager. */
-function createPodInformer(client: RestClient, nodeName: string, manager: PodManager): Informer<Pod> {
+/** Creates the informer that passes the pods of this node to the pod manager. Mirror pods are never run. */
+function createPodInformer(client: RestClient, nodeName: string, { manager, mirrors }: NodePods): Informer<Pod> {
   const informer = new Informer(client, pods, { fieldSelector: `spec.nodeName=${nodeName}` });
+  const receiver = (pod: Pod) => (isMirrorPod(pod) ? mirrors : manager);
   informer.addHandler({
-    onAdd: (pod) => manager.set(pod),
-    onUpdate: (_, pod) => manager.set(pod),
-    onDelete: (pod) => manager.remove(pod),
+    onAdd: (pod) => receiver(pod).set(pod),
+    onUpdate(before, pod) {
+      // After a broken watch, the informer reports a pod that was replaced under its name as an update.
+      if (before.metadata.uid !== pod.metadata.uid) receiver(before).remove(before);
+      receiver(pod).set(pod);
+    },
+    onDelete: (pod) => receiver(pod).remove(pod),
   });
   return informer;
 }

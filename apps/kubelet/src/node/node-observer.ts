@@ -72,7 +72,7 @@ export class NodeObserver {
       reserved: this.#reserved,
       notReady: [
         ...(this.#availability.isDown ? ['container runtime is down'] : []),
-        ...(this.network === undefined ? [networkNotReady] : []),
+        ...(this.network === undefined || this.nodeNetwork === undefined ? [networkNotReady] : []),
         ...(this.isShuttingDown ? ['node is shutting down'] : []),
       ],
       network: podNetworkBackend === 'none' ? 'none' : this.nodeNetwork?.condition,

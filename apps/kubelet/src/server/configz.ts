@@ -10,6 +10,8 @@ export function configz(options: KubeletOptions, { cgroupDriver }: Pick<RuntimeI
   return {
     kubeletconfig: {
       enableServer: true,
+      staticPodPath: options.staticPodPath,
+      fileCheckFrequency: formatDuration(options.fileCheckFrequency),
       enableSystemLogHandler: options.enableSystemLogHandler,
       enableSystemLogQuery: false,
       readOnlyPort: 0,

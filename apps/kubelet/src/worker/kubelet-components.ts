@@ -38,6 +38,8 @@ export interface KubeletComponents extends StatsSources {
   /** Returns the pressure conditions of the node that are True. */
   pressure(): readonly string[];
   isShuttingDown(): boolean;
+  /** Called when the status of a static pod has changed, or when its worker has ended. */
+  staticPodChanged(): void;
   /** Returns all Services, for the environment variables of containers. */
   services(): readonly Service[];
   /** Returns the pod network; undefined until the node has a podCIDR. */

@@ -5,6 +5,8 @@ import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
 import { checkResize, resizeEventMessage } from '../pod/plan/resize.ts';
 import { changedResources, needsRestart, resizableContainers, findPendingAllocation } from '../pod/state/allocation.ts';
 import { newestInstance } from '../pod/state/observed-pod.ts';
+import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
+import { isStaticPod } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { PodWorker } from './pod-worker.ts';
 
@@ -134,12 +136,16 @@ export class PodManager {
 
   #check(pod: Pod, node: Node): AdmissionRejection | undefined {
     if (this.#parts.isShuttingDown())
-      return { reason: 'NodeShutdown', message: 'Pod was rejected as the node is shutting down.' };
+      {
+ return { reason: nodeShutdownReasons.rejected, message: 'Pod was rejected as the node is shutting down.' };
+}
     const { appArmor } = this.#parts.runtime.info;
     const pressure = this.#parts.pressure();
+    // A static pod must start without the Node object, and whichever pods of the API have started before it.
+    const isStatic = isStaticPod(pod);
     return admitPod({
-      pod,
-      others: this.#othersOf(pod),
+      pod: isStatic ? { ...pod, spec: { ...pod.spec, nodeSelector: undefined, affinity: undefined } } : pod,
+      others: isStatic ? [] : this.#othersOf(pod),
       node,
       appArmor,
       allowedSysctls: this.#allowedSysctls,

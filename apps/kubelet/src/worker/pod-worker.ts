@@ -2,12 +2,13 @@ import { deepEqual } from '@wherry/apimachinery';
 import type { Pod, PodStatus } from '@wherry/api';
 import { withReportedResources, findPendingAllocation, withAllocation } from '../pod/state/allocation.ts';
 import { findLastRuns } from '../pod/state/lost-containers.ts';
-import { forgetChangedContainers, newPodHistory, type Eviction, type PodHistory } from '../pod/state/pod-history.ts';
+import { forgetChangedContainers, newPodHistory, nodeShutdownReasons, type Eviction, type PodHistory } from '../pod/state/pod-history.ts';
 import {
   activeDeadlineMs,
   allContainers,
   isEnding,
   isHostNetwork,
+  isStaticPod,
   maxContainers,
   readySandbox,
   reportedStatus,
@@ -81,6 +82,11 @@ export class PodWorker implements PodHandle {
     return withAllocation(this.#pod, this.history.allocation);
   }
 
+  /** The last status that the worker has computed for the API. */
+  get reported(): PodStatus | undefined {
+    return this.#reported;
+  }
+
   get removed(): boolean {
     return this.#removed;
   }
@@ -124,7 +130,7 @@ export class PodWorker implements PodHandle {
     const isDisruption = history.failed === undefined;
     const eviction = history.eviction ?? { message, graceSeconds, isDisruption, atMs: this.parts.now() };
     history.eviction = { ...eviction, graceSeconds: Math.min(eviction.graceSeconds, graceSeconds) };
-    history.failed ??= { reason: 'Terminated', message };
+    history.failed ??= { reason: nodeShutdownReasons.stopped, message };
     this.wake();
   }
 
@@ -166,6 +172,7 @@ export class PodWorker implements PodHandle {
     this.parts.claims.forget(this.uid);
     this.parts.statuses.forget(this.uid);
     this.#onEnd(this.uid);
+    if (isStaticPod(this.#pod)) this.parts.staticPodChanged();
   }
 
   /** Computes the current status of the pod. */
@@ -188,8 +195,10 @@ export class PodWorker implements PodHandle {
       }
       this.#reported = status;
       this.#measureStart(status);
+      if (isStaticPod(this.#pod)) this.parts.staticPodChanged();
     }
-    this.parts.statuses.set(this.#pod, status);
+    // The status of a static pod is written to its mirror pod.
+    if (!isStaticPod(this.#pod)) this.parts.statuses.set(this.#pod, status);
   }
 
   #measureStart({ phase }: PodStatus): void {
@@ -211,6 +220,9 @@ export class PodWorker implements PodHandle {
     const { parts, history } = this;
     const observed = parts.containerCache.pod(this.uid);
     const pod = { ...this.granted, status: this.#knownStatus() };
+    // A static pod can be known before the pod network is open. Its running sandbox would then seem to be broken.
+    const needsNetwork = isStaticPod(pod) && !isHostNetwork(pod) && !isEnding(pod, history);
+    if (needsNetwork && parts.network() === undefined) return this.wakeIn(1_000);
     history.lastRuns = findLastRuns(pod, observed, history, parts.now());
     this.#forgetOldEntries(pod, observed);
     this.#checkDeadline();

@@ -1,6 +1,7 @@
 import { pods, type Pod } from '@wherry/api';
 import { isConflict, isNotFound } from '@wherry/apimachinery';
 import type { ObservedPod } from '../pod/state/observed-pod.ts';
+import { isStaticPod } from '../pod/state/pod-properties.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 /**
@@ -34,7 +35,7 @@ export async function tearDownPod(worker: PodHandle, pod: Pod): Promise<void> {
   await volumes.remove(worker.uid);
   await statuses.flush(pod);
   for (const { id } of observed.containers) await containerCache.remove(id);
-  if (!worker.removed) await finishDeletion(worker, pod);
+  if (!worker.removed && !isStaticPod(pod)) await finishDeletion(worker, pod);
   worker.end();
 }
 

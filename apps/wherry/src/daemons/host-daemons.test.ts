@@ -71,6 +71,7 @@ test('lets kubelets request certificates, and taints control planes from the sta
         '--rotate-certificates=true',
         '--rotate-server-certificates=true',
         '--pod-network-backend=vxlan',
+        '--default=pod-manifest-path=/nowhere/manifests',
         '--default=shutdown-grace-period=90s',
         '--container-runtime-endpoint=unix:///x.sock',
         '--cluster-dns=10.96.0.10',

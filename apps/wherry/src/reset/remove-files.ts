@@ -43,7 +43,7 @@ export function removeFiles({ paths, customHome, deleteVolumes }: RemovalOptions
 export function removeRunFiles(paths: ClusterPaths): void {
   const running = findRunningDaemons(paths).map(({ app, pid }) => `${app} (process ${pid})`);
   if (running.length > 0) throw new Error(`files cannot be deleted while daemons are running: ${running.join(', ')}`);
-  const kubelet = ['pods', 'network', 'pki'].map((name) => join(paths.state, 'kubelet', name));
+  const kubelet = ['pods', 'network', 'pki', 'static-pods.json'].map((name) => join(paths.state, 'kubelet', name));
   const files = [paths.run, paths.log, ...kubelet, join(paths.state, 'sysctls-before.json')];
   for (const path of files) removeFolder(path);
 }

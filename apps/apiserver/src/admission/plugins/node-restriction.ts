@@ -111,6 +111,9 @@ function admitReferences(pod: Pod, refuse: (what: string) => never): void {
   for (const volume of spec.volumes ?? []) {
     if (volume.projected?.sources?.some((source) => source.clusterTrustBundle !== undefined))
       refuse('clustertrustbundles');
+    if (volume.projected?.sources?.some((source) => source.podCertificate !== undefined)) refuse('podcertificates');
+    if (volume.csi !== undefined) refuse('csidrivers');
+    if (volume.glusterfs !== undefined) refuse('endpoints');
   }
   for (const volume of spec.volumes ?? []) {
     if (volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined) refuse('persistentvolumeclaims');

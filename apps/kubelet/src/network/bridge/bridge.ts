@@ -39,6 +39,9 @@ export class BridgeNetwork implements PodNetwork {
   /** Sandboxes with a network interface. After a reboot, sandboxes have recorded addresses but no interfaces. */
   readonly #connected = new Set<string>();
 
+  /** Whether the rules are those of an earlier kubelet, which also forward the host ports of pods not yet known. */
+  #hasInheritedRules = false;
+
   private constructor(options: BridgeOptions, addresses: AddressAllocator) {
     this.#options = options;
     this.#cidr = mustParsePodRange(options.podCidr);
@@ -51,6 +54,23 @@ export class BridgeNetwork implements PodNetwork {
     const network = new BridgeNetwork(options, await AddressAllocator.open(join(options.dir, 'addresses')));
     await network.ensure();
     return network;
+  }
+
+  /** Opens the network for static pods, before the other pods are known. It changes nothing if the bridge exists. */
+  static async resume(options: BridgeOptions): Promise<BridgeNetwork> {
+    if (!linkExists(bridgeName)) return BridgeNetwork.open(options);
+    const network = new BridgeNetwork(options, await AddressAllocator.open(join(options.dir, 'addresses')));
+    network.#hasInheritedRules = true;
+    return network;
+  }
+
+  get podCidr(): string {
+    return this.#options.podCidr;
+  }
+
+  /** Removes the bridge's address, because the node has got another range. */
+  async abandonRange(): Promise<void> {
+    if (linkExists(bridgeName)) await runIpBatch([`addr flush dev ${bridgeName} scope global`]);
   }
 
   /** Creates the bridge, and sets its sysctls and iptables rules, if anything is missing. */
@@ -67,11 +87,13 @@ export class BridgeNetwork implements PodNetwork {
     await setSysctl(`net/ipv4/conf/${bridgeName}/route_localnet`, '1', log);
     if (!existsSync('/proc/sys/net/bridge')) await runProgram('modprobe', ['br_netfilter']);
     await setSysctl('net/bridge/bridge-nf-call-iptables', '1', log);
+    this.#hasInheritedRules = false;
     await this.#syncRules();
   }
 
   /** Writes the iptables rules. Only one sync runs at a time, because each reads the current rules first. */
   #syncRules(): Promise<void> {
+    if (this.#hasInheritedRules) return Promise.resolve();
     const { iptables, podCidr, clusterCidr, nodeNetwork } = this.#options;
     const sync = (): Promise<void> =>
       syncRules(iptables, podNetworkRules(podCidr, clusterCidr, nodeNetwork, [...this.#ports.values()].flat()));
@@ -114,6 +136,7 @@ export class BridgeNetwork implements PodNetwork {
     ];
     await runIpBatch(inside, pid);
     this.#connected.add(keyText(sandbox));
+    this.#hasInheritedRules = false;
   }
 
   async tearDown(sandbox: SandboxKey): Promise<void> {

@@ -51,6 +51,9 @@ export interface PodHistory {
   released: boolean;
 }
 
+/** The reasons of pods that fail because their node shuts down. */
+export const nodeShutdownReasons = { stopped: 'Terminated', rejected: 'NodeShutdown' } as const;
+
 /** The reason for evicting a pod, and how it is evicted. */
 export interface Eviction {
   readonly message: string;

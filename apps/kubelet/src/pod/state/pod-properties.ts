@@ -8,6 +8,23 @@ export function formatPodName(pod: Pod): string {
   return `${pod.metadata.name}_${pod.metadata.namespace}(${pod.metadata.uid})`;
 }
 
+/** Returns `namespace/name`. */
+export function fullName({ metadata }: Pod): string {
+  return `${metadata.namespace}/${metadata.name}`;
+}
+
+/** Upstream's annotations of static pods and their mirror pods. */
+export const staticPodAnnotations = {
+  source: 'kubernetes.io/config.source',
+  hash: 'kubernetes.io/config.hash',
+  mirror: 'kubernetes.io/config.mirror',
+} as const;
+
+/** Reports whether a pod comes from a file. Anybody can set the annotation, but pods of the API have a version. */
+export function isStaticPod({ metadata }: Pod): boolean {
+  return metadata.resourceVersion === undefined && metadata.annotations?.[staticPodAnnotations.source] === 'file';
+}
+
 /** Reports whether an init container is a sidecar, which keeps running beside the app containers. */
 export function isSidecar(container: Container): boolean {
   return container.restartPolicy === 'Always';
@@ -18,7 +35,7 @@ const criticalPriority = 2_000_000_000;
 
 /** Reports whether the pod is critical, so that it is never evicted. */
 export function isCritical(pod: Pod): boolean {
-  return (pod.spec.priority ?? 0) >= criticalPriority;
+  return (pod.spec.priority ?? 0) >= criticalPriority || isStaticPod(pod);
 }
 
 export function isHostNetwork(pod: Pod): boolean {

@@ -142,9 +142,11 @@ async function listRelated<T>(
 }
 
 async function eventsAbout(subject: Subject): Promise<Event[]> {
-  const { name, uid } = subject.object.metadata;
+  const { name, uid, annotations } = subject.object.metadata;
+  // The kubelet's events about a static pod contain the UID that the mirror pod has in this annotation.
+  const staticUid = annotations?.['kubernetes.io/config.mirror'];
   // Events of a node contain its UID if a controller created them, but its name if the kubelet did.
-  const uids = subject.object.kind === 'Node' ? [uid, name] : [uid];
+  const uids = subject.object.kind === 'Node' ? [uid, name] : [uid, ...(staticUid ? [staticUid] : [])];
   return (await Promise.all(uids.map((known) => eventsOf(subject, known)))).flat();
 }
 

@@ -129,6 +129,9 @@ test('a kubelet can create mirror pods and delete pods only on its own node', as
   expect(await words(mirror({ volumes: [{ name: 'v', secret: { secretName: 's' } }] }))).toBe(
     'node "n1" can not create pods that reference secrets',
   );
+  expect(await words(mirror({ volumes: [{ name: 'v', csi: { driver: 'd' } }] }))).toBe(
+    'node "n1" can not create pods that reference csidrivers',
+  );
   await n1.resource(pods).create(mirror());
   await n1.resource(pods).delete('mirror', { namespace, gracePeriodSeconds: 0 });
   const others = () => n1.resource(pods).delete('others', { namespace, gracePeriodSeconds: 0 });

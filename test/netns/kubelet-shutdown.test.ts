@@ -38,7 +38,10 @@ function recording(name: string, onTerm: string): Partial<PodSpec> {
 const readiness = async () => getCondition((await node.client.resource(nodes).get('node')).status?.conditions, 'Ready');
 
 test('a shutdown waits for the hooks and the end of pods, within a limit, and critical pods are last', async () => {
-  const spec = { terminationGracePeriodSeconds: 1, containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'] }] };
+  const spec = {
+    terminationGracePeriodSeconds: 1,
+    containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'] }],
+  };
   const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'static' }, spec });
   await writeFile(join(node.rootDir, 'static.json'), manifest, { mode: 0o644 });
   await node.pod('static-node', (pod) => pod.status?.phase === 'Running');

@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { runDaemon } from '@wherry/daemon';
+import { readConfigurationFile } from './configuration-file.ts';
 import { checkKubeletFlags, kubeletFlags } from './options.ts';
 import { runKubelet } from './run-kubelet.ts';
 
@@ -7,6 +8,7 @@ runDaemon({
   name: 'kubelet',
   description: 'Runs the pods that are scheduled to this node, with Docker.',
   flags: kubeletFlags,
+  readConfiguration: readConfigurationFile,
   checkFlags: checkKubeletFlags,
   run: runKubelet,
 });

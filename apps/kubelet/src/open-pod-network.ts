@@ -90,7 +90,10 @@ export class PodNetworkOpener {
     return range && this.#use(await BridgeNetwork.resume(await this.#bridgeOptions(range)));
   }
 
-  async #complete(resuming: Promise<BridgeNetwork | undefined> | undefined, range: RecordedRange): Promise<BridgeNetwork> {
+  async #complete(
+    resuming: Promise<BridgeNetwork | undefined> | undefined,
+    range: RecordedRange,
+  ): Promise<BridgeNetwork> {
     const resumed = await resuming;
     if (resumed?.podCidr === range.podCidr) {
       await resumed.ensure();

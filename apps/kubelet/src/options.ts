@@ -16,7 +16,7 @@ import { defaultHardThresholds, parseThresholds } from './eviction/thresholds.ts
 import { defaultPauseImage } from './runtime/container-config.ts';
 
 /**
- * The kubelet's flags. Names are the same as in upstream, and the keys are the field names in the configuration file.
+ * The kubelet's flags. Names are the same as in upstream. configuration-file.ts maps KubeletConfiguration to them.
  */
 export const kubeletFlags = {
   kubeconfig: stringFlag(

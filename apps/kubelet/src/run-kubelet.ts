@@ -7,7 +7,9 @@ import { CertificateFiles } from './bootstrap/certificate-files.ts';
 import { registerCertificateMetrics } from './bootstrap/certificate-metrics.ts';
 import { openClientCredentials, type ClientCredentials } from './bootstrap/client-credentials.ts';
 import { keepServingCertificateRenewed, mayRenewServingCertificate } from './bootstrap/serving-renewal.ts';
+import { configurationWarnings, type ConfigurationFile } from './configuration-file.ts';
 import { createPodManager, type NodePods } from './create-pod-manager.ts';
+import { nodeReference } from './events.ts';
 import { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
 import { registerVolumeMetrics } from './metrics/volume-metrics.ts';
@@ -40,6 +42,7 @@ import type { PodManager } from './worker/pod-manager.ts';
 export async function runKubelet(context: KubeletContext): Promise<void> {
   const { flags: options, log, signal } = context;
   const now = Date.now;
+  for (const reason of warningsOf(context)) log.warn({ path: options.config, reason }, 'configuration field ignored');
   const settings = parseNetworkSettings(options);
   const metrics = new KubeletMetrics(context.metrics);
   const local = await openLocalNode(context, metrics);
@@ -103,6 +106,9 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   const node = await agent.register(signal);
   observer.node = node;
   log.info({ node: nodeName, address: parts.hostIPs[0] }, 'node registered');
+  for (const warning of warningsOf(context)) {
+    parts.recorder.event(nodeReference(nodeName), 'Warning', 'IgnoredConfiguration', `${flags.config}: ${warning}`);
+  }
   const ownNode = createNodeInformer(context, client, observer, nodeName, changed);
   const lease = { name: nodeName, uid: () => node.metadata.uid ?? '' };
   const running: Promise<unknown>[] = [
@@ -127,6 +133,10 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   running.push(mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
+}
+
+function warningsOf({ configuration, flags }: KubeletContext): string[] {
+  return configuration === undefined ? [] : configurationWarnings(configuration as ConfigurationFile, flags);
 }
 
 /** Stops the pods when the host shuts down. Disposing the result releases the lock and restores logind's settings. */

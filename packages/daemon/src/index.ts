@@ -5,6 +5,7 @@ export {
   integerFlag,
   listFlag,
   mapFlag,
+  parseFlagValue,
   stringFlag,
   type FlagSpec,
   type FlagTable,

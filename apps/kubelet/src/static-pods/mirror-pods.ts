@@ -129,5 +129,8 @@ function mirrorOf({ metadata, spec }: Pod, node: Node): Pod {
   const { name, namespace, labels, uid = '' } = metadata;
   const annotations = { ...metadata.annotations, [staticPodAnnotations.mirror]: uid };
   const owner = { apiVersion: 'v1', kind: 'Node', name: node.metadata.name, uid: node.metadata.uid ?? '' };
-  return { metadata: { name, namespace, labels, annotations, ownerReferences: [{ ...owner, controller: true }] }, spec };
+  return {
+    metadata: { name, namespace, labels, annotations, ownerReferences: [{ ...owner, controller: true }] },
+    spec,
+  };
 }

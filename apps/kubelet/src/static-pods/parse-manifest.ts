@@ -24,7 +24,9 @@ export function parseManifest(text: string, nodeName: string): Pod {
   const { metadata, spec } = object as Pod;
   if (!metadata.name) throw new Error('metadata.name: Required value');
   // Defaults are not part of the hash, because an upgrade that adds one must not restart the pod.
-  const data = JSON.stringify([nodeName, document], (_, value: unknown) => (typeof value === 'bigint' ? `${value}` : value));
+  const data = JSON.stringify([nodeName, document], (_, value: unknown) =>
+    typeof value === 'bigint' ? `${value}` : value,
+  );
   const uid = createHash('sha256').update(data).digest('hex').slice(0, 32);
   const { [staticPodAnnotations.mirror]: _, ...annotations } = metadata.annotations ?? {};
   const pod: Pod = {
@@ -38,7 +40,11 @@ export function parseManifest(text: string, nodeName: string): Pod {
       annotations: { ...annotations, [staticPodAnnotations.source]: 'file', [staticPodAnnotations.hash]: uid },
     },
     // The toleration keeps the control plane from evicting the mirror pod of a node that has problems.
-    spec: { ...spec, nodeName, tolerations: [...(spec.tolerations ?? []), { operator: 'Exists', effect: 'NoExecute' }] },
+    spec: {
+      ...spec,
+      nodeName,
+      tolerations: [...(spec.tolerations ?? []), { operator: 'Exists', effect: 'NoExecute' }],
+    },
   };
   applyDefaults(pods, pod);
   const invalid = validateCreate(pods, pod);

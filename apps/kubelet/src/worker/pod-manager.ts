@@ -135,10 +135,9 @@ export class PodManager {
   }
 
   #check(pod: Pod, node: Node): AdmissionRejection | undefined {
-    if (this.#parts.isShuttingDown())
-      {
- return { reason: nodeShutdownReasons.rejected, message: 'Pod was rejected as the node is shutting down.' };
-}
+    if (this.#parts.isShuttingDown()) {
+      return { reason: nodeShutdownReasons.rejected, message: 'Pod was rejected as the node is shutting down.' };
+    }
     const { appArmor } = this.#parts.runtime.info;
     const pressure = this.#parts.pressure();
     // A static pod must start without the Node object, and whichever pods of the API have started before it.

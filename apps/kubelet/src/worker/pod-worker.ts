@@ -2,7 +2,13 @@ import { deepEqual } from '@wherry/apimachinery';
 import type { Pod, PodStatus } from '@wherry/api';
 import { withReportedResources, findPendingAllocation, withAllocation } from '../pod/state/allocation.ts';
 import { findLastRuns } from '../pod/state/lost-containers.ts';
-import { forgetChangedContainers, newPodHistory, nodeShutdownReasons, type Eviction, type PodHistory } from '../pod/state/pod-history.ts';
+import {
+  forgetChangedContainers,
+  newPodHistory,
+  nodeShutdownReasons,
+  type Eviction,
+  type PodHistory,
+} from '../pod/state/pod-history.ts';
 import {
   activeDeadlineMs,
   allContainers,

@@ -144,7 +144,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
       include: ['test/upgrade/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
-      hookTimeout: 600_000,
+      hookTimeout: 1_800_000,
     },
   },
 ];

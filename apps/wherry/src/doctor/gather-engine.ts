@@ -1,3 +1,4 @@
+import { findImageStore } from '@wherry/basics';
 import Docker from 'dockerode';
 import type { DockerEngineFacts } from './host-facts.ts';
 
@@ -14,7 +15,7 @@ export async function gatherDockerEngine(endpoint: string): Promise<DockerEngine
       apiVersion: version.ApiVersion,
       cgroupDriver: info.CgroupDriver,
       storageDriver: info.Driver,
-      dockerRoot: info.DockerRootDir,
+      dockerRoot: findImageStore(info),
       swapLimit: info.SwapLimit,
     };
   } catch (error) {

@@ -37,6 +37,7 @@ export type DockerEngineFacts =
       apiVersion: string;
       cgroupDriver: string;
       storageDriver: string;
+      /** The folder with the images, which can be that of containerd. */
       dockerRoot: string;
       swapLimit: boolean;
     }

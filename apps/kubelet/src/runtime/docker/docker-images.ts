@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
+import { type ImageStoreInfo, usesContainerdStore } from '@wherry/basics';
 import type Docker from 'dockerode';
 import type { ImageLayers } from '../container-runtime.ts';
 import { withDefaultTag } from '../image-name.ts';
@@ -15,7 +16,6 @@ import type {
 import type { DockerClients } from './engine/docker-client.ts';
 import { ignoreNotFound, waitForSuccess } from './engine/engine-error.ts';
 import { followEngineEvents } from './engine/events.ts';
-import { type ImageStoreInfo, usesContainerdStore } from './engine/image-store.ts';
 
 /** The images of a Docker engine. */
 export class DockerImages implements ImageService {

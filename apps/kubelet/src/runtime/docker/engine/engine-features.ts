@@ -1,5 +1,5 @@
+import { findImageStore, type ImageStoreInfo } from '@wherry/basics';
 import type { RuntimeInfo } from '../../container-runtime.ts';
-import { findImageStore, type ImageStoreInfo } from './image-store.ts';
 
 /** The fields of Docker's response to GET /info that the kubelet reads. */
 export interface EngineInfo extends ImageStoreInfo {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { findImageStore } from './image-store.ts';
+import { findImageStore } from './docker-image-store.ts';
 
 const layers = 'io.containerd.snapshotter.v1.overlayfs';
 const info = {

@@ -1,11 +1,15 @@
 import type { Steps } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { waitUntilRested } from '../testing/rested-event-loop.ts';
 import { afterRequestBurst, isRequestTimeUsedUp } from './request-bursts.ts';
 import { isResting, isTimeSliceOver, nextTimeSlice, pause, pauseIfBlocking, runWithPauses } from './time-slices.ts';
 
 /** A clock that advances by a millisecond with each call, so that the speed of the machine does not matter. */
 let nowMs = 0;
-beforeEach(() => void vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs));
+beforeEach(async () => {
+  nowMs = await waitUntilRested();
+  vi.spyOn(performance, 'now').mockImplementation(() => ++nowMs);
+});
 afterEach(() => void vi.restoreAllMocks());
 
 test('long tasks get one time slice in each turn of the event loop, in order', async () => {

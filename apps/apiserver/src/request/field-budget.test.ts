@@ -1,6 +1,7 @@
 import { any, maxFields } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { isResting, pauseIfBlocking } from '../event-loop/time-slices.ts';
+import { pauseIfBlocking } from '../event-loop/time-slices.ts';
+import { waitUntilRested } from '../testing/rested-event-loop.ts';
 import type { RequestContext } from './context.ts';
 import { chargeFields, withFieldBudget } from './field-budget.ts';
 
@@ -9,8 +10,8 @@ const largeBody = Buffer.alloc(3 * maxFields);
 /** The clock stands still, so that only the steps of a test decide whether the event loop was blocked. */
 let nowMs = 0;
 beforeEach(async () => {
+  nowMs = await waitUntilRested();
   vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-  await vi.waitUntil(() => !isResting());
 });
 afterEach(() => void vi.restoreAllMocks());
 

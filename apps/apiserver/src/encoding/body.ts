@@ -60,7 +60,11 @@ export async function parseUncountedBody(
   const type = requestMediaType(context);
   const body = context.body;
   if (body === undefined || body.length === 0) return { value: undefined, duplicates: [] };
-  if (type === 'application/json') return parseJsonBody(body, findDuplicates, kindOf(schema));
+  if (type === 'application/json') {
+    const { value } = parseJsonBody(body, false, kindOf(schema));
+    await pauseIfBlocking();
+    return { value, duplicates: findDuplicates ? findDuplicateFields(body.toString()) : [] };
+  }
   if (yamlTypes.has(type)) {
     const { value, duplicates } = await parseYamlBody(body);
     const findings = duplicates.length === 0 ? [] : [`yaml: unmarshal errors:\n  ${duplicates.join('\n  ')}`];

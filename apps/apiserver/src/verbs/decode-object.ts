@@ -32,6 +32,7 @@ export async function decodeObject(context: RequestContext, served: Served): Pro
   const validation = fieldValidationOf(context);
   const { resource } = served;
   const { value, duplicates } = await parseUncountedBody(context, resource.schema, validation !== 'Ignore');
+  await pauseIfBlocking();
   try {
     acceptBody(context, resource.schema, value);
   } catch (error) {

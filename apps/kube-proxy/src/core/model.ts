@@ -34,7 +34,7 @@ export type ModelBuilder = (views: readonly ServiceView[], context?: ModelContex
 /** Returns a function that computes the model. It computes only the parts whose objects have changed. */
 export function createModelBuilder(config: ProxyConfig): ModelBuilder {
   const own = config.ownAddresses ?? [];
-  /** By namespace/name of the Service, with sorted keys. */
+  /** The keys are the namespace/name of each Service, in sorted order. */
   let cache = new Map<string, CachedService>();
   let holders: EntranceHolders = new Map();
   let policyView: PolicyView | undefined;

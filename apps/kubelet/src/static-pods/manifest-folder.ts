@@ -30,7 +30,7 @@ const maxManifests = 1_000;
  */
 export class ManifestFolder {
   readonly #options: ManifestFolderOptions;
-  /** By path. */
+  /** The keys are the paths of the files. */
   #valid = new Map<string, Manifest>();
   #recorded: Readonly<Record<string, string>> = {};
   #problems = new Map<string, string>();

@@ -1,5 +1,5 @@
 import { networkInterfaces } from 'node:os';
-import { runProgram } from '@wherry/basics';
+import { formatCidr, mustParseCidr, networkOf, runProgram } from '@wherry/basics';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 
 const timeoutMs = 10_000;
@@ -79,10 +79,7 @@ function commandFor({ program, podRange, hostRange }: Firewall, missing: readonl
 function segmentOf(address: string): string {
   const all = Object.values(networkInterfaces()).flatMap((list) => list ?? []);
   const found = all.find((one) => one.address === address && one.family === 'IPv4');
-  if (found === undefined) return address;
-  const netmask = found.netmask.split('.').map(Number);
-  const network = address.split('.').map((part, index) => Number(part) & (netmask[index] ?? 255));
-  return `${network.join('.')}/${found.cidr?.split('/')[1] ?? '32'}`;
+  return found?.cidr ? formatCidr(networkOf(mustParseCidr(found.cidr))) : address;
 }
 
 /**

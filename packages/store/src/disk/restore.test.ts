@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openMemoryStore, openStore } from '../member/open.ts';
 import { dump, put, write } from '../testing/contract/shorthand.ts';
-import { restoreStore } from './restore.ts';
+import { readStoredMembers, restoreStore } from './restore.ts';
 
 describe('a store restored from a backup', () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-restore-'));
@@ -26,6 +26,43 @@ describe('a store restored from a backup', () => {
       expect(store.members()).toHaveLength(1);
       await write(store, put('/a', '3'));
     }
+  });
+
+  test('with skipped revisions has the data of the backup, and refuses all revisions that a client may know', async () => {
+    const { backup, revision } = await backedUp();
+    const path = join(folder, 'raised');
+    const skipped = 2 ** 33;
+    await restoreStore(() => once(backup), { path, skipRevisions: skipped });
+    for (const expected of [revision + skipped + 2, revision + skipped + 3]) {
+      await using store = await openStore({ path });
+      expect(await dump(store, '/')).toEqual(['/a=2', '/b=1']);
+      for (const old of [revision, revision + skipped])
+        await expect(dump(store, '/', old)).rejects.toMatchObject({ code: 'compacted' });
+      expect((await store.get('restored_rev_key')).kv).toMatchObject({ createRevision: revision + skipped + 1 });
+      expect(await write(store, put('/b', '1'))).toMatchObject({ revision: expected });
+    }
+  });
+
+  test('shows its members while it is closed, and its only member can start at another address', async () => {
+    const { backup } = await backedUp();
+    const path = join(folder, 'moved');
+    await restoreStore(() => once(backup), { path, initialCluster: { one: ['http://127.0.0.1:1'] } });
+    expect(await readStoredMembers(path)).toMatchObject([{ name: 'one', peerUrls: ['http://127.0.0.1:1'] }]);
+    const openAs = (name: string) => {
+      const initialCluster = { [name]: ['http://127.0.0.2:1'] };
+      const listenPeer = { host: '127.0.0.1', port: 0 };
+      const cluster = {
+        initialCluster,
+        initialClusterState: 'new' as const,
+        initialClusterToken: 'wherry',
+        listenPeer,
+      };
+      return openStore({ path, name, cluster });
+    };
+    await expect(openAs('two')).rejects.toThrow('none of its members has the URL http://127.0.0.2:1');
+    await using store = await openAs('one');
+    expect(await dump(store, '/')).toEqual(['/a=2', '/b=1']);
+    await expect(readStoredMembers(path)).rejects.toMatchObject({ code: 'unavailable' });
   });
 
   test('is not created in a folder that is not empty, or from a damaged backup', async () => {

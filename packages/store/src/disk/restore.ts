@@ -1,11 +1,16 @@
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { openDataDirectory } from '@wherry/raft/disk';
+import { type Disk, type DiskOperation, openDataDirectory } from '@wherry/raft/disk';
+import { applyCommand } from '../core/apply.ts';
 import { clusterIdOf, memberIdOf } from '../core/cluster.ts';
+import { trimCompactedVersions } from '../core/state.ts';
 import type { Member } from '../interface/etcd-store.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import { StorageError } from '../interface/storage.ts';
+import type { LoadedState } from './load.ts';
+import { summaryKey } from './record.ts';
 import { restoreBackup, snapshotStatus, type SnapshotStatus } from './snapshot.ts';
+import { readSummary } from './summary.ts';
 
 export interface RestoreOptions {
   /** The data directory to create. It must be absent or empty. */
@@ -16,7 +21,15 @@ export interface RestoreOptions {
    */
   initialCluster?: Record<string, string[]>;
   initialClusterToken?: string;
+  /**
+   * The number of revisions to skip. The history of the backup is then compacted, so a client that has seen later
+   * revisions than the backup cannot resume its watch, and lists again.
+   */
+  skipRevisions?: number;
 }
+
+/** The key that is written at the first revision after skipped ones. Its value is the revision of the backup. */
+const restoredKey = 'restored_rev_key';
 
 const singleMember = { default: ['http://localhost:2380'] };
 
@@ -28,7 +41,7 @@ const singleMember = { default: ['http://localhost:2380'] };
  */
 export async function restoreStore(
   backup: () => AsyncIterable<Uint8Array>,
-  { path, initialCluster = singleMember, initialClusterToken = 'wherry' }: RestoreOptions,
+  { path, initialCluster = singleMember, initialClusterToken = 'wherry', skipRevisions = 0 }: RestoreOptions,
 ): Promise<SnapshotStatus> {
   const hasFolder = existsSync(path);
   if (hasFolder && readdirSync(path).length > 0) {
@@ -43,7 +56,9 @@ export async function restoreStore(
   try {
     const dataDirectory = await openDataDirectory(path);
     try {
-      await restoreBackup(backup(), dataDirectory.state, { clusterId: clusterIdOf(ids, token), members });
+      const cluster = { clusterId: clusterIdOf(ids, token), members };
+      const loaded = await restoreBackup(backup(), dataDirectory.state, cluster);
+      if (skipRevisions > 0) await raiseRevision(loaded, dataDirectory.state, skipRevisions);
     } finally {
       await dataDirectory.close();
     }
@@ -54,4 +69,40 @@ export async function restoreStore(
     throw asStorageError(error);
   }
   return status;
+}
+
+/**
+ * Returns the members that a data directory knows, without loading its data. Rejects with StorageError, for example
+ * while a member has the directory open.
+ */
+export async function readStoredMembers(path: string): Promise<Member[]> {
+  if (!existsSync(path)) return [];
+  try {
+    const dataDirectory = await openDataDirectory(path);
+    try {
+      const summary = dataDirectory.state.getSync(summaryKey);
+      return summary === undefined ? [] : readSummary(summary).members;
+    } finally {
+      await dataDirectory.close();
+    }
+  } catch (error) {
+    throw asStorageError(error);
+  }
+}
+
+/** The disk format allows a gap only below the trimmed revision, and needs a record at the last revision. */
+async function raiseRevision({ state, journal }: LoadedState, disk: Disk, count: number): Promise<void> {
+  const put = { type: 'put', key: restoredKey, value: Buffer.from(String(state.revision)), lease: 0 } as const;
+  const readValue = (): never => {
+    throw new Error('a put without compares reads no value');
+  };
+  const operations: DiskOperation[] = [];
+  state.revision += count;
+  const request = { compares: [], success: [put], failure: [] };
+  journal.write(applyCommand(state, { type: 'txn', request }, { timeMs: state.timeMs, readValue }), operations);
+  state.compactedRevision = state.revision;
+  const { removed, doneTo } = trimCompactedVersions(state, state.revision, Number.POSITIVE_INFINITY);
+  for (const version of removed) journal.deleteVersion(version, operations);
+  journal.summary.trimmedTo = doneTo;
+  await disk.batch([...operations, journal.writeSummary(state)], { sync: true });
 }

@@ -32,11 +32,11 @@ export async function identifyMember(
 }
 
 /** Finds this member in the member list of an existing data directory. The list takes precedence over the options. */
-function identifyExisting(
+async function identifyExisting(
   { clusterId, members }: State,
   name: string,
   cluster: ClusterOptions | undefined,
-): MemberIdentity {
+): Promise<MemberIdentity> {
   const initialState: InitialState = { type: 'new', clusterId, members };
   if (cluster === undefined) {
     const [only] = members;
@@ -48,8 +48,31 @@ function identifyExisting(
   const peerUrls = ownUrls(name, cluster);
   const own = findByUrls(members, peerUrls);
   if (own !== undefined) return { id: own.id, initialState };
+  const named = members.find((member) => member.name === name);
+  if (named !== undefined && (await hasMoved(named, members, peerUrls, cluster))) return { id: named.id, initialState };
   const known = members.map((member) => `${member.name} at ${member.peerUrls.join(',')}`).join('; ');
   throw clusterError(`none of its members has the URL ${peerUrls.join(',')}: ${known}`);
+}
+
+/**
+ * Whether a member may start with URLs that its data directory does not know yet. Another member must confirm them,
+ * because a copy of the directory on a second host would otherwise vote under the same id.
+ */
+async function hasMoved(
+  { id }: Member,
+  members: readonly Member[],
+  peerUrls: readonly string[],
+  { peerTls }: ClusterOptions,
+): Promise<boolean> {
+  const others = members.filter((member) => member.id !== id).flatMap((member) => member.peerUrls);
+  if (others.length === 0) return true;
+  const answers = await Promise.allSettled(others.map((url) => askMember(url, peerTls)));
+  return answers.some((one) => one.status === 'fulfilled' && findByUrls(one.value.members, peerUrls)?.id === id);
+}
+
+async function askMember(url: string, peerTls: ClusterOptions['peerTls']): Promise<Omit<InitialState, 'type'>> {
+  const { fetchMembers } = await import('@wherry/raft/transport');
+  return JSON.parse(String(Buffer.from(await fetchMembers(url, peerTls)))) as Omit<InitialState, 'type'>;
 }
 
 function identifyNew(name: string, cluster: ClusterOptions): MemberIdentity {
@@ -66,7 +89,6 @@ function identifyNew(name: string, cluster: ClusterOptions): MemberIdentity {
 
 /** Asks the existing members for the id of this one. They know it, because a member must be added before it starts. */
 async function identifyJoining(name: string, cluster: ClusterOptions): Promise<MemberIdentity> {
-  const { fetchMembers } = await import('@wherry/raft/transport');
   const peerUrls = ownUrls(name, cluster);
   const others = Object.values(cluster.initialCluster)
     .flat()
@@ -75,10 +97,7 @@ async function identifyJoining(name: string, cluster: ClusterOptions): Promise<M
   for (let i = 0; i < attempts; i++) {
     for (const url of others) {
       try {
-        const response = JSON.parse(String(Buffer.from(await fetchMembers(url, cluster.peerTls)))) as Omit<
-          InitialState,
-          'type'
-        >;
+        const response = await askMember(url, cluster.peerTls);
         const own = findByUrls(response.members, peerUrls);
         if (own !== undefined) return { id: own.id, initialState: { ...response, type: 'join' } };
         problem = clusterError(`the cluster of ${url} has no member with the URL ${peerUrls.join(',')}: add it first`);

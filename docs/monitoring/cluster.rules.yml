@@ -21,6 +21,10 @@ groups:
 
   - name: apiserver
     rules:
+      - alert: CertificateExpires
+        expr: wherry_certificate_expiration_timestamp_seconds - time() < 30 * 24 * 3600
+        annotations:
+          summary: The certificate {{ $labels.subject }} in {{ $labels.file }} expires within 30 days.
       - alert: ApiserverErrors
         expr: |
           sum(rate(apiserver_request_total{job="apiserver", code=~"5.."}[5m]))

@@ -4,6 +4,7 @@ import type { FlagTable, FlagValues } from './flags.ts';
 import { freeMemoryWhenIdle } from './free-memory.ts';
 import { Health } from './health/health.ts';
 import { createLogger, type Logger } from './logger.ts';
+import { registerCertificateExpiration } from './metrics/certificate-metrics.ts';
 import { createMetrics } from './metrics/metrics.ts';
 import { commonFlags, FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
 import { versionInfo, type VersionInfo } from './version.ts';
@@ -71,16 +72,9 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
     const { loaded } = startWatchdog(log, spec.loadsData === true);
     freeMemoryWhenIdle();
     const health = new Health(new ZPages(spec.component ?? spec.name, { ...spec.flags, ...commonFlags }, flags));
-    await spec.run({
-      flags,
-      configuration,
-      log,
-      signal,
-      health,
-      metrics: createMetrics(),
-      version: versionInfo,
-      loaded,
-    });
+    const metrics = createMetrics();
+    registerCertificateExpiration(metrics, flags);
+    await spec.run({ flags, configuration, log, signal, health, metrics, version: versionInfo, loaded });
   } catch (error) {
     if (!signal.aborted || !isAbort(error, signal)) return exitWithError(error, 'failed');
   }

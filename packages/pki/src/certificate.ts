@@ -28,6 +28,11 @@ export interface IssueOptions {
   usages: ('client' | 'server')[];
   days?: number;
   now?: Date;
+  /**
+   * The certificate that the new one replaces (PEM). The new one is valid whenever the old one is, so it also works
+   * after a wrong clock has been corrected.
+   */
+  replaces?: string | undefined;
 }
 
 /** Creates a self-signed certificate authority. */
@@ -73,7 +78,7 @@ export async function issue(ca: KeyPair, options: IssueOptions): Promise<KeyPair
       publicKey: keys.publicKey,
       signingKey,
       signingAlgorithm,
-      ...validity(options.now, options.days ?? certificateValidityDays),
+      ...validity(options.now, options.days ?? certificateValidityDays, options.replaces),
       extensions: [
         new x509.BasicConstraintsExtension(false, undefined, true),
         new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature | x509.KeyUsageFlags.keyEncipherment, true),
@@ -88,7 +93,7 @@ export async function issue(ca: KeyPair, options: IssueOptions): Promise<KeyPair
 }
 
 /**
- * Creates a certificate with the subject, names and usages of an old one, a new key and a new validity period. Other
+ * Creates a certificate with the subject, names and usages of an old one, a new key and a longer validity period. Other
  * extensions are not copied, because certificates created by Wherry have none.
  */
 export async function renew(old: string, ca: KeyPair, now: Date): Promise<KeyPair> {
@@ -110,6 +115,7 @@ export async function renew(old: string, ca: KeyPair, now: Date): Promise<KeyPai
     ipAddresses: valuesOfType('ip'),
     usages,
     now,
+    replaces: old,
   });
 }
 
@@ -157,9 +163,13 @@ export function randomSerialNumber(): string {
   return Buffer.from(octets).toString('hex');
 }
 
-function validity(now: Date | undefined, days: number): { notBefore: Date; notAfter: Date } {
+function validity(now: Date | undefined, days: number, replaces?: string): { notBefore: Date; notAfter: Date } {
   const from = (now ?? new Date()).getTime();
-  return { notBefore: new Date(from - backdatedMs), notAfter: new Date(from + days * dayMs) };
+  const old = replaces === undefined ? undefined : new X509Certificate(replaces);
+  return {
+    notBefore: new Date(Math.min(from - backdatedMs, old?.validFromDate.getTime() ?? Infinity)),
+    notAfter: new Date(Math.max(from + days * dayMs, old?.validToDate.getTime() ?? 0)),
+  };
 }
 
 export function toPem(cert: { toString(format: 'pem'): string }): string {

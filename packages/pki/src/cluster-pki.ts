@@ -57,7 +57,7 @@ export async function ensureLeafCertificate(
 ): Promise<KeyPair> {
   const existing = await readKeyPair(dir, name);
   if (existing && isUsableCertificate(existing, ca, options, now)) return existing;
-  const certificate = await issue(ca, { ...options, now });
+  const certificate = await issue(ca, { ...options, now, replaces: existing?.cert });
   await writeKeyPair(dir, name, certificate);
   return certificate;
 }

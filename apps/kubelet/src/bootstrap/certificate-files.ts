@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { mkdir, readFile, readdir, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ignoreMissing } from '../files.ts';
-import { parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
+import { checkValidAt, isValidAt, parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 
 /** Number of certificates to keep, including the current one. Old certificates help to investigate problems. */
 const keptCertificates = 3;
@@ -28,9 +28,14 @@ export class CertificateFiles {
     return text === undefined ? undefined : parseCertificateFile(text);
   }
 
-  /** Stores a certificate and then changes the link to it. Readers of the link never see an incomplete file. */
+  /**
+   * Stores a certificate and then changes the link to it. Readers of the link never see an incomplete file.
+   * @throws {Error} if the certificate is not valid now and the current one is, because then a clock is wrong
+   */
   async store(pair: { readonly cert: string; readonly key: string }, now: Date): Promise<CertificateWithKey> {
     const held = parseCertificate(pair);
+    const current = await this.current();
+    if (current !== undefined && isValidAt(current, now.getTime())) checkValidAt(held, now.getTime());
     await mkdir(this.#dir, { recursive: true, mode: 0o750 });
     // Milliseconds and random characters make the file name unique.
     const time = now.toISOString().slice(0, 23).replace(/[T:.]/g, '-');

@@ -1,7 +1,11 @@
+import { mkdtempDisposable } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
 import { expect, test } from 'vitest';
+import { CertificateFiles } from './certificate-files.ts';
 import type { CertificateWithKey } from './certificate-with-key.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';
 import { registerCertificateMetrics } from './certificate-metrics.ts';
@@ -103,4 +107,36 @@ test('upstream’s metrics report how long certificates are still valid', async 
   failures.server();
   expect(await value('kubelet_certificate_manager_client_expiration_renew_errors')).toBe('1');
   expect(await value('kubelet_server_expiration_renew_errors')).toBe('2');
+});
+
+test('a certificate that a corrected clock makes invalid is requested again, but not without a delay', async () => {
+  const dayMs = 86_400_000;
+  let nowMs = 500 * dayMs;
+  let [requests, failures] = [0, 0];
+  const stop = new AbortController();
+  const fromTheFuture = held(500 * dayMs, 865 * dayMs);
+  const obtain = async () => {
+    requests++;
+    return fromTheFuture;
+  };
+  const renewal = { purpose: 'server', current: fromTheFuture, log, now: () => nowMs, random: () => 0, maxSleepMs: 1 };
+  const running = keepCertificateRenewed({ ...renewal, obtain, failed: () => void failures++ }, stop.signal);
+  nowMs = dayMs;
+  await until(() => failures === 1);
+  nowMs += 2_000;
+  await until(() => failures === 2);
+  expect(requests).toBe(2);
+  stop.abort();
+  await running;
+});
+
+test('a certificate from a signer with a wrong clock does not replace a valid one', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'wherry-certificates-'));
+  const files = new CertificateFiles(folder.path, 'kubelet-client');
+  const ca = await createCa('x');
+  const signedAt = (now: Date) => issue(ca, { commonName: 'y', usages: ['client'], now });
+  const { cert } = await files.store(await signedAt(new Date()), new Date());
+  const early = await signedAt(new Date(Date.now() + 86_400_000));
+  await expect(files.store(early, new Date())).rejects.toThrow('compare the clocks');
+  expect((await files.current())?.cert).toBe(cert);
 });

@@ -1,6 +1,6 @@
 import type { Logger } from '../logger.ts';
 import { pause } from '../timers.ts';
-import { certificateRenewalTime, type CertificateWithKey } from './certificate-with-key.ts';
+import { certificateRenewalTime, checkValidAt, isValidAt, type CertificateWithKey } from './certificate-with-key.ts';
 
 export interface CertificateRenewal {
   /** `client` or `server`, for log messages. */
@@ -34,13 +34,16 @@ export async function keepCertificateRenewed(renewal: CertificateRenewal, signal
   let dueMs = current === undefined ? now() : certificateRenewalTime(current, random());
   let failures = 0;
   const waitUntil = async (timeMs: number): Promise<void> => {
-    while (now() < timeMs && !signal.aborted) await pause(Math.min(maxSleepMs, timeMs - now()), signal);
+    // A certificate that was signed with a wrong clock becomes invalid when the clock is corrected.
+    const isUsable = (): boolean => failures > 0 || current === undefined || isValidAt(current, now());
+    while (now() < timeMs && isUsable() && !signal.aborted) await pause(Math.min(maxSleepMs, timeMs - now()), signal);
   };
   while (!signal.aborted) {
     await waitUntil(dueMs);
     if (signal.aborted) return;
     try {
       current = await renewal.obtain(current, signal);
+      checkValidAt(current, now());
       failures = 0;
       dueMs = certificateRenewalTime(current, random(), now());
       log.info({ certificate: purpose, expires: new Date(current.notAfterMs).toISOString() }, 'certificate renewed');

@@ -44,3 +44,19 @@ export function certificateRenewalTime(
   const start = Math.min(Math.max(notBeforeMs, sinceMs), notAfterMs);
   return start + (notAfterMs - start) * (0.7 + 0.2 * random);
 }
+
+/** Time by which the clock of this host may be behind that of the signer. */
+const clockToleranceMs = 3_600_000;
+
+export function isValidAt({ notBeforeMs, notAfterMs }: CertificateWithKey, nowMs: number): boolean {
+  return nowMs >= notBeforeMs - clockToleranceMs && nowMs < notAfterMs;
+}
+
+/** @throws {Error} if a certificate that was just signed is not valid by the clock of this host */
+export function checkValidAt(certificate: CertificateWithKey, nowMs: number): void {
+  if (isValidAt(certificate, nowMs)) return;
+  const [from, to] = [certificate.notBeforeMs, certificate.notAfterMs].map((ms) => new Date(ms).toISOString());
+  throw new Error(
+    `the new certificate is valid from ${from} to ${to}: compare the clocks of this host and the control planes`,
+  );
+}

@@ -2,7 +2,7 @@ import type { RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
 import { requestNodeCertificate } from './request-node-certificate.ts';
 import type { CertificateFiles } from './certificate-files.ts';
-import type { CertificateWithKey } from './certificate-with-key.ts';
+import { type CertificateWithKey, isValidAt } from './certificate-with-key.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';
 
 export interface ServingCertificateOptions {
@@ -42,7 +42,7 @@ export async function findServingCertificate(
 ): Promise<CertificateWithKey | undefined> {
   return [await files.current(), given]
     .filter((held) => held !== undefined)
-    .filter((held) => held.notAfterMs > nowMs && held.commonName === commonNameOf(nodeName))
+    .filter((held) => isValidAt(held, nowMs) && held.commonName === commonNameOf(nodeName))
     .filter((held) => held.covers(nodeName) && held.covers(address))
     .toSorted((a, b) => b.notAfterMs - a.notAfterMs)[0];
 }

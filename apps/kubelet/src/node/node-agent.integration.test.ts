@@ -120,3 +120,33 @@ test('the node has the version of Wherry, also after an upgrade of its host', as
   await new NodeAgent({ ...rest, checkEveryMs: 10, reportEveryMs: 3_600_000, observe }).register(stop.signal);
   expect(await version()).toBe('1.2.4');
 });
+
+test('a second host with the name of the node is reported in a condition, until it has been gone for two minutes', async () => {
+  const api = cluster.client.resource(nodes);
+  const duplicate = async () =>
+    (await api.get('twin')).status?.conditions?.find(({ type }) => type === 'DuplicateNode');
+  let nowMs = Date.now();
+  const start = async (address: string) => {
+    const ended = new AbortController();
+    const rest = { client: cluster.client, log, labels: {}, taints: [], now: () => nowMs, checkEveryMs: 10 };
+    const observe = async () => ({ ...input, name: 'twin', address });
+    const agent = new NodeAgent({ ...rest, reportEveryMs: 3_600_000, observe });
+    await agent.register(ended.signal);
+    const done = agent.run(ended.signal);
+    return () => (ended.abort(), done);
+  };
+  const stopMoved = await start('192.0.2.1');
+  await stopMoved();
+  const stopOriginal = await start('192.0.2.2');
+  await expect
+    .poll(async () => (await api.get('twin')).status?.addresses?.[0]?.address, { timeout: 10_000 })
+    .toBe('192.0.2.2');
+  expect(await duplicate()).toBeUndefined();
+  const stopCopy = await start('192.0.2.3');
+  await expect
+    .poll(async () => (await duplicate())?.message, { timeout: 10_000 })
+    .toMatch(/192.0.2.[23] and 192.0.2.[23] both run/);
+  await stopCopy();
+  await expect.poll(() => ((nowMs += 121_000), duplicate()), { timeout: 10_000 }).toBeUndefined();
+  await stopOriginal();
+});

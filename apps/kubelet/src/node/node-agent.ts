@@ -12,6 +12,7 @@ import {
   outdatedConditions,
   type NodeStatusInput,
 } from './node-object.ts';
+import { OtherHostDetector } from './other-host.ts';
 
 export interface NodeAgentOptions {
   readonly client: RestClient;
@@ -38,6 +39,7 @@ const startGraceMs = 10_000;
  */
 export class NodeAgent {
   readonly #options: NodeAgentOptions;
+  readonly #otherHost = new OtherHostDetector();
   #stored: NodeStatus | undefined;
   #storedVersion = 0n;
   #writtenAtMs = 0;
@@ -114,14 +116,19 @@ export class NodeAgent {
     // contact with the node.
     this.#keep(await api.get(input.name, { resourceVersion: '0', signal }));
     const nowMs = now();
+    const own = { address: input.address, bootId: input.host.info.bootID };
+    this.#otherHost.observe(this.#stored, own, nowMs);
     // A node stays Ready while its kubelet restarts. Otherwise, its pods would be removed from the endpoints of
     // Services.
     const isStarting = input.notReady.length > 0 && nowMs - this.#startedAtMs < startGraceMs;
     if (isStarting && isReady(this.#stored)) return;
     const status = computeNodeStatus(input, this.#stored, formatTime(nowMs));
     const due = nowMs - this.#writtenAtMs >= reportEveryMs;
-    const outdated = outdatedConditions(input, this.#stored).map((type) => ({ type, $patch: 'delete' }));
-    const isUnchanged = outdated.length === 0 && this.#stored !== undefined && isSameStatus(this.#stored, status);
+    const extra = [
+      ...outdatedConditions(input, this.#stored).map((type) => ({ type, $patch: 'delete' })),
+      ...this.#otherHost.conditionChanges(this.#stored, input.address),
+    ];
+    const isUnchanged = extra.length === 0 && this.#stored !== undefined && isSameStatus(this.#stored, status);
     if (!due && isUnchanged) return;
     const options = { type: 'strategic', subresource: 'status', signal } as const;
     const patch = {
@@ -129,10 +136,11 @@ export class NodeAgent {
         ...status,
         capacity: replaceMap(this.#stored?.capacity, status.capacity),
         allocatable: replaceMap(this.#stored?.allocatable, status.allocatable),
-        conditions: [...(status.conditions ?? []), ...outdated],
+        conditions: [...(status.conditions ?? []), ...extra],
       },
     };
     this.#keep(await api.patch(input.name, patch, options));
+    this.#otherHost.observe(this.#stored, own, nowMs);
     this.#writtenAtMs = nowMs;
   }
 

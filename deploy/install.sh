@@ -86,8 +86,15 @@ case $(uname -m) in
   *) arch=$(uname -m) ;;
 esac
 [ "$(cat "$work/arch")" = "$arch" ] || fail "this version is for $(cat "$work/arch"), but this host is $arch"
+if command -v dnf > /dev/null; then
+  install='dnf install' library=libstdc++ packages='moby-engine iptables-nft iproute conntrack-tools'
+elif command -v pacman > /dev/null; then
+  install='pacman -S --needed' library=gcc-libs packages='docker iptables iproute2 conntrack-tools'
+else
+  install='apt-get install' library=libstdc++6 packages='docker.io iptables iproute2 conntrack'
+fi
 if ! output=$("$work/bin/wherry" version --client 2>&1); then
-  fail "Wherry does not run on this host (it requires glibc 2.28 and libstdc++; on Debian: apt-get install libstdc++6): $output"
+  fail "Wherry does not run on this host (it requires glibc 2.28 and libstdc++: $install $library): $output"
 fi
 
 name=$(cat "$work/version")-$(cat "$work/build")
@@ -118,5 +125,10 @@ case ":$PATH:" in *":$prefix/bin:"*) ;; *) echo "add $prefix/bin to PATH" ;; esa
 if [ -n "$before" ] && [ "$before" != "$name" ] && runs "$lib/$before"; then
   echo "the daemons of this host still run $before; run \"wherry upgrade\" to upgrade them"
 else
+  for program in dockerd iptables-restore ip conntrack; do
+    if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi
+    echo "$program is missing; a node needs these packages: $install $packages"
+    break
+  done
   echo "next steps: check this host with \"wherry doctor\", then run \"wherry init\" or \"wherry join\""
 fi

@@ -23,6 +23,10 @@ export class Fabric {
     return `198.19.${this.run}.${number}`;
   }
 
+  get gateway(): string {
+    return this.address(gateway);
+  }
+
   netns(number: number): string {
     return `${this.#tag}-${number}`;
   }

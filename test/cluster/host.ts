@@ -26,6 +26,10 @@ const onAHost = [
   'settings',
   'supervise',
   'upgrade',
+  'backup',
+  'restore',
+  'move',
+  'maintain',
 ];
 
 /** An installed version of Wherry. */
@@ -42,7 +46,7 @@ export const thisCheckout: Installation = { wherry, env: {} };
 export class Host {
   /** Name of the machine and of its node. */
   readonly name: string;
-  readonly address: string;
+  address: string;
   readonly home: string;
   readonly engine: Engine;
   readonly #fabric: Fabric;
@@ -76,6 +80,22 @@ export class Host {
       `--node-ip=${this.address}`,
       `--container-runtime-endpoint=${this.engine.endpoint}`,
     ];
+  }
+
+  /** Returns `flags` without the address, so that Wherry chooses and follows it. */
+  get flagsWithoutAddress(): string[] {
+    return this.flags.filter((flag) => !flag.startsWith('--node-ip='));
+  }
+
+  /** Replaces the addresses of the host by the one with this number, as a DHCP server would. */
+  async changeAddress(number: number): Promise<void> {
+    this.address = this.#fabric.address(number);
+    const lines = [
+      'address flush dev eth0',
+      `address add ${this.address}/24 dev eth0`,
+      `route replace default via ${this.#fabric.gateway}`,
+    ];
+    await this.ok(['ip', '-batch', '-'], { input: `${lines.join('\n')}\n` });
   }
 
   get adminKubeconfig(): string {

@@ -73,6 +73,24 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./backup/backup-command.ts')).backupCommand,
   },
   {
+    name: 'restore',
+    group,
+    summary: 'Make this empty host the control plane of the cluster in a backup',
+    load: async () => (await import('./backup/restore-command.ts')).restoreCommand,
+  },
+  {
+    name: 'move',
+    group,
+    summary: 'Make the daemons of this host use its new IP address',
+    load: async () => (await import('./maintenance/move-command.ts')).moveCommand,
+  },
+  {
+    name: 'maintain',
+    group,
+    summary: 'Renew the certificates of this host that are due, and follow a new address',
+    load: async () => (await import('./maintenance/maintain-command.ts')).maintainCommand,
+  },
+  {
     name: 'etcd',
     group,
     summary: 'Manage the data store of the cluster (etcd): members, backups and alarms',

@@ -25,6 +25,7 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
   ['docs/cis.md'],
   ['docs/dashboard.md'],
   ['docs/operations.md'],
+  ['docs/hosts.md'],
   ['docs/monitoring.md'],
   ['docs/add-ons.md'],
   ['docs/getting-started.md', ({ section }) => section === 'Stop'],

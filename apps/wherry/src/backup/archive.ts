@@ -2,6 +2,7 @@ import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { pipeline as pipe } from 'node:stream/promises';
 import { CliError } from '@wherry/command-line';
 import { extract, pack } from 'tar-stream';
@@ -76,8 +77,7 @@ export function startsLikeBackup(head: Buffer): boolean {
 
 export async function isBackupFile(path: string): Promise<boolean> {
   await using file = await open(path, 'r');
-  const { buffer } = await file.read(Buffer.alloc(manifestEntry.length + 1));
-  return startsLikeBackup(buffer);
+  return startsLikeBackup((await file.read(Buffer.alloc(manifestEntry.length + 1))).buffer);
 }
 
 /**
@@ -112,6 +112,16 @@ export async function* readStoreSnapshot(path: string): AsyncGenerator<Uint8Arra
     await digest(content, false);
   }
   throw new CliError(`the backup ${path} has no ${snapshotEntry}`);
+}
+
+/** Returns the entries of a backup that are files of the host, by their names. */
+export async function readBackupFiles(path: string): Promise<Map<string, Buffer>> {
+  const files = new Map<string, Buffer>();
+  for await (const { name, content } of readEntries(path)) {
+    if (/^(config|files)\//.test(name)) files.set(name, await buffer(content));
+    else await digest(content, false);
+  }
+  return files;
 }
 
 /** Yields the entries of a tar archive. The caller must read the content of each before it asks for the next. */

@@ -25,7 +25,7 @@ export const backupCommand = defineCommand({
 control plane, while the cluster runs.
 
 The file contains the key of the cluster's certificate authority, all Secrets and the keys of encryption at rest. Whoever
-can read it controls the cluster. It does not contain the data of volumes.`,
+can read it controls the cluster. It does not contain the data of volumes. "wherry restore" reads the file.`,
   examples: `# Make a backup, and verify it
 wherry backup ~/wherry.backup
 wherry etcd snapshot status ~/wherry.backup`,

@@ -10,6 +10,16 @@ export interface ClientIdentity {
   readonly signerName: string;
 }
 
+export const kubeProxyIdentity: ClientIdentity = {
+  commonName: 'system:kube-proxy',
+  signerName: 'kubernetes.io/kube-apiserver-client',
+};
+
+export function kubeletIdentity(nodeName: string): ClientIdentity {
+  const signerName = 'kubernetes.io/kube-apiserver-client-kubelet';
+  return { commonName: `system:node:${nodeName}`, organizations: ['system:nodes'], signerName };
+}
+
 /** Time limit for the signature. Requests that are approved automatically take about a second. */
 const timeoutMs = 120_000;
 

@@ -34,14 +34,16 @@ export interface BundleProgramsOptions {
   readonly modules?: Readonly<Record<string, string>>;
   /** Packages that are installed beside the bundle instead of being included in it. */
   readonly external?: readonly string[];
+  /** Node's name of the architecture on which the bundle runs. By default it is that of this machine. */
+  readonly arch?: string | undefined;
 }
 
 /** Bundles all programs and their packages into ES modules in `folder`. Returns the total size in bytes. */
 export async function bundlePrograms(
   folder: string,
-  { modules = {}, external = [] }: BundleProgramsOptions = {},
+  { modules = {}, external = [], arch }: BundleProgramsOptions = {},
 ): Promise<number> {
-  const defaults = await buildOptions();
+  const defaults = await buildOptions(arch);
   const options = { ...defaults, external: [...(defaults.external ?? []), ...external] };
   const mainFiles = (apps: readonly string[]): Record<string, string> =>
     Object.fromEntries(apps.map((app) => [app, programPath(app)]));
@@ -119,7 +121,7 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
   return programs;
 }
 
-async function buildOptions(): Promise<BuildOptions> {
+async function buildOptions(arch: string = process.arch): Promise<BuildOptions> {
   return {
     absWorkingDir: checkoutRoot,
     bundle: true,
@@ -135,7 +137,7 @@ async function buildOptions(): Promise<BuildOptions> {
     alias: { yaml: `${checkoutRoot}node_modules/yaml/browser/index.js` },
     // esbuild is needed only in the source tree, never by a bundled program.
     external: ['esbuild'],
-    plugins: [sourceSubstitutionPlugin(new Set(Object.keys(scriptSources)))],
+    plugins: [sourceSubstitutionPlugin(new Set(Object.keys(scriptSources)), arch)],
     // Only values that depend on the sources are included, so that the same sources always give the same bytes.
     define: { wherryBuild: JSON.stringify(await buildInfo()) },
     legalComments: 'none',

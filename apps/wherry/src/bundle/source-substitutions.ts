@@ -3,7 +3,7 @@ import { basename } from 'node:path';
 import type { Loader, Plugin } from 'esbuild';
 import { bundleDashboard } from './bundle-dashboard.ts';
 
-/** Compiled addons of classic-level for Linux with glibc. A bundle runs only on the architecture of its build. */
+/** Compiled addons of classic-level for Linux with glibc. A bundle runs only on one architecture. */
 const leveldbAddons: Readonly<Record<string, string>> = {
   x64: 'classic-level.node',
   arm64: 'classic-level.armv8.node',
@@ -13,12 +13,12 @@ const leveldbAddons: Readonly<Record<string, string>> = {
  * Source files that are replaced in a bundle, by the end of their path. dockerode's modules for BuildKit and SSH are
  * unused, and need files that cannot be bundled. classic-level gets a fixed path to its compiled addon.
  */
-const substitutes: readonly [ending: string, contents: string][] = [
+const substitutesFor = (arch: string): [ending: string, contents: string][] => [
   ['/node_modules/dockerode/lib/session.js', throwingModule('BuildKit is not supported')],
   ['/node_modules/docker-modem/lib/ssh.js', throwingModule('connecting to Docker over SSH is not supported')],
   [
     '/node_modules/classic-level/binding.js',
-    `module.exports = require('./prebuilds/${process.platform}-${process.arch}/${leveldbAddons[process.arch]}');`,
+    `module.exports = require('./prebuilds/${process.platform}-${arch}/${leveldbAddons[arch]}');`,
   ],
 ];
 
@@ -30,12 +30,13 @@ const scriptUrl = /new URL\('\.\/([\w-]+)\.ts', import\.meta\.url\)/g;
 /**
  * Returns an esbuild plugin that changes sources which esbuild cannot bundle unchanged.
  * @param scripts names of the scripts that are bundled into separate files
+ * @param arch Node's name of the architecture on which the bundle runs
  */
-export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>): Plugin {
+export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>, arch: string): Plugin {
   return {
     name: 'substituted',
     setup({ onLoad }) {
-      for (const [ending, contents] of substitutes) {
+      for (const [ending, contents] of substitutesFor(arch)) {
         onLoad({ filter: new RegExp(`${ending.replaceAll('.', '\\.')}$`) }, () => ({ contents, loader: 'js' }));
       }
       onLoad({ filter: /\/apps\/dashboard\/src\/page\/bundled-files\.ts$/ }, async () => {

@@ -3,10 +3,10 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { bundlePrograms, copyDeployFiles } from './bundle.ts';
 
-/** Entry point of `scripts/bundle OUTDIR`, which writes the programs, their files and the launcher. */
-const [out] = process.argv.slice(2);
-if (out === undefined) {
-  process.stderr.write('usage: scripts/bundle OUTDIR\n');
+/** Entry point of `scripts/bundle OUTDIR [x64|arm64]`, which writes the programs, their files and the launcher. */
+const [out, arch] = process.argv.slice(2);
+if (out === undefined || ![undefined, 'x64', 'arm64'].includes(arch)) {
+  process.stderr.write('usage: scripts/bundle OUTDIR [x64|arm64]\n');
   process.exit(2);
 }
 const folder = (name: string): string => {
@@ -15,7 +15,7 @@ const folder = (name: string): string => {
   mkdirSync(path, { recursive: true });
   return path;
 };
-const bytes = await bundlePrograms(folder('lib'));
+const bytes = await bundlePrograms(folder('lib'), { arch });
 copyDeployFiles(folder('deploy'));
 cpSync(fileURLToPath(new URL('../../../../LICENSE', import.meta.url)), join(resolve(out), 'LICENSE'));
 const launcher = join(folder('bin'), 'wherry');

@@ -15,9 +15,10 @@ import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { formatExpirationTable } from './expiration-table.ts';
-import { findCertificates, type FoundCertificate } from './find-certificates.ts';
+import { findCertificates, type FoundCertificate, type HostCertificates } from './find-certificates.ts';
 import { knownCertificates } from './known-certificates.ts';
 import { renewCertificate } from './renew-certificates.ts';
+import { isValidAt } from './renewal-plan.ts';
 
 const checkCommand = defineCommand({
   name: 'check-expiration',
@@ -26,7 +27,7 @@ const checkCommand = defineCommand({
   flags: homeFlag,
   run: async (invocation) => {
     const { flags, out, io } = invocation;
-    out(formatExpirationTable(await findPresentCertificates(pathsFromFlags(invocation, flags.home)), io.now()));
+    out(formatExpirationTable(findPresentCertificates(pathsFromFlags(invocation, flags.home)), io.now()));
   },
 });
 
@@ -35,7 +36,8 @@ const renewCommand = defineCommand({
   summary: 'Renew certificates of this host',
   usage: 'all|NAME ... [flags]',
   description: `Renew certificates of this host, regardless of their expiration date. The names and usages in the certificates stay the
-same. No apiserver is needed if the private key of the CA is on this host.
+same. No apiserver is needed if the private key of the CA is on this host. Hosts also renew their certificates by
+themselves; see "wherry maintain".
 
 Names: ${knownCertificates
     .filter(({ storage }) => storage.as !== 'kubelet')
@@ -47,8 +49,8 @@ wherry certs renew all --restart`,
   run: async (invocation) => {
     const { args, flags, out, io } = invocation;
     const paths = pathsFromFlags(invocation, flags.home);
-    const { certificates } = await findPresentCertificates(paths);
-    const chosen = selectCertificates(args, certificates);
+    const { certificates } = findPresentCertificates(paths);
+    const chosen = selectCertificates(args, certificates, io.now());
     const stale = new Set<string>();
     const failures: unknown[] = [];
     for (const found of chosen) {
@@ -113,8 +115,8 @@ function pathsFromFlags({ io }: Invocation, home: string): ClusterPaths {
   return clusterPaths(home === '' ? undefined : resolve(io.cwd, home));
 }
 
-async function findPresentCertificates(paths: ClusterPaths): Promise<Awaited<ReturnType<typeof findCertificates>>> {
-  const found = await findCertificates(paths);
+function findPresentCertificates(paths: ClusterPaths): HostCertificates {
+  const found = findCertificates(paths);
   if (found.authorities.every(({ expires }) => expires === undefined))
     throw new CliError(
       `no certificates found in ${paths.pki}: this host does not belong to a cluster, or was set up with another --home`,
@@ -125,9 +127,13 @@ async function findPresentCertificates(paths: ClusterPaths): Promise<Awaited<Ret
 function selectCertificates(
   args: readonly string[],
   certificates: readonly FoundCertificate[],
+  now: Date,
 ): readonly FoundCertificate[] {
   if (args.length === 0) throw new UsageError('specify "all", or the names of the certificates to renew');
-  if (args.includes('all')) return certificates.filter(({ known }) => known.storage.as !== 'kubelet');
+  if (args.includes('all'))
+    return certificates.filter(
+      ({ known, cert }) => known.storage.as !== 'kubelet' || (cert !== undefined && !isValidAt(cert, now)),
+    );
   return args.map((name) => {
     const known = knownCertificates.find((one) => one.name === name);
     if (known === undefined)

@@ -1,8 +1,8 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { parseKubeconfig } from '@wherry/client';
-import { readFileIfPresent } from '@wherry/pki';
 import type { ClusterPaths } from '../host/paths.ts';
+import { readFileIfExists } from '../host/proc.ts';
 import {
   certificateAuthorities,
   type CertificateAuthorityName,
@@ -19,6 +19,8 @@ export interface FoundCertificate {
 }
 export interface FoundAuthority {
   readonly name: CertificateAuthorityName;
+  /** The certificate (PEM); undefined if it is missing. */
+  readonly cert: string | undefined;
   readonly expires: Date | undefined;
   /** Whether the private key of the CA is on this host, so that it can sign certificates. */
   readonly signs: boolean;
@@ -32,14 +34,14 @@ export interface HostCertificates {
  * Reads the certificates that this host has, and those that it should have as a control plane or worker. Missing
  * certificates are included without a date.
  */
-export async function findCertificates(paths: ClusterPaths): Promise<HostCertificates> {
+export function findCertificates(paths: ClusterPaths): HostCertificates {
   const found: FoundAuthority[] = [];
   for (const name of Object.keys(certificateAuthorities) as CertificateAuthorityName[])
-    found.push(await readAuthority(paths, name));
+    found.push(readAuthority(paths, name));
   const isControlPlane = found.some(({ signs }) => signs);
   const certificates: FoundCertificate[] = [];
   for (const known of knownCertificates) {
-    const one = await readCertificate(paths, known);
+    const one = readCertificate(paths, known);
     const expected = known.optional !== true && (isControlPlane || !known.controlPlane);
     if (one.cert !== undefined || one.problem !== undefined || expected) certificates.push(one);
   }
@@ -50,19 +52,20 @@ export async function findCertificates(paths: ClusterPaths): Promise<HostCertifi
   };
 }
 
-async function readAuthority(paths: ClusterPaths, name: CertificateAuthorityName): Promise<FoundAuthority> {
+function readAuthority(paths: ClusterPaths, name: CertificateAuthorityName): FoundAuthority {
   const path = join(paths.pki, certificateAuthorities[name].path);
-  const [cert, key] = [await readFileIfPresent(`${path}.crt`), await readFileIfPresent(`${path}.key`)];
+  const [cert, key] = [readFileIfExists(`${path}.crt`), readFileIfExists(`${path}.key`)];
   return {
     name,
+    cert,
     expires: cert === undefined ? undefined : expiryOf(cert),
     signs: cert !== undefined && key !== undefined,
   };
 }
 
-async function readCertificate(paths: ClusterPaths, known: KnownCertificate): Promise<FoundCertificate> {
+function readCertificate(paths: ClusterPaths, known: KnownCertificate): FoundCertificate {
   try {
-    const cert = await readPem(paths, known);
+    const cert = readPem(paths, known);
     return { known, cert, expires: cert === undefined ? undefined : expiryOf(cert) };
   } catch (error) {
     return { known, cert: undefined, expires: undefined, problem: (error as Error).message };
@@ -74,16 +77,15 @@ function expiryOf(pem: string): Date {
 }
 
 /** @returns undefined if the certificate is missing, or if a kubeconfig refers to other files */
-async function readPem(paths: ClusterPaths, { storage }: KnownCertificate): Promise<string | undefined> {
-  if (storage.as === 'pair') return readFileIfPresent(join(paths.pki, `${storage.path}.crt`));
-  if (storage.as === 'kubelet') return readFileIfPresent(join(kubeletPkiFolder(paths), storage.file));
-  const text = await readFileIfPresent(join(paths.config, storage.file));
-  if (text === undefined) return undefined;
+function readPem(paths: ClusterPaths, known: KnownCertificate): string | undefined {
+  const text = readFileIfExists(certificatePath(paths, known));
+  if (text === undefined || known.storage.as !== 'kubeconfig') return text;
   const data = parseKubeconfig(text, paths.config).users?.[0]?.user['client-certificate-data'];
   return data === undefined || data === '' ? undefined : Buffer.from(data, 'base64').toString('utf8');
 }
 
-/** Returns the folder with the certificates that the kubelet renews itself. */
-export function kubeletPkiFolder(paths: ClusterPaths): string {
-  return join(paths.state, 'kubelet', 'pki');
+/** Returns the file that contains a certificate. */
+export function certificatePath(paths: ClusterPaths, { storage }: KnownCertificate): string {
+  if (storage.as === 'pair') return join(paths.pki, `${storage.path}.crt`);
+  return join(storage.as === 'kubelet' ? join(paths.state, 'kubelet', 'pki') : paths.config, storage.file);
 }

@@ -21,7 +21,7 @@ export interface KnownCertificate {
     | { readonly as: 'pair'; readonly path: string }
     | { readonly as: 'kubeconfig'; readonly file: string; readonly pair: string }
     | { readonly as: 'kubelet'; readonly file: string };
-  /** Daemon that reads the certificate only when it starts, and must be restarted after a renewal. */
+  /** Daemon that reads the certificate only when it starts, and must be restarted after a renewal on the host. */
   readonly usedBy?: string | undefined;
   /** Whether a host can work without this certificate. */
   readonly optional?: boolean | undefined;
@@ -58,6 +58,7 @@ const kubeletCertificate = (name: string, longName: string): KnownCertificate =>
   description: longName,
   authority: 'ca',
   storage: { as: 'kubelet', file: `${name}.pem` },
+  usedBy: 'kubelet',
   optional: true,
   controlPlane: false,
 });
@@ -66,7 +67,8 @@ const embeddedPrefix = 'the certificate embedded in the kubeconfig file for';
 
 /** Certificates in the order in which they are shown. */
 export const knownCertificates: readonly KnownCertificate[] = [
-  kubeconfigCertificate('admin', `${embeddedPrefix} the admin to use`, {}),
+  // The controller-manager applies the folder of manifests as the administrator.
+  kubeconfigCertificate('admin', `${embeddedPrefix} the admin to use`, { usedBy: 'controller-manager' }),
   certificateFile('apiserver', 'apiserver', 'ca', 'the certificate for serving the Kubernetes API', 'apiserver'),
   certificateFile(
     'apiserver-etcd-client',
@@ -112,6 +114,7 @@ export const knownCertificates: readonly KnownCertificate[] = [
     'front-proxy-client',
     'front-proxy-ca',
     'the certificate for the front proxy client',
+    'apiserver',
   ),
   kubeconfigCertificate('kube-proxy', `${embeddedPrefix} kube-proxy to use`, {
     usedBy: 'kube-proxy',

@@ -1,13 +1,15 @@
-import { stat } from 'node:fs/promises';
+import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { readTextFile, writeFileAtomically } from '@wherry/basics';
+import { writeFileAtomically } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { type KeyPair, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
-import { parse, stringify } from 'yaml';
-import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
+import { kubeProxyIdentity, requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
+import { kubeconfigPath } from '../daemons/components.ts';
+import { certificateUser, editKubeconfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import type { FoundCertificate } from './find-certificates.ts';
+import { certificatePath, type FoundCertificate } from './find-certificates.ts';
 import { certificateAuthorities, type KnownCertificate } from './known-certificates.ts';
+import { isValidAt } from './renewal-plan.ts';
 
 export type RenewalResult =
   | { readonly outcome: 'renewed' }
@@ -17,14 +19,15 @@ export type RenewalResult =
 
 /**
  * Renews one certificate of this host, regardless of its expiration date. Workers do not have the CA's private key, so
- * they request the certificate of kube-proxy from the cluster, which approves such requests of nodes automatically.
+ * they request the certificate of kube-proxy from the cluster, which approves such requests of nodes automatically. The
+ * kubelet's own certificates are renewed here only if they are not valid, because the kubelet then cannot do it.
  */
 export async function renewCertificate(
   paths: ClusterPaths,
   { known, cert }: FoundCertificate,
   now: Date,
 ): Promise<RenewalResult> {
-  if (known.storage.as === 'kubelet')
+  if (known.storage.as === 'kubelet' && (cert === undefined || isValidAt(cert, now)))
     return { outcome: 'external', reason: 'the kubelet renews it automatically, after 70 to 90 % of its lifetime' };
   if (cert === undefined) return { outcome: 'missing' };
   const authority = certificateAuthorities[known.authority];
@@ -36,37 +39,31 @@ export async function renewCertificate(
   }
   if (known.name !== 'kube-proxy.kubeconfig')
     return { outcome: 'external', reason: `the private key of ${known.authority} is not on this host` };
-  await saveCertificate(paths, known, await requestAsNode(paths));
+  const requested = await requestAsNode(paths);
+  if (isValidAt(cert, now) && !isValidAt(requested.cert, now))
+    throw new Error('the new certificate is not valid now: compare the clocks of this host and the control planes');
+  await saveCertificate(paths, known, requested);
   return { outcome: 'renewed' };
 }
 
-async function requestAsNode(paths: ClusterPaths): Promise<KeyPair> {
-  await using client = new RestClient(loadKubeconfig({ path: join(paths.config, 'kubelet.kubeconfig') }).config);
-  const identity = { commonName: 'system:kube-proxy', signerName: 'kubernetes.io/kube-apiserver-client' };
-  return await requestClientCertificate(client, identity);
-}
-
-async function saveCertificate(paths: ClusterPaths, { storage }: KnownCertificate, keyPair: KeyPair): Promise<void> {
-  if (storage.as === 'pair') {
-    const path = join(paths.pki, storage.path);
-    return writeKeyPair(dirname(path), basename(path), keyPair);
+export async function saveCertificate(paths: ClusterPaths, known: KnownCertificate, keyPair: KeyPair): Promise<void> {
+  const { storage } = known;
+  const path = certificatePath(paths, known);
+  if (storage.as === 'pair') return writeKeyPair(dirname(path), basename(storage.path), keyPair);
+  if (storage.as === 'kubelet') {
+    await mkdir(dirname(path), { recursive: true, mode: 0o750 });
+    return writeFileAtomically(path, `${keyPair.cert.trimEnd()}\n${keyPair.key}`);
   }
-  if (storage.as !== 'kubeconfig') return;
   // The key pair is written first, because `up` creates the kubeconfig from it.
   if ((await readKeyPair(paths.pki, storage.pair)) !== undefined) await writeKeyPair(paths.pki, storage.pair, keyPair);
-  await replaceEmbeddedCertificate(join(paths.config, storage.file), keyPair);
+  editKubeconfig(path, ({ users }) => {
+    const [entry] = users ?? [];
+    if (entry === undefined) throw new Error(`${path} has no user`);
+    entry['user'] = { ...(entry['user'] as object), ...certificateUser(keyPair) };
+  });
 }
 
-/** Replaces the certificate in a kubeconfig, and keeps the rest of the file. */
-async function replaceEmbeddedCertificate(path: string, keyPair: KeyPair): Promise<void> {
-  const text = await readTextFile(path);
-  const file = parse(text) as { users: { user: Record<string, unknown> }[] };
-  const [entry] = file.users;
-  if (entry === undefined) throw new Error(`${path} has no user`);
-  const base64 = (pem: string): string => Buffer.from(pem).toString('base64');
-  entry.user['client-certificate-data'] = base64(keyPair.cert);
-  entry.user['client-key-data'] = base64(keyPair.key);
-  const written = text.startsWith('{') ? `${JSON.stringify(file, null, 2)}\n` : stringify(file, { lineWidth: 0 });
-  const { mode } = await stat(path);
-  await writeFileAtomically(path, written, { mode: mode & 0o777 });
+async function requestAsNode(paths: ClusterPaths): Promise<KeyPair> {
+  await using client = new RestClient(loadKubeconfig({ path: kubeconfigPath(paths, 'kubelet') }).config);
+  return await requestClientCertificate(client, kubeProxyIdentity);
 }

@@ -36,6 +36,9 @@ export interface ServiceManager extends DaemonManager {
    * the code of a source checkout can have changed. The daemons keep running.
    */
   replaceSupervisor(options?: { always: boolean }): Promise<void>;
+  /** Makes the host run `wherry maintain` of this installation at each boot, and regularly afterwards. */
+  scheduleMaintenance(): Promise<void>;
+  endMaintenance(): Promise<void>;
   /** Stops a daemon until `ensure` or `restart` is called. The result is false if it was not running. */
   stop(name: string): Promise<boolean>;
   /** Stops and unregisters a daemon, but keeps its log. A missing daemon is not an error. */

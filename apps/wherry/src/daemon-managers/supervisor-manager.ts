@@ -1,9 +1,15 @@
 import { isDeepStrictEqual } from 'node:util';
 import { poll } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
-import { daemonCommandLine, stopProcess, readLogTail, removePidFile, startDetached } from '../daemons/processes.ts';
-import { programPath } from '../daemons/program-path.ts';
-import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import {
+  daemonCommandLine,
+  stopProcess,
+  readLogTail,
+  removePidFile,
+  startDetached,
+  wherryCommandLine,
+} from '../daemons/processes.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 import { commandLineOf, signalProcess } from '../host/proc.ts';
 import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
 import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
@@ -81,6 +87,9 @@ export function supervisorManager(
       signalProcess(state.pid, 'SIGKILL');
       await waitUntil('the supervisor exits', () => runningSupervisor(paths) === undefined);
     },
+    // The supervisor runs the maintenance for as long as it runs.
+    scheduleMaintenance: () => Promise.resolve(),
+    endMaintenance: () => Promise.resolve(),
     stop: async (name) => {
       const service = readServiceFile(paths, name);
       return service !== undefined && (await stop(service));
@@ -106,8 +115,7 @@ export function supervisorManager(
 
 /** Returns the command for a supervisor that exits with its last daemon. */
 function supervisorCommand(paths: ClusterPaths): string[] {
-  const home = paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
-  return [process.execPath, programPath('wherry'), 'supervise', '--exit-when-empty', ...home];
+  return wherryCommandLine(paths, 'supervise', '--exit-when-empty');
 }
 
 /** Waits until the supervisor has applied a change, or has scheduled it. It starts a supervisor if none is running. */

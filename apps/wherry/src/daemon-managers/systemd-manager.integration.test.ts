@@ -57,7 +57,8 @@ function parseUnit(text: string): Map<string, Map<string, string[]>> {
 
 describe('the systemd units', () => {
   test('exist for every daemon of a host', () => {
-    expect(readdirSync(deployFilePath('systemd')).toSorted()).toEqual(apps.map((app) => `${app}.service`));
+    const expected = [...apps.map((app) => `${app}.service`), 'maintenance.service', 'maintenance.timer'];
+    expect(readdirSync(deployFilePath('systemd')).toSorted()).toEqual(expected.toSorted());
   });
 
   test.each(apps)('of the %s always restarts, has restricted permissions, and explains the exceptions', (app) => {
@@ -227,6 +228,18 @@ describe('daemons as systemd units', () => {
     expect(readdirSync(folder())).toEqual([]);
     expect(await services.list()).toEqual([]);
     expect(calls.slice(-2)).toEqual([`disable --now ${unitName(paths, 'kubelet')}`, 'daemon-reload']);
+  });
+
+  test('are maintained by a timer, which leaves no files either', async () => {
+    const service = unitName(paths, 'maintenance');
+    const timer = service.replace('.service', '.timer');
+    await services.scheduleMaintenance();
+    expect(calls).toEqual(['daemon-reload', `enable --now ${timer}`]);
+    expect(readFileSync(join(folder(), service), 'utf8')).toContain(`main.ts maintain --home=${home}\n`);
+    await services.endMaintenance();
+    await services.endMaintenance();
+    expect(calls.slice(2)).toEqual([`disable --now ${timer}`, `stop ${service}`, 'daemon-reload']);
+    expect(readdirSync(folder())).toEqual([]);
   });
 
   test('have a short name for the default home folder, and a unique one for others', () => {

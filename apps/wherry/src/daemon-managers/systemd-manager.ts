@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, extname, join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
 import { formatLogLine } from '../daemons/log-line.ts';
-import { daemonCommandLine, daemonEnvironment } from '../daemons/processes.ts';
+import { daemonCommandLine, daemonEnvironment, wherryCommandLine } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { readFileIfExists, startTimeOf } from '../host/proc.ts';
@@ -81,6 +81,7 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     },
     // systemd itself is not replaced by an upgrade of Wherry.
     replaceSupervisor: () => Promise.resolve(),
+    ...maintenanceTimer(paths, host),
     stop: async (name) => {
       const service = readServiceFile(paths, name);
       if (!service) return false;
@@ -104,6 +105,35 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     logTail: async (name, lines = 15) => {
       const args = [`--unit=${unitName(paths, name)}`, `--lines=${lines}`, '--no-pager', '--output=cat'];
       return (await host.run('journalctl', args)).trimEnd().split('\n').map(formatLogLine).join('\n');
+    },
+  };
+}
+
+function maintenanceTimer(
+  paths: ClusterPaths,
+  host: SystemdHost,
+): Pick<ServiceManager, 'scheduleMaintenance' | 'endMaintenance'> {
+  const service = unitName(paths, 'maintenance');
+  const timer = service.replace(/service$/, 'timer');
+  const command = wherryCommandLine(paths, 'maintain');
+  const facts = { home: paths.home, state: paths.state, outputFolders: [], command, environment: {} };
+  const units = [service, timer].map((name) => ({
+    path: join(host.unitFolder, name),
+    template: join(deployFilePath('systemd'), `maintenance${extname(name)}`),
+  }));
+  return {
+    scheduleMaintenance: async () => {
+      for (const { path, template } of units)
+        writeFileAtomicallySync(path, renderUnit(readFileSync(template, 'utf8'), facts), { mode: 0o644 });
+      await host.run('systemctl', ['daemon-reload']);
+      await host.run('systemctl', ['enable', '--now', timer]);
+    },
+    endMaintenance: async () => {
+      if (!existsSync(join(host.unitFolder, timer))) return;
+      await host.run('systemctl', ['disable', '--now', timer]);
+      await host.run('systemctl', ['stop', service]);
+      for (const { path } of units) rmSync(path, { force: true });
+      await host.run('systemctl', ['daemon-reload']);
     },
   };
 }

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll } from '@wherry/basics';
-import type { ClusterPaths } from '../host/paths.ts';
+import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, waitUntilLoaded } from '../host/proc.ts';
 import { identifyDaemon, findRunningDaemons, matchesComponent } from '../host/running-daemons.ts';
 import type { Component } from './components.ts';
@@ -38,6 +38,12 @@ function heapOptions(args: readonly string[]): string[] {
 /** Returns the command line of a daemon, which runs with the same Node.js binary as this process. */
 export function daemonCommandLine(component: Component): string[] {
   return [process.execPath, programPath(component.app ?? component.name), ...component.args];
+}
+
+/** Returns the command line of a `wherry` command of this installation, for the given cluster. */
+export function wherryCommandLine(paths: ClusterPaths, ...args: string[]): string[] {
+  const home = paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
+  return [process.execPath, programPath('wherry'), ...args, ...home];
 }
 
 /**

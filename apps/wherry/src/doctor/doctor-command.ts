@@ -6,9 +6,10 @@ import { hostDefaults } from '../host/host-defaults.ts';
 import { type Host, requiredPorts, readHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { readUpSettings } from '../host/single-host.ts';
+import { findCompleteHost, readUpSettings } from '../host/single-host.ts';
 import { toSocketUrl } from '../init/init-options.ts';
 import { checkBackups } from '../status/check-backups.ts';
+import { checkMembership } from './check-membership.ts';
 import { checkResolver } from './check-resolver.ts';
 import { checkCisBenchmark } from './cis/check-benchmark.ts';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
@@ -24,7 +25,8 @@ export const doctorCommand: CommandSpec = defineCommand({
   description: `Check whether this host meets the requirements of Wherry's daemons, and suggest a fix for each problem.
 
 You can run the command before or after the host joins a cluster. It changes nothing. The exit code is 1 if a check
-fails (FAIL); warnings do not count.
+fails (FAIL); warnings do not count. In a cluster, it also checks the certificates, and tries the cluster's DNS and the
+connections to the other nodes.
 
 With --cis, the command checks the running cluster and this host against the CIS Kubernetes Benchmark instead. Run it on
 each host.`,
@@ -33,7 +35,7 @@ each host.`,
     cis: bool('Check the controls of the CIS Kubernetes Benchmark'),
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
     'node-name': string("Name of the node (default: the host's name)"),
-    'node-ip': string('IP address of the node (default: the address of the first network interface)'),
+    'node-ip': string('IP address of the node (default: the address of the interface with the default route)'),
     'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
   },
   run: async (invocation) => {
@@ -58,7 +60,7 @@ each host.`,
       ...evaluateHost(facts, role),
       ...(firewall === undefined ? [] : [evaluateFirewall(firewall, role)]),
       ...(await checkKubeletResolver(paths, host, defaults.nodeIp)),
-      ...(await checkClocks(paths)),
+      ...(await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])).flat(),
       ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
     ];
     printTable(invocation, { columns: ['CHECK', '', 'FOUND'], rows: findings.flatMap(tableRows), json: findings });
@@ -87,6 +89,12 @@ function hostOrDefaults(host: Host | undefined, nodeIp: string): Pick<Host, 'nod
   } catch {
     return { ...hostDefaults('none'), nodeIp: 'none' };
   }
+}
+
+/** Only root can read the certificates and kubeconfigs, so other users get no findings. */
+async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Promise<Finding[]> {
+  const host = isRecordReadable && process.getuid?.() === 0 ? findCompleteHost(paths) : undefined;
+  return host === undefined ? [] : await checkMembership(paths, host, new Date());
 }
 
 async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {

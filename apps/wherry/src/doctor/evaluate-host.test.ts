@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
+import { whyUnusable } from './gather-engine.ts';
 import type { Finding, HostFacts } from './host-facts.ts';
 
 const gib = 1 << 30;
@@ -21,9 +22,11 @@ const healthyHost: HostFacts = {
     storageDriver: 'overlay2',
     dockerRoot: '/var/lib/docker',
     swapLimit: true,
+    liveRestore: true,
   },
   programs: { 'iptables-restore': true, ip: true, nsenter: true, mount: true, conntrack: true },
   iptables: { version: '1.8.9', backend: 'nf_tables', rules: { nf_tables: 12, legacy: 0 } },
+  packageManager: 'apt-get',
   portsTaken: [],
   memory: { totalBytes: 4 * gib, swapBytes: 0 },
   cpus: 2,
@@ -33,14 +36,27 @@ const healthyHost: HostFacts = {
   hostname: { name: 'node1', addresses: ['127.0.1.1'] },
   links: [{ name: 'eth0', mtu: 1500, addresses: ['192.0.2.1'] }],
   cgroup: { version: 2, controllers: ['cpu', 'memory', 'pids'] },
-  certificates: [{ file: 'apiserver.crt', notAfter: new Date('2027-11-01') }],
   now: new Date('2026-11-21T12:00:00Z'),
 };
 
 const problems = (facts: Partial<HostFacts>, role: 'control-plane' | 'worker' = 'control-plane'): Finding[] =>
   evaluateHost({ ...healthyHost, ...facts }, role).filter(({ ok }) => !ok);
 
+const engineOf = (DockerRootDir: string, OperatingSystem: string) => ({
+  engine: { ...healthyHost.engine, unusable: whyUnusable({ DockerRootDir, OperatingSystem }) },
+});
+
 describe('evaluating the facts of a host', () => {
+  test.each([
+    ['apt-get', 'apt-get install conntrack'],
+    ['dnf', 'dnf install conntrack-tools'],
+    ['pacman', 'pacman -S conntrack-tools'],
+    [undefined, 'install the package with conntrack (on Debian: conntrack)'],
+  ] as const)('names the package of a missing program for %s', (packageManager, remedy) => {
+    const programs = { ...healthyHost.programs, conntrack: false };
+    expect(problems({ programs, packageManager })).toMatchObject([{ remedy }]);
+  });
+
   test('reports no problems for a healthy host', () => {
     expect(problems({})).toEqual([]);
     expect(evaluateHost(healthyHost, 'control-plane').every(({ found }) => found !== undefined)).toBe(true);
@@ -214,21 +230,22 @@ describe('evaluating the facts of a host', () => {
       false,
       /pods have an MTU of 1250/,
     ],
-    ['a clock at its beginning', { now: new Date(0), certificates: [] }, 'clock', true, /1970/],
+    ['a clock at its beginning', { now: new Date(0) }, 'clock', true, /1970/],
     [
-      'an expired certificate',
-      { certificates: [{ file: 'apiserver.crt', notAfter: new Date('2026-11-20T00:00:00Z') }] },
-      'certificates',
-      true,
-      /apiserver\.crt expired on 2026-11-20/,
-    ],
-    [
-      'a certificate that will expire',
-      { certificates: [{ file: 'kubelet.crt', notAfter: new Date('2026-12-01T00:00:00Z') }] },
-      'certificates',
+      'Docker without live-restore',
+      { engine: { ...healthyHost.engine, liveRestore: false } as HostFacts['engine'] },
+      'live-restore',
       false,
-      /kubelet\.crt expires on 2026-12-01/,
+      /ends all pods/,
     ],
+    [
+      "snap's Docker",
+      engineOf('/var/snap/docker/common/var-lib-docker', 'Ubuntu Core 22'),
+      'Docker',
+      true,
+      /as a snap/,
+    ],
+    ['Docker Desktop', engineOf('/var/lib/docker', 'Docker Desktop'), 'Docker', true, /outside of this host/],
   ];
   test.each(cases)('reports %s', (_, facts, check, fatal, message) => {
     const found = problems(facts);

@@ -1,3 +1,5 @@
+import { liveRestoreRemedy } from '../host/live-restore.ts';
+import { type HostProgram, installHint } from '../host/packages.ts';
 import type { ClockDifference, Finding, HostFacts, UnknownClock } from './host-facts.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
@@ -17,7 +19,6 @@ const maxClockDifferenceMs = 2_000;
 const fatalClockDifferenceMs = 60_000;
 const earliestValidTime = Date.UTC(2026, 0, 1);
 const onlyRootMessage = 'not checked: only root can see this';
-const expiresSoonMs = 30 * 24 * 3_600_000;
 
 /** Checks the facts about a host. The findings have the order in which they are shown. */
 export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker'): Finding[] {
@@ -27,6 +28,7 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     checkCapabilities(facts),
     checkCgroups(facts),
     checkEngine(facts),
+    ...checkLiveRestore(facts),
     ...checkPrograms(facts),
     checkIptables(facts),
     ...checkSysctls(facts),
@@ -41,7 +43,6 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     checkHostname(facts),
     checkAddress(facts),
     checkClock(facts.now),
-    ...checkCertificates(facts),
   ];
 }
 
@@ -90,15 +91,20 @@ function checkCgroups({ cgroup }: HostFacts): Finding {
   });
 }
 
-function checkEngine({ engine: found, root: isRoot }: HostFacts): Finding {
+function checkEngine({ engine: found, root: isRoot, packageManager }: HostFacts): Finding {
+  const install = installHint('dockerd', packageManager);
   if (!found.answers) {
     return finding('Docker', false, {
       fatal: true,
       problem: `no Docker engine answers on ${found.endpoint}: ${found.problem}`,
       remedy: isRoot
-        ? 'install Docker (apt-get install docker.io) or start it (systemctl start docker); if its socket has another path, use --container-runtime-endpoint unix:///path/to/docker.sock'
+        ? `install Docker (${install}) or start it (systemctl start docker); if its socket has another path, use --container-runtime-endpoint unix:///path/to/docker.sock`
         : 'run it as root',
     });
+  }
+  if (found.unusable !== undefined) {
+    const { problem, remedy } = found.unusable;
+    return finding('Docker', false, { fatal: true, problem, remedy: `${remedy}: ${install}` });
   }
   if (isOlder(versionNumbers(found.apiVersion), minEngineApi)) {
     return finding('Docker', false, {
@@ -116,27 +122,29 @@ function checkEngine({ engine: found, root: isRoot }: HostFacts): Finding {
   });
 }
 
-const packages: Readonly<Record<string, { debian: string; fatal: boolean; without: string }>> = {
-  'iptables-restore': { debian: 'iptables', fatal: true, without: 'Services and network policies do not work' },
-  ip: { debian: 'iproute2', fatal: true, without: 'the pod network cannot be set up' },
-  nsenter: { debian: 'util-linux', fatal: true, without: 'the pod network cannot be set up' },
-  mount: { debian: 'mount', fatal: true, without: 'volumes cannot be mounted' },
-  conntrack: {
-    debian: 'conntrack',
-    fatal: false,
-    without: 'UDP clients may keep sending to pods that no longer exist',
-  },
-};
+function checkLiveRestore({ engine }: HostFacts): Finding[] {
+  if (!engine.answers || engine.unusable !== undefined) return [];
+  const problem = 'live-restore is off: each restart or upgrade of Docker ends all pods of this host';
+  return [finding('live-restore', engine.liveRestore, { found: 'on', problem, remedy: liveRestoreRemedy })];
+}
 
-export const requiredPrograms: readonly string[] = Object.keys(packages);
+const programs: readonly { name: HostProgram; fatal: boolean; without: string }[] = [
+  { name: 'iptables-restore', fatal: true, without: 'Services and network policies do not work' },
+  { name: 'ip', fatal: true, without: 'the pod network cannot be set up' },
+  { name: 'nsenter', fatal: true, without: 'the pod network cannot be set up' },
+  { name: 'mount', fatal: true, without: 'volumes cannot be mounted' },
+  { name: 'conntrack', fatal: false, without: 'UDP clients may keep sending to pods that no longer exist' },
+];
 
-function checkPrograms({ programs: present }: HostFacts): Finding[] {
-  return Object.entries(packages).map(([name, { debian, fatal, without }]) =>
+export const requiredPrograms: readonly string[] = programs.map(({ name }) => name);
+
+function checkPrograms({ programs: present, packageManager }: HostFacts): Finding[] {
+  return programs.map(({ name, fatal, without }) =>
     finding(name, present[name] === true, {
       found: 'installed',
       fatal,
       problem: `${name} is not installed: ${without}`,
-      remedy: `apt-get install ${debian}`,
+      remedy: installHint(name, packageManager),
     }),
   );
 }
@@ -261,7 +269,7 @@ function checkAddress({ node: { ip }, links }: HostFacts): Finding {
     return finding('address', false, {
       fatal: true,
       problem: `${ip} is not an address of this host`,
-      remedy: 'use an address of this host with --node-ip (for init: --apiserver-advertise-address)',
+      remedy: 'if the host has a new address, run "wherry move"; for init and join, give its address with --node-ip',
     });
   }
   const { name, mtu = Number.NaN } = link;
@@ -279,22 +287,6 @@ function checkClock(now: Date): Finding {
     problem: `the clock of this host is wrong (${now.toISOString()}): certificates created now would not be valid`,
     remedy: 'synchronize the clock with "timedatectl set-ntp true"',
   });
-}
-
-/** Checks the certificate that expires first. */
-function checkCertificates({ certificates: all, now }: HostFacts): Finding[] {
-  const [first] = all.toSorted((a, b) => a.notAfter.getTime() - b.notAfter.getTime());
-  if (first === undefined) return [];
-  const { file, notAfter } = first;
-  const leftMs = notAfter.getTime() - now.getTime();
-  return [
-    finding('certificates', leftMs > expiresSoonMs, {
-      found: `${all.length} certificates; the next to expire is ${file}, on ${notAfter.toISOString().slice(0, 10)}`,
-      fatal: leftMs <= 0,
-      problem: `${file} ${leftMs <= 0 ? 'expired' : 'expires'} on ${notAfter.toISOString()}`,
-      remedy: 'renew the certificates with "wherry certs renew all --restart"',
-    }),
-  ];
 }
 
 export function evaluateClocks(clocks: readonly (ClockDifference | UnknownClock)[]): Finding[] {

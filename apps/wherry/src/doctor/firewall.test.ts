@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evaluateFirewall, parseUfwStatus } from './firewall.ts';
+import { evaluateFirewall, parseFirewalldZone, parseUfwStatus } from './firewall.ts';
 
 const ranges = { podRange: '10.244.0.0/16', hostRange: '192.0.2.0/24' };
 
@@ -39,4 +39,38 @@ test('the tunnels between nodes are open only to the segment of the hosts', () =
 test('a firewall with all rules is no problem', () => {
   const allowed = ['10250/tcp', '8472/udp', ranges.podRange];
   expect(evaluateFirewall({ program: 'ufw', allowed, ...ranges }, 'worker').ok).toBe(true);
+});
+
+test.each([
+  [
+    'ranges and lists of ports',
+    '2379:2380/tcp ALLOW IN Anywhere\n6443,10250/tcp ALLOW IN Anywhere\n8472 ALLOW IN 192.0.2.0/24',
+    '10.244.0.0/16',
+  ],
+  ['trusted networks', 'Anywhere ALLOW IN 192.0.0.0/16\nAnywhere ALLOW IN 10.0.0.0/8', undefined],
+  ['a default that allows everything', 'Default: allow (incoming), allow (outgoing), deny (routed)', undefined],
+  ['one port for pods', 'Anywhere ALLOW IN 192.0.2.0/24\n53 ALLOW IN 10.244.0.0/16', '10.244.0.0/16'],
+  ['rules for outgoing traffic', 'Anywhere ALLOW IN 192.0.2.0/24\nAnywhere ALLOW OUT 10.244.0.0/16', '10.244.0.0/16'],
+])('ufw with %s', (_, rules, blocked) => {
+  const { problem } = evaluateFirewall({ program: 'ufw', allowed: parseUfwStatus(rules), ...ranges }, 'control-plane');
+  expect(problem?.split(': ')[1]).toBe(blocked);
+});
+
+test("firewalld is checked and repaired in the zone of the node's interface", () => {
+  const allowed = parseFirewalldZone(`internal (active)
+  target: default
+  ports: 2379-2380/tcp 6443/tcp
+  source-ports: 10250/tcp
+  rich rules:
+\trule family="ipv4" source address="192.0.2.0/24" port port="8472" protocol="udp" accept
+`);
+  const firewall = {
+    program: 'firewalld' as const,
+    zone: 'internal',
+    allowed: [...allowed, ranges.podRange],
+    ...ranges,
+  };
+  expect(evaluateFirewall(firewall, 'control-plane').remedy).toBe(
+    'firewall-cmd --permanent --zone=internal --add-port=10250/tcp && firewall-cmd --reload',
+  );
 });

@@ -1,8 +1,10 @@
 import { networkInterfaces } from 'node:os';
-import { formatCidr, mustParseCidr, networkOf, runProgram } from '@wherry/basics';
+import { cidrContains, formatCidr, mustParseCidr, networkOf, parseCidr, runProgram } from '@wherry/basics';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
+import type { Finding } from './host-facts.ts';
 
 const timeoutMs = 10_000;
+const everywhere = '0.0.0.0/0';
 /**
  * Port of the VXLAN tunnels between hosts. They have no authentication, so only hosts of the cluster may use the port.
  */
@@ -15,8 +17,10 @@ const controlPlanePorts = ['6443/tcp', '2379/tcp', '2380/tcp', ...workerPorts];
 /** Active firewall of this host. Both firewalld and ufw drop incoming traffic by default. */
 export interface Firewall {
   readonly program: 'firewalld' | 'ufw';
-  /** Ports that the firewall opens, such as 6443/tcp, and address ranges that it trusts. */
+  /** Ports that the firewall opens, such as 6443/tcp or 2379-2380/tcp, and address ranges that it trusts. */
   readonly allowed: readonly string[];
+  /** firewalld's zone of the node's interface, if it has one. */
+  readonly zone?: string | undefined;
   /** The addresses of all pods of the cluster. */
   readonly podRange: string;
   /** Address range of the cluster's hosts. It is assumed to be the network segment of this host. */
@@ -25,36 +29,67 @@ export interface Firewall {
 
 /** Returns undefined if neither firewalld nor ufw is active. */
 export async function gatherFirewall(nodeIp: string): Promise<Firewall | undefined> {
+  const found = (await gatherFirewalld(nodeIp)) ?? (await gatherUfw());
+  if (found === undefined) return undefined;
   const podRange =
     findPodRange((await output('iptables-save', '-t', 'nat')) ?? '') ??
     defaultClusterConfiguration().networking.podSubnet;
-  const ranges = { podRange, hostRange: segmentOf(nodeIp) };
-  if ((await output('firewall-cmd', '--state')) !== undefined) {
-    const ports = await output('firewall-cmd', '--list-ports');
-    const sources = await output('firewall-cmd', '--zone=trusted', '--list-sources');
-    const rules = (await output('firewall-cmd', '--list-rich-rules')) ?? '';
-    const tunnels = /port="8472" protocol="udp" accept/.test(rules) ? tunnelPort : '';
-    return { program: 'firewalld', allowed: `${ports} ${sources} ${tunnels}`.split(/\s+/), ...ranges };
-  }
-  const status = await output('ufw', 'status');
-  if (status?.startsWith('Status: active') !== true) return undefined;
-  return { program: 'ufw', allowed: parseUfwStatus(status), ...ranges };
+  return { ...found, podRange, hostRange: segmentOf(nodeIp) };
+}
+
+/** Reads the zone of the node's interface, which need not be the default zone. */
+async function gatherFirewalld(nodeIp: string): Promise<Pick<Firewall, 'program' | 'allowed' | 'zone'> | undefined> {
+  if ((await output('firewall-cmd', '--state')) === undefined) return undefined;
+  const [device] =
+    Object.entries(networkInterfaces()).find(([, all]) => all?.some(({ address }) => address === nodeIp)) ?? [];
+  const zone = device && (await output('firewall-cmd', `--get-zone-of-interface=${device}`))?.trim();
+  const listing = (await output('firewall-cmd', ...(zone ? [`--zone=${zone}`] : []), '--list-all')) ?? '';
+  const trusted = (await output('firewall-cmd', '--zone=trusted', '--list-sources')) ?? '';
+  return { program: 'firewalld', zone, allowed: [...parseFirewalldZone(listing), ...trusted.split(/\s+/)] };
+}
+
+async function gatherUfw(): Promise<Pick<Firewall, 'program' | 'allowed'> | undefined> {
+  const status = await output('ufw', 'status', 'verbose');
+  return status?.startsWith('Status: active') === true
+    ? { program: 'ufw', allowed: parseUfwStatus(status) }
+    : undefined;
 }
 
 /**
  * Checks whether the firewall allows the traffic of the cluster. The suggested fix is a command that adds the rules.
  */
-export function evaluateFirewall(firewall: Firewall, role: 'control-plane' | 'worker') {
-  const { program, allowed, podRange } = firewall;
+export function evaluateFirewall(firewall: Firewall, role: 'control-plane' | 'worker'): Finding {
+  const { program, allowed, podRange, hostRange } = firewall;
   const ports = role === 'worker' ? workerPorts : controlPlanePorts;
-  const missing = [...ports, podRange].filter((entry) => !allowed.includes(entry));
+  const isTrusted = (range: string): boolean => allowed.some((entry) => containsRange(entry, range));
+  const closed = isTrusted(hostRange)
+    ? []
+    : ports.filter((port) => !allowed.some((entry) => containsPort(entry, port)));
+  const missing = [...closed, ...(isTrusted(podRange) ? [] : [podRange])];
   const check = 'firewall';
   if (missing.length === 0) return { check, ok: true, fatal: false, found: `${program}, with the necessary rules` };
   const problem = `${program} blocks traffic of the cluster: ${missing.join(', ')}`;
   return { check, ok: false, fatal: false, problem, remedy: commandFor(firewall, missing) };
 }
 
-function commandFor({ program, podRange, hostRange }: Firewall, missing: readonly string[]): string {
+function containsRange(entry: string, range: string): boolean {
+  const [outer, inner] = [parseCidr(entry), parseCidr(range.includes('/') ? range : `${range}/32`)];
+  return outer !== undefined && inner !== undefined && cidrContains(outer, inner);
+}
+
+/** @param entry such as `6443`, `80,443/tcp`, `2379:2380/tcp` or `2379-2380/tcp` */
+function containsPort(entry: string, wanted: string): boolean {
+  const [, numbers = '', protocol] = /^([\d,:-]+)(?:\/(tcp|udp))?$/.exec(entry) ?? [];
+  const port = Number.parseInt(wanted, 10);
+  if (protocol !== undefined && !wanted.endsWith(protocol)) return false;
+  return numbers.split(',').some((part) => {
+    const [first = 0, last = first] = part.split(/[:-]/).map(Number);
+    return first <= port && port <= last;
+  });
+}
+
+function commandFor({ program, zone, podRange, hostRange }: Firewall, missing: readonly string[]): string {
+  const permanent = `firewall-cmd --permanent${zone ? ` --zone=${zone}` : ''}`;
   const ports = missing.filter((entry) => entry !== podRange && entry !== tunnelPort);
   const opensTunnels = missing.includes(tunnelPort);
   const trustsPods = missing.includes(podRange);
@@ -67,8 +102,8 @@ function commandFor({ program, podRange, hostRange }: Firewall, missing: readonl
           ...(trustsPods ? [`ufw allow from ${podRange}`] : []),
         ]
       : [
-          ...ports.map((port) => `firewall-cmd --permanent --add-port=${port}`),
-          ...(opensTunnels ? [`firewall-cmd --permanent --add-rich-rule='${tunnelRule}'`] : []),
+          ...ports.map((port) => `${permanent} --add-port=${port}`),
+          ...(opensTunnels ? [`${permanent} --add-rich-rule='${tunnelRule}'`] : []),
           ...(trustsPods ? [`firewall-cmd --permanent --zone=trusted --add-source=${podRange}`] : []),
           'firewall-cmd --reload',
         ];
@@ -84,12 +119,23 @@ function segmentOf(address: string): string {
 
 /**
  * Returns the ports and address ranges that ufw allows.
- * @param status output of `ufw status`, with lines such as "6443/tcp  ALLOW  Anywhere"
+ * @param status output of `ufw status verbose`, with lines such as "6443/tcp  ALLOW IN  Anywhere"
  */
 export function parseUfwStatus(status: string): string[] {
-  return [...status.matchAll(/^(\S+) +ALLOW(?: IN)? +(\S+)/gm)].flatMap(([, to = '', from = '']) =>
-    [to, from].filter((part) => part !== 'Anywhere'),
+  const rules = [...status.matchAll(/^(\S+) +ALLOW(?: IN)? +(?!OUT |FWD )(\S+)/gm)];
+  // A rule for one port does not make its source trusted.
+  const allowed = rules.map(([, to = '', from = '']) =>
+    to !== 'Anywhere' ? to : from === 'Anywhere' ? everywhere : from,
   );
+  return /^Default: allow \(incoming\)/m.test(status) ? [everywhere, ...allowed] : allowed;
+}
+
+/** Returns the ports that a zone opens, from the output of `firewall-cmd --list-all`. */
+export function parseFirewalldZone(listing: string): string[] {
+  if (/^\s*target: ACCEPT$/m.test(listing)) return ['1-65535'];
+  const ports = /^\s*ports: (.+)$/m.exec(listing)?.[1]?.split(' ') ?? [];
+  const rules = [...listing.matchAll(/ port port="([\d-]+)" protocol="(tcp|udp)".* accept/g)];
+  return [...ports, ...rules.map(([, port, protocol]) => `${port}/${protocol}`)];
 }
 
 /** Returns the address range of pods from the kubelet's iptables rules, which exist after its first start. */

@@ -1,11 +1,11 @@
 import { findImageStore } from '@wherry/basics';
 import Docker from 'dockerode';
-import type { DockerEngineFacts } from './host-facts.ts';
+import type { DockerEngineFacts, UnusableEngine } from './host-facts.ts';
 
 /** Time limit for the Docker engine, which can be slow on a busy host. */
-const timeoutMs = 10_000;
+const defaultTimeoutMs = 10_000;
 
-export async function gatherDockerEngine(endpoint: string): Promise<DockerEngineFacts> {
+export async function gatherDockerEngine(endpoint: string, timeoutMs = defaultTimeoutMs): Promise<DockerEngineFacts> {
   const engine = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs });
   try {
     const [version, info] = (await Promise.all([engine.version(), engine.info()])) as [Version, Info];
@@ -17,10 +17,26 @@ export async function gatherDockerEngine(endpoint: string): Promise<DockerEngine
       storageDriver: info.Driver,
       dockerRoot: findImageStore(info),
       swapLimit: info.SwapLimit,
+      liveRestore: info.LiveRestoreEnabled,
+      unusable: whyUnusable(info),
     };
   } catch (error) {
     return { answers: false, endpoint, problem: (error as Error).message };
   }
+}
+
+/** Recognizes engines that answer, but cannot see the files and network namespaces that the kubelet makes for pods. */
+export function whyUnusable(info: Pick<Info, 'DockerRootDir' | 'OperatingSystem'>): UnusableEngine | undefined {
+  if (info.DockerRootDir.startsWith('/var/snap/'))
+    return {
+      problem: 'Docker is installed as a snap, which cannot mount the volumes of pods',
+      remedy: 'save the images that you need, run "snap remove docker", and install the package of the distribution',
+    };
+  if (!info.OperatingSystem.includes('Docker Desktop')) return undefined;
+  return {
+    problem: 'Docker Desktop runs containers outside of this host, so the kubelet cannot set up their network',
+    remedy: 'quit Docker Desktop or turn off its WSL integration, and install an engine on this host',
+  };
 }
 
 interface Version {
@@ -33,4 +49,6 @@ interface Info {
   Driver: string;
   DockerRootDir: string;
   SwapLimit: boolean;
+  LiveRestoreEnabled: boolean;
+  OperatingSystem: string;
 }

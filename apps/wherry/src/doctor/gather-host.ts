@@ -1,10 +1,9 @@
-import { X509Certificate } from 'node:crypto';
 import { lookup } from 'node:dns/promises';
-import { accessSync, constants, existsSync, readdirSync, readFileSync, statfsSync } from 'node:fs';
+import { accessSync, constants, existsSync, readFileSync, statfsSync } from 'node:fs';
 import { cpus, hostname, networkInterfaces, release, totalmem } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname } from 'node:path';
 import { runProgram } from '@wherry/basics';
-import { isOnPath } from '../host/docker-engine.ts';
+import { findPackageManager, isOnPath } from '../host/packages.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
 import { requiredPrograms } from './evaluate-host.ts';
@@ -44,6 +43,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     modules,
     engine,
     programs: Object.fromEntries(requiredPrograms.map((name) => [name, isOnPath(name)])),
+    packageManager: findPackageManager(),
     iptables,
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },
@@ -54,8 +54,6 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     hostname: { name: hostname(), addresses },
     links: await links(),
     cgroup: cgroup(),
-    // Only root can read the folder with the certificates.
-    certificates: process.getuid?.() === 0 ? certificates(paths.pki) : [],
     now: new Date(),
   };
 }
@@ -132,14 +130,4 @@ function cgroup(): HostFacts['cgroup'] {
   if (unified !== undefined) return { version: 2, controllers: unified.trim().split(' ') };
   const lines = readFileSync('/proc/self/cgroup', 'utf8').trim().split('\n');
   return { version: 1, controllers: lines.flatMap((line) => (line.split(':')[1] ?? '').split(',')) };
-}
-
-/** Returns the certificates of this host's daemons, or an empty list if the host does not belong to a cluster. */
-function certificates(pki: string): { file: string; notAfter: Date }[] {
-  if (!existsSync(pki)) return [];
-  const files = readdirSync(pki, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.crt'));
-  return files.toSorted().flatMap((file) => {
-    const text = readFileIfExists(join(pki, file));
-    return text === undefined ? [] : [{ file, notAfter: new X509Certificate(text).validToDate }];
-  });
 }

@@ -1,3 +1,5 @@
+import type { PackageManager } from '../host/packages.ts';
+
 /** Facts about a host that can be read without changing it. */
 export interface HostFacts {
   root: boolean;
@@ -12,6 +14,7 @@ export interface HostFacts {
   engine: DockerEngineFacts;
   /** Whether the programs that the daemons need are on PATH. */
   programs: Readonly<Record<string, boolean>>;
+  packageManager: PackageManager | undefined;
   iptables: IptablesFacts | undefined;
   /** Required ports that are already in use. */
   portsTaken: readonly PortInUse[];
@@ -26,7 +29,6 @@ export interface HostFacts {
   /** Network interfaces. The MTU is undefined if it is unknown. */
   links: readonly { name: string; mtu: number | undefined; addresses: readonly string[] }[];
   cgroup: { version: 1 | 2; controllers: readonly string[] };
-  certificates: readonly { file: string; notAfter: Date }[];
   now: Date;
 }
 
@@ -40,8 +42,17 @@ export type DockerEngineFacts =
       /** The folder with the images, which can be that of containerd. */
       dockerRoot: string;
       swapLimit: boolean;
+      /** Whether containers keep running while the engine restarts. */
+      liveRestore: boolean;
+      unusable?: UnusableEngine | undefined;
     }
   | { answers: false; endpoint: string; problem: string };
+
+/** The reason why an engine that answers cannot run pods. */
+export interface UnusableEngine {
+  problem: string;
+  remedy: string;
+}
 
 export interface IptablesFacts {
   version: string;

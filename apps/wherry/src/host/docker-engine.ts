@@ -2,11 +2,13 @@ import Docker from 'dockerode';
 import { existsSync } from 'node:fs';
 import { poll, runProgram } from '@wherry/basics';
 import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
+import { gatherDockerEngine } from '../doctor/gather-engine.ts';
 import { installError } from '../up/requirements.ts';
+import { findPackageManager, hostPrograms, installCalls, installHint, isOnPath, packagesOf } from './packages.ts';
 import { type ClusterPaths, defaultDockerEndpoint } from './paths.ts';
 
 const readyTimeoutMs = 60_000;
-const aptTimeoutMs = 600_000;
+const installTimeoutMs = 600_000;
 
 /**
  * Flags of the Docker engine that Wherry starts. It has no bridge and no iptables rules, because the kubelet provides
@@ -18,30 +20,23 @@ export function dockerClient(endpoint = defaultDockerEndpoint): Docker {
   return new Docker({ socketPath: endpoint.replace(/^unix:\/\//, '') });
 }
 
-/** Installs missing programs that the daemons need, with apt. */
+/** Installs missing programs that the daemons need, with the package manager of the host. */
 export async function ensurePrograms(): Promise<string> {
-  const wanted: [program: string, debianPackage: string][] = [
-    ['dockerd', 'docker.io'],
-    ['iptables-restore', 'iptables'],
-    ['ip', 'iproute2'],
-    ['nsenter', 'util-linux'],
-    // kube-proxy uses conntrack to end UDP flows to removed endpoints.
-    ['conntrack', 'conntrack'],
-  ];
-  const missing = [...new Set(wanted.filter(([program]) => !isOnPath(program)).map(([, name]) => name))];
-  // A Docker engine can be available without dockerd on PATH, for example if it is rootless.
-  const needed = (await isEngineRunning()) ? missing.filter((name) => name !== 'docker.io') : missing;
-  if (needed.length === 0) return 'nothing missing';
-  if (!isOnPath('apt-get'))
+  const missing = hostPrograms.filter((program) => !isOnPath(program));
+  // A Docker engine can be available without dockerd on PATH.
+  const programs = (await isEngineRunning()) ? missing.filter((program) => program !== 'dockerd') : missing;
+  if (programs.length === 0) return 'nothing missing';
+  const manager = findPackageManager();
+  if (manager === undefined)
     throw new Error(
-      `missing packages: ${needed.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has no apt-get)`,
+      `missing programs: ${programs.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has none of apt-get, dnf and pacman)`,
     );
-  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: aptTimeoutMs };
+  const needed = packagesOf(programs, manager);
+  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: installTimeoutMs };
   try {
-    await runProgram('apt-get', ['-qq', 'update'], options);
-    await runProgram('apt-get', ['-qq', 'install', '-y', '--no-install-recommends', ...needed], options);
+    for (const args of installCalls(manager, needed)) await runProgram(manager, args, options);
   } catch (error) {
-    throw installError(needed, error);
+    throw installError(manager, needed, error);
   }
   return `installed ${needed.join(', ')}`;
 }
@@ -60,8 +55,13 @@ export async function ensureEngine(paths: ClusterPaths): Promise<string> {
     if (!(await poll(isEngineRunning, { timeoutMs: readyTimeoutMs, intervalMs: 100 })))
       throw new Error(`no Docker engine answers on ${defaultDockerEndpoint}\n${readLogTail(paths, 'dockerd')}`);
   }
-  const version = await dockerClient().version();
-  return `${state}, version ${version.Version}`;
+  const engine = await gatherDockerEngine(defaultDockerEndpoint, readyTimeoutMs);
+  if (!engine.answers) throw new Error(`the Docker engine does not answer: ${engine.problem}`);
+  if (engine.unusable !== undefined)
+    throw new Error(
+      `${engine.unusable.problem}; ${engine.unusable.remedy}: ${installHint('dockerd', findPackageManager())}`,
+    );
+  return `${state}, version ${engine.version}`;
 }
 
 /** Stops the Docker engine if Wherry started it and no other containers use it. */
@@ -85,9 +85,4 @@ export async function isEngineRunning(endpoint = defaultDockerEndpoint): Promise
     if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
     throw error;
   }
-}
-
-export function isOnPath(program: string): boolean {
-  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':');
-  return folders.some((folder) => folder !== '' && existsSync(`${folder}/${program}`));
 }

@@ -15,6 +15,10 @@ export interface Host {
   nodeName: string;
   /** IP address at which the host's daemons are reached. */
   nodeIp: string;
+  /** Whether the host takes another address when `nodeIp` is gone. It does if Wherry chose the address, and not a flag. */
+  followsAddress?: boolean | undefined;
+  /** The earlier address of the host, until its move to `nodeIp` is complete. */
+  movedFrom?: string | undefined;
   /** URL of the Docker engine's socket, with the scheme unix://. */
   dockerEndpoint: string;
   cluster: ClusterConfiguration;
@@ -31,8 +35,9 @@ export interface Host {
 /** Port of the store's etcd v3 API. */
 export const storeClientPort = 2379;
 const storePeerPort = 2380;
+export const kubeletPort = 10_250;
 /** Ports of the kubelet and kube-proxy, which must be free on every host. */
-const nodePorts = [10_250, 10_248, 10_256, 10_249];
+const nodePorts = [kubeletPort, 10_248, 10_256, 10_249];
 const controlPlanePorts = [apiPort, storeClientPort, storePeerPort, 10_257, 10_259];
 
 export const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';

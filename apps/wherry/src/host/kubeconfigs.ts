@@ -1,9 +1,9 @@
-import { existsSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
-import { type ClientConfig, clusterEntryOf, loadKubeconfig } from '@wherry/client';
+import { readTextFileSync, writeFileAtomicallySync } from '@wherry/basics';
+import { type ClientConfig, clusterEntryOf, clusterServers, loadKubeconfig } from '@wherry/client';
 import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
-import { stringify } from 'yaml';
+import { parse, stringify } from 'yaml';
 import type { ClusterPaths } from './paths.ts';
 
 /** Name of the cluster, user and context in kubeconfigs. */
@@ -80,7 +80,34 @@ export function writeKubeconfig(
   writeFileAtomicallySync(join(paths.config, `${name}.kubeconfig`), text);
 }
 
-export type KubeconfigUser = { token: string } | { 'client-certificate-data': string; 'client-key-data': string };
+/** Changes a kubeconfig of this host, and keeps its format, its mode and the rest of its content. */
+export function editKubeconfig(path: string, change: (file: KubeconfigFile) => void): void {
+  const text = readTextFileSync(path);
+  const file = parse(text) as KubeconfigFile;
+  change(file);
+  const written = text.startsWith('{') ? `${JSON.stringify(file, null, 2)}\n` : stringify(file, { lineWidth: 0 });
+  writeFileAtomicallySync(path, written, { mode: statSync(path).mode & 0o777 });
+}
+
+/** Changes the URLs of the apiservers in all kubeconfigs of this host. */
+export function changeServers(paths: ClusterPaths, change: (servers: readonly string[]) => readonly string[]): void {
+  const present = kubeconfigFiles()
+    .map((name) => join(paths.config, name))
+    .filter((path) => existsSync(path));
+  for (const path of present)
+    editKubeconfig(path, ({ clusters }) => {
+      for (const entry of clusters ?? []) {
+        const cluster = entry['cluster'] as Parameters<typeof clusterServers>[0];
+        const { server: _, extensions: __, ...others } = cluster;
+        entry['cluster'] = { ...clusterEntryOf([...new Set(change(clusterServers(cluster)))]), ...others };
+      }
+    });
+}
+
+export type KubeconfigUser =
+  | { token: string }
+  | { 'client-certificate-data': string; 'client-key-data': string }
+  | { 'client-certificate': string; 'client-key': string };
 
 export function certificateUser({ cert, key }: KeyPair): KubeconfigUser {
   return { 'client-certificate-data': base64(cert), 'client-key-data': base64(key) };

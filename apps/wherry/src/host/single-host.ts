@@ -25,6 +25,17 @@ export function requireHost(paths: ClusterPaths): Host {
   throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
 }
 
+/**
+ * Returns this host, or undefined if it has no cluster or is still being set up. A host of `wherry up` records no
+ * address and may have none at the moment, so its `nodeIp` is empty.
+ */
+export function findCompleteHost(paths: ClusterPaths): Host | undefined {
+  const host = readHost(paths);
+  if (host !== undefined) return host.complete ? host : undefined;
+  const controlPlanes = countControlPlanes(paths);
+  return controlPlanes === 0 ? undefined : singleHost(controlPlanes, readUpSettings(paths), '');
+}
+
 /** Returns the settings that the last `up --config` or `settings` command stored on this host. */
 export function readUpSettings(paths: ClusterPaths): Settings {
   try {

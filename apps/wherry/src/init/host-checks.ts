@@ -1,6 +1,9 @@
+import { parseIp } from '@wherry/basics';
 import { CliError, statusOf } from '@wherry/command-line';
 import type { Finding } from '../doctor/host-facts.ts';
+import { hasAddress } from '../host/host-address.ts';
 import type { Host } from '../host/host.ts';
+import { type ClusterConfiguration, isClusterAddress } from './cluster-configuration.ts';
 
 /** @throws {CliError} with one line for each problem, if there are any */
 export function failOnProblems(problems: readonly string[]): void {
@@ -56,6 +59,13 @@ export function hostConflict(
 export function multiHostConflict(host: Host | undefined): string | undefined {
   if (host === undefined) return undefined;
   return `this host belongs to a cluster created with "wherry init", as ${host.role} ${host.nodeName}; run "wherry reset" to remove it from that cluster first`;
+}
+
+/** Returns the reasons why a host of this cluster cannot change to an address. */
+export function newAddressProblems(cluster: ClusterConfiguration, nodeIp: string): string[] {
+  if (parseIp(nodeIp)?.family !== 4 || nodeIp.startsWith('127.') || !hasAddress(nodeIp))
+    return [`--node-ip ${nodeIp} is not an IPv4 address at which other hosts can reach this one`];
+  return isClusterAddress(cluster, nodeIp) ? [`${nodeIp} is in the CIDR range of the cluster's pods or Services`] : [];
 }
 
 function findingText({ problem, check, remedy }: Finding): string {

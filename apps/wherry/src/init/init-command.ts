@@ -1,5 +1,6 @@
 import { bool, type CommandSpec, defineCommand, duration, int, list, string, UsageError } from '@wherry/command-line';
 import { hostDefaults, readConfigurationFile, requireRoot } from '../host/host-defaults.ts';
+import { liveRestoreFlag } from '../host/live-restore.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { initOptions, initProblems } from './init-options.ts';
 import { init } from './init.ts';
@@ -23,7 +24,7 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
       'Stable address of the control plane, as HOST or HOST:PORT, such as that of a load balancer in front of the apiservers',
     ),
     'apiserver-advertise-address': string(
-      'IP address at which other hosts reach this one (default: the address of the first network interface)',
+      'IP address at which other hosts reach this one (default: the address of the interface with the default route)',
     ),
     'node-ip': string('Alias of --apiserver-advertise-address'),
     'apiserver-cert-extra-sans': list("Additional DNS names and IP addresses for the apiserver's serving certificate"),
@@ -35,6 +36,7 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
     'node-name': string("Name of the node (default: the host's name)"),
     'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
     'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
+    ...liveRestoreFlag,
     'upload-certs': bool(
       'Upload the certificates that control planes share, encrypted, to a Secret that expires after two hours',
     ),
@@ -79,6 +81,6 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
     failOnProblems(initProblems(options));
     const paths = clusterPaths(flags.home || undefined);
     const more = { uploadCerts: flags['upload-certs'], ignorePreflightErrors: flags['ignore-preflight-errors'] };
-    out(await withPlainErrors(() => init({ ...options, ...more, paths })));
+    out(await withPlainErrors(() => init({ ...options, ...more, paths, liveRestore: flags['docker-live-restore'] })));
   },
 });

@@ -12,6 +12,7 @@ test('works without any flags', () => {
   expect(options).toEqual({
     nodeName: 'host',
     nodeIp: '192.0.2.1',
+    followsAddress: true,
     dockerEndpoint: 'unix:///var/run/docker.sock',
     cluster,
     certificateKey: undefined,

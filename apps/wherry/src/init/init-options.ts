@@ -17,6 +17,8 @@ export interface InitOptions {
   paths: ClusterPaths;
   nodeName: string;
   nodeIp: string;
+  /** Whether neither a flag nor the configuration file gave the address. */
+  followsAddress: boolean;
   /** URL of the Docker engine's socket, with the scheme unix://. */
   dockerEndpoint: string;
   cluster: ClusterConfiguration;
@@ -27,6 +29,8 @@ export interface InitOptions {
   /** Lifetime of the bootstrap token; 0 if it never expires. */
   tokenTtlMs: number;
   ignorePreflightErrors: readonly string[];
+  /** Whether to turn on the live-restore of the Docker engine. */
+  liveRestore: boolean;
 }
 
 /** Flags that were set on the command line. The others are undefined. */
@@ -59,13 +63,15 @@ export function initOptions(
   flags: InitFlags,
   file: Partial<ConfigurationFile>,
   defaults: HostDefaults,
-): Omit<InitOptions, 'paths' | 'uploadCerts' | 'ignorePreflightErrors'> {
+): Omit<InitOptions, 'paths' | 'uploadCerts' | 'ignorePreflightErrors' | 'liveRestore'> {
   const init: InitConfiguration = file.init ?? {};
   const [givenToken] = init.bootstrapTokens ?? [];
-  const nodeIp = flags.nodeIp ?? init.localAPIEndpoint?.advertiseAddress ?? defaults.nodeIp;
+  const givenIp = flags.nodeIp ?? init.localAPIEndpoint?.advertiseAddress;
+  const nodeIp = givenIp ?? defaults.nodeIp;
   return {
     nodeName: (flags.nodeName ?? init.nodeRegistration?.name ?? defaults.nodeName).toLowerCase(),
     nodeIp,
+    followsAddress: givenIp === undefined,
     dockerEndpoint: toSocketUrl(flags.dockerEndpoint ?? init.nodeRegistration?.criSocket ?? defaults.dockerEndpoint),
     cluster: clusterFromFlags(flags, file.cluster ?? defaultClusterConfiguration(), nodeIp),
     kubeletExtraArgs: init.nodeRegistration?.kubeletExtraArgs,

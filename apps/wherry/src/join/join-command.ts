@@ -1,9 +1,14 @@
 import { bool, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { addressToward } from '../host/host-address.ts';
 import { hostDefaults, readConfigurationFile, requireRoot } from '../host/host-defaults.ts';
+import { readHost } from '../host/host.ts';
+import { liveRestoreFlag } from '../host/live-restore.ts';
 import { clusterPaths } from '../host/paths.ts';
+import { parseEndpoint } from '../init/cluster-configuration.ts';
 import { withPlainErrors, failOnProblems } from '../init/host-checks.ts';
 import { joinOptions, joinProblems } from './join-options.ts';
 import { join } from './join.ts';
+import { rejoin } from './rejoin.ts';
 
 export const joinCommand: CommandSpec = defineCommand({
   name: 'join',
@@ -12,12 +17,19 @@ export const joinCommand: CommandSpec = defineCommand({
   description: `Join this host to a cluster that "wherry init" created.
 
 HOST:PORT is the address of an apiserver, or of the load balancer in front of the apiservers. The host and the cluster
-are checked first. If a check fails, nothing is changed. It is safe to run the command again if it was interrupted.`,
+are checked first. If a check fails, nothing is changed. It is safe to run the command again if it was interrupted.
+
+On a worker that has already joined, the command repairs the host in place, and keeps its name, pods and volumes. It
+changes to the given server, which must belong to the same cluster, and replaces expired certificates. Only this needs a
+token.`,
   examples: `# Join as a worker; "wherry token create --print-join-command" on a control plane prints this command
 wherry join 192.0.2.10:6443 --token abcdef.0123456789abcdef --discovery-token-ca-cert-hash sha256:...
 
 # Join as a control plane
-wherry join 192.0.2.10:6443 --token ... --discovery-token-ca-cert-hash sha256:... --control-plane --certificate-key ...`,
+wherry join 192.0.2.10:6443 --token ... --discovery-token-ca-cert-hash sha256:... --control-plane --certificate-key ...
+
+# Tell a worker that its control plane has a new address
+wherry join 192.0.2.20:6443`,
   flags: {
     token: string('Bootstrap token, which "wherry token create" prints on a control plane'),
     'discovery-token': string('Alias of --token', '', { hidden: true }),
@@ -34,11 +46,12 @@ wherry join 192.0.2.10:6443 --token ... --discovery-token-ca-cert-hash sha256:..
     ),
     'node-name': string("Name of the node (default: the host's name)"),
     'node-ip': string(
-      'IP address at which other hosts reach this one (default: the address of the first network interface)',
+      'IP address at which other hosts reach this one (default: the address from which it reaches HOST)',
     ),
     'apiserver-advertise-address': string('Alias of --node-ip'),
     'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
     'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
+    ...liveRestoreFlag,
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
     config: string('YAML file with a JoinConfiguration; flags take precedence over the file'),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
@@ -51,7 +64,10 @@ wherry join 192.0.2.10:6443 --token ... --discovery-token-ca-cert-hash sha256:..
     const nodeIp = given('node-ip') ?? given('apiserver-advertise-address');
     const hashes = flags['discovery-token-ca-cert-hash'];
     const skip = 'discovery-token-unsafe-skip-ca-verification';
-    const options = joinOptions(
+    const paths = clusterPaths(flags.home || undefined);
+    const recorded = readHost(paths);
+    const member = recorded?.complete === true && recorded.role === 'worker' ? recorded : undefined;
+    const parsed = joinOptions(
       {
         endpoint: args[0],
         token: given('token') ?? given('discovery-token') ?? given('tls-bootstrap-token'),
@@ -64,12 +80,16 @@ wherry join 192.0.2.10:6443 --token ... --discovery-token-ca-cert-hash sha256:..
         dockerEndpoint: given('container-runtime-endpoint') ?? given('cri-socket'),
       },
       readConfigurationFile(flags.config, 'join').join,
-      hostDefaults(nodeIp),
+      member ?? hostDefaults(nodeIp),
     );
-    failOnProblems(joinProblems(options));
-    const paths = clusterPaths(flags.home || undefined);
+    failOnProblems(joinProblems(parsed, member !== undefined));
+    const source = parsed.followsAddress ? await addressToward(parseEndpoint(parsed.endpoint)!.host) : undefined;
+    const more = { ignorePreflightErrors: flags['ignore-preflight-errors'], liveRestore: flags['docker-live-restore'] };
+    const options = { ...parsed, ...more, paths, nodeIp: source ?? parsed.nodeIp };
     out(
-      await withPlainErrors(() => join({ ...options, paths, ignorePreflightErrors: flags['ignore-preflight-errors'] })),
+      await withPlainErrors(() =>
+        member !== undefined && options.role === 'worker' ? rejoin(options) : join(options),
+      ),
     );
   },
 });

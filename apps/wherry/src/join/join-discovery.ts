@@ -48,10 +48,13 @@ export async function discoverCluster(options: DiscoveryOptions): Promise<Discov
     return { caPem, servers, cluster: parseClusterConfiguration(data?.[clusterConfigurationKey]), bootstrap, warnings };
   } catch (error) {
     await bootstrap[Symbol.asyncDispose]();
-    if (statusOf(error)?.code === 401)
-      throw new CliError(
-        'the cluster rejected the bootstrap token: it has expired, or it does not allow authentication; run "wherry token create --print-join-command" on a control plane to create a new one',
-      );
-    throw error;
+    throw explainRejectedToken(error);
   }
+}
+
+export function explainRejectedToken(error: unknown): unknown {
+  if (statusOf(error)?.code !== 401) return error;
+  return new CliError(
+    'the cluster rejected the bootstrap token: it has expired, or it does not allow authentication; run "wherry token create --print-join-command" on a control plane to create a new one',
+  );
 }

@@ -17,11 +17,15 @@ export interface JoinOptions {
   unsafeSkipCaVerification: boolean;
   nodeName: string;
   nodeIp: string;
+  /** Whether neither a flag nor the configuration file gave the address. */
+  followsAddress: boolean;
   /** URL of the Docker engine's socket, with the scheme unix://. */
   dockerEndpoint: string;
   certificateKey: string | undefined;
   kubeletExtraArgs?: ExtraArg[] | undefined;
   ignorePreflightErrors: readonly string[];
+  /** Whether to turn on the live-restore of the Docker engine. */
+  liveRestore: boolean;
 }
 
 /** Flags that were set on the command line. The others are undefined. */
@@ -42,9 +46,10 @@ export function joinOptions(
   flags: JoinFlags,
   file: JoinConfiguration = {},
   defaults: HostDefaults,
-): Omit<JoinOptions, 'paths' | 'ignorePreflightErrors'> {
+): Omit<JoinOptions, 'paths' | 'ignorePreflightErrors' | 'liveRestore'> {
   const found = file.discovery?.bootstrapToken ?? {};
   const parsed = parseEndpoint(flags.endpoint ?? found.apiServerEndpoint ?? '');
+  const givenIp = flags.nodeIp ?? file.controlPlane?.localAPIEndpoint?.advertiseAddress;
   return {
     role: flags.controlPlane === true || file.controlPlane !== undefined ? 'control-plane' : 'worker',
     endpoint: parsed === undefined ? (flags.endpoint ?? '') : `${parsed.host}:${parsed.port}`,
@@ -52,15 +57,19 @@ export function joinOptions(
     caCertHashes: flags.caCertHashes ?? found.caCertHashes ?? [],
     unsafeSkipCaVerification: flags.unsafeSkipCaVerification ?? found.unsafeSkipCAVerification ?? false,
     nodeName: (flags.nodeName ?? file.nodeRegistration?.name ?? defaults.nodeName).toLowerCase(),
-    nodeIp: flags.nodeIp ?? file.controlPlane?.localAPIEndpoint?.advertiseAddress ?? defaults.nodeIp,
+    nodeIp: givenIp ?? defaults.nodeIp,
+    followsAddress: givenIp === undefined,
     dockerEndpoint: toSocketUrl(flags.dockerEndpoint ?? file.nodeRegistration?.criSocket ?? defaults.dockerEndpoint),
     certificateKey: flags.certificateKey ?? file.controlPlane?.certificateKey,
     kubeletExtraArgs: file.nodeRegistration?.kubeletExtraArgs,
   };
 }
 
-/** Returns the problems of the options that do not depend on the cluster or the host. */
-export function joinProblems(options: ReturnType<typeof joinOptions>): string[] {
+/**
+ * Returns the problems of the options that do not depend on the cluster or the host.
+ * @param isMember whether the host already trusts the cluster, and so needs neither token nor hash
+ */
+export function joinProblems(options: ReturnType<typeof joinOptions>, isMember = false): string[] {
   const { endpoint, token, caCertHashes, unsafeSkipCaVerification, role, certificateKey } = options;
   const hint = 'run "wherry token create --print-join-command" on a control plane to get the complete join command';
   return [
@@ -68,10 +77,9 @@ export function joinProblems(options: ReturnType<typeof joinOptions>): string[] 
     ...(endpoint !== '' && parseEndpoint(endpoint) === undefined
       ? [`${JSON.stringify(endpoint)} is not HOST or HOST:PORT; ${hint}`]
       : []),
-    ...(token === ''
-      ? [`--token is missing; ${hint}`]
-      : parseProblems('--token', () => parseBootstrapToken(token), hint)),
-    ...(caCertHashes.length === 0 && !unsafeSkipCaVerification
+    ...(token === '' && !isMember ? [`--token is missing; ${hint}`] : []),
+    ...(token === '' ? [] : parseProblems('--token', () => parseBootstrapToken(token), hint)),
+    ...(caCertHashes.length === 0 && !unsafeSkipCaVerification && !isMember
       ? [`--discovery-token-ca-cert-hash is missing; ${hint}`]
       : []),
     ...caCertHashes.flatMap((hash) =>

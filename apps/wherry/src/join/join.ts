@@ -4,6 +4,7 @@ import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, readHost, writeHost } from '../host/host.ts';
+import { enableLiveRestore } from '../host/live-restore.ts';
 import { Progress } from '../host/progress.ts';
 import { rangeConflicts, isClusterAddress } from '../init/cluster-configuration.ts';
 import { failOnProblems } from '../init/host-checks.ts';
@@ -42,13 +43,14 @@ export async function join(options: JoinOptions): Promise<string> {
       `the address ${nodeIp} of this host is in the CIDR range of the cluster's pods or Services; ${rangeConflictFix}`,
     ]);
 
-  const node = { role, nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs };
+  const node = { role, nodeName, nodeIp, followsAddress: options.followsAddress, dockerEndpoint, kubeletExtraArgs };
   const host: Host = { ...node, cluster, store: readHost(paths)?.store, complete: false };
   await checkHostFlags(paths, host);
   if (role === 'control-plane')
     await progress.step('certificates of control planes', () =>
       fetchSharedFiles(bootstrap, paths.pki, options.certificateKey),
     );
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(dockerEndpoint));
   writeHost(paths, host);
   const context = beginSetup(paths, host, progress);
   await writePublicFile(joinPath(paths.pki, 'ca.crt'), caPem);

@@ -11,9 +11,10 @@ export async function updateClusterInfo(
   client: RestClient,
   paths: ClusterPaths,
   host: Host,
-  { without }: { without?: string } = {},
+  changes: { with?: string; without?: string } = {},
 ): Promise<string[]> {
-  const addresses = (await apiserverAddresses(client)).filter((address) => address !== without);
+  const running = (await apiserverAddresses(client)).filter((address) => address !== changes.without);
+  const addresses = [...running, ...(changes.with === undefined ? [] : [changes.with])].sort();
   const clusterInfoServers = apiserverUrls(
     host.cluster,
     addresses.map((address) => `${address}:${apiPort}`),

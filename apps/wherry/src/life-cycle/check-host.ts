@@ -1,5 +1,6 @@
 import { checkResolver } from '../doctor/check-resolver.ts';
 import { evaluateHost } from '../doctor/evaluate-host.ts';
+import { evaluateFirewall, gatherFirewall } from '../doctor/firewall.ts';
 import { gatherHost } from '../doctor/gather-host.ts';
 import { hasAddress } from '../host/host-address.ts';
 import { type Host, readHost, requiredPorts } from '../host/host.ts';
@@ -13,6 +14,8 @@ const leftoverStoreMessage =
 type CheckedHost = Pick<Host, 'role' | 'nodeName' | 'nodeIp' | 'dockerEndpoint' | 'kubeletExtraArgs'> & {
   paths: ClusterPaths;
   ignorePreflightErrors: readonly string[];
+  /** Whether the command turns on the live-restore of Docker. */
+  liveRestore: boolean;
 };
 
 /**
@@ -30,7 +33,12 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   // An interrupted run may have started daemons that use their ports.
   const ports = existing === undefined ? requiredPorts(role) : [];
   const facts = await gatherHost({ paths, nodeName, nodeIp, dockerEndpoint, ports, evictsForDisk: true });
-  const findings = [...evaluateHost(facts, role), ...(await checkResolver(nodeIp, options.kubeletExtraArgs))];
+  const firewall = await gatherFirewall(nodeIp);
+  const findings = [
+    ...evaluateHost(facts, role).filter(({ check }) => check !== 'live-restore' || !options.liveRestore),
+    ...(firewall === undefined ? [] : [evaluateFirewall(firewall, role)]),
+    ...(await checkResolver(nodeIp, options.kubeletExtraArgs)),
+  ];
   failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
   return warningTexts(findings);
 }

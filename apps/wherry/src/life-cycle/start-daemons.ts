@@ -17,16 +17,20 @@ import { dnsServiceIp } from '../init/cluster-configuration.ts';
 import type { DaemonName } from '../settings/extra-args.ts';
 import { saveSysctls } from './sysctls.ts';
 
-/** Context that the steps of `up`, `init`, `join` and `upgrade` share. */
-export interface SetupContext {
+/** Context of the steps that start daemons. */
+export interface DaemonContext {
   paths: ClusterPaths;
   host: Host;
   daemons: DaemonManager;
-  /** Images of the add-ons. They are built in the background, because they are needed only after the node is ready. */
-  images: AppImages;
   progress: Progress;
   /** Returns whether a daemon must be restarted although it runs with the right flags. */
   mustRestart?: ((component: Component) => boolean) | undefined;
+}
+
+/** Context that the steps of `up`, `init`, `join` and `upgrade` share. */
+export interface SetupContext extends DaemonContext {
+  /** Images of the add-ons. They are built in the background, because they are needed only after the node is ready. */
+  images: AppImages;
 }
 
 /** Creates the folders of the cluster, saves the kernel settings for `down` and `reset`, and starts to build images. */
@@ -38,7 +42,7 @@ export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress):
 }
 
 /** Runs a daemon with its current flags, without waiting until it is healthy. Returns what was done. */
-export async function runDaemon({ daemons, mustRestart }: SetupContext, component: Component): Promise<string> {
+export async function runDaemon({ daemons, mustRestart }: DaemonContext, component: Component): Promise<string> {
   const result = await daemons.ensure(component);
   if (result !== alreadyRunning || mustRestart?.(component) !== true) return result;
   await daemons.restart(component.name);
@@ -51,7 +55,7 @@ export async function runDaemon({ daemons, mustRestart }: SetupContext, componen
  * @returns the result of `run`
  */
 export async function startDaemon(
-  context: SetupContext,
+  context: DaemonContext,
   component: Component,
   run: () => Promise<string> = () => runDaemon(context, component),
 ): Promise<string> {
@@ -65,7 +69,7 @@ export async function startDaemon(
 }
 
 /** Starts all daemons of this host that run one of the programs, one after another. */
-export async function startDaemons(context: SetupContext, programs: readonly DaemonName[]): Promise<void> {
+export async function startDaemons(context: DaemonContext, programs: readonly DaemonName[]): Promise<void> {
   for (const component of hostDaemons(context.paths, context.host))
     if (programs.includes((component.app ?? component.name) as DaemonName)) await startDaemon(context, component);
 }

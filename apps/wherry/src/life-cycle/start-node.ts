@@ -2,13 +2,14 @@ import { existsSync, rmSync } from 'node:fs';
 import { type Node, nodes } from '@wherry/api';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
-import { requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
+import { kubeProxyIdentity, requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
+import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { alreadyRunning } from '../daemon-managers/daemon-manager.ts';
 import { waitForDaemon } from '../daemon-managers/health.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
 import { bootstrapKubeconfigPath, hostDaemon } from '../daemons/host-daemons.ts';
 import { certificateUser, writeKubeconfig } from '../host/kubeconfigs.ts';
-import { startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
+import { type DaemonContext, startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
 
 export interface NodeCredentials {
   /** CA certificate of the cluster (PEM). */
@@ -30,11 +31,11 @@ export async function startNode(
   const result = await startDaemon(context, hostDaemon(paths, host, 'kubelet'));
   if (!existsSync(kubeconfigPath(paths, 'kube-proxy')))
     await progress.step('certificate of kube-proxy', async () => {
-      const identity = { commonName: 'system:kube-proxy', signerName: 'kubernetes.io/kube-apiserver-client' };
-      const pair = await requestClientCertificate(bootstrap, identity);
+      const pair = await requestClientCertificate(bootstrap, kubeProxyIdentity);
       writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pair));
     });
   await startDaemons(context, ['kube-proxy']);
+  await chooseServiceManager(paths).scheduleMaintenance();
   // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
   await waitForNode(context, bootstrap, result === alreadyRunning ? 0 : startMs);
   // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
@@ -42,7 +43,11 @@ export async function startNode(
 }
 
 /** Waits until the kubelet of this host has reported Ready, at the given time or later. */
-export function waitForNode({ host, daemons, progress }: SetupContext, client: RestClient, sinceMs = 0): Promise<void> {
+export function waitForNode(
+  { host, daemons, progress }: DaemonContext,
+  client: RestClient,
+  sinceMs = 0,
+): Promise<void> {
   const findProblem = async (): Promise<string | undefined> => {
     try {
       const node = await findNode(client, host.nodeName);

@@ -21,6 +21,7 @@ type Step = (title: string, work: () => Promise<string | void>) => Promise<void>
 export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
   return step('daemons', async () => {
     const services = chooseServiceManager(paths);
+    await services.endMaintenance();
     const names = (await services.list()).map(({ name }) => name).toReversed();
     for (const name of names) await services.remove(name);
     const stopped = [...names, ...(await stopRunningDaemons(paths))];

@@ -5,7 +5,8 @@ import { retry, runProgram } from '@wherry/basics';
 import { diff, Iptables } from '@wherry/node-iptables';
 import { buildContainer, buildContainerPrefix } from '../addons/node-image.ts';
 import { programPath } from '../daemons/program-path.ts';
-import { isOnPath } from '../host/docker-engine.ts';
+import { routeProtocol } from '../doctor/check-ranges.ts';
+import { isOnPath } from '../host/packages.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { mountPoints } from './mounts.ts';
 import { removeIfEmpty } from './remove-folder.ts';
@@ -14,8 +15,6 @@ const wherryLabel = 'io.wherry=true';
 const bridge = 'wherry0';
 /** Name of the VXLAN interface to the pods of other nodes. */
 const tunnel = 'wherry.1';
-/** Routing protocol number that marks the routes to the pods of other nodes. */
-const routeProtocol = '201';
 const removalTimeoutMs = 30_000;
 
 /** Removes the containers of this cluster's kubelet. Containers of other clusters on the same host are kept. */

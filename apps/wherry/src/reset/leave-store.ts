@@ -1,6 +1,7 @@
 import { clusterService, kvService } from '@wherry/store/etcd-proto';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { listEtcdMembers } from '../etcd/members.ts';
+import { type Host, hostControlPlane } from '../host/host.ts';
 import type { StoreAccess } from '../life-cycle/join-store.ts';
 
 export interface LeavingMember {
@@ -8,6 +9,11 @@ export interface LeavingMember {
   peerUrl: string;
   /** Key of the record in the store with which this host's apiserver announces its address to clients. */
   record: string;
+}
+
+export function leavingMember(host: Host): LeavingMember {
+  const { peerUrl, securePort } = hostControlPlane(host);
+  return { peerUrl, record: `/registry/masterleases/${host.nodeIp}:${securePort}` };
 }
 
 /**

@@ -1,12 +1,13 @@
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { lockHost } from '../host/host-lock.ts';
 import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
-import { leaveStore, removeApiserverRecord } from './leave-store.ts';
+import { leaveStore, leavingMember, removeApiserverRecord } from './leave-store.ts';
 import type { RemovalOptions } from './remove-files.ts';
 
 const storeTimeoutMs = 10_000;
@@ -22,6 +23,7 @@ export interface ResetOptions extends RemovalOptions {
  */
 export async function reset(options: ResetOptions): Promise<void> {
   const { paths, dockerEndpoint: defaultDockerEndpoint } = options;
+  using _lock = await lockHost(paths);
   const host = readHostRecord(paths);
   const failures: string[] = [];
   const progress = new Progress();
@@ -86,9 +88,4 @@ async function removeFromClusterInfo(paths: ClusterPaths, host: Host, clientUrls
   const { config } = loadKubeconfig({ path: paths.adminKubeconfig });
   await using admin = new RestClient({ ...config, servers });
   return (await updateClusterInfo(admin, paths, host, { without: host.nodeIp })).join(', ');
-}
-
-function leavingMember(host: Host): { peerUrl: string; record: string } {
-  const { peerUrl, securePort } = hostControlPlane(host);
-  return { peerUrl, record: `/registry/masterleases/${host.nodeIp}:${securePort}` };
 }

@@ -1,5 +1,6 @@
-import type { Endpoints } from '@wherry/api';
+import type { ConfigMap, Endpoints } from '@wherry/api';
 import { type ClientConfig, RestClient } from '@wherry/client';
+import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../bootstrap/cluster-info.ts';
 import { type ClockDifference, compareClock } from '../doctor/host-facts.ts';
 
 const timeoutMs = 4_000;
@@ -21,7 +22,25 @@ export async function checkApiservers(config: ClientConfig): Promise<ApiserverHe
     Promise.all(servers.map((server) => checkApiserver({ ...config, servers: [server] }, server)));
   const others = async (): Promise<ApiserverHealth[]> =>
     await checkAll([...new Set(await registeredApiservers(config))].filter((server) => !known.includes(server)));
-  return (await Promise.all([checkAll(known), others()])).flat();
+  const [own, registered, announced] = await Promise.all([checkAll(known), others(), announcedApiservers(config)]);
+  // A kubeconfig keeps the address of a control plane that has left or moved.
+  const isCurrent = ({ server, ready }: ApiserverHealth): boolean =>
+    ready || announced === undefined || announced.includes(server);
+  return [...own.filter(isCurrent), ...registered];
+}
+
+/** Returns the servers in cluster-info, or undefined if it cannot be read or names only one, which may be a load balancer. */
+async function announcedApiservers(config: ClientConfig): Promise<string[] | undefined> {
+  await using client = new RestClient(config);
+  try {
+    const path = `/api/v1/namespaces/${clusterInfoNamespace}/configmaps/${clusterInfoName}`;
+    const { data } = await client.request<ConfigMap>({ method: 'GET', path, timeoutMs });
+    const servers = parseClusterInfo(data?.['kubeconfig'] ?? '').servers.map((server) => new URL(server).origin);
+    return servers.length > 1 ? servers : undefined;
+  } catch {
+    // Clusters of `wherry up` have none. Then all servers of the kubeconfig count.
+    return undefined;
+  }
 }
 
 async function registeredApiservers(config: ClientConfig): Promise<string[]> {

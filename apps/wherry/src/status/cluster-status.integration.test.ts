@@ -65,6 +65,7 @@ const good: ClusterStatus = {
     ],
   },
   backups: { items: [] },
+  checks: { items: [] },
 };
 
 describe('the status of a cluster', () => {
@@ -113,6 +114,12 @@ BACKUPS ON THIS HOST
       leaders: { items: [{ name: 'scheduler', holder: '', expired: true }] },
       nodes: { items: [{ ...good.nodes.items![0]!, ready: false, problem: 'Kubelet stopped posting node status.' }] },
       backups: { items: [{ member: 'a', directory: '/b', count: 0, problem: 'the last backup failed: disk full' }] },
+      checks: {
+        items: [
+          { check: 'pod traffic', ok: false, fatal: true, problem: 'no connection to b', remedy: 'allow it' },
+          { check: 'certificates', ok: false, fatal: false, problem: 'apiserver expires soon', remedy: 'renew it' },
+        ],
+      },
     };
     expect(statusProblems(bad)).toEqual([
       'kubelet on this host: stopped',
@@ -122,7 +129,9 @@ BACKUPS ON THIS HOST
       'no scheduler is the leader',
       'node host1: Kubelet stopped posting node status.',
       'backups: the last backup failed: disk full',
+      'pod traffic: no connection to b',
     ]);
+    expect(formatClusterStatus(bad)).toContain('certificates   warn     apiserver expires soon; renew it\n');
     expect(formatClusterStatus(bad)).not.toContain('follower');
     expect(formatClusterStatus({ ...bad, nodes: { items: undefined, problem: 'nobody answers' } })).toContain(
       'NODES\n  nobody answers\n',

@@ -3,9 +3,14 @@ import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
 import type { DaemonManager } from '../daemon-managers/daemon-manager.ts';
 import { etcdClientUrls } from '../daemons/control-plane.ts';
-import { readHost, knownStoreEndpoints } from '../host/host.ts';
+import { checkMembership } from '../doctor/check-membership.ts';
+import { evaluateFirewall, gatherFirewall } from '../doctor/firewall.ts';
+import type { Finding } from '../doctor/host-facts.ts';
+import { hasAddress } from '../host/host-address.ts';
+import { isSingleHost, readHost, knownStoreEndpoints } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { findCompleteHost } from '../host/single-host.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
@@ -24,6 +29,8 @@ export interface ClusterStatus {
   nodes: StatusSection<NodeHealth>;
   /** Scheduled backups of this host. */
   backups: StatusSection<BackupHealth>;
+  /** Certificates, address and network of this host. */
+  checks: StatusSection<Finding>;
 }
 
 /** Checks all parts of the cluster in parallel. Time limits ensure that a failed part does not hide the others. */
@@ -43,18 +50,35 @@ export async function clusterStatus(
       leaders: noCluster,
       nodes: noCluster,
       backups: { items: [] },
+      checks: { items: [] },
     };
   }
   await using client = new RestClient(access);
-  const [local, apiservers, store, leaders, nodes, backups] = await Promise.all([
+  const [local, apiservers, store, leaders, nodes, backups, checks] = await Promise.all([
     toSection(checkDaemons(services)),
     toSection(checkApiservers(access)),
     toSection(checkHostStore(paths)),
     toSection(checkLeaders(client, at)),
     toSection(checkNodes(client, at)),
     toSection(checkBackups(services, at)),
+    toSection(checkThisHost(paths, at)),
   ]);
-  return { at, services: local, apiservers, store, leaders, nodes, backups };
+  return { at, services: local, apiservers, store, leaders, nodes, backups, checks };
+}
+
+async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]> {
+  const host = findCompleteHost(paths);
+  if (host === undefined) return [];
+  const findings = await checkMembership(paths, host, now);
+  if (isSingleHost(host)) return findings;
+  const firewall = await gatherFirewall(host.nodeIp);
+  const problem = `${host.nodeIp} is no longer an address of this host`;
+  const gone = { check: 'address', ok: false, fatal: true, problem, remedy: 'run "wherry move"' };
+  return [
+    ...(hasAddress(host.nodeIp) ? [] : [gone]),
+    ...findings,
+    ...(firewall === undefined ? [] : [evaluateFirewall(firewall, host.role)]),
+  ];
 }
 
 async function checkHostStore(paths: ClusterPaths): Promise<MemberHealth[]> {
@@ -73,7 +97,8 @@ async function toSection<T>(items: Promise<T[]>): Promise<StatusSection<T>> {
 }
 
 /** Returns one line for each problem in the status. */
-export function statusProblems({ services, apiservers, store, leaders, nodes, backups }: ClusterStatus): string[] {
+export function statusProblems(status: ClusterStatus): string[] {
+  const { services, apiservers, store, leaders, nodes, backups, checks } = status;
   return [
     ...(services.items ?? []).flatMap(({ name, healthy, problem }) =>
       healthy ? [] : [`${name} on this host: ${problem}`],
@@ -88,5 +113,6 @@ export function statusProblems({ services, apiservers, store, leaders, nodes, ba
     ...(leaders.items ?? []).flatMap(({ name, expired }) => (expired ? [`no ${name} is the leader`] : [])),
     ...(nodes.items ?? []).flatMap(({ name, ready, problem }) => (ready ? [] : [`node ${name}: ${problem}`])),
     ...(backups.items ?? []).flatMap(({ problem }) => (problem === undefined ? [] : [`backups: ${problem}`])),
+    ...(checks.items ?? []).flatMap(({ check, ok, fatal, problem }) => (ok || !fatal ? [] : [`${check}: ${problem}`])),
   ];
 }

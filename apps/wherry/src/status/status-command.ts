@@ -11,7 +11,8 @@ export const statusCommand: CommandSpec = defineCommand({
   summary: 'Show the health of the cluster: daemons, apiservers, store members, leaders and nodes',
   usage: '[flags]',
   description: `Show the health of the cluster: the daemons of this host, the apiservers, the members of the store, the leaders of
-the controller manager and scheduler, and the nodes.
+the controller manager and scheduler, and the nodes. It also checks the certificates of this host, and tries the
+cluster's DNS and the connections to the other nodes.
 
 Components that do not respond within a few seconds are reported as a problem. The exit code is 1 if there is any
 problem.`,

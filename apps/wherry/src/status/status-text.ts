@@ -1,5 +1,6 @@
 import { humanDuration } from '@wherry/basics';
 import { alignColumns, tableLayout } from '@wherry/command-line';
+import type { Finding } from '../doctor/host-facts.ts';
 import { formatBytes } from '../etcd/output.ts';
 import type { MemberHealth } from './check-store.ts';
 import type { ClusterStatus, StatusSection } from './cluster-status.ts';
@@ -13,6 +14,7 @@ export function formatClusterStatus({
   leaders,
   nodes,
   backups,
+  checks,
 }: ClusterStatus): string {
   const ageText = (date: Date | string | undefined): string =>
     date === undefined ? '' : humanDuration(at.getTime() - new Date(date).getTime());
@@ -58,6 +60,9 @@ export function formatClusterStatus({
       n.leaseAgeMs === undefined ? '' : humanDuration(n.leaseAgeMs),
       n.problem ?? '',
     ]),
+    ...(checks.items?.length === 0
+      ? []
+      : [table('CHECKS OF THIS HOST', checks, ['CHECK', 'RESULT', 'FOUND'], findingRow)]),
     ...(backups.items?.length === 0
       ? []
       : [
@@ -70,6 +75,10 @@ export function formatClusterStatus({
           ]),
         ]),
   ].join('\n');
+}
+
+function findingRow({ check, ok, fatal, found, problem, remedy }: Finding): string[] {
+  return ok ? [check, 'ok', found ?? ''] : [check, fatal ? 'FAIL' : 'warn', `${problem}; ${remedy}`];
 }
 
 /** Returns the role of a member. Only the member itself reports whether it is the leader. */

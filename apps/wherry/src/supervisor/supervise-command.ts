@@ -5,6 +5,7 @@ import { createServer } from 'node:net';
 import { resolve } from 'node:path';
 import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { keepHostMaintained } from '../maintenance/maintenance-loop.ts';
 import { runWatchdog } from './watchdog.ts';
 import { livenessTimeoutMs } from './liveness-monitor.ts';
 import { Supervisor } from './supervisor.ts';
@@ -20,7 +21,8 @@ init system start it after a reboot. It exits after "wherry reset".
 
 A daemon that has ended is restarted after 1 s. This delay doubles with every further failure, up to 60 s, and is reset
 once the daemon has run for two minutes. A daemon that hangs is killed and restarted too. SIGTERM stops the supervisor and all daemons, in reverse start order. If the
-supervisor is killed, the daemons keep running, and the next supervisor takes them over.`,
+supervisor is killed, the daemons keep running, and the next supervisor takes them over. The supervisor also runs
+"wherry maintain".`,
   flags: {
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
     'liveness-timeout': duration(
@@ -32,10 +34,13 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
   },
   run: async ({ flags }) => {
     const paths = clusterPaths(flags.home || undefined);
-    if (flags['only-hanging']) return runWatchdog(paths, flags['liveness-timeout'], writeLogLine);
+    const stop = new AbortController();
+    const withMaintenance = async (running: Promise<void>): Promise<void> => {
+      await Promise.all([running.finally(() => stop.abort()), keepHostMaintained(paths, writeLogLine, stop.signal)]);
+    };
+    if (flags['only-hanging']) return withMaintenance(runWatchdog(paths, flags['liveness-timeout'], writeLogLine));
     using lock = await lockSupervisor(paths);
     if (lock === undefined) throw new CliError(`a supervisor is already running for the daemons in ${paths.home}`);
-    const stop = new AbortController();
     // The default signal handlers would end the process after one second, but stopping the daemons can take longer.
     for (const signal of ['SIGINT', 'SIGTERM'] as const) {
       process.removeAllListeners(signal);
@@ -48,7 +53,7 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
       log: writeLogLine,
     });
     process.on('SIGHUP', () => supervisor.wake());
-    await supervisor.run();
+    await withMaintenance(supervisor.run());
   },
 });
 

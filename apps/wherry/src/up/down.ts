@@ -1,4 +1,5 @@
 import { stopEngine } from '../host/docker-engine.ts';
+import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
 import { defaultDockerEndpoint, clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -20,6 +21,7 @@ export async function down(options: DownOptions): Promise<void> {
   requireRootOnLinux('down');
   const paths = clusterPaths(options.home);
   failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  using _lock = await lockHost(paths);
   const progress = new Progress();
   const step = progress.step.bind(progress);
   await stopDaemons(step, paths);

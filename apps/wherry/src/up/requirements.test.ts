@@ -24,8 +24,10 @@ test('when apt-get fails, the error has its reason and the packages', () => {
   const error = Object.assign(new Error('Command failed: apt-get -qq install\nlong'), {
     errorOutput: 'W: old index\nE: Unable to locate package docker.io\n',
   });
-  expect(installError(['docker.io', 'iptables'], error).message).toBe(
+  expect(installError('apt-get', ['docker.io', 'iptables'], error).message).toBe(
     'apt-get did not install docker.io, iptables: E: Unable to locate package docker.io. Install them, and run the command again',
   );
-  expect(installError(['iptables'], new Error('spawn ENOENT')).message).toContain('iptables: spawn ENOENT. Install');
+  expect(installError('dnf', ['iptables'], new Error('spawn ENOENT')).message).toContain(
+    'iptables: spawn ENOENT. Install',
+  );
 });

@@ -27,12 +27,12 @@ export function requireRootOnLinux(
   throw new Error(`wherry ${command} needs root. Try: sudo ${path}${typed}`);
 }
 
-/** Returns the error for a failed `apt-get`, with a suggested fix. */
-export function installError(packages: readonly string[], error: unknown): Error {
+/** Returns the error for a failed installation of packages, with a suggested fix. */
+export function installError(manager: string, packages: readonly string[], error: unknown): Error {
   const { errorOutput = '', message } = error as Error & { errorOutput?: string };
-  const reason = errorOutput.split('\n').findLast((line) => line.startsWith('E: ')) ?? message.split('\n')[0];
+  const reason = errorOutput.split('\n').findLast((line) => /^(E|[Ee]rror): /.test(line)) ?? message.split('\n')[0];
   return new Error(
-    `apt-get did not install ${packages.join(', ')}: ${reason}. Install them, and run the command again`,
+    `${manager} did not install ${packages.join(', ')}: ${reason}. Install them, and run the command again`,
     { cause: error },
   );
 }

@@ -8,6 +8,7 @@ import { countControlPlanes, desiredControlPlanes } from '../daemons/control-pla
 import { hostDaemons } from '../daemons/host-daemons.ts';
 import { isBundle, userFacingCommand } from '../daemons/program-path.ts';
 import { dockerClient, ensureEngine, ensurePrograms } from '../host/docker-engine.ts';
+import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -49,6 +50,7 @@ export async function up(options: UpOptions): Promise<void> {
   const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
   const host = singleHost(controlPlanes, options.settings ?? readUpSettings(paths));
   await checkHostFlags(paths, host);
+  using _lock = await lockHost(paths);
   const progress = new Progress();
   await progress.step('programs', ensurePrograms);
   await progress.step('Docker engine', () => ensureEngine(paths));

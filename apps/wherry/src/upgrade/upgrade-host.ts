@@ -11,6 +11,7 @@ import { gatherDockerEngine } from '../doctor/gather-engine.ts';
 import { gatherDisks } from '../doctor/gather-host.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
 import { dockerClient } from '../host/docker-engine.ts';
+import { lockHost } from '../host/host-lock.ts';
 import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -52,6 +53,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   // A newer version may have removed a flag.
   await checkHostFlags(paths, host);
   if (isControlPlane && !force) failOnProblems(await quorumProblems(paths, host));
+  using _lock = await lockHost(paths);
   const progress = new Progress();
   await progress.step('disk space', async () => {
     const disks = gatherDisks(paths, await gatherDockerEngine(host.dockerEndpoint));
@@ -68,6 +70,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   writeHost(paths, host);
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);
+  await services.scheduleMaintenance();
   if (isControlPlane) {
     await progress.step('permissions and cluster-info', async () => {
       await updateClusterInfo(client, paths, host);

@@ -1,0 +1,46 @@
+import { resolve } from 'node:path';
+import { type CommandSpec, defineCommand, list, string } from '@wherry/command-line';
+import { requireArguments } from '../etcd/members.ts';
+import { requireRoot } from '../host/host-defaults.ts';
+import { liveRestoreFlag } from '../host/live-restore.ts';
+import { defaultDockerEndpoint } from '../host/paths.ts';
+import { withPlainErrors } from '../init/host-checks.ts';
+import { toSocketUrl } from '../init/init-options.ts';
+import { restore } from './restore.ts';
+
+export const restoreCommand: CommandSpec = defineCommand({
+  name: 'restore',
+  summary: 'Make this empty host the control plane of the cluster in a backup',
+  usage: 'FILE [flags]',
+  description: `Make this empty host the only control plane of the cluster in a file of "wherry backup". The host gets the node name of
+the one that made the backup, and may have another address. Changes since the backup are lost, and the file contains no
+data of volumes.
+
+The file and the host are checked first. If a check fails, nothing is changed. If the command is interrupted, run
+"wherry reset" and start again.`,
+  examples: `# Restore a cluster whose control plane is lost
+wherry restore ~/wherry.backup`,
+  flags: {
+    'node-ip': string(
+      'IP address at which other hosts reach this one (default: the address of the interface with the default route)',
+    ),
+    'container-runtime-endpoint': string('Socket of the Docker engine', defaultDockerEndpoint),
+    ...liveRestoreFlag,
+    'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
+    home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
+  },
+  run: async (invocation) => {
+    const [file] = requireArguments(invocation, ['backup file']);
+    const { flags, io, out } = invocation;
+    requireRoot('wherry restore');
+    const options = {
+      file: resolve(io.cwd, file),
+      home: flags.home || undefined,
+      nodeIp: flags['node-ip'] || undefined,
+      dockerEndpoint: toSocketUrl(flags['container-runtime-endpoint']),
+      ignorePreflightErrors: flags['ignore-preflight-errors'],
+      liveRestore: flags['docker-live-restore'],
+    };
+    out(await withPlainErrors(() => restore(options)));
+  },
+});

@@ -1,0 +1,62 @@
+import { basename, join, normalize, relative, resolve } from 'node:path';
+import { CliError } from '@wherry/command-line';
+import { hostRecordPath } from '../host/host.ts';
+import { kubeconfigFiles } from '../host/kubeconfigs.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { upSettingsFile } from '../host/single-host.ts';
+import { isKubeconfigRecord } from '../host/user-kubeconfig.ts';
+import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
+import { filesInFlags } from '../settings/extra-args.ts';
+import { extraArgsOf, type Settings } from '../settings/settings.ts';
+import type { BackupManifest } from './archive.ts';
+
+export interface RestorePlan {
+  settings: Settings;
+  /** The content of the files to write, by their paths. */
+  files: Map<string, Buffer>;
+}
+
+/** Without these, the restored cluster would not be the one that its nodes and tokens belong to. */
+const requiredKeys = ['ca', 'etcd/ca', 'front-proxy-ca']
+  .flatMap((name) => [`${name}.crt`, `${name}.key`])
+  .concat('sa.key', 'sa.pub');
+
+/**
+ * Decides where the files of a backup go. Those that describe the lost host are left out, and created again. A file
+ * that a flag names keeps its path, even if the cluster gets another home folder.
+ * @throws {CliError} if the backup lacks a file, or has one outside its folder
+ */
+export function planRestore(
+  manifest: BackupManifest,
+  entries: ReadonlyMap<string, Buffer>,
+  paths: ClusterPaths,
+): RestorePlan {
+  const entry = (name: string): Buffer => entries.get(name) ?? fail(`it does not contain ${name}`);
+  for (const name of requiredKeys) entry(`config/pki/${name}`);
+  const hostFile = basename(hostRecordPath(paths));
+  const text = manifest.setup === 'init' ? entry(`config/${hostFile}`) : entries.get(`config/${upSettingsFile}`);
+  const settings = text === undefined ? { cluster: defaultClusterConfiguration() } : parseSettings(text);
+  const ofHost = [hostFile, ...kubeconfigFiles()];
+  const files = new Map<string, Buffer>();
+  for (const [name, content] of entries) {
+    if (normalize(name) !== name) fail(`its entry ${JSON.stringify(name)} is not a plain path`);
+    const rest = /^config\/(.+)/s.exec(name)?.[1];
+    if (rest !== undefined && !ofHost.includes(rest) && !isKubeconfigRecord(rest))
+      files.set(join(paths.config, rest), content);
+  }
+  for (const flag of filesInFlags(Object.values(extraArgsOf(settings, paths)).flat())) {
+    const path = resolve(flag.path);
+    const isInConfig = path.startsWith(`${manifest.folders.config}/`);
+    files.set(path, entry(isInConfig ? `config/${relative(manifest.folders.config, path)}` : `files${path}`));
+  }
+  return { settings, files };
+}
+
+function parseSettings(text: Buffer): Settings {
+  const { cluster, kubeletExtraArgs } = JSON.parse(text.toString()) as Settings;
+  return { cluster, kubeletExtraArgs };
+}
+
+function fail(reason: string): never {
+  throw new CliError(`the backup cannot be restored: ${reason}`);
+}

@@ -1,0 +1,46 @@
+import type { Node } from '@wherry/api';
+import { RestClient } from '@wherry/client';
+import { checkCertificates } from '../certs/check-certificates.ts';
+import { findCertificates } from '../certs/find-certificates.ts';
+import type { Host } from '../host/host.ts';
+import { clusterClientConfig } from '../host/kubeconfigs.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { checkIdentity } from './check-identity.ts';
+import { checkClusterDns, checkOtherNodes } from './check-network.ts';
+import { checkRanges, gatherRoutes } from './check-ranges.ts';
+import type { Finding } from './host-facts.ts';
+
+const timeoutMs = 4_000;
+
+/** Runs the checks that `doctor` and `status` share, on a host that belongs to a cluster. They need root. */
+export async function checkMembership(paths: ClusterPaths, host: Host, now: Date): Promise<Finding[]> {
+  const groups = await Promise.all([
+    orUnchecked('certificates', async () => checkCertificates(findCertificates(paths), now)),
+    orUnchecked('ranges', async () => checkRanges(host.cluster, await gatherRoutes())),
+    orUnchecked('network', () => checkAmongNodes(paths, host)),
+  ]);
+  const problem = `the move from ${host.movedFrom} to ${host.nodeIp} is not complete`;
+  const move = { check: 'address', ok: false, fatal: true, problem, remedy: 'run "wherry move"' };
+  return [...(host.movedFrom === undefined ? [] : [move]), ...groups.flat()];
+}
+
+async function checkAmongNodes(paths: ClusterPaths, host: Host): Promise<Finding[]> {
+  const config = clusterClientConfig(paths);
+  if (config === undefined) throw new Error('this host has no kubeconfig');
+  await using client = new RestClient(config);
+  const { items } = await client.request<{ items: Node[] }>({ method: 'GET', path: '/api/v1/nodes', timeoutMs });
+  const [others, dns] = await Promise.all([checkOtherNodes(host, items), checkClusterDns(host, client)]);
+  return [...checkIdentity(host, items), ...others, ...dns];
+}
+
+/** A check that cannot run is reported as such, and does not hide the others. */
+async function orUnchecked(check: string, run: () => Promise<Finding[]>): Promise<Finding[]> {
+  try {
+    return await run();
+  } catch (error) {
+    const problem = `not checked: ${(error as Error).message}`;
+    const remedy =
+      'if a control plane has a new address, run "wherry join ADDRESS" on each worker; "wherry status" shows the apiservers';
+    return [{ check, ok: false, fatal: false, problem, remedy: check === 'network' ? remedy : 'repair the cause' }];
+  }
+}

@@ -1,0 +1,49 @@
+import { cidrContains, cidrsOverlap, mustParseCidr, parseCidr, runProgram } from '@wherry/basics';
+import { isOnPath } from '../host/packages.ts';
+import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
+import type { Finding } from './host-facts.ts';
+
+/** The fields of `ip -json route`. */
+export interface Route {
+  dst: string;
+  dev?: string;
+  protocol?: string;
+}
+
+/** Routing protocol number that marks the routes to the pods of other nodes. */
+export const routeProtocol = '201';
+
+export async function gatherRoutes(): Promise<Route[]> {
+  if (!isOnPath('ip')) return [];
+  const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
+  return JSON.parse((await runProgram('ip', ['-json', '-4', 'route', 'show'], { env })) || '[]') as Route[];
+}
+
+/**
+ * Compares the routes of a host with the ranges of pods and Services. The networks of the host's addresses are among
+ * its routes. A route inside a range takes traffic from the cluster; one around it only loses some addresses to it.
+ */
+export function checkRanges({ networking }: ClusterConfiguration, routes: readonly Route[]): Finding[] {
+  const check = 'ranges';
+  const foreign = routes.filter(({ dev = '', protocol }) => protocol !== routeProtocol && !dev.startsWith('wherry'));
+  const ranges = [
+    ['pods', networking.podSubnet],
+    ['Services', networking.serviceSubnet],
+  ] as const;
+  const problems = ranges.flatMap(([owners, text]) =>
+    foreign.flatMap(({ dst, dev = 'no device' }): Finding[] => {
+      const [range, target] = [mustParseCidr(text), parseCidr(dst.includes('/') ? dst : `${dst}/32`)];
+      // VPNs replace the default route by two routes with the prefix /1.
+      if (target === undefined || target.prefix <= 1 || !cidrsOverlap(range, target)) return [];
+      const fatal = cidrContains(range, target);
+      const effect = fatal ? `it takes traffic from ${owners}` : `machines with addresses in ${text} cannot be reached`;
+      const problem = `the route to ${dst} on ${dev} overlaps with ${text}, the range of ${owners}: ${effect}`;
+      return [
+        { check, ok: false, fatal, problem, remedy: `give that network or VPN another range, or remove its route` },
+      ];
+    }),
+  );
+  return problems.length > 0
+    ? problems
+    : [{ check, ok: true, fatal: true, found: 'no route overlaps with pods or Services' }];
+}

@@ -1,0 +1,48 @@
+import { existsSync } from 'node:fs';
+
+/** The package of each program that a node needs, for the package managers of Debian and Ubuntu, Fedora, and Arch. */
+const packageNames = {
+  dockerd: { 'apt-get': 'docker.io', dnf: 'moby-engine', pacman: 'docker' },
+  'iptables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
+  ip: { 'apt-get': 'iproute2', dnf: 'iproute', pacman: 'iproute2' },
+  nsenter: { 'apt-get': 'util-linux', dnf: 'util-linux', pacman: 'util-linux' },
+  mount: { 'apt-get': 'mount', dnf: 'util-linux', pacman: 'util-linux' },
+  conntrack: { 'apt-get': 'conntrack', dnf: 'conntrack-tools', pacman: 'conntrack-tools' },
+} as const;
+
+export type HostProgram = keyof typeof packageNames;
+export type PackageManager = keyof (typeof packageNames)[HostProgram];
+
+export const hostPrograms = Object.keys(packageNames) as readonly HostProgram[];
+
+export function findPackageManager(): PackageManager | undefined {
+  return (['apt-get', 'dnf', 'pacman'] as const).find(isOnPath);
+}
+
+/** Returns the packages with these programs. Hosts with another package manager get Debian's names. */
+export function packagesOf(programs: readonly HostProgram[], manager: PackageManager = 'apt-get'): string[] {
+  return [...new Set(programs.map((program) => packageNames[program][manager]))];
+}
+
+/** Returns the command with which a user installs a program. */
+export function installHint(program: HostProgram, manager: PackageManager | undefined): string {
+  const [name] = packagesOf([program], manager);
+  if (manager === undefined) return `install the package with ${program} (on Debian: ${name})`;
+  return `${manager} ${manager === 'pacman' ? '-S' : 'install'} ${name}`;
+}
+
+/** Returns the arguments of the calls that install packages without questions. */
+export function installCalls(manager: PackageManager, packages: readonly string[]): string[][] {
+  if (manager === 'dnf') return [['-q', '-y', 'install', ...packages]];
+  // pacman's lists are not refreshed, because Arch does not support that without an upgrade of all packages.
+  if (manager === 'pacman') return [['-S', '--needed', '--noconfirm', ...packages]];
+  return [
+    ['-qq', 'update'],
+    ['-qq', 'install', '-y', '--no-install-recommends', ...packages],
+  ];
+}
+
+export function isOnPath(program: string): boolean {
+  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':');
+  return folders.some((folder) => folder !== '' && existsSync(`${folder}/${program}`));
+}

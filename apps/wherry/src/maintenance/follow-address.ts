@@ -1,0 +1,76 @@
+import { once } from 'node:events';
+import { connect } from 'node:tls';
+import { trustAnchors } from '@wherry/basics';
+import { loadKubeconfig } from '@wherry/client';
+import { CliError } from '@wherry/command-line';
+import { requestEndpoint } from '../daemon-managers/endpoint.ts';
+import { kubeconfigPath } from '../daemons/components.ts';
+import { addressToward, ownAddresses } from '../host/host-address.ts';
+import { type Host, kubeletPort } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { apiPort, isClusterAddress } from '../init/cluster-configuration.ts';
+import { readCaCertificate } from '../life-cycle/start-control-plane.ts';
+import { checkApiservers } from '../status/check-apiservers.ts';
+import { completeMove, moveHost } from './move-host.ts';
+
+const answerTimeoutMs = 4_000;
+
+/**
+ * Moves a host whose address is gone to the one that it has now. A control plane moves only at its start, because
+ * each worker then needs a command, and the old address may come back.
+ * @returns whether the host has moved, and its daemons were restarted
+ * @throws {CliError} if the host cannot move by itself
+ */
+export async function followAddress(
+  paths: ClusterPaths,
+  host: Host,
+  print: (text: string) => void,
+  { isStarting }: { isStarting: boolean },
+): Promise<boolean> {
+  if (host.movedFrom !== undefined) {
+    print(await completeMove(paths, host));
+    return true;
+  }
+  if (host.role === 'control-plane' && !isStarting && (await isApiserverServing())) return false;
+  const nodeIp = await findNewAddress(paths, host);
+  const gone = `the address ${host.nodeIp} of this host is gone`;
+  if (nodeIp === undefined)
+    throw new CliError(
+      `${gone}, and no other one ${host.role === 'worker' ? 'reaches an apiserver' : 'is unambiguous'}; run "wherry move --node-ip ADDRESS"`,
+    );
+  if (await isNodeAt(paths, host))
+    throw new CliError(
+      `${gone}, but the node ${host.nodeName} still answers there; if this host is a copy of it, disconnect it from the network and run "wherry reset"`,
+    );
+  print(await moveHost(paths, host, nodeIp, { isRequested: false, mayStopApiserver: isStarting }));
+  return true;
+}
+
+/** Returns the address from which a worker reaches an apiserver, or that of a control plane's default route. */
+export async function findNewAddress(paths: ClusterPaths, { role, cluster }: Host): Promise<string | undefined> {
+  const usable = ownAddresses().filter(({ address }) => !isClusterAddress(cluster, address));
+  if (role === 'control-plane')
+    return usable[0]?.isDefault === true || usable.length === 1 ? usable[0]?.address : undefined;
+  const { config } = loadKubeconfig({ path: kubeconfigPath(paths, 'kubelet') });
+  const server = (await checkApiservers(config)).find(({ ready }) => ready)?.server;
+  const source = server === undefined ? undefined : await addressToward(new URL(server).hostname);
+  return usable.find(({ address }) => address === source)?.address;
+}
+
+async function isApiserverServing(): Promise<boolean> {
+  return typeof (await requestEndpoint(`https://127.0.0.1:${apiPort}/livez`, answerTimeoutMs)) === 'number';
+}
+
+/** Whether a kubelet with a certificate for this node answers at the recorded address. */
+async function isNodeAt(paths: ClusterPaths, { nodeIp, nodeName }: Host): Promise<boolean> {
+  const socket = connect({ host: nodeIp, port: kubeletPort, ...trustAnchors(readCaCertificate(paths)) });
+  try {
+    await once(socket, 'secureConnect', { signal: AbortSignal.timeout(answerTimeoutMs) });
+    return socket.getPeerCertificate().subject.CN === `system:node:${nodeName}`;
+  } catch {
+    // Nothing answers there, or a machine that does not belong to the cluster.
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

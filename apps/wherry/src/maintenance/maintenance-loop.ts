@@ -1,0 +1,44 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { runProgram } from '@wherry/basics';
+import { wherryCommandLine } from '../daemons/processes.ts';
+import { readHost } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { hasPendingWork, mustMove } from './pending-work.ts';
+
+const firstPauseMs = 5_000;
+const maxPauseMs = 120_000;
+/** Certificates are read when the clock has changed by this time, which also happens at once after a suspension. */
+const certificateCheckMs = 120_000;
+const runTimeoutMs = 30 * 60_000;
+
+/**
+ * Runs `wherry maintain` whenever it has work, until the signal is aborted. This replaces systemd's timer on other
+ * hosts. The work runs in another process, because it needs much more memory than the checks. Never rejects.
+ */
+export async function keepHostMaintained(
+  paths: ClusterPaths,
+  log: (line: string) => void,
+  signal: AbortSignal,
+): Promise<void> {
+  const [program = '', ...args] = wherryCommandLine(paths, 'maintain');
+  let idleSinceMs = Number.NEGATIVE_INFINITY;
+  let attempts = 0;
+  while (!signal.aborted) {
+    try {
+      const host = readHost(paths);
+      const isDue = Math.abs(Date.now() - idleSinceMs) >= certificateCheckMs || (host !== undefined && mustMove(host));
+      const now = new Date();
+      if (isDue && (await hasPendingWork(paths, now))) {
+        attempts++;
+        const output = await runProgram(program, args, { timeoutMs: runTimeoutMs, signal });
+        for (const line of output.split('\n')) if (line.trim() !== '') log(line);
+      } else if (isDue) [idleSinceMs, attempts] = [now.getTime(), 0];
+    } catch (error) {
+      attempts = Math.max(attempts, 1);
+      if (!signal.aborted) log(`maintenance failed: ${(error as Error).message}`);
+    }
+    const pauseMs = Math.min(maxPauseMs, firstPauseMs * 2 ** Math.max(0, attempts - 1));
+    // The sleep rejects when the signal aborts, which ends the loop.
+    await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+  }
+}

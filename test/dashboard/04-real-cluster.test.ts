@@ -13,6 +13,8 @@ const resources = new AsyncDisposableStack();
 beforeAll(async () => {
   resources.defer(() => ok(`${checkoutRoot}scripts/down`, ['--delete-volumes']).then(() => undefined));
   await up();
+  // Chromium cancels its requests when the host gets a new network interface, as it does for each pod of an add-on.
+  await ok(kubectl, ['wait', 'deployments', '--all', '-A', '--for=condition=Available', '--timeout=100s']);
   dashboard = resources.use(await runDashboard(join(homedir(), '.kube/config')));
   browser = await startBrowser();
   resources.defer(() => browser.close());

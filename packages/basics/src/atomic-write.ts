@@ -90,3 +90,8 @@ export function flushFolderSync(path: string): void {
 export function temporaryPath(path: string): string {
   return join(dirname(path), `.${randomBytes(8).toString('hex')}.tmp`);
 }
+
+/** Whether a file has a name from `temporaryPath`. A crash can leave such a file behind. */
+export function isTemporaryName(name: string): boolean {
+  return /^\.[0-9a-f]{16}\.tmp$/.test(name);
+}

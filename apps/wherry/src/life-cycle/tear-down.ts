@@ -1,3 +1,4 @@
+import { rmSync } from 'node:fs';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { stopRunningDaemons } from '../daemons/processes.ts';
 import { dockerClient, isEngineRunning } from '../host/docker-engine.ts';
@@ -14,6 +15,8 @@ import { type RemovalOptions, removeFiles } from '../reset/remove-files.ts';
 import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
 import { restoreSysctls } from './sysctls.ts';
 
+const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
+
 /** Runs a step of `down` or `reset`, and reports its result. */
 type Step = (title: string, work: () => Promise<string | void>) => Promise<void>;
 
@@ -25,6 +28,8 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
     const names = (await services.list()).map(({ name }) => name).toReversed();
     for (const name of names) await services.remove(name);
     const stopped = [...names, ...(await stopRunningDaemons(paths))];
+    // A kubelet that was killed leaves the setting with which it delays a shutdown.
+    if (names.includes('kubelet') && services.kind === 'systemd') rmSync(logindSetting, { force: true });
     return stopped.length === 0 ? 'none running' : `stopped ${stopped.join(', ')}`;
   });
 }

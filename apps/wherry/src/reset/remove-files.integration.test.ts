@@ -47,6 +47,9 @@ function writeCluster(): void {
   write('pki/ca.key', 'host.json', 'admin.kubeconfig', 'run/kubelet.pid', 'log/kubelet.log');
   write('state/apiserver/log/1', 'state/apiserver-2/log/1', 'state/services/kubelet.json', 'state/sysctls-before.json');
   write('state/kubelet/pki/key.pem', 'state/kubelet/network/leases', 'state/kubelet/pods/uid/etc-hosts');
+  write('state/kubelet/pulled-images.json', 'state/kubelet/image-pull-records.json');
+  // A crash leaves the temporary file of an atomic write.
+  write(...['.', 'state', 'state/kubelet'].map((folder) => `${folder}/.0123456789abcdef.tmp`));
 }
 
 /** Writes a volume record like the kubelet does. */

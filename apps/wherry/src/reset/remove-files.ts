@@ -1,5 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isTemporaryName } from '@wherry/basics';
 import { hostRecordPath } from '../host/host.ts';
 import { kubeconfigFiles } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -28,6 +29,10 @@ export function removeFiles({ paths, customHome, deleteVolumes }: RemovalOptions
   const names = state === undefined ? [] : readdirSync(state);
   for (const name of names.filter((one) => /^(apiserver(-\d+)?|services)$/.test(one)))
     removeFolder(join(paths.state, name));
+  const kubelet = join(paths.state, 'kubelet');
+  for (const name of ['pulled-images.json', 'image-pull-records.json']) removeFolder(join(kubelet, name));
+  for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
+    for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));
   removeFolder(paths.pki);
   if (!customHome) removeFolder(paths.config);
   else if (existsSync(paths.config)) {

@@ -40,7 +40,7 @@ export async function renewCertificate(
   if (known.name !== 'kube-proxy.kubeconfig')
     return { outcome: 'external', reason: `the private key of ${known.authority} is not on this host` };
   const requested = await requestAsNode(paths);
-  if (isValidAt(cert, now) && !isValidAt(requested.cert, now))
+  if (isValidAt(cert, now) && !isValidAt(requested.cert, new Date()))
     throw new Error('the new certificate is not valid now: compare the clocks of this host and the control planes');
   await saveCertificate(paths, known, requested);
   return { outcome: 'renewed' };

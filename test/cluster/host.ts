@@ -91,7 +91,7 @@ export class Host {
   async changeAddress(number: number): Promise<void> {
     this.address = this.#fabric.address(number);
     const lines = [
-      'address flush dev eth0',
+      'address flush dev eth0 scope global',
       `address add ${this.address}/24 dev eth0`,
       `route replace default via ${this.#fabric.gateway}`,
     ];

@@ -50,9 +50,9 @@ export async function runApiserver(context: ApiserverContext): Promise<void> {
     securePort: flags.securePort,
     permitPortSharing: flags.permitPortSharing,
     advertiseAddress: flags.advertiseAddress ?? ownAddress(flags.bindAddress),
-    tlsCert: await readFile(flags.tlsCertFile, 'utf8'),
-    tlsKey: await readFile(flags.tlsPrivateKeyFile, 'utf8'),
-    clientCa: await readFile(flags.clientCaFile, 'utf8'),
+    tlsCert: await readRequiredFile('--tls-cert-file', flags.tlsCertFile),
+    tlsKey: await readRequiredFile('--tls-private-key-file', flags.tlsPrivateKeyFile),
+    clientCa: await readRequiredFile('--client-ca-file', flags.clientCaFile),
     enableAdmissionPlugins: flags.enableAdmissionPlugins,
     disableAdmissionPlugins: flags.disableAdmissionPlugins,
     authentication: await readAuthenticationOptions(flags),
@@ -140,4 +140,9 @@ function whenAborted(signal: AbortSignal): Promise<void> {
     if (signal.aborted) resolve();
     else signal.addEventListener('abort', () => resolve(), { once: true });
   });
+}
+
+function readRequiredFile(flag: string, path: string): Promise<string> {
+  if (path === '') throw new Error(`${flag} is required`);
+  return readFile(path, 'utf8');
 }

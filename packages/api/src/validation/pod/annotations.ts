@@ -50,8 +50,17 @@ function validateSeccomp(value: string, field: string): FieldErrors {
   return invalidIf(!isProfile, field, value, 'must be a valid seccomp profile');
 }
 
-/** Validates that the annotations for seccomp and AppArmor name the same profiles as the fields that replace them. */
-export function* validateProfilesMatchAnnotations(annotations: Annotations, spec: PodSpec, field: string): FieldErrors {
+/**
+ * Validates that the annotations for seccomp and AppArmor name the same profiles as the fields that replace them.
+ * @param inherited the AppArmor profile of containers without one. Only templates have it, because upstream copies the
+ * annotation of a pod into the field of its container first.
+ */
+export function* validateProfilesMatchAnnotations(
+  annotations: Annotations,
+  spec: PodSpec,
+  field: string,
+  inherited?: SeccompProfile,
+): FieldErrors {
   if (annotations === undefined) return;
   const validate = function* (
     kind: string,
@@ -83,7 +92,7 @@ export function* validateProfilesMatchAnnotations(annotations: Annotations, spec
     yield* validate(
       'apparmor',
       appArmorPrefix + name,
-      context?.appArmorProfile,
+      context?.appArmorProfile ?? inherited,
       `${path}.securityContext.appArmorProfile`,
     );
   }

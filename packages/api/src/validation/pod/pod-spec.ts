@@ -81,7 +81,10 @@ export function* validatePodTemplateSpec(template: PodTemplateSpec, field: strin
   yield* validateAnnotations(template.metadata?.annotations, `${field}.annotations`);
   yield* asNewerRule(validatePodAnnotations(template.metadata?.annotations, template.spec, `${field}.annotations`));
   yield* validatePodSpec(template.spec, `${field}.spec`, false);
-  yield* asNewerRule(validateProfilesMatchAnnotations(template.metadata?.annotations, template.spec, `${field}.spec`));
+  const appArmor = template.spec.securityContext?.appArmorProfile;
+  yield* asNewerRule(
+    validateProfilesMatchAnnotations(template.metadata?.annotations, template.spec, `${field}.spec`, appArmor),
+  );
   yield* asNewerRule(validateLabelKeys(template.spec, () => true, `${field}.spec`));
   if ((template.spec.ephemeralContainers ?? []).length > 0) {
     yield fieldForbidden(`${field}.spec.ephemeralContainers`, 'ephemeral containers not allowed in pod template');

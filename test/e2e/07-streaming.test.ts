@@ -12,7 +12,8 @@ let pod: string;
 beforeAll(async () => {
   await suiteUp();
   const { items } = await get<{ items: Pod[] }>('pods', '-l', 'app=demo');
-  pod = items[0]!.metadata.name;
+  // Earlier files kill containers, and the test of logs requires a pod without a previous one.
+  pod = items.find(({ status }) => status.containerStatuses?.[0]?.restartCount === 0)!.metadata.name;
 });
 
 async function fetchText(url: string): Promise<string> {

@@ -5,6 +5,7 @@ const ladder = {
   apimachinery: [],
   api: ['apimachinery'],
   cel: ['apimachinery'],
+  diagnosis: ['api', 'apimachinery'],
   client: ['api', 'apimachinery'],
   'command-line': ['client', 'api', 'apimachinery'],
   kubectl: ['command-line', 'client', 'api', 'apimachinery', 'streaming'],

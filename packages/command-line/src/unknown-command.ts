@@ -1,3 +1,4 @@
+import { editDistance } from '@wherry/basics/edit-distance';
 import type { CommandEntry } from './command.ts';
 import type { Io } from './io.ts';
 import { runPlugin } from './plugins.ts';
@@ -27,18 +28,4 @@ export function suggestCommands(word: string, names: readonly string[]): readonl
     (name) =>
       editDistance(word.toLowerCase(), name.toLowerCase()) <= 2 || name.toLowerCase().startsWith(word.toLowerCase()),
   );
-}
-
-/** Returns the Levenshtein distance of two words. */
-function editDistance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, i) => i);
-  for (let i = 1; i <= a.length; i++) {
-    const next = [i];
-    for (let j = 1; j <= b.length; j++) {
-      const substituted = (row[j - 1] ?? 0) + (a[i - 1] === b[j - 1] ? 0 : 1);
-      next.push(Math.min(substituted, (row[j] ?? 0) + 1, (next[j - 1] ?? 0) + 1));
-    }
-    row = next;
-  }
-  return row[b.length] ?? 0;
 }

@@ -1,0 +1,86 @@
+import type { PersistentVolumeClaim, StorageClass } from '@wherry/api';
+import { humanDuration } from '@wherry/basics/duration';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, type Explanation, type Fault } from '../finding.ts';
+import { commandOn, kubectl, listNames, namesOf, recreateCommands, sentence, suggestion, titleOf } from '../wording.ts';
+
+/** Time in which the controller binds a claim to a volume that exists. */
+const bindMs = 5_000;
+const provisionMs = 60_000;
+
+export function* checkClaims(view: ClusterView): Iterable<Fault> {
+  for (const claim of view.list('PersistentVolumeClaim')) {
+    if (claim.status?.phase === 'Bound' || claim.metadata.deletionTimestamp !== undefined) continue;
+    const found = explainClaim(view, claim);
+    if (found !== undefined) yield faultOf(claim, found);
+  }
+}
+
+function explainClaim(view: ClusterView, claim: PersistentVolumeClaim): Explanation | undefined {
+  const { storageClassName: className, volumeName } = claim.spec;
+  const subject = `${titleOf(claim)} has no volume, because`;
+  const event = ['ProvisioningFailed', 'VolumeMismatch', 'FailedBinding']
+    .map((reason) => view.lastEvent(claim, reason))
+    .find((found) => found !== undefined);
+  const waitedMs = view.ageMs(claim.metadata.creationTimestamp);
+  const classes = namesOf(view.list('StorageClass'));
+  const evidence = [
+    `The claim is ${claim.status?.phase ?? 'Pending'}, and ${humanDuration(waitedMs)} old.`,
+    ...(event ? [`Event: ${event.message}`] : []),
+    ...(view.hasList('StorageClass') ? [`The StorageClasses of the cluster: ${listNames(classes) || 'none'}.`] : []),
+  ];
+  const withClass = recreateCommands(claim, `set storageClassName to ${classes[0] ?? 'a class that exists'}`);
+  if (claim.status?.phase === 'Lost') {
+    const cause = `${subject} its PersistentVolume ${volumeName} was deleted.`;
+    return {
+      reason: 'VolumeLost',
+      cause,
+      evidence,
+      repair: recreateCommands(claim, 'remove volumeName and the annotations'),
+    };
+  }
+  const isClassMissing = className && view.isMissing('StorageClass', className);
+  if (className && (event?.message?.includes(`"${className}" not found`) || (isClassMissing && waitedMs >= bindMs))) {
+    const cause = `${subject} the StorageClass ${className} does not exist.${suggestion(className, classes)}`;
+    return { reason: 'MissingStorageClass', cause, evidence, repair: withClass };
+  }
+  if (waitedMs < bindMs) return undefined;
+  if (volumeName) {
+    const cause = `${subject} the PersistentVolume ${volumeName} that it names is missing, taken or does not fit.`;
+    return { reason: 'NoVolume', cause, evidence, repair: kubectl(undefined, 'get', `persistentvolume/${volumeName}`) };
+  }
+  if (!className) {
+    const why = className === '' ? 'it asks for no StorageClass' : 'the cluster has no default StorageClass';
+    return {
+      reason: 'NoVolume',
+      cause: `${subject} no PersistentVolume fits, and ${why}.`,
+      evidence,
+      repair: withClass,
+    };
+  }
+  const storageClass = view.get('StorageClass', className);
+  if (event !== undefined && waitedMs >= provisionMs / 4) {
+    const cause = `${subject} provisioning fails: ${sentence(event.message)}`;
+    return {
+      reason: 'ProvisioningFailed',
+      cause,
+      evidence,
+      repair: recreateCommands(claim, 'change the setting in the message'),
+    };
+  }
+  if (storageClass === undefined || waitedMs < provisionMs || waitsForPod(claim, storageClass)) return undefined;
+  const cause = `${subject} the provisioner ${storageClass.provisioner} has not created one. It may not be installed.`;
+  return {
+    reason: 'NoProvisioner',
+    cause,
+    evidence,
+    repair:
+      classes.length > 1
+        ? recreateCommands(claim, 'set another storageClassName')
+        : commandOn('describe', storageClass),
+  };
+}
+
+function waitsForPod({ metadata }: PersistentVolumeClaim, { volumeBindingMode }: StorageClass): boolean {
+  return volumeBindingMode === 'WaitForFirstConsumer' && !metadata.annotations?.['volume.kubernetes.io/selected-node'];
+}

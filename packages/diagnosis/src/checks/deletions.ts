@@ -1,0 +1,90 @@
+import type { Namespace, Pod } from '@wherry/api';
+import { getCondition, isPodTerminal } from '@wherry/api/pod-logic';
+import type { KubeObject } from '@wherry/apimachinery';
+import { humanDuration } from '@wherry/basics/duration';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import { commandOn, kubectl, listNames, namesOf, removeCommand, sentence, titleOf } from '../wording.ts';
+import { removalMs } from './pod-state.ts';
+
+/** Finalizers of the garbage collector, which end when the owned objects are gone. */
+const waitsForOwned = new Set(['foregroundDeletion', 'orphan']);
+
+/** Explains why objects and namespaces stay after their deletion. */
+export function* checkDeletions(view: ClusterView): Iterable<Observation> {
+  for (const object of view.all()) {
+    const { deletionTimestamp, namespace } = object.metadata;
+    if (deletionTimestamp === undefined || view.ageMs(deletionTimestamp) < removalMs) continue;
+    const parent = view.get('Namespace', namespace ?? '');
+    if (parent?.metadata.deletionTimestamp !== undefined) yield symptomOf(parent, object);
+    const evidence = [`The object should have been gone ${humanDuration(view.ageMs(deletionTimestamp))} ago.`];
+    yield* checkFinalizers(view, object, evidence);
+    if (object.kind === 'Namespace') yield* checkNamespace(view, object as Namespace, evidence);
+    if (object.kind !== 'Pod' || object.metadata.deletionGracePeriodSeconds === 0) continue;
+    const cause = `${titleOf(object)} is still terminating, because the node ${(object as Pod).spec.nodeName} has not confirmed its end.`;
+    const repair = `# If you are sure that its containers do not run:\n${commandOn('delete', object, '--force', '--grace-period=0')}`;
+    yield faultOf(object, { reason: 'StuckTerminating', isLastResort: true, cause, evidence, repair });
+  }
+}
+
+/** Returns the resources of which a namespace that is being deleted still has objects. */
+export function remainingResources({
+  metadata,
+  status,
+}: Namespace): { namespace: string; group: string; plural: string }[] {
+  const remaining = getCondition(status?.conditions, 'NamespaceContentRemaining');
+  const found =
+    remaining?.status === 'True'
+      ? [...(remaining.message ?? '').matchAll(/ ([a-z0-9-]+)\.([a-z0-9.-]*) has \d+/g)]
+      : [];
+  return found.map(([, plural = '', group = '']) => ({ namespace: metadata.name, group, plural }));
+}
+
+function* checkFinalizers(view: ClusterView, object: KubeObject, evidence: readonly string[]): Iterable<Observation> {
+  const { finalizers = [], name, namespace } = object.metadata;
+  const index = finalizers.findIndex((one) => !waitsForOwned.has(one));
+  const finalizer = finalizers[index];
+  if (finalizer === undefined) return;
+  const usesClaim = ({ spec }: Pod): boolean =>
+    spec.volumes?.some((one) => one.persistentVolumeClaim?.claimName === name) === true;
+  const isProtected = finalizer === 'kubernetes.io/pvc-protection';
+  const users = isProtected ? view.list('Pod', namespace).filter((pod) => usesClaim(pod) && !isPodTerminal(pod)) : [];
+  const staying = users.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
+  if (staying[0] !== undefined) {
+    const cause = `${titleOf(object)} is not deleted as long as the pod ${listNames(namesOf(staying))} uses it.`;
+    yield faultOf(object, {
+      reason: 'ClaimInUse',
+      cause,
+      evidence,
+      repair: commandOn('delete', view.topOf(staying[0])),
+    });
+  }
+  if (users.length > 0)
+    return yield* users.filter((pod) => !staying.includes(pod)).map((pod) => symptomOf(object, pod));
+  yield faultOf(object, {
+    reason: 'Finalizer',
+    cause: `${titleOf(object)} is not deleted, because it still has the finalizer ${finalizer}. The controller that should remove it may not be running.`,
+    evidence,
+    repair: `# Start that controller. To skip its clean-up instead:\n${removeCommand(object, `/metadata/finalizers/${index}`)}`,
+  });
+}
+
+function* checkNamespace(
+  view: ClusterView,
+  namespace: Namespace,
+  evidence: readonly string[],
+): Iterable<Observation | Fault> {
+  const problems = (namespace.status?.conditions ?? []).filter(({ status }) => status === 'True');
+  const discovery = getCondition(problems, 'NamespaceDeletionDiscoveryFailure');
+  for (const api of view.list('APIService'))
+    if (discovery?.message?.includes(`${api.spec?.group}/`) && api.spec?.service) yield symptomOf(namespace, api);
+  const isEnding = ({ metadata }: Pod): boolean => view.ageMs(metadata.deletionTimestamp) < removalMs;
+  if (view.list('Pod', namespace.metadata.name).some(isEnding)) return;
+  yield faultOf(namespace, {
+    reason: 'NamespaceStuck',
+    isLastResort: true,
+    cause: `${titleOf(namespace)} is still terminating: ${sentence(problems[0]?.message ?? 'the namespace controller has not finished')}`,
+    evidence: [...evidence, ...problems.map(({ type, message }) => `${type}: ${message}`)],
+    repair: discovery ? kubectl(undefined, 'get', 'apiservices') : commandOn('describe', namespace),
+  });
+}

@@ -1,0 +1,57 @@
+import type { Pod } from '@wherry/api';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, type Fault } from '../finding.ts';
+import { commandOn, editPodsCommands, kubectl, recreateCommands, titleOf } from '../wording.ts';
+import { containersOf } from './pod-state.ts';
+
+/** The first pattern that matches the state of a container gives the reason and the words. */
+const problems: readonly (readonly [pattern: RegExp, reason: string, words: string])[] = [
+  [/^InvalidImageName/, 'InvalidImageName', 'is not a valid name of an image'],
+  [/^ErrImageNeverPull/, 'ImageNotOnNode', 'is not on the node, and the pull policy Never forbids a pull'],
+  [/no match(ing manifest)? for/, 'ImagePull', 'is not built for the platform of the node'],
+  [/toomanyrequests|429/, 'ImagePull', 'cannot be pulled now, because the registry limits the number of pulls'],
+  [/does not exist or may require/, 'ImageNotFound', 'does not exist, or its registry requires a login'],
+  [/unauthorized|denied|no basic auth|401|403/i, 'RegistryLogin', 'cannot be pulled without a valid login'],
+  [
+    /refused|no such host|timeout|timed out|unreachable|misbehaving|x509|tls:/i,
+    'RegistryUnreachable',
+    'cannot be pulled, because the node cannot reach its registry',
+  ],
+  [/not found|unknown|404/i, 'ImageNotFound', 'does not exist in its registry'],
+];
+const waitingReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName']);
+
+export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
+  for (const { container, status } of containersOf(pod)) {
+    const { reason: state = '', message = '' } = status.state?.waiting ?? {};
+    if (!waitingReasons.has(state)) continue;
+    const { name, image = '' } = container;
+    // Older kubelets have the registry's answer only in the event.
+    const event = view.lastEvent(pod, 'Failed', (one) => one.message?.includes(`pull image "${image}"`) === true);
+    const detail = event?.message ?? message;
+    const searched = `${state} ${detail.replaceAll(image, '')}`;
+    const [, reason = 'ImagePull', words = 'cannot be pulled'] = problems.find(([one]) => one.test(searched)) ?? [];
+    const top = view.topOf(pod);
+    yield faultOf(pod, {
+      reason,
+      part: name,
+      cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${words}.`,
+      evidence: [`${state}: ${detail}`],
+      repair: reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name),
+    });
+  }
+}
+
+function imageCommands(view: ClusterView, pod: Pod, container: string): string {
+  const top = view.topOf(pod);
+  if (top.kind === 'Job') return recreateCommands(top, 'correct the image');
+  return commandOn('set image', top, `${container}=IMAGE`);
+}
+
+function loginCommands(view: ClusterView, pod: Pod): string {
+  const name = pod.spec.imagePullSecrets?.[0]?.name;
+  const login = ['--docker-server=REGISTRY', '--docker-username=USER', '--docker-password=PASSWORD'];
+  const create = kubectl(pod.metadata.namespace, 'create', 'secret', 'docker-registry', name ?? 'registry', ...login);
+  if (name !== undefined) return create;
+  return `${create}\n${editPodsCommands(view.topOf(pod), 'add the Secret registry to imagePullSecrets')}`;
+}

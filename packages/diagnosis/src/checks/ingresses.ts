@@ -1,0 +1,99 @@
+import type { Ingress, IngressBackend } from '@wherry/api';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import {
+  commandOn,
+  kubectl,
+  listNames,
+  namesOf,
+  replaceCommand,
+  similarName,
+  suggestion,
+  titleOf,
+} from '../wording.ts';
+
+/** A controller for certificates may create the Secret, and a controller without a class may claim the Ingress. */
+const setUpMs = 120_000;
+
+export function* checkIngresses(view: ClusterView): Iterable<Observation> {
+  for (const ingress of view.list('Ingress')) {
+    const { defaultBackend, rules = [] } = ingress.spec;
+    if (defaultBackend !== undefined) yield* checkBackend(view, ingress, defaultBackend, '/spec/defaultBackend');
+    for (const [rule, { http }] of rules.entries()) {
+      for (const [path, { backend }] of (http?.paths ?? []).entries())
+        yield* checkBackend(view, ingress, backend, `/spec/rules/${rule}/http/paths/${path}/backend`);
+    }
+    yield* checkClass(view, ingress);
+    yield* checkCertificates(view, ingress);
+  }
+}
+
+function* checkBackend(
+  view: ClusterView,
+  ingress: Ingress,
+  backend: IngressBackend,
+  path: string,
+): Iterable<Observation> {
+  if (backend.service === undefined) return;
+  const { name, port } = backend.service;
+  const { namespace } = ingress.metadata;
+  if (view.isMissing('Service', name, namespace)) {
+    const names = namesOf(view.list('Service', namespace));
+    yield faultOf(ingress, {
+      reason: 'MissingService',
+      part: name,
+      cause: `${titleOf(ingress)} sends requests to the Service ${name}, which does not exist.${suggestion(name, names)}`,
+      evidence: [`The Services of the namespace: ${listNames(names) || 'none'}.`],
+      repair: replaceCommand(ingress, `${path}/service/name`, similarName(name, names) ?? 'NAME'),
+    });
+  }
+  const service = view.get('Service', name, namespace);
+  if (service === undefined || service.spec.type === 'ExternalName') return;
+  yield symptomOf(ingress, service);
+  const { ports = [] } = service.spec;
+  if (ports.some((one) => (port?.name ? one.name === port.name : one.port === port?.number))) return;
+  yield faultOf(ingress, {
+    reason: 'ServicePort',
+    part: name,
+    cause: `${titleOf(ingress)} sends requests to port ${port?.name ?? port?.number} of ${titleOf(service)}, which has only ${listNames(ports.map((one) => one.port))}.`,
+    evidence: ['An Ingress names the port of the Service, not that of its pods.'],
+    repair: replaceCommand(ingress, `${path}/service/port`, { number: ports[0]?.port }),
+  });
+}
+
+function* checkClass(view: ClusterView, ingress: Ingress): Iterable<Fault> {
+  const { ingressClassName: name } = ingress.spec;
+  const { annotations, creationTimestamp } = ingress.metadata;
+  if (ingress.status?.loadBalancer?.ingress?.length || !view.hasList('IngressClass')) return;
+  const isClaimable =
+    annotations?.['kubernetes.io/ingress.class'] !== undefined || view.ageMs(creationTimestamp) < setUpMs;
+  if (name === undefined ? isClaimable : !view.isMissing('IngressClass', name)) return;
+  const classes = namesOf(view.list('IngressClass'));
+  const why =
+    name === undefined ? 'it has no class.' : `the IngressClass ${name} does not exist.${suggestion(name, classes)}`;
+  const patch = JSON.stringify({
+    spec: { ingressClassName: similarName(name ?? '', classes) ?? classes[0] ?? 'CLASS' },
+  });
+  yield faultOf(ingress, {
+    reason: 'NoIngressController',
+    cause: `No controller serves ${titleOf(ingress)}, because ${why}`,
+    evidence: ['The Ingress has no address.', `The IngressClasses of the cluster: ${listNames(classes) || 'none'}.`],
+    repair: `${classes.length === 0 ? '# Install an ingress controller. Then:\n' : ''}${commandOn('patch', ingress, '-p', patch)}`,
+  });
+}
+
+function* checkCertificates(view: ClusterView, ingress: Ingress): Iterable<Fault> {
+  const { namespace, annotations = {}, creationTimestamp } = ingress.metadata;
+  const isManaged = Object.keys(annotations).some((key) => key.startsWith('cert-manager.io/'));
+  if (isManaged && view.ageMs(creationTimestamp) < setUpMs) return;
+  for (const { secretName: name } of ingress.spec.tls ?? []) {
+    if (!name || !view.isMissing('Secret', name, namespace)) continue;
+    yield faultOf(ingress, {
+      reason: 'MissingSecret',
+      part: name,
+      cause: `${titleOf(ingress)} has no certificate, because the Secret ${name} does not exist.${suggestion(name, namesOf(view.list('Secret', namespace)))}`,
+      evidence: ['Its spec.tls names the Secret.'],
+      repair: kubectl(namespace, 'create', 'secret', 'tls', name, '--cert=FILE', '--key=FILE'),
+    });
+  }
+}

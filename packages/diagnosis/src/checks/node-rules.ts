@@ -1,0 +1,179 @@
+import type { Node, Pod, Taint } from '@wherry/api';
+import { findUntoleratedTaint, isPodTerminal, matchesNodeAffinity, podRequests } from '@wherry/api/pod-logic';
+import {
+  formatLabels,
+  formatQuantity,
+  quantityFromMilliValue,
+  quantityFromValue,
+  quantityMilliValue,
+  quantityValue,
+  type KubeObject,
+} from '@wherry/apimachinery';
+import type { ClusterView } from '../cluster-view.ts';
+import { commandOn, editPodsCommands, hasMutableTemplate, kubectl, suggestion } from '../wording.ts';
+
+/** A rule of the scheduler, and the nodes that it excludes. */
+export interface Exclusion {
+  readonly reason: string;
+  readonly words: string;
+  readonly repair: string;
+  readonly nodes: readonly Node[];
+  /** Whether the end of other pods can make a node fit. */
+  readonly isFreedByPods?: boolean;
+}
+
+type Amounts = Map<string, number>;
+type Rule = (view: ClusterView, pod: Pod, nodes: readonly Node[]) => Exclusion[];
+
+/** Rules that only the scheduler's message reveals, by a part of this message. */
+const reportedRules: readonly (readonly [pattern: RegExp, reason: string, words: string, change: string])[] = [
+  [/free ports/, 'HostPort', 'another pod uses its host port', 'remove or change hostPort'],
+  [
+    /anti-affinity/,
+    'PodAntiAffinity',
+    'anti-affinity keeps it away from the pods that run there',
+    'make the anti-affinity preferred instead of required',
+  ],
+  [/pod affinity rules/, 'PodAffinity', 'its affinity requires a pod that does not run there', 'correct podAffinity'],
+  [
+    /topology spread/,
+    'TopologySpread',
+    'its topology spread constraints are not met',
+    'correct topologyKey, or set whenUnsatisfiable to ScheduleAnyway',
+  ],
+  [/ReadWriteOncePod/, 'ClaimInUse', 'another pod uses its claim, which is ReadWriteOncePod', 'use another claim'],
+  [
+    /volume|pvc|free storage/i,
+    'VolumeNode',
+    'its volumes are not available there',
+    'use a claim whose volume these nodes can reach',
+  ],
+];
+
+/** The requests on each node are summed once for all pods of a snapshot. */
+const usageByView = new WeakMap<ClusterView, Map<string, Amounts>>();
+
+/**
+ * Applies the rules of the scheduler that depend on one node alone. Each rule sees the nodes that the earlier ones have
+ * left. The scheduler's own message counts the nodes, but does not name them.
+ */
+export function excludeNodes(view: ClusterView, pod: Pod): Exclusion[] {
+  let left = view.list('Node');
+  return [byLabels, byTaints, byResources].flatMap((rule: Rule) => {
+    const found = rule(view, pod, left).filter(({ nodes }) => nodes.length > 0);
+    const excluded = new Set(found.flatMap(({ nodes }) => nodes));
+    left = left.filter((node) => !excluded.has(node));
+    return found;
+  });
+}
+
+/** Returns the rule in the scheduler's message that `excludeNodes` does not apply. */
+export function ruleOfMessage(top: KubeObject, message: string, nodes: readonly Node[]): Exclusion | undefined {
+  const [summary = ''] = message.split(' preemption: ');
+  const found = reportedRules.find(([pattern]) => pattern.test(summary));
+  if (found === undefined) return undefined;
+  const [, reason, words, change] = found;
+  return { reason, words, repair: editPodsCommands(top, change), nodes, isFreedByPods: true };
+}
+
+function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
+  const nodes = all.filter((node) => !matchesNodeAffinity(pod, node));
+  const [first] = nodes;
+  if (first === undefined) return [];
+  const top = view.topOf(pod);
+  const lacking = Object.entries(pod.spec.nodeSelector ?? {}).filter(
+    ([key, value]) => first.metadata.labels?.[key] !== value,
+  );
+  if (lacking.length === 0) {
+    const words = 'its node affinity does not match the labels';
+    return [{ reason: 'NodeAffinity', words, repair: editPodsCommands(top, 'correct nodeAffinity'), nodes }];
+  }
+  const wanted = formatLabels(Object.fromEntries(lacking));
+  const present = all.flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
+  const words = `its nodeSelector requires the label ${wanted}.${suggestion(wanted, present)}`;
+  const repair = commandOn('label', first, '--overwrite', ...lacking.map((pair) => pair.join('=')));
+  return [{ reason: 'NodeSelector', words, repair, nodes }];
+}
+
+function byTaints(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
+  const tainted = all.flatMap((node) => {
+    const cordon = node.spec?.unschedulable ? [{ key: 'node.kubernetes.io/unschedulable', effect: 'NoSchedule' }] : [];
+    const taints = [...(node.spec?.taints ?? []), ...cordon];
+    const taint = findUntoleratedTaint(taints, pod.spec.tolerations, ['NoSchedule', 'NoExecute']);
+    return taint === undefined ? [] : [{ node, taint }];
+  });
+  const groups = Map.groupBy(tainted, ({ taint }) => `${taint.key}=${taint.value}`);
+  const found = [...groups.values()].flatMap((group) => {
+    const [first] = group;
+    return first
+      ? [{ ...explainTaint(view.topOf(pod), first.node, first.taint), nodes: group.map(({ node }) => node) }]
+      : [];
+  });
+  // The taint of control planes is intended, so any other one is the better explanation.
+  const isIntended = ({ words }: Exclusion): number => Number(words.includes('node-role.kubernetes.io/'));
+  return found.toSorted((a, b) => isIntended(b) - isIntended(a));
+}
+
+function explainTaint(top: KubeObject, node: Node, { key, value, effect }: Taint): Omit<Exclusion, 'nodes'> {
+  const { name } = node.metadata;
+  if (key === 'node.kubernetes.io/unschedulable')
+    return { reason: 'Cordoned', words: 'the node is cordoned', repair: kubectl(undefined, 'uncordon', name) };
+  if (key === 'node.kubernetes.io/not-ready' || key === 'node.kubernetes.io/unreachable')
+    return { reason: 'NodeNotReady', words: 'the node is not ready', repair: commandOn('describe', node) };
+  const words = `it does not tolerate the taint ${key}${value ? `=${value}` : ''}:${effect}`;
+  return { reason: 'Taint', words, repair: editPodsCommands(top, `add a toleration for ${key}`) };
+}
+
+function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
+  const usage = usageOf(view);
+  const top = view.topOf(pod);
+  let left = all;
+  return [...requestsOf(pod)].map(([name, wanted]) => {
+    const freeOf = ({ metadata, status }: Node): number => {
+      const allocatable = (name === 'cpu' ? quantityMilliValue : quantityValue)(status?.allocatable?.[name] ?? '0');
+      return allocatable - (usage.get(metadata.name)?.get(name) ?? 0);
+    };
+    const nodes = left.filter((node) => freeOf(node) < wanted);
+    left = left.filter((node) => freeOf(node) >= wanted);
+    const free = formatAmount(
+      name,
+      nodes.reduce((most, node) => Math.max(most, freeOf(node)), 0),
+    );
+    const words =
+      name === 'pods'
+        ? 'the node runs as many pods as it may'
+        : `it requests ${formatAmount(name, wanted)} ${name}, and at most ${free} is free`;
+    const repair =
+      name !== 'pods' && hasMutableTemplate(top)
+        ? commandOn('set resources', top, `--requests=${name}=AMOUNT`)
+        : editPodsCommands(top, name === 'pods' ? 'ask for fewer pods, unless you add a node' : `request less ${name}`);
+    return { reason: 'InsufficientResources', words, repair, nodes, isFreedByPods: true };
+  });
+}
+
+function usageOf(view: ClusterView): Map<string, Amounts> {
+  const usage = usageByView.get(view) ?? new Map<string, Amounts>();
+  if (usageByView.has(view)) return usage;
+  usageByView.set(view, usage);
+  for (const pod of view.snapshot.allPods ?? view.list('Pod')) {
+    if (!pod.spec.nodeName || isPodTerminal(pod)) continue;
+    const sums = usage.get(pod.spec.nodeName) ?? new Map<string, number>();
+    usage.set(pod.spec.nodeName, sums);
+    for (const [name, amount] of requestsOf(pod)) sums.set(name, (sums.get(name) ?? 0) + amount);
+  }
+  return usage;
+}
+
+/** Returns the requests of a pod that are not zero, with CPU in millicores. */
+function requestsOf(pod: Pod): Amounts {
+  const { cpuMilli: cpu, memoryBytes: memory, ephemeralStorageBytes, other } = podRequests(pod);
+  const all = { pods: 1, cpu, memory, 'ephemeral-storage': ephemeralStorageBytes, ...other };
+  return new Map(Object.entries(all).filter(([, amount]) => amount > 0));
+}
+
+function formatAmount(name: string, amount: number): string {
+  if (name === 'cpu') return formatQuantity(quantityFromMilliValue(amount));
+  const mebibyte = 2 ** 20;
+  if (amount < mebibyte) return String(amount);
+  return formatQuantity(quantityFromValue(amount - (amount % mebibyte), 'BinarySI'));
+}

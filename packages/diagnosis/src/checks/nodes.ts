@@ -1,0 +1,48 @@
+import type { Node } from '@wherry/api';
+import { getCondition } from '@wherry/api/pod-logic';
+import { humanDuration } from '@wherry/basics/duration';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, type Fault } from '../finding.ts';
+import { commandOn, kubectl, sentence, titleOf } from '../wording.ts';
+
+/** A new node is not ready until its network is set up. */
+const joinMs = 120_000;
+const problemConditions = ['MemoryPressure', 'DiskPressure', 'PIDPressure', 'NetworkUnavailable'];
+
+export function* checkNodes(view: ClusterView): Iterable<Fault> {
+  for (const node of view.list('Node')) {
+    if (isNodeLost(view, node)) {
+      yield explainLostNode(view, node);
+      continue;
+    }
+    for (const { type, status, message, lastTransitionTime } of node.status?.conditions ?? []) {
+      if (status !== 'True' || !problemConditions.includes(type)) continue;
+      if (type === 'NetworkUnavailable' && view.ageMs(node.metadata.creationTimestamp) < joinMs) continue;
+      yield faultOf(node, {
+        reason: type,
+        cause: `${titleOf(node)} takes no new pods, because it has the condition ${type}: ${sentence(message)}`,
+        evidence: [`The condition began ${humanDuration(view.ageMs(lastTransitionTime))} ago.`],
+        repair: commandOn('describe', node),
+      });
+    }
+  }
+}
+
+export function isNodeLost(view: ClusterView, { metadata, status }: Node): boolean {
+  const ready = getCondition(status?.conditions, 'Ready')?.status;
+  return ready === 'Unknown' || (ready !== 'True' && view.ageMs(metadata.creationTimestamp) > joinMs);
+}
+
+function explainLostNode(view: ClusterView, node: Node): Fault {
+  const { status, message, lastTransitionTime } = getCondition(node.status?.conditions, 'Ready') ?? {};
+  const { name, creationTimestamp } = node.metadata;
+  const since = humanDuration(view.ageMs(lastTransitionTime ?? creationTimestamp));
+  const evidence = [`Its condition Ready has been ${status ?? 'missing'} for ${since}: ${sentence(message)}`];
+  if (status === 'False') {
+    const cause = `${titleOf(node)} is not ready. Its kubelet reports: ${sentence(message)}`;
+    return faultOf(node, { reason: 'NodeNotReady', cause, evidence, repair: commandOn('describe', node) });
+  }
+  const cause = `${titleOf(node)} has stopped reporting. Its host is off or cut off, or its kubelet does not run.`;
+  const repair = `# Start the host and its kubelet. If the host is gone for good:\n${kubectl(undefined, 'delete', 'node', name)}`;
+  return faultOf(node, { reason: 'NodeLost', cause, evidence, repair });
+}

@@ -1,0 +1,142 @@
+import type { DaemonSet, Job, ReplicaSet, ResourceQuota, StatefulSet } from '@wherry/api';
+import { getCondition, isPodActive } from '@wherry/api/pod-logic';
+import {
+  addQuantities,
+  compareQuantities,
+  formatQuantity,
+  tryParseQuantity,
+  type KubeObject,
+} from '@wherry/apimachinery';
+import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Explanation, type Observation } from '../finding.ts';
+import { commandOn, editPodsCommands, hasMutableTemplate, kubectl, sentence, titleOf } from '../wording.ts';
+import { failingWebhookName, findWebhook, webhookRepair } from './extensions.ts';
+import { hasEndingPod } from './pod-state.ts';
+
+export type PodOwner = ReplicaSet | StatefulSet | DaemonSet | Job;
+
+/** Explains why the apiserver refuses the pods of a controller. */
+export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
+  for (const { owner, message } of refusedOwners(view)) {
+    const top = view.topOf(owner);
+    const webhookName = failingWebhookName(message);
+    const webhook = webhookName === undefined ? undefined : findWebhook(view, webhookName);
+    if (webhook !== undefined) yield symptomOf(owner, webhook.configuration);
+    const found =
+      webhookName === undefined
+        ? explainRefusal(view, top, message)
+        : {
+            reason: 'WebhookFails',
+            cause: `the apiserver cannot call the webhook ${webhookName}.`,
+            repair: webhook
+              ? webhookRepair(webhook)
+              : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations'),
+          };
+    if (found === undefined) continue;
+    const cause = `${titleOf(top)} cannot create pods, because ${found.cause}`;
+    const evidence = [`The apiserver answers: ${message}`];
+    yield faultOf(owner, { ...found, cause, evidence, isLastResort: webhookName !== undefined });
+  }
+}
+
+/** Returns the controllers that lack pods, with the apiserver's answer to their last attempt. */
+export function refusedOwners(view: ClusterView): { owner: PodOwner; message: string }[] {
+  const owners = (['ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job'] as const).flatMap((kind): readonly PodOwner[] =>
+    view.list(kind),
+  );
+  return owners.flatMap((owner) => {
+    const pods = view.ownedBy(owner, 'Pod');
+    if (owner.metadata.deletionTimestamp !== undefined || pods.filter(isPodActive).length >= wantedPods(owner))
+      return [];
+    const failure = getCondition<{ type: string; message?: string | undefined }>(
+      owner.status?.conditions,
+      'ReplicaFailure',
+    );
+    const event = view.lastEvent(owner, 'FailedCreate');
+    const isCurrent =
+      event && pods.every(({ metadata }) => Date.parse(metadata.creationTimestamp ?? '') <= eventTimeMs(event));
+    const message =
+      owner.kind === 'ReplicaSet' ? failure && (event?.message ?? failure.message) : isCurrent && event.message;
+    return message ? [{ owner, message: message.replace(/^\(combined from similar events\): /, '') }] : [];
+  });
+}
+
+function wantedPods(owner: PodOwner): number {
+  if (owner.kind === 'DaemonSet') return (owner as DaemonSet).status?.desiredNumberScheduled ?? 0;
+  if (owner.kind !== 'Job') return (owner as ReplicaSet).spec.replicas ?? 1;
+  const { spec, status } = owner as Job;
+  if (status?.conditions?.some((condition) => condition.status === 'True')) return 0;
+  return Math.min(spec.parallelism ?? 1, (spec.completions ?? 1) - (status?.succeeded ?? 0));
+}
+
+function explainRefusal(
+  view: ClusterView,
+  top: KubeObject,
+  message: string,
+): Omit<Explanation, 'evidence'> | undefined {
+  const { namespace } = top.metadata;
+  const exceeded = /exceeded quota: ([^,]+), requested: (\S+), used/.exec(message);
+  if (exceeded) {
+    const [, name = '', requested = ''] = exceeded;
+    return hasEndingPod(view, top)
+      ? undefined
+      : explainQuota(view.get('ResourceQuota', name, namespace), name, requested);
+  }
+  const [, quota, required] = /failed quota: ([^:]+): must specify (.+)/.exec(message) ?? [];
+  if (required !== undefined) {
+    const amounts = 'cpu=100m,memory=128Mi';
+    const repair = hasMutableTemplate(top)
+      ? commandOn('set resources', top, `--requests=${amounts}`, `--limits=${amounts}`)
+      : editPodsCommands(top, 'set requests and limits');
+    return {
+      reason: 'QuotaNeedsResources',
+      cause: `the ResourceQuota ${quota} requires ${sentence(required)}`,
+      repair,
+    };
+  }
+  const account = /serviceaccounts? "([^"]+)" not found/.exec(message)?.[1];
+  // The default account of a new namespace appears within a moment, and so does the status of a new quota.
+  if (account === 'default' || message.includes('status unknown for quota')) return undefined;
+  if (account !== undefined) {
+    const repair = kubectl(namespace, 'create', 'serviceaccount', account);
+    return { reason: 'MissingServiceAccount', cause: `the ServiceAccount ${account} does not exist.`, repair };
+  }
+  const [, level, violations] = /violates PodSecurity "([^"]+)": (.+)/s.exec(message) ?? [];
+  if (violations !== undefined) {
+    const cause = `they violate the Pod Security level ${level} of the namespace: ${sentence(violations.replaceAll(/ \([^()]*\)/g, ''))}`;
+    return {
+      reason: 'PodSecurity',
+      cause,
+      repair: editPodsCommands(top, 'set securityContext as the message requires'),
+    };
+  }
+  const reason = /usage per (Container|Pod)/.test(message) ? 'LimitRange' : 'PodRefused';
+  const cause = `${reason === 'LimitRange' ? 'a LimitRange' : 'the apiserver'} refuses them: ${sentence(message.replace(/^.*? is (forbidden|invalid): /s, ''))}`;
+  return { reason, cause, repair: editPodsCommands(top, 'change the setting in the message') };
+}
+
+/** @param requested amounts in the form `pods=1,requests.cpu=2` */
+function explainQuota(quota: ResourceQuota | undefined, name: string, requested: string) {
+  const { hard = {}, used = {} } = quota?.status ?? {};
+  const needed = requested.split(',').flatMap((pair) => {
+    const [resource = '', text = ''] = pair.split('=');
+    const [amount, limit] = [tryParseQuantity(text), hard[resource]];
+    if (typeof amount === 'string' || limit === undefined) return [];
+    const sum = addQuantities(used[resource] ?? '0', amount);
+    return compareQuantities(sum, limit) > 0 ? [{ resource, text, limit, sum: formatQuantity(sum) }] : [];
+  });
+  const [first] = needed;
+  const reason = 'QuotaExceeded';
+  if (quota === undefined)
+    return {
+      reason,
+      cause: `the ResourceQuota ${name} is used up.`,
+      repair: kubectl(undefined, 'describe', 'quota', name),
+    };
+  // The quota has room again, and the controller will try once more.
+  if (first === undefined) return undefined;
+  const { resource, text, limit } = first;
+  const cause = `the ResourceQuota ${name} allows ${limit} ${resource}. ${used[resource] ?? 0} are used, and each pod needs ${text}.`;
+  const patch = { spec: { hard: Object.fromEntries(needed.map((one) => [one.resource, one.sum])) } };
+  return { reason, cause, repair: commandOn('patch', quota, '-p', JSON.stringify(patch)) };
+}

@@ -1,0 +1,91 @@
+import type { Container, ContainerStatus, Pod } from '@wherry/api';
+import { getCondition, isPodReady, isPodTerminal } from '@wherry/api/pod-logic';
+import { humanDuration } from '@wherry/basics/duration';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import { commandOn, editPodsCommands, listNames, sentence, titleOf } from '../wording.ts';
+import { checkConfiguration } from './configuration.ts';
+import { checkCrashes } from './crashes.ts';
+import { checkImages } from './images.ts';
+import { isNodeLost } from './nodes.ts';
+import { containersOf, isFailureCurrent } from './pod-state.ts';
+import { checkReadinessProbes } from './probes.ts';
+import { checkScheduling } from './scheduling.ts';
+
+/** Mounts and sandboxes often fail once before they work. */
+const setUpMs = 60_000;
+/** Time after which a pod that is not ready for no known reason is reported. Large images take minutes. */
+const startMs = 600_000;
+
+export function* checkPods(view: ClusterView): Iterable<Observation> {
+  for (const pod of view.list('Pod')) {
+    const node = view.get('Node', pod.spec.nodeName ?? '');
+    if (node !== undefined && isNodeLost(view, node) && !isPodTerminal(pod)) yield symptomOf(pod, node);
+    else if (pod.metadata.deletionTimestamp !== undefined || pod.status?.phase === 'Succeeded') continue;
+    else if (pod.status?.phase === 'Failed') yield* checkFailedPod(view, pod);
+    else if (!pod.spec.nodeName) yield* checkScheduling(view, pod);
+    else yield* checkBoundPod(view, pod);
+  }
+}
+
+function* checkFailedPod(view: ClusterView, pod: Pod): Iterable<Fault> {
+  if (!isFailureCurrent(view, pod)) return;
+  const { reason, message } = pod.status ?? {};
+  if (reason === undefined) return yield* checkCrashes(view, pod);
+  const top = view.topOf(pod);
+  yield faultOf(pod, {
+    reason: 'PodFailed',
+    cause: `${titleOf(pod)} was ended by its node (${reason}): ${sentence(message)}`,
+    evidence: [`The node is ${pod.spec.nodeName}.`],
+    repair: editPodsCommands(top, 'change the resources or the deadline that the message names'),
+  });
+}
+
+function* checkBoundPod(view: ClusterView, pod: Pod): Iterable<Fault> {
+  yield* checkCrashes(view, pod);
+  if (isPodReady(pod)) return;
+  yield* checkImages(view, pod);
+  yield* checkConfiguration(view, pod);
+  yield* checkReadinessProbes(view, pod);
+  for (const { container, status } of containersOf(pod)) yield* checkCreation(view, pod, container, status);
+  yield* checkStart(view, pod);
+}
+
+function* checkCreation(view: ClusterView, pod: Pod, { name }: Container, status: ContainerStatus): Iterable<Fault> {
+  const { reason, message = '' } = status.state?.waiting ?? {};
+  if (reason !== 'CreateContainerConfigError' && reason !== 'CreateContainerError') return;
+  const top = view.topOf(pod);
+  const runsAsRoot = /runAsNonRoot|non-root policy/.test(message);
+  const problem = runsAsRoot ? 'must not run as root, but no other user ID is set.' : 'cannot be created.';
+  yield faultOf(pod, {
+    reason: runsAsRoot ? 'RunsAsRoot' : 'ContainerNotCreated',
+    part: name,
+    isLastResort: !runsAsRoot,
+    cause: `Container ${name} of ${titleOf(top)} ${problem}${runsAsRoot ? '' : ` ${sentence(message)}`}`,
+    evidence: [`${reason}: ${message}`],
+    repair: editPodsCommands(top, runsAsRoot ? 'set securityContext.runAsUser' : 'correct the setting in the message'),
+  });
+}
+
+/** Reports a pod that does not become ready, with the best explanation that its events and conditions have. */
+function* checkStart(view: ClusterView, pod: Pod): Iterable<Fault> {
+  const { conditions, startTime = pod.metadata.creationTimestamp } = pod.status ?? {};
+  const ready = getCondition(conditions, 'Ready');
+  const waitedMs = view.ageMs(ready?.lastTransitionTime ?? startTime);
+  if (waitedMs < setUpMs) return;
+  const containers = containersOf(pod);
+  const isCreating = containers.every(({ status }) => status.state?.waiting !== undefined);
+  const reasons = isCreating ? ['FailedAttachVolume', 'FailedMount', 'FailedCreatePodSandBox'] : [];
+  const event = reasons.map((reason) => view.lastEvent(pod, reason)).find((found) => found !== undefined);
+  if (event === undefined && waitedMs < startMs) return;
+  const running = containers.filter(({ isInit, status }) => isInit && status.state?.running && !status.ready);
+  const waitsFor = running.map(({ status }) => `init container ${status.name}`);
+  const why = event?.message ?? (waitsFor.length > 0 ? `it waits for ${listNames(waitsFor)}` : ready?.message);
+  yield faultOf(pod, {
+    reason: event?.reason ?? 'NotReady',
+    isLastResort: true,
+    cause: `${titleOf(pod)} has not been ready for ${humanDuration(waitedMs)}: ${sentence(why ?? 'its node reports nothing')}`,
+    evidence: [`The node is ${pod.spec.nodeName}.`],
+    repair: commandOn('describe', pod),
+  });
+}

@@ -1,0 +1,111 @@
+import type { Pod } from '@wherry/api';
+import { getCondition } from '@wherry/api/pod-logic';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import {
+  editPodsCommands,
+  kubectl,
+  listNames,
+  namesOf,
+  removeCommand,
+  sentence,
+  suggestion,
+  titleOf,
+} from '../wording.ts';
+import { excludeNodes, ruleOfMessage } from './node-rules.ts';
+import { isNodeLost } from './nodes.ts';
+import { hasEndingPod } from './pod-state.ts';
+
+/** A scheduler decides within a second, and most controllers remove their gates as fast. */
+const decisionMs = 30_000;
+
+/** Explains why a pod has no node. */
+export function* checkScheduling(view: ClusterView, pod: Pod): Iterable<Observation> {
+  const claims = [...checkClaimsOfPod(view, pod)];
+  yield* claims;
+  if (claims.some((one) => 'reason' in one)) return;
+  const condition = getCondition(pod.status?.conditions, 'PodScheduled');
+  if (condition?.reason !== 'Unschedulable') return yield* checkUndecided(view, pod);
+  // The pod waits for the end of the pods that it has preempted, or for its claims.
+  if (pod.status?.nominatedNodeName || condition.message?.includes('unbound immediate')) return;
+  yield* explainNoNode(view, pod, condition.message ?? '');
+}
+
+function* checkClaimsOfPod(view: ClusterView, pod: Pod): Iterable<Observation> {
+  const { namespace, name: podName } = pod.metadata;
+  for (const volume of pod.spec.volumes ?? []) {
+    const name = volume.ephemeral ? `${podName}-${volume.name}` : volume.persistentVolumeClaim?.claimName;
+    if (name === undefined) continue;
+    const claim = view.get('PersistentVolumeClaim', name, namespace);
+    if (claim !== undefined && claim.status?.phase !== 'Bound') yield symptomOf(pod, claim);
+    if (volume.ephemeral || !view.isMissing('PersistentVolumeClaim', name, namespace)) continue;
+    const hint = suggestion(name, namesOf(view.list('PersistentVolumeClaim', namespace)));
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec });
+    yield faultOf(pod, {
+      reason: 'MissingClaim',
+      part: volume.name,
+      cause: `${titleOf(view.topOf(pod))} cannot start, because the PersistentVolumeClaim ${name} does not exist.${hint}`,
+      evidence: [`The volume ${volume.name} refers to the claim.`],
+      repair: `echo '${manifest.replaceAll("'", '')}' | ${kubectl(namespace, 'create', '-f', '-')}`,
+    });
+  }
+}
+
+function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
+  if (view.ageMs(pod.metadata.creationTimestamp) < decisionMs) return;
+  const { schedulingGates = [], schedulerName } = pod.spec;
+  const top = view.topOf(pod);
+  if (schedulingGates.length > 0) {
+    yield faultOf(pod, {
+      reason: 'SchedulingGate',
+      cause: `${titleOf(top)} waits until the scheduling gate ${listNames(schedulingGates.map(({ name }) => name))} is removed.`,
+      evidence: ['The scheduler ignores a pod that has spec.schedulingGates.'],
+      repair: removeCommand(pod, '/spec/schedulingGates'),
+    });
+    return;
+  }
+  const isDefault = schedulerName === 'default-scheduler';
+  yield faultOf(pod, {
+    reason: 'NoScheduler',
+    isLastResort: true,
+    cause: `${titleOf(top)} has no node, because the scheduler ${schedulerName} has not decided. It may not be running.`,
+    evidence: [
+      getCondition(pod.status?.conditions, 'PodScheduled')?.message ?? 'The pod has no condition PodScheduled.',
+    ],
+    repair: isDefault
+      ? kubectl('kube-system', 'get', 'lease/kube-scheduler')
+      : editPodsCommands(top, 'remove schedulerName'),
+  });
+}
+
+function* explainNoNode(view: ClusterView, pod: Pod, message: string): Iterable<Observation> {
+  const top = view.topOf(pod);
+  const nodes = view.list('Node');
+  const exclusions = excludeNodes(view, pod);
+  const excluded = new Set(exclusions.flatMap((one) => one.nodes));
+  const others = nodes.filter((node) => !excluded.has(node));
+  const otherRule = ruleOfMessage(top, message, others);
+  // Either a node has become free and the scheduler will try again, or the nodes are new.
+  if (others.length > 0 && otherRule === undefined) return;
+  // The rule that excludes the last nodes is the one to change.
+  const last = others.length > 0 || exclusions.length === 0 ? otherRule : exclusions.at(-1);
+  if (last?.isFreedByPods === true && hasEndingPod(view, top)) return;
+  if (last?.reason === 'NodeNotReady') {
+    for (const node of last.nodes) if (isNodeLost(view, node)) yield symptomOf(pod, node);
+    return;
+  }
+  const all = others.length > 0 && otherRule ? [...exclusions, otherRule] : exclusions;
+  const summary = message.replace(/\.? (no new claims to deallocate, )?preemption: .*/s, '');
+  const why = last?.words ?? (view.hasList('Node') ? 'the cluster has no nodes' : summary);
+  yield faultOf(pod, {
+    reason: last?.reason ?? 'Unschedulable',
+    isLastResort: last === undefined || last.reason === 'VolumeNode',
+    cause: `No node can run ${titleOf(top)}: ${sentence(why)}`,
+    evidence: [
+      ...all.map((one) => `${listNames(namesOf(one.nodes))}: ${sentence(one.words)}`),
+      `The scheduler reports: ${sentence(summary)}`,
+    ],
+    repair: last?.repair ?? kubectl(undefined, 'get', 'nodes'),
+  });
+}

@@ -1,0 +1,130 @@
+import type { Deployment, Pod, Service, ServicePort } from '@wherry/api';
+import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
+import { formatLabels, matchesEqualitySelector, type KubeObject, type Labels } from '@wherry/apimachinery';
+import { humanDuration } from '@wherry/basics/duration';
+import type { ClusterView } from '../cluster-view.ts';
+import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import { commandOn, countOf, listNames, replaceCommand, sentence, similarName, titleOf } from '../wording.ts';
+import { portOfProbe, resolvePort } from './probes.ts';
+
+/** Cloud providers take a few minutes for a load balancer. */
+const loadBalancerMs = 180_000;
+
+export function* checkServices(view: ClusterView): Iterable<Observation> {
+  for (const service of view.list('Service')) {
+    if (service.metadata.deletionTimestamp !== undefined) continue;
+    yield* checkLoadBalancer(view, service);
+    if (!hasSelector(service) || !view.hasList('Pod', service.metadata.namespace)) continue;
+    const pods = podsOfService(view, service);
+    if (pods.length === 0) {
+      yield* explainNoPods(view, service);
+      continue;
+    }
+    yield* checkTargetPorts(service, pods);
+    if (!pods.some(isPodReady)) yield* pods.map((pod) => symptomOf(service, pod));
+  }
+}
+
+export function hasSelector({ spec }: Service): boolean {
+  return spec.type !== 'ExternalName' && Object.keys(spec.selector ?? {}).length > 0;
+}
+
+export function podsOfService(view: ClusterView, { metadata, spec }: Service): Pod[] {
+  return view.selectPods(metadata.namespace, { matchLabels: spec.selector }).filter(isPodActive);
+}
+
+/** Returns the number of the port at which a pod receives the traffic for a port of a Service. */
+export function targetPortOf({ targetPort, port }: ServicePort, { spec }: Pod): number | undefined {
+  return resolvePort(targetPort ?? port, [...spec.containers, ...(spec.initContainers ?? [])]);
+}
+
+function* explainNoPods(view: ClusterView, service: Service): Iterable<Observation> {
+  const { namespace } = service.metadata;
+  const { selector = {} } = service.spec;
+  const workloads = (['Deployment', 'StatefulSet', 'DaemonSet', 'Job'] as const)
+    .flatMap((kind): readonly KubeObject[] => view.list(kind, namespace))
+    .map((object) => ({ object, labels: (object as Deployment).spec.template.metadata?.labels }));
+  const selected = workloads
+    .filter(({ labels }) => matchesEqualitySelector(selector, labels))
+    .map(({ object }) => object);
+  const [first] = selected;
+  if (first !== undefined && selected.every((one) => (one as Deployment).spec.replicas === 0)) {
+    yield faultOf(service, {
+      reason: 'ScaledToZero',
+      cause: `${titleOf(service)} has no endpoints, because ${titleOf(first)} is scaled to 0 replicas.`,
+      evidence: [`The selector is ${formatLabels(selector)}.`],
+      repair: commandOn('scale', first, '--replicas=1'),
+    });
+  }
+  if (first !== undefined) return yield* selected.map((workload) => symptomOf(service, workload));
+  const pods = view.list('Pod', namespace).filter((pod) => isPodActive(pod) && view.ownerOf(pod) === undefined);
+  const nearest = nearestLabels(selector, [
+    ...workloads,
+    ...pods.map((object) => ({ object, labels: object.metadata.labels })),
+  ]);
+  const hint = nearest ? ` The nearest is ${titleOf(nearest.object)} with ${formatLabels(nearest.labels)}.` : '';
+  yield faultOf(service, {
+    reason: 'SelectorMatchesNothing',
+    cause: `${titleOf(service)} has no endpoints, because no pod has the labels ${formatLabels(selector)}.${hint}`,
+    evidence: [`The namespace has ${countOf(view.list('Pod', namespace).length, 'pod')}.`],
+    repair: replaceCommand(service, '/spec/selector', nearest?.labels ?? { KEY: 'VALUE' }),
+  });
+}
+
+/** Finds the object whose labels are most similar to a selector, and returns the labels that correspond to it. */
+function nearestLabels(
+  selector: Labels,
+  candidates: readonly { readonly object: KubeObject; readonly labels: Labels | undefined }[],
+): { object: KubeObject; labels: Labels } | undefined {
+  const scored = candidates.map(({ object, labels = {} }) => {
+    const pairs = Object.entries(selector).flatMap(([key, value]) => {
+      const sameValue = Object.keys(labels).find((other) => labels[other] === value);
+      const found = Object.hasOwn(labels, key) ? key : (sameValue ?? similarName(key, Object.keys(labels)));
+      if (found === undefined) return [];
+      const actual = labels[found] ?? '';
+      const points = actual === value ? 4 : similarName(value, [actual]) === undefined ? 0 : 2;
+      return [{ key: found, actual, points: points + Number(found === key) }];
+    });
+    const score = pairs.reduce((sum, { points }) => sum + points, 0);
+    return { object, labels: Object.fromEntries(pairs.map(({ key, actual }) => [key, actual])), score };
+  });
+  return scored.filter(({ score }) => score > 0).toSorted((a, b) => b.score - a.score)[0];
+}
+
+function* checkTargetPorts(service: Service, pods: readonly Pod[]): Iterable<Fault> {
+  const { ports = [] } = service.spec;
+  const containers = pods.flatMap(({ spec }) => [...spec.containers, ...(spec.initContainers ?? [])]);
+  const declared = containers.flatMap((container) => container.ports ?? []);
+  const numbers = new Set(declared.map(({ containerPort }) => containerPort));
+  const known = new Set<unknown>([...numbers, ...declared.map(({ name }) => name)]);
+  for (const { readinessProbe, livenessProbe } of containers)
+    known.add(portOfProbe(readinessProbe)).add(portOfProbe(livenessProbe));
+  const isKnown = ({ targetPort, port }: ServicePort): boolean => known.has(targetPort ?? port);
+  // A program may listen on ports that it does not declare. So a number is wrong only if no port of the Service fits.
+  const areNumbersWrong = numbers.size > 0 && !ports.some(isKnown) && service.spec.clusterIP !== 'None';
+  const index = ports.findIndex((port) => !isKnown(port) && (typeof port.targetPort === 'string' || areNumbersWrong));
+  const wrong = ports[index];
+  if (wrong === undefined) return;
+  const offered = [
+    ...new Set(declared.map(({ name, containerPort }) => (name ? `${containerPort} (${name})` : containerPort))),
+  ];
+  yield faultOf(service, {
+    reason: 'TargetPort',
+    cause: `${titleOf(service)} sends traffic to port ${wrong.targetPort ?? wrong.port} of its pods, but they declare ${offered.length === 0 ? 'no ports' : `only ${listNames(offered)}`}.`,
+    evidence: [`The selector matches ${countOf(pods.length, 'pod')}.`],
+    repair: replaceCommand(service, `/spec/ports/${index}/targetPort`, declared[0]?.containerPort ?? 'NUMBER'),
+  });
+}
+
+function* checkLoadBalancer(view: ClusterView, service: Service): Iterable<Fault> {
+  if (service.spec.type !== 'LoadBalancer' || service.status?.loadBalancer?.ingress?.length) return;
+  const event = view.lastEvent(service, 'SyncLoadBalancerFailed');
+  const waitedMs = view.ageMs(service.metadata.creationTimestamp);
+  if (waitedMs < (event === undefined ? loadBalancerMs : loadBalancerMs / 12)) return;
+  yield faultOf(service, {
+    reason: 'NoLoadBalancer',
+    cause: `${titleOf(service)} has no external address: ${sentence(event?.message ?? 'no controller for load balancers has answered')}`,
+    evidence: [`The Service is ${humanDuration(waitedMs)} old.`],
+    repair: `# Use a node port instead:\n${replaceCommand(service, '/spec/type', 'NodePort')}`,
+  });
+}

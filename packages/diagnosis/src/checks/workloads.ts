@@ -1,0 +1,126 @@
+import type { Deployment, Job, StatefulSet } from '@wherry/api';
+import { getCondition, isPodReady } from '@wherry/api/pod-logic';
+import type { KubeObject } from '@wherry/apimachinery';
+import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
+import { faultOf, type Fault } from '../finding.ts';
+import { listKey } from '../snapshot.ts';
+import { commandOn, recreateCommands, sentence, titleOf } from '../wording.ts';
+import { isJobUnresolved } from './pod-state.ts';
+
+/** Time for which a pod of a StatefulSet may be neither ready nor up to date. */
+const replaceMs = 30_000;
+const recentMs = 3_600_000;
+
+/** Reports rollouts that are stuck, and workloads that have given up. The causes in their pods come first. */
+export function* checkWorkloads(view: ClusterView): Iterable<Fault> {
+  for (const deployment of view.list('Deployment')) yield* checkDeployment(view, deployment);
+  for (const set of view.list('StatefulSet')) yield* checkStatefulSet(view, set);
+  for (const job of view.list('Job')) yield* checkJob(view, job);
+  for (const cronJob of view.list('CronJob')) {
+    const event = view.lastEvent(cronJob, 'FailedCreate');
+    if (event === undefined || view.snapshot.nowMs - eventTimeMs(event) > recentMs) continue;
+    if (Date.parse(cronJob.status?.lastScheduleTime ?? '') > eventTimeMs(event)) continue;
+    const cause = `${titleOf(cronJob)} cannot create its Job: ${sentence(event.message)}`;
+    yield faultOf(cronJob, {
+      reason: 'JobRefused',
+      cause,
+      evidence: [`Event: ${event.message}`],
+      repair: commandOn('edit', cronJob),
+    });
+  }
+  const lists = new Set(view.snapshot.lists);
+  for (const object of view.all()) {
+    const { kind = '', metadata } = object;
+    if (!lists.has(listKey(kind)) && !lists.has(listKey(kind, metadata.namespace))) yield* checkConditions(object);
+  }
+}
+
+function* checkDeployment(view: ClusterView, deployment: Deployment): Iterable<Fault> {
+  const { spec, status = {} } = deployment;
+  const { updatedReplicas = 0, availableReplicas = 0 } = status;
+  const { replicas = 1 } = spec;
+  const evidence = [
+    `Of ${replicas} replicas, ${updatedReplicas} are up to date and ${availableReplicas} are available.`,
+  ];
+  if (
+    spec.paused === true &&
+    updatedReplicas < replicas &&
+    status.observedGeneration === deployment.metadata.generation
+  ) {
+    const cause = `${titleOf(deployment)} does not roll out its new template, because it is paused.`;
+    yield faultOf(deployment, {
+      reason: 'RolloutPaused',
+      cause,
+      evidence,
+      repair: commandOn('rollout resume', deployment),
+    });
+  }
+  const progressing = getCondition(status.conditions, 'Progressing');
+  if (progressing?.status !== 'False') return;
+  const cause = `The rollout of ${titleOf(deployment)} is stuck: ${sentence(progressing.message)}`;
+  const verb = view.ownedBy(deployment, 'ReplicaSet').length > 1 ? 'rollout undo' : 'describe';
+  yield faultOf(deployment, {
+    reason: 'RolloutStuck',
+    isLastResort: true,
+    cause,
+    evidence,
+    repair: commandOn(verb, deployment),
+  });
+}
+
+/** With the policy OrderedReady, a StatefulSet does not replace a pod that has never become ready. */
+function* checkStatefulSet(view: ClusterView, set: StatefulSet): Iterable<Fault> {
+  const { updateStrategy, podManagementPolicy } = set.spec;
+  const isRolling = updateStrategy?.type !== 'OnDelete' && !updateStrategy?.rollingUpdate?.partition;
+  const wanted = set.status?.updateRevision;
+  if (!isRolling || podManagementPolicy === 'Parallel' || wanted === undefined) return;
+  const stuck = view.ownedBy(set, 'Pod').find((pod) => {
+    const { labels, deletionTimestamp, creationTimestamp } = pod.metadata;
+    const since = getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? creationTimestamp;
+    const isOld = labels?.['controller-revision-hash'] !== wanted && deletionTimestamp === undefined;
+    return isOld && !isPodReady(pod) && view.ageMs(since) > replaceMs;
+  });
+  if (stuck === undefined) return;
+  yield faultOf(set, {
+    reason: 'RolloutStuck',
+    cause: `${titleOf(set)} does not roll out its new template, because it waits for the old pod ${stuck.metadata.name} to become ready.`,
+    evidence: [`The pod has the revision ${stuck.metadata.labels?.['controller-revision-hash']} instead of ${wanted}.`],
+    repair: commandOn('delete', stuck),
+  });
+}
+
+function* checkJob(view: ClusterView, job: Job): Iterable<Fault> {
+  const failed = getCondition(job.status?.conditions, 'Failed');
+  if (failed?.status !== 'True' || !isJobUnresolved(view, job)) return;
+  const isLate = failed.reason === 'DeadlineExceeded';
+  const why = isLate
+    ? `it ran longer than its activeDeadlineSeconds of ${job.spec.activeDeadlineSeconds}`
+    : failed.message;
+  yield faultOf(job, {
+    reason: 'JobFailed',
+    isLastResort: !isLate,
+    cause: `${titleOf(job)} has failed: ${sentence(why)}`,
+    evidence: [`Its condition Failed has the reason ${failed.reason}.`],
+    repair: recreateCommands(job, isLate ? 'raise activeDeadlineSeconds' : 'correct the template'),
+  });
+}
+
+/** Most custom resources explain themselves in one of these conditions. */
+function* checkConditions(object: KubeObject): Iterable<Fault> {
+  const { conditions } = (object as { status?: { conditions?: unknown } }).status ?? {};
+  if (!Array.isArray(conditions) || object.metadata.deletionTimestamp !== undefined) return;
+  const found = (conditions as (Record<string, unknown> | null)[]).find((one) => {
+    return one?.['status'] === 'False' && ['Ready', 'Available', 'Established'].includes(String(one['type']));
+  });
+  if (!found) return;
+  const [type, reason, message] = ['type', 'reason', 'message'].map((key) =>
+    typeof found[key] === 'string' ? found[key] : undefined,
+  );
+  yield faultOf(object, {
+    reason: 'ConditionFalse',
+    isLastResort: true,
+    cause: `${titleOf(object)} is not ${type?.toLowerCase()}. Its controller reports: ${sentence(message ?? reason)}`,
+    evidence: [`Its condition ${type} is False${reason ? `, with the reason ${reason}` : ''}.`],
+    repair: commandOn('describe', object),
+  });
+}

@@ -1,0 +1,127 @@
+import type { Event, Pod } from '@wherry/api';
+import { matchesLabelSelector, type KubeObject, type LabelSelector } from '@wherry/apimachinery';
+import { keyOf, refOf } from './finding.ts';
+import { listKey, type Kind, type Kinds, type Snapshot } from './snapshot.ts';
+
+/** Limits the walk to the top owner, because owner references can form a cycle. */
+const maxOwners = 8;
+
+/** A snapshot with indexes, so that the time of all checks grows with the number of objects. */
+export class ClusterView {
+  readonly snapshot: Snapshot;
+  readonly #lists: ReadonlySet<string>;
+  readonly #byKey = new Map<string, KubeObject>();
+  readonly #byList = new Map<string, KubeObject[]>();
+  readonly #byOwner = new Map<string, KubeObject[]>();
+  readonly #podsByLabel = new Map<string, Pod[]>();
+  readonly #events = new Map<string, Event[]>();
+
+  constructor(snapshot: Snapshot) {
+    this.snapshot = snapshot;
+    this.#lists = new Set(snapshot.lists);
+    for (const object of snapshot.objects) this.#add(object);
+    for (const events of this.#events.values()) events.sort((a, b) => eventTimeMs(b) - eventTimeMs(a));
+  }
+
+  /** Returns the objects of a kind in one namespace, or in all. */
+  list<K extends Kind>(kind: K, namespace?: string): readonly Kinds[K][] {
+    return (this.#byList.get(listKey(kind, namespace)) ?? []) as Kinds[K][];
+  }
+
+  /** Returns all objects except events. */
+  all(): Iterable<KubeObject> {
+    return this.#byKey.values();
+  }
+
+  get<K extends Kind>(kind: K, name: string, namespace?: string): Kinds[K] | undefined {
+    return this.#byKey.get(keyOf({ kind, name, namespace })) as Kinds[K] | undefined;
+  }
+
+  /** Whether the snapshot has all objects of a kind in a namespace. */
+  hasList(kind: Kind, namespace?: string): boolean {
+    return this.#lists.has(listKey(kind)) || this.#lists.has(listKey(kind, namespace));
+  }
+
+  /** Whether it is certain that an object does not exist. */
+  isMissing(kind: Kind, name: string, namespace?: string): boolean {
+    return this.hasList(kind, namespace) && this.get(kind, name, namespace) === undefined;
+  }
+
+  ownerOf({ metadata }: KubeObject): KubeObject | undefined {
+    const owner = metadata.ownerReferences?.find(({ controller }) => controller === true);
+    // A mirror pod belongs to its node, but a fault of the pod is not a problem of the node.
+    if (owner === undefined || owner.kind === 'Node') return undefined;
+    const found = this.#byKey.get(keyOf({ ...owner, namespace: metadata.namespace })) ?? this.#byKey.get(keyOf(owner));
+    return found?.metadata.uid === owner.uid ? found : undefined;
+  }
+
+  /** Returns the object that a user edits to change this one: the Deployment of a pod, or the object itself. */
+  topOf(object: KubeObject): KubeObject {
+    let top = object;
+    for (let depth = 0; depth < maxOwners; depth++) {
+      const owner = this.ownerOf(top);
+      if (owner === undefined || !workloadKinds.has(owner.kind ?? '')) break;
+      top = owner;
+    }
+    return top;
+  }
+
+  ownedBy<K extends Kind>({ metadata }: KubeObject, kind: K): Kinds[K][] {
+    return (this.#byOwner.get(metadata.uid ?? '') ?? []).filter((one) => one.kind === kind) as Kinds[K][];
+  }
+
+  /** Returns the pods of a workload, including those of its ReplicaSets. */
+  podsOf(workload: KubeObject): Pod[] {
+    return [workload, ...this.ownedBy(workload, 'ReplicaSet')].flatMap((owner) => this.ownedBy(owner, 'Pod'));
+  }
+
+  selectPods(namespace: string | undefined, selector: LabelSelector | undefined): Pod[] {
+    const candidates = Object.entries(selector?.matchLabels ?? {})
+      .map(([key, value]): readonly Pod[] => this.#podsByLabel.get(`${namespace}/${key}=${value}`) ?? [])
+      .reduce((a, b) => (b.length < a.length ? b : a), this.list('Pod', namespace));
+    return candidates.filter(({ metadata }) => matchesLabelSelector(selector, metadata.labels));
+  }
+
+  /** Returns the newest event of an object that has a reason and passes a test. */
+  lastEvent(object: KubeObject, reason: string, test: (event: Event) => boolean = () => true): Event | undefined {
+    const { uid } = object.metadata;
+    return this.#events.get(keyOf(refOf(object)))?.find((event) => {
+      return event.reason === reason && (event.involvedObject.uid ?? uid) === uid && test(event);
+    });
+  }
+
+  /** Returns the time since a timestamp, or 0 without one. */
+  ageMs(time: string | undefined): number {
+    return time === undefined ? 0 : this.snapshot.nowMs - Date.parse(time);
+  }
+
+  #add(object: KubeObject): void {
+    if (object.kind === 'Event') {
+      const { kind = '', name = '', namespace } = (object as Event).involvedObject;
+      append(this.#events, keyOf({ kind, name, namespace }), object as Event);
+      return;
+    }
+    const ref = refOf(object);
+    if (this.#byKey.has(keyOf(ref))) return;
+    this.#byKey.set(keyOf(ref), object);
+    append(this.#byList, listKey(ref.kind), object);
+    if (ref.namespace !== undefined) append(this.#byList, listKey(ref.kind, ref.namespace), object);
+    for (const { uid, controller } of object.metadata.ownerReferences ?? [])
+      if (controller === true) append(this.#byOwner, uid, object);
+    if (ref.kind !== 'Pod') return;
+    for (const [key, value] of Object.entries(object.metadata.labels ?? {}))
+      append(this.#podsByLabel, `${ref.namespace}/${key}=${value}`, object as Pod);
+  }
+}
+
+const workloadKinds = new Set(['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob']);
+
+export function eventTimeMs({ series, lastTimestamp, eventTime, metadata }: Event): number {
+  return Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? '');
+}
+
+export function append<T>(lists: Map<string, T[]>, key: string, value: T): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
+}

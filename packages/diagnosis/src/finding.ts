@@ -1,0 +1,67 @@
+import type { KubeObject } from '@wherry/apimachinery';
+
+export interface ObjectRef {
+  readonly kind: string;
+  readonly name: string;
+  readonly namespace?: string | undefined;
+}
+
+export interface AffectedObject extends ObjectRef {
+  /** The next object on the way to the fault. Objects that have the fault themselves have none. */
+  readonly because?: ObjectRef | undefined;
+}
+
+export interface Explanation {
+  /** Name of the cause for programs, such as `Crash`. */
+  readonly reason: string;
+  /** One or two sentences. */
+  readonly cause: string;
+  readonly evidence: readonly string[];
+  /** Commands, one on each line. Words in capitals are for the user to replace. */
+  readonly repair: string;
+}
+
+/** One root cause, with all objects that it affects. */
+export interface Finding extends Explanation {
+  /** The way from the object that a user would look at to the object at fault. */
+  readonly chain: readonly ObjectRef[];
+  readonly affected: readonly AffectedObject[];
+}
+
+/** A problem whose cause is in the object itself. */
+export interface Fault extends Explanation {
+  readonly object: ObjectRef;
+  /** Faults with the same reason and part are one finding if their objects have the same owner. */
+  readonly part?: string | undefined;
+  /** Whether to drop the fault if another one explains the object. */
+  readonly isLastResort?: boolean;
+}
+
+/** A problem of `object` that every fault of `because` explains. */
+export interface Symptom {
+  readonly object: ObjectRef;
+  readonly because: ObjectRef;
+}
+
+export type Observation = Fault | Symptom;
+
+export function refOf({ kind = '', metadata: { name, namespace } }: KubeObject): ObjectRef {
+  return namespace ? { kind, name, namespace } : { kind, name };
+}
+
+export function keyOf({ kind, namespace = '', name }: ObjectRef): string {
+  return `${kind}/${namespace}/${name}`;
+}
+
+export function faultOf(object: KubeObject, explanation: Omit<Fault, 'object'>): Fault {
+  return { object: refOf(object), ...explanation };
+}
+
+export function symptomOf(object: KubeObject, because: KubeObject): Symptom {
+  return { object: refOf(object), because: refOf(because) };
+}
+
+/** Formats a reference as commands take it: `deployment/web`. */
+export function formatRef({ kind, name }: ObjectRef): string {
+  return `${kind.toLowerCase()}/${name}`;
+}

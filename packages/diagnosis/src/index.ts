@@ -1,0 +1,7 @@
+export { diagnose, findingsAbout, findingsInNamespace } from './diagnose.ts';
+export { formatRef, type AffectedObject, type Finding, type ObjectRef } from './finding.ts';
+export type { Answer, AnswerStep } from './questions/answer.ts';
+export { explainAccess, type AccessQuestion } from './questions/access.ts';
+export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
+export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';
+export type { Snapshot } from './snapshot.ts';

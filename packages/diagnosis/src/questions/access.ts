@@ -1,0 +1,212 @@
+import type { ClusterRoleBinding, PolicyRule, RoleBinding, Subject } from '@wherry/api';
+import { ClusterView } from '../cluster-view.ts';
+import { refOf, type Explanation, type ObjectRef } from '../finding.ts';
+import type { Snapshot } from '../snapshot.ts';
+import {
+  commandOn,
+  kubectl,
+  listNames,
+  namesOf,
+  recreateCommands,
+  similarName,
+  suggestion,
+  titleOf,
+} from '../wording.ts';
+import type { Answer } from './answer.ts';
+
+export interface AccessQuestion {
+  readonly user: string;
+  /** Groups in addition to those that all users or service accounts have. */
+  readonly groups?: readonly string[] | undefined;
+  readonly verb: string;
+  /** The plural, and a subresource after a slash: `pods/log`. */
+  readonly resource: string;
+  /** API group of the resource; empty for the core group. */
+  readonly group: string;
+  /** Undefined for all namespaces, and for resources without namespaces. */
+  readonly namespace?: string | undefined;
+  readonly name?: string | undefined;
+}
+
+/** A binding with the rules of its role, which are undefined if the role does not exist. */
+interface Grant {
+  readonly binding: RoleBinding | ClusterRoleBinding;
+  readonly role: ObjectRef;
+  readonly rules: readonly PolicyRule[] | undefined;
+}
+
+type Nearest = Pick<Explanation, 'reason' | 'cause'> & { readonly grant?: Grant; readonly repair?: string };
+
+/** Names the binding that allows a request, or the nearest one that does not. The snapshot needs `withRoles`. */
+export function explainAccess(snapshot: Snapshot, question: AccessQuestion): Answer {
+  const view = new ClusterView(snapshot);
+  const groups = groupsOf(question);
+  if (groups.includes('system:masters'))
+    return allowed('The group system:masters may do everything, without a binding.');
+  const grants = grantsOf(view);
+  const own = grants.filter(({ binding }) =>
+    binding.subjects?.some((one) => isSubject(one, binding, question.user, groups)),
+  );
+  const allowing = own.find((grant) => isInScope(grant, question) && allows(grant, question));
+  if (allowing !== undefined) {
+    const { binding, role } = allowing;
+    const subject = binding.subjects?.find((one) => isSubject(one, binding, question.user, groups));
+    return allowed(
+      `${titleOf(binding)} gives the ${role.kind} ${role.name} to the ${subject?.kind} ${subject?.name}. This role allows ${requestText(question)}.`,
+    );
+  }
+  const { grant, repair = grantCommands(question), reason, cause } = findNearest(view, grants, own, question);
+  const chain = grant === undefined ? [] : [refOf(grant.binding), grant.role];
+  const personal = own.filter(({ binding }) => !binding.metadata.name.startsWith('system:'));
+  const evidence = [
+    `The bindings of the user, apart from the built-in ones: ${listNames(personal.map(({ binding }) => titleOf(binding))) || 'none'}.`,
+  ];
+  const steps = [{ ok: false, text: `No binding allows ${question.user} ${requestText(question)}.` }];
+  return { allowed: false, steps, findings: [{ reason, cause, chain, affected: chain, evidence, repair }] };
+}
+
+/** Reads a request from the apiserver's message that refuses it. */
+export function parseForbiddenMessage(line: string): AccessQuestion | undefined {
+  const pattern =
+    /User "([^"]+)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
+  const [, user, verb = '', resource = '', group = '', namespace] = pattern.exec(line.replaceAll('\\"', '"')) ?? [];
+  return user === undefined ? undefined : { user, verb, resource, group, namespace };
+}
+
+/** Returns the commands that allow exactly one request. */
+export function grantCommands({ user, verb, resource, group, namespace, name }: AccessQuestion): string {
+  const [plural, subresource] = resource.split('/');
+  const qualified = `${plural}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
+  const account = serviceAccountOf(user);
+  const role = `${account?.name ?? user}-${verb}-${resource}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+  const kind = namespace === undefined ? 'clusterrole' : 'role';
+  const subject = account ? `--serviceaccount=${account.namespace}:${account.name}` : `--user=${user}`;
+  const rule = [`--verb=${verb}`, `--resource=${qualified}`, ...(name ? [`--resource-name=${name}`] : [])];
+  return [
+    kubectl(namespace, 'create', kind, role, ...rule),
+    kubectl(namespace, 'create', `${kind}binding`, role, `--${kind}=${role}`, subject),
+  ].join('\n');
+}
+
+function findNearest(
+  view: ClusterView,
+  all: readonly Grant[],
+  own: readonly Grant[],
+  question: AccessQuestion,
+): Nearest {
+  const inScope = own.filter((grant) => isInScope(grant, question));
+  const broken = inScope.find(
+    ({ rules, role }) => rules === undefined && view.hasList(role.kind as 'Role', role.namespace),
+  );
+  if (broken !== undefined) {
+    const { binding, role } = broken;
+    const hint = suggestion(role.name, namesOf(view.list(role.kind as 'Role', role.namespace)));
+    const cause = `${titleOf(binding)} refers to the ${role.kind} ${role.name}, which does not exist.${hint}`;
+    return { reason: 'MissingRole', cause, grant: broken, repair: recreateCommands(binding, 'correct roleRef') };
+  }
+  for (const grant of inScope.filter(({ binding }) => !binding.metadata.name.startsWith('system:'))) {
+    const cause = (grant.rules ?? [])
+      .map((rule) => explainNearRule(rule, question))
+      .find((found) => found !== undefined);
+    if (cause !== undefined)
+      return {
+        reason: 'RuleTooNarrow',
+        cause: `${titleOf(grant.binding)} gives the ${grant.role.kind} ${grant.role.name}, which ${cause}.`,
+        grant,
+      };
+  }
+  const elsewhere = own.find((grant) => allows(grant, question));
+  if (elsewhere !== undefined) {
+    const cause = `${titleOf(elsewhere.binding)} allows this, but only in the namespace ${elsewhere.binding.metadata.namespace}.`;
+    return { reason: 'OtherNamespace', cause, grant: elsewhere };
+  }
+  for (const grant of all.filter((one) => isInScope(one, question) && allows(one, question))) {
+    const subject = grant.binding.subjects?.find((one) => isSimilarSubject(one, question.user));
+    if (subject === undefined) continue;
+    const named = `${subject.kind} ${subject.namespace ? `${subject.namespace}/` : ''}${subject.name}`;
+    const cause = `${titleOf(grant.binding)} would allow this, but its subject is the ${named}.`;
+    return {
+      reason: 'WrongSubject',
+      cause,
+      grant,
+      repair: `# In the editor, correct subjects:\n${commandOn('edit', grant.binding)}`,
+    };
+  }
+  return { reason: 'NoBinding', cause: `No role of ${question.user} has a rule for ${question.resource}.` };
+}
+
+/** Describes a rule that differs from the request in one part. */
+function explainNearRule(rule: PolicyRule, question: AccessQuestion): string | undefined {
+  const { verb, resource, group, name } = matchParts(rule, question);
+  const { verbs, apiGroups = [], resourceNames = [], resources = [] } = rule;
+  if (resource && group && !verb) return `allows only to ${listNames(verbs)} ${question.resource}`;
+  if (resource && verb && !group)
+    return `names the API group "${apiGroups.join('", "')}" for ${question.resource} instead of "${question.group}"`;
+  if (resource && !name) return `allows this only for ${listNames(resourceNames)}`;
+  const [plural = ''] = question.resource.split('/');
+  const similar = resources.includes(plural) ? plural : similarName(question.resource, resources);
+  return verb && group && similar !== undefined ? `names ${similar}, but not ${question.resource}` : undefined;
+}
+
+function grantsOf(view: ClusterView): Grant[] {
+  return [...view.list('RoleBinding'), ...view.list('ClusterRoleBinding')].map((binding) => {
+    const { kind, name } = binding.roleRef;
+    const role = kind === 'Role' ? { kind, name, namespace: binding.metadata.namespace } : { kind, name };
+    const found = view.get(kind as 'Role', name, role.namespace);
+    return { binding, role, rules: found && (found.rules ?? []) };
+  });
+}
+
+function isInScope({ binding: { metadata } }: Grant, { namespace }: AccessQuestion): boolean {
+  return metadata.namespace === undefined || metadata.namespace === namespace;
+}
+
+function allows({ rules = [] }: Grant, question: AccessQuestion): boolean {
+  return rules.some((rule) => Object.values(matchParts(rule, question)).every(Boolean));
+}
+
+function matchParts({ verbs, apiGroups, resources, resourceNames = [] }: PolicyRule, question: AccessQuestion) {
+  const has = (list: readonly string[] = [], ...values: string[]): boolean =>
+    ['*', ...values].some((one) => list.includes(one));
+  return {
+    verb: has(verbs, question.verb),
+    group: has(apiGroups, question.group),
+    resource: has(resources, question.resource, question.resource.replace(/^[^/]+\//, '*/')),
+    name: resourceNames.length === 0 || resourceNames.includes(question.name ?? ''),
+  };
+}
+
+function isSubject(
+  { kind, name, namespace }: Subject,
+  binding: Grant['binding'],
+  user: string,
+  groups: readonly string[],
+): boolean {
+  if (kind === 'ServiceAccount')
+    return user === `system:serviceaccount:${namespace || binding.metadata.namespace}:${name}`;
+  return kind === 'Group' ? groups.includes(name) : name === user;
+}
+
+function isSimilarSubject({ name }: Subject, user: string): boolean {
+  const short = serviceAccountOf(user)?.name ?? user;
+  return name === short || similarName(short, [name]) !== undefined;
+}
+
+function groupsOf({ user, groups = [] }: AccessQuestion): string[] {
+  const account = serviceAccountOf(user);
+  const ofAccount = account ? ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`] : [];
+  return [...groups, ...ofAccount, user === 'system:anonymous' ? 'system:unauthenticated' : 'system:authenticated'];
+}
+
+function serviceAccountOf(user: string): { namespace: string; name: string } | undefined {
+  const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
+  return namespace === undefined || name === undefined ? undefined : { namespace, name };
+}
+
+function requestText({ verb, resource, namespace, name }: AccessQuestion): string {
+  return `to ${verb} ${resource}${name ? ` ${name}` : ''} in ${namespace ? `the namespace ${namespace}` : 'the whole cluster'}`;
+}
+
+function allowed(text: string): Answer {
+  return { allowed: true, steps: [{ ok: true, text }], findings: [] };
+}

@@ -1,0 +1,184 @@
+import type { Pod, Service, ServicePort } from '@wherry/api';
+import { isPodReady } from '@wherry/api/pod-logic';
+import { formatLabels, type KubeObject } from '@wherry/apimachinery';
+import { hasSelector, podsOfService, targetPortOf } from '../checks/services.ts';
+import { ClusterView } from '../cluster-view.ts';
+import { diagnose, findingsAbout } from '../diagnose.ts';
+import { refOf, type Explanation, type Finding } from '../finding.ts';
+import type { Snapshot } from '../snapshot.ts';
+import { commandOn, countOf, editPodsCommands, kubectl, listNames, namesOf, suggestion, titleOf } from '../wording.ts';
+import type { Answer, AnswerStep } from './answer.ts';
+import { allowCommand, applyPolicies, describePolicy, type Direction, type Traffic } from './network-policies.ts';
+
+export interface ConnectionQuestion {
+  /** The pod that connects. */
+  readonly from: { readonly namespace: string; readonly name: string };
+  /** `SERVICE[.NAMESPACE][:PORT]`, as the pod's program would write it. */
+  readonly to: string;
+}
+
+/** Each step yields its result. A step that fails also yields its causes, and ends the walk. */
+type Steps = Iterable<AnswerStep & { readonly findings?: readonly Finding[] }>;
+
+/** Stands for the DNS pods if the user may not see them, or if the nodes are simulated. */
+const usualDnsPod: Pod = {
+  metadata: { name: 'dns', namespace: 'kube-system', labels: { 'k8s-app': 'kube-dns' } },
+  spec: { containers: [] },
+};
+
+/**
+ * Follows a connection from a pod to a Service, as the objects describe it. It sends no packet. The snapshot needs the
+ * namespaces of both, and kube-system.
+ * @throws {RangeError} if the pod is not in the snapshot, or the address is invalid
+ */
+export function explainConnection(snapshot: Snapshot, { from, to }: ConnectionQuestion): Answer {
+  const view = new ClusterView(snapshot);
+  const pod = view.get('Pod', from.name, from.namespace);
+  if (pod === undefined) throw new RangeError(`pods "${from.name}" not found`);
+  const steps: AnswerStep[] = [];
+  for (const { ok, text, findings = [] } of walk(view, pod, parseServiceAddress(to))) {
+    steps.push({ ok, text });
+    if (!ok) return { allowed: false, steps, findings };
+  }
+  return { allowed: true, steps, findings: [] };
+}
+
+/** @throws {RangeError} if the text is not the name of a Service with an optional port */
+export function parseServiceAddress(text: string): {
+  name: string;
+  namespace: string | undefined;
+  port: string | undefined;
+} {
+  const pattern = /^(?:(?:service|svc)\/)?([a-z0-9-]+)(?:\.([a-z0-9-]+)(?:\.svc[a-z0-9.-]*)?)?(?::([a-z0-9-]+))?$/;
+  const [, name, namespace, port] = pattern.exec(text) ?? [];
+  if (name === undefined) throw new RangeError(`${JSON.stringify(text)} is not in the form SERVICE[.NAMESPACE][:PORT]`);
+  return { name, namespace, port };
+}
+
+function* walk(view: ClusterView, from: Pod, address: ReturnType<typeof parseServiceAddress>): Steps {
+  const { name, namespace = from.metadata.namespace, port: portText } = address;
+  yield* reachDns(view, from);
+  const service = view.get('Service', name, namespace);
+  if (service === undefined) return yield unknownName(view, from, name, namespace);
+  const { type, externalName, clusterIP, ports = [] } = service.spec;
+  if (type === 'ExternalName')
+    return yield { ok: true, text: `The name is an alias of ${externalName}, which is not followed.` };
+  const isHeadless = clusterIP === 'None';
+  yield {
+    ok: true,
+    text: `The name resolves to ${isHeadless ? 'the addresses of the pods' : clusterIP} of ${titleOf(service)}.`,
+  };
+  const port = findPort(service, portText);
+  if (port === undefined) {
+    const cause = `${titleOf(service)} has no port ${portText ?? ''}. It has ${listNames(ports.map((one) => one.port)) || 'none'}.`;
+    const evidence = ['A client connects to the port of the Service, not to its targetPort.'];
+    return yield failure([from, service], {
+      reason: 'ServicePort',
+      cause,
+      evidence,
+      repair: `# Connect to one of these ports, or add the port:\n${commandOn('edit', service)}`,
+    });
+  }
+  const pods = hasSelector(service)
+    ? podsOfService(view, service).filter((pod) => isPodReady(pod) || service.spec.publishNotReadyAddresses)
+    : [];
+  yield* reachEndpoints(view, from, service, pods);
+  const traffic = pods.map((to) => ({ from, to, port: targetPortOf(port, to) ?? 0, protocol: port.protocol ?? 'TCP' }));
+  for (const direction of ['egress', 'ingress'] as const)
+    yield* passPolicies(view, direction, traffic, titleOf(service));
+}
+
+function findPort({ spec: { ports = [], clusterIP } }: Service, text: string | undefined): ServicePort | undefined {
+  // The name of a headless Service resolves to its pods, so every port of the pods can be reached.
+  if (clusterIP === 'None' && /^\d+$/.test(text ?? '')) return { port: Number(text) };
+  return text === undefined ? ports[0] : ports.find(({ name, port }) => name === text || String(port) === text);
+}
+
+function* reachDns(view: ClusterView, from: Pod): Steps {
+  const { dnsPolicy, hostNetwork } = from.spec;
+  if (dnsPolicy === 'Default' || (hostNetwork && dnsPolicy === 'ClusterFirst')) {
+    const cause = `${titleOf(from)} cannot resolve the names of Services, because it uses the DNS servers of its node.`;
+    const repair = editPodsCommands(
+      view.topOf(from),
+      `set dnsPolicy to ClusterFirst${hostNetwork ? 'WithHostNet' : ''}`,
+    );
+    yield failure([from], {
+      reason: 'DnsPolicy',
+      cause,
+      evidence: [`Its dnsPolicy is ${dnsPolicy}${hostNetwork ? ', and it has hostNetwork' : ''}.`],
+      repair,
+    });
+  }
+  const service = view.list('Service', 'kube-system').find(({ spec }) => spec.ports?.some(({ port }) => port === 53));
+  const pods = service && hasSelector(service) ? podsOfService(view, service).filter(isPodReady) : [];
+  if (service !== undefined) yield* reachEndpoints(view, from, service, pods);
+  const port = service?.spec.ports?.find((one) => one.port === 53);
+  const [to = usualDnsPod] = pods;
+  const traffic = { from, to, port: (port && targetPortOf(port, to)) ?? 53, protocol: 'UDP' };
+  yield* passPolicies(view, 'egress', [traffic], 'the DNS server');
+}
+
+function unknownName(view: ClusterView, from: Pod, name: string, namespace: string | undefined) {
+  const elsewhere = view.list('Service').find(({ metadata }) => metadata.name === name);
+  const names = namesOf(view.list('Service', namespace));
+  const hint = elsewhere ? ` Use the name ${name}.${elsewhere.metadata.namespace}.` : suggestion(name, names);
+  const cause = `The name ${name} does not resolve, because the namespace ${namespace} has no such Service.${hint}`;
+  const evidence = [`The Services of the namespace: ${listNames(names) || 'none'}.`];
+  return failure([from], {
+    reason: 'MissingService',
+    cause,
+    evidence,
+    repair: kubectl(undefined, 'get', 'services', '--all-namespaces'),
+  });
+}
+
+function* reachEndpoints(view: ClusterView, from: Pod, service: Service, pods: readonly Pod[]): Steps {
+  const { name, namespace } = service.metadata;
+  const slices = view
+    .list('EndpointSlice', namespace)
+    .filter(({ metadata }) => metadata.labels?.['kubernetes.io/service-name'] === name);
+  const endpoints = slices
+    .flatMap((slice) => slice.endpoints ?? [])
+    .filter(({ conditions }) => conditions?.ready !== false);
+  const count = hasSelector(service) ? pods.length : endpoints.length;
+  const known = findingsAbout(diagnose(view.snapshot), refOf(service)).filter(
+    ({ reason }) => reason !== 'NoLoadBalancer',
+  );
+  const findings = known.map((finding) => ({ ...finding, chain: [refOf(from), ...finding.chain] }));
+  if (findings.length > 0) yield { ok: false, text: `${titleOf(service)} has no endpoint that works.`, findings };
+  const isLocal = service.spec.internalTrafficPolicy === 'Local';
+  if (count === 0 || (isLocal && !endpoints.some(({ nodeName }) => nodeName === from.spec.nodeName))) {
+    const cause = `${titleOf(service)} has no ready endpoint${count === 0 ? '' : ` on the node ${from.spec.nodeName}, and its internalTrafficPolicy is Local`}.`;
+    const evidence = [
+      hasSelector(service) ? `Its selector is ${formatLabels(service.spec.selector)}.` : 'It has no selector.',
+    ];
+    yield failure([from, service], { reason: 'NoEndpoints', cause, evidence, repair: commandOn('describe', service) });
+  }
+  yield { ok: true, text: `${titleOf(service)} has ${countOf(count, 'ready endpoint')}.` };
+}
+
+function* passPolicies(view: ClusterView, direction: Direction, all: readonly Traffic[], target: string): Steps {
+  const verdicts = all.map((traffic) => ({ traffic, ...applyPolicies(view, direction, traffic) }));
+  const found = verdicts.find(({ isAllowed }) => !isAllowed) ?? verdicts[0];
+  if (found === undefined) return;
+  const { traffic, selecting, allowing } = found;
+  const [policy] = selecting;
+  const what = direction === 'egress' ? `egress to ${target}` : `ingress to the pods of ${target}`;
+  if (policy === undefined) return yield { ok: true, text: `No NetworkPolicy limits the ${what}.` };
+  if (allowing !== undefined) return yield { ok: true, text: `${titleOf(allowing)} allows the ${what}.` };
+  const { from, port, protocol } = traffic;
+  yield failure([from, policy], {
+    reason: direction === 'egress' ? 'EgressBlocked' : 'IngressBlocked',
+    cause: `${titleOf(policy)} blocks the ${what} on port ${port}/${protocol} from ${titleOf(from)}.`,
+    evidence: [
+      ...selecting.map((one) => describePolicy(one, direction)),
+      `${titleOf(from)} is in the namespace ${from.metadata.namespace}, and has the labels ${formatLabels(from.metadata.labels)}.`,
+    ],
+    repair: allowCommand(policy, direction, traffic),
+  });
+}
+
+function failure(objects: readonly KubeObject[], explanation: Explanation) {
+  const chain = objects.map(refOf);
+  return { ok: false, text: explanation.cause, findings: [{ ...explanation, chain, affected: chain }] };
+}

@@ -1,0 +1,239 @@
+import type { Pod } from '@wherry/api';
+import { getCondition } from '@wherry/api/pod-logic';
+import type { KubeObject } from '@wherry/apimachinery';
+import { crashedContainers } from './checks/crashes.ts';
+import { remainingResources } from './checks/deletions.ts';
+import { extensionNamespaces } from './checks/extensions.ts';
+import { missingConfiguration } from './checks/configuration.ts';
+import { ClusterView } from './cluster-view.ts';
+import { keyOf, refOf } from './finding.ts';
+import { listKey, logKey, type Kind, type Snapshot } from './snapshot.ts';
+
+/**
+ * Reads a path of the API, with an optional Accept header. Resolves with parsed JSON, or with the text of a log.
+ * Rejects with an error whose `code` is the HTTP status, if the server has refused the request.
+ */
+export type Get = (path: string, accept?: string) => Promise<unknown>;
+
+export interface ReadOptions {
+  /** Default: all namespaces. */
+  readonly namespace?: string | undefined;
+  /** Further namespaces, such as that of the Service to which a pod connects. */
+  readonly otherNamespaces?: readonly string[] | undefined;
+  /** The current time of the cluster. */
+  readonly nowMs: number;
+  /** Whether to read the roles and bindings, for `explainAccess`. */
+  readonly withRoles?: boolean | undefined;
+  /** Objects of other kinds that should be checked too. */
+  readonly objects?: readonly KubeObject[] | undefined;
+}
+
+const rbac = 'apis/rbac.authorization.k8s.io/v1';
+const admission = 'apis/admissionregistration.k8s.io/v1';
+const paths: Readonly<Record<Kind, readonly [group: string, plural: string]>> = {
+  Pod: ['api/v1', 'pods'],
+  Event: ['api/v1', 'events'],
+  Service: ['api/v1', 'services'],
+  PersistentVolumeClaim: ['api/v1', 'persistentvolumeclaims'],
+  ResourceQuota: ['api/v1', 'resourcequotas'],
+  EndpointSlice: ['apis/discovery.k8s.io/v1', 'endpointslices'],
+  Deployment: ['apis/apps/v1', 'deployments'],
+  ReplicaSet: ['apis/apps/v1', 'replicasets'],
+  StatefulSet: ['apis/apps/v1', 'statefulsets'],
+  DaemonSet: ['apis/apps/v1', 'daemonsets'],
+  Job: ['apis/batch/v1', 'jobs'],
+  CronJob: ['apis/batch/v1', 'cronjobs'],
+  Ingress: ['apis/networking.k8s.io/v1', 'ingresses'],
+  NetworkPolicy: ['apis/networking.k8s.io/v1', 'networkpolicies'],
+  HorizontalPodAutoscaler: ['apis/autoscaling/v2', 'horizontalpodautoscalers'],
+  PodDisruptionBudget: ['apis/policy/v1', 'poddisruptionbudgets'],
+  Namespace: ['api/v1', 'namespaces'],
+  Node: ['api/v1', 'nodes'],
+  StorageClass: ['apis/storage.k8s.io/v1', 'storageclasses'],
+  IngressClass: ['apis/networking.k8s.io/v1', 'ingressclasses'],
+  APIService: ['apis/apiregistration.k8s.io/v1', 'apiservices'],
+  ValidatingWebhookConfiguration: [admission, 'validatingwebhookconfigurations'],
+  MutatingWebhookConfiguration: [admission, 'mutatingwebhookconfigurations'],
+  ConfigMap: ['api/v1', 'configmaps'],
+  Secret: ['api/v1', 'secrets'],
+  Role: [rbac, 'roles'],
+  RoleBinding: [rbac, 'rolebindings'],
+  ClusterRole: [rbac, 'clusterroles'],
+  ClusterRoleBinding: [rbac, 'clusterrolebindings'],
+};
+
+const namespacedKinds: readonly Kind[] = [
+  ...(['Pod', 'Event', 'Service', 'EndpointSlice', 'PersistentVolumeClaim', 'ResourceQuota'] as const),
+  ...(['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'] as const),
+  ...(['Ingress', 'NetworkPolicy', 'HorizontalPodAutoscaler', 'PodDisruptionBudget'] as const),
+];
+const clusterKinds: readonly Kind[] = [
+  ...(['Namespace', 'Node', 'StorageClass', 'IngressClass', 'APIService'] as const),
+  ...(['ValidatingWebhookConfiguration', 'MutatingWebhookConfiguration'] as const),
+];
+
+const onlyMetadata = 'application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1';
+const pageSize = 2_000;
+/** Limits each sort of follow-up request: logs, keys, and the contents of namespaces that are being deleted. */
+const maxDetails = 30;
+const logLines = 5;
+
+/**
+ * Lists the objects that the checks need, and then reads details about those that have problems. It reads the values of
+ * a Secret only to name its keys when one is missing, and does not keep them.
+ */
+export async function readSnapshot(get: Get, options: ReadOptions): Promise<Snapshot> {
+  const { namespace, otherNamespaces = [], withRoles = false } = options;
+  const reader = new SnapshotReader(get, options);
+  const namespaces = namespace === undefined ? [undefined] : [namespace, ...otherNamespaces];
+  await Promise.all([
+    ...namespaces.map((one) => reader.list(namespacedKinds, one)),
+    reader.list(clusterKinds, undefined),
+    withRoles && reader.list(['Role', 'RoleBinding'], namespace),
+    withRoles && reader.list(['ClusterRole', 'ClusterRoleBinding'], undefined),
+  ]);
+  if (namespace !== undefined) {
+    const others = extensionNamespaces(new ClusterView(reader.snapshot), namespace);
+    await Promise.all(others.slice(0, maxDetails).map((one) => reader.list(namespacedKinds, one)));
+  }
+  const view = new ClusterView(reader.snapshot);
+  await Promise.all([
+    reader.readLogs(view),
+    reader.readConfiguration(view),
+    reader.readAllPods(view),
+    reader.readRemaining(view, namespace),
+  ]);
+  return reader.snapshot;
+}
+
+class SnapshotReader {
+  readonly #get: Get;
+  readonly #requested = new Set<string>();
+  readonly snapshot;
+
+  constructor(get: Get, { nowMs, objects = [] }: ReadOptions) {
+    this.#get = get;
+    this.snapshot = {
+      nowMs,
+      objects: objects.map(withoutValues),
+      lists: [] as string[],
+      logs: {} as Record<string, string[]>,
+      unreadable: [] as string[],
+      allPods: undefined as readonly Pod[] | undefined,
+    };
+  }
+
+  async list(kinds: readonly Kind[], namespace: string | undefined, accept?: string): Promise<void> {
+    const { objects, lists, unreadable } = this.snapshot;
+    const listOne = async (kind: Kind): Promise<void> => {
+      if (this.#requested.has(listKey(kind, namespace))) return;
+      this.#requested.add(listKey(kind, namespace));
+      const [group, plural] = paths[kind];
+      // The reason why a claim waits for its provisioner is in a normal event, but the checks can do without it.
+      const selector = kind === 'Event' ? '&fieldSelector=type%3DWarning' : '';
+      const items = await this.#listAll(pathOf(group, namespace, plural), selector, accept);
+      if (items === undefined) {
+        if (!unreadable.includes(plural)) unreadable.push(plural);
+        return;
+      }
+      lists.push(listKey(kind, namespace));
+      for (const item of items) objects.push(withoutValues({ ...item, kind }));
+    };
+    await Promise.all(kinds.map(listOne));
+  }
+
+  /** Reads the end of the log of one crashed container of each workload. */
+  async readLogs(view: ClusterView): Promise<void> {
+    const crashed = view.list('Pod').flatMap((pod) => crashedContainers(view, pod).map((one) => ({ pod, ...one })));
+    const groups = Map.groupBy(crashed, ({ pod, status }) => `${keyOf(refOf(view.topOf(pod)))} ${status.name}`);
+    const readLog = async ({ pod, status }: (typeof crashed)[number]): Promise<void> => {
+      const previous = status.state?.terminated === undefined;
+      const query = `container=${status.name}&tailLines=${logLines}&limitBytes=4096&previous=${previous}`;
+      const path = `${pathOf('api/v1', pod.metadata.namespace, 'pods')}/${pod.metadata.name}/log?${query}`;
+      // The log is only further evidence. Its node may be lost, or its container removed.
+      const text = await this.#unlessRefused(path, () => true);
+      if (typeof text === 'string') this.snapshot.logs[logKey(pod, status.name)] = text.split('\n').filter(Boolean);
+    };
+    await Promise.all([...groups.values()].slice(0, maxDetails).flatMap(([first]) => first && [readLog(first)]));
+  }
+
+  /** Reads the names of the ConfigMaps and Secrets of namespaces in which one may be missing. */
+  async readConfiguration(view: ClusterView): Promise<void> {
+    const missing = view.list('Pod').flatMap((pod) => missingConfiguration(view, pod));
+    const withoutKey = new Map(missing.filter(({ key }) => key !== undefined).map((one) => [keyOf(one), one]));
+    const readKeys = async ({ kind, name, namespace }: (typeof missing)[number]): Promise<void> => {
+      const selector = `&fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`;
+      const items = (await this.#listAll(pathOf('api/v1', namespace, paths[kind][1]), selector)) ?? [];
+      this.snapshot.objects.push(...items.map((item) => withoutValues({ ...item, kind })));
+    };
+    // The first copy of an object counts, so the copies with keys are read first.
+    await Promise.all([...withoutKey.values()].slice(0, maxDetails).map(readKeys));
+    const withTls = view.list('Ingress').filter(({ spec }) => spec.tls !== undefined);
+    await Promise.all([
+      ...missing.map(({ kind, namespace }) => this.list([kind], namespace, onlyMetadata)),
+      ...withTls.map(({ metadata }) => this.list(['Secret'], metadata.namespace, onlyMetadata)),
+    ]);
+  }
+
+  async readAllPods(view: ClusterView): Promise<void> {
+    const lacksNode = ({ status }: Pod): boolean =>
+      getCondition(status?.conditions, 'PodScheduled')?.status === 'False';
+    if (!view.list('Pod').some(lacksNode)) return;
+    this.snapshot.allPods = view.hasList('Pod') ? view.list('Pod') : ((await this.#listAll('/api/v1/pods')) as Pod[]);
+  }
+
+  /** Reads the objects of any kind that keep a namespace from being deleted. */
+  async readRemaining(view: ClusterView, only: string | undefined): Promise<void> {
+    const namespaces = view.list('Namespace').filter(({ metadata }) => only === undefined || metadata.name === only);
+    const readOne = async ({ namespace, group, plural }: ReturnType<typeof remainingResources>[number]) => {
+      type ApiGroup = { preferredVersion: { groupVersion: string } } | undefined;
+      const found = group === '' ? undefined : ((await this.#unlessRefused(`/apis/${group}`)) as ApiGroup);
+      const prefix = found === undefined ? 'api/v1' : `apis/${found.preferredVersion.groupVersion}`;
+      const items = (await this.#listAll(pathOf(prefix, namespace, plural))) ?? [];
+      for (const item of items) this.snapshot.objects.push(withoutValues(item));
+    };
+    await Promise.all(namespaces.flatMap(remainingResources).slice(0, maxDetails).map(readOne));
+  }
+
+  /** @returns undefined if the user may not list the resource, or the server does not have it */
+  async #listAll(path: string, selector = '', accept?: string): Promise<KubeObject[] | undefined> {
+    type Page = { kind?: string; items: KubeObject[]; metadata: { continue?: string } } | undefined;
+    const pages: KubeObject[][] = [];
+    for (let next: string | undefined = ''; next !== undefined; ) {
+      const query: string = `limit=${pageSize}${selector}${next && `&continue=${encodeURIComponent(next)}`}`;
+      const page = (await this.#unlessRefused(`${path}?${query}`, isUnreadable, accept)) as Page;
+      if (page === undefined) return undefined;
+      const kind = page.kind?.replace(/List$/, '');
+      pages.push(page.items.map((item) => ({ ...item, kind })));
+      next = page.metadata.continue || undefined;
+    }
+    return pages.flat();
+  }
+
+  async #unlessRefused(path: string, isExpected = isUnreadable, accept?: string): Promise<unknown> {
+    try {
+      return await this.#get(path, accept);
+    } catch (error) {
+      const { code } = error as { code?: unknown };
+      if (typeof code === 'number' && isExpected(code)) return undefined;
+      throw error;
+    }
+  }
+}
+
+function isUnreadable(code: number): boolean {
+  return code === 403 || code === 404;
+}
+
+function pathOf(group: string, namespace: string | undefined, plural: string): string {
+  return `/${group}${namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/${plural}`;
+}
+
+function withoutValues(object: KubeObject): KubeObject {
+  if (object.kind !== 'Secret' && object.kind !== 'ConfigMap') return object;
+  const { kind, metadata, data, binaryData } = object as KubeObject & { data?: object; binaryData?: object };
+  const keys = Object.keys({ ...data, ...binaryData }).map((key) => [key, ''] as const);
+  // The annotation of `kubectl apply` contains the values too.
+  const kept = { kind, metadata: { ...metadata, annotations: undefined }, data: Object.fromEntries(keys) };
+  return kept;
+}

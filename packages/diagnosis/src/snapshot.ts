@@ -1,0 +1,59 @@
+import type * as api from '@wherry/api';
+import type { KubeObject } from '@wherry/apimachinery';
+
+/** The types of the kinds that the checks read. */
+export interface Kinds {
+  Pod: api.Pod;
+  Event: api.Event;
+  Service: api.Service;
+  PersistentVolumeClaim: api.PersistentVolumeClaim;
+  ResourceQuota: api.ResourceQuota;
+  EndpointSlice: api.EndpointSlice;
+  Deployment: api.Deployment;
+  ReplicaSet: api.ReplicaSet;
+  StatefulSet: api.StatefulSet;
+  DaemonSet: api.DaemonSet;
+  Job: api.Job;
+  CronJob: api.CronJob;
+  Ingress: api.Ingress;
+  NetworkPolicy: api.NetworkPolicy;
+  HorizontalPodAutoscaler: api.HorizontalPodAutoscaler;
+  PodDisruptionBudget: api.PodDisruptionBudget;
+  Namespace: api.Namespace;
+  Node: api.Node;
+  StorageClass: api.StorageClass;
+  IngressClass: api.IngressClass;
+  APIService: api.APIService;
+  ValidatingWebhookConfiguration: api.ValidatingWebhookConfiguration;
+  MutatingWebhookConfiguration: api.MutatingWebhookConfiguration;
+  ConfigMap: api.ConfigMap;
+  Secret: api.Secret;
+  Role: api.Role;
+  RoleBinding: api.RoleBinding;
+  ClusterRole: api.ClusterRole;
+  ClusterRoleBinding: api.ClusterRoleBinding;
+}
+export type Kind = keyof Kinds;
+
+/** The objects of a cluster at about one time. */
+export interface Snapshot {
+  readonly nowMs: number;
+  /** Objects with their `kind`. The values of ConfigMaps and Secrets are empty. */
+  readonly objects: readonly KubeObject[];
+  /** The complete lists among the objects, by `listKey`. Only these prove that an object does not exist. */
+  readonly lists: readonly string[];
+  /** Pods of all namespaces. They are read only if a pod finds no node. */
+  readonly allPods?: readonly api.Pod[] | undefined;
+  /** Last lines of containers that have crashed, by `logKey`. */
+  readonly logs: Readonly<Record<string, readonly string[]>>;
+  /** Resources that the user may not list, such as `nodes`. */
+  readonly unreadable: readonly string[];
+}
+
+export function listKey(kind: string, namespace = ''): string {
+  return `${kind}/${namespace}`;
+}
+
+export function logKey({ metadata }: api.Pod, container: string): string {
+  return `${metadata.namespace}/${metadata.name}/${container}`;
+}

@@ -33,6 +33,8 @@ interface CompletionEntry {
   readonly path: string;
   readonly subcommands: readonly string[];
   readonly flags: readonly string[];
+  /** The flags that take the next word as their value. */
+  readonly withValue: readonly string[];
 }
 
 function completionEntries(spec: CommandSpec, prefix: string): CompletionEntry[] {
@@ -41,6 +43,7 @@ function completionEntries(spec: CommandSpec, prefix: string): CompletionEntry[]
     path,
     subcommands: (spec.subcommands ?? []).map((s) => s.name),
     flags: completionFlags(spec.flags),
+    withValue: flagsWithValue(spec.flags),
   };
   return [own, ...(spec.subcommands ?? []).flatMap((s) => completionEntries(s, path))];
 }
@@ -51,74 +54,107 @@ export function completionFlags(flags: Flags): string[] {
   );
 }
 
-/** Commands whose arguments are a resource type and names. */
-const typeCommands = new Set([
-  'get',
-  'describe',
-  'delete',
-  'edit',
-  'label',
-  'annotate',
-  'patch',
-  'expose',
-  'scale',
-  'wait',
-  'explain',
-]);
-const podCommands = new Set(['logs', 'exec', 'attach']);
-const nodeCommands = new Set(['cordon', 'uncordon', 'drain']);
+function flagsWithValue(flags: Flags): string[] {
+  return completionFlags(
+    Object.fromEntries(
+      Object.entries(flags).filter(([, { kind, noOptDefault }]) => kind !== 'bool' && noOptDefault === undefined),
+    ),
+  );
+}
+
+/** Commands whose arguments are a resource type and names, with the verb that the type must support. */
+const typeCommands = {
+  get: ['get', 'describe', 'wait', 'explain', 'why', 'trace'],
+  patch: ['edit', 'label', 'annotate', 'patch'],
+  delete: ['delete'],
+};
+/** Commands that take only some types. */
+const fewTypes = {
+  'scale|autoscale': 'deployment replicaset replicationcontroller statefulset',
+  expose: 'deployment pod replicaset replicationcontroller service',
+  'rollout*': 'daemonset deployment statefulset',
+};
 
 /** Returns the completion script for bash. It runs the program to complete resource types and names. */
 export function bashCompletion(specs: readonly CommandSpec[], globals: Flags): string {
   const tree = specs.flatMap((spec) => completionEntries(spec, ''));
-  const cases = tree.map(({ path, subcommands, flags }) => {
-    return `    "${path}") subcommands="${subcommands.join(' ')}"; flags="${flags.join(' ')}" ;;`;
+  const cases = tree.map(({ path, subcommands, flags, withValue }) => {
+    return `    "${path}") subcommands="${subcommands.join(' ')}"; flags="${flags.join(' ')}"; valued="${withValue.join(' ')}" ;;`;
   });
-  const kinds = (set: ReadonlySet<string>): string => [...set].join('|');
   return `# bash completion for wherry
-_wherry() {
-  local cur=\${COMP_WORDS[COMP_CWORD]} path="" word subcommands="" flags="" operands=0 type="" i
-  local top="${specs.map((s) => s.name).join(' ')}"
-  local globals="${completionFlags(globals).join(' ')}"
-  for ((i = 1; i < COMP_CWORD; i++)); do
-    word=\${COMP_WORDS[i]}
-    case $word in -*) continue ;; esac
-    if [[ -z $path ]]; then path=$word
-    elif [[ " $(_wherry_subcommands "$path") " == *" $word "* ]]; then path="$path $word"
-    else operands=$((operands + 1)); [[ $operands == 1 ]] && type=$word
-    fi
-  done
-  if [[ -z $path ]]; then COMPREPLY=($(compgen -W "$top $globals" -- "$cur")); return; fi
-  case $path in
+_wherry_command() {
+  case $1 in
+    "") subcommands="${specs.map(({ name }) => name).join(' ')}" ;;
 ${cases.join('\n')}
   esac
-  if [[ $cur == -* ]]; then COMPREPLY=($(compgen -W "$flags $globals" -- "$cur")); return; fi
-  if [[ -n $subcommands ]]; then COMPREPLY=($(compgen -W "$subcommands" -- "$cur")); return; fi
-  case $path in
-    ${kinds(typeCommands)})
-      if [[ $operands == 0 ]]; then COMPREPLY=($(compgen -W "$(wherry api-resources -o name 2>/dev/null)" -- "$cur"))
-      else COMPREPLY=($(compgen -W "$(_wherry_names "$type")" -- "$cur")); fi ;;
-    ${kinds(podCommands)}) COMPREPLY=($(compgen -W "$(_wherry_names pods)" -- "$cur")) ;;
-    ${kinds(nodeCommands)}) COMPREPLY=($(compgen -W "$(_wherry_names nodes)" -- "$cur")) ;;
-    rollout*) COMPREPLY=($(compgen -W "$(_wherry_names deployments)" -- "$cur")) ;;
-    "config use-context"|"config delete-context") COMPREPLY=($(compgen -W "$(wherry config get-contexts -o name 2>/dev/null)" -- "$cur")) ;;
-    *) COMPREPLY=($(compgen -f -- "$cur")) ;;
-  esac
 }
-_wherry_names() {
-  wherry get "$1" --request-timeout=2s -o jsonpath='{.items[*].metadata.name}' 2>/dev/null
-}
-_wherry_subcommands() {
+_wherry_types() {
   case $1 in
-${tree
-  .filter((w) => w.subcommands.length > 0)
-  .map((w) => `    "${w.path}") echo "${w.subcommands.join(' ')}" ;;`)
+${Object.entries(typeCommands)
+  .map(([verb, names]) => `    ${names.join('|')}) _wherry_ask api-resources -o name --verbs=${verb} ;;`)
+  .join('\n')}
+${Object.entries(fewTypes)
+  .map(([pattern, types]) => `    ${pattern}) echo ${types} ;;`)
   .join('\n')}
   esac
 }
+_wherry() {
+  local globals="${completionFlags(globals).join(' ')}" global_valued="${flagsWithValue(globals).join(' ')}"
+${bashFunctions}
 complete -o default -F _wherry wherry
 `;
 }
+
+/** The rest of `_wherry`, and its helpers. Bash splits `--flag=value` into three words. */
+const bashFunctions = `  local cur=\${COMP_WORDS[COMP_CWORD]} path="" subcommands="" flags="" valued="" flag="" word i
+  local -a operands=() connection=()
+  _wherry_command ""
+  for ((i = 1; i < COMP_CWORD; i++)); do
+    word=\${COMP_WORDS[i]}
+    if [[ $word == --*=* ]]; then flag=\${word%%=*}; word=\${word#*=}; fi
+    if [[ $word == = ]]; then continue
+    elif [[ -n $flag ]]; then
+      case $flag in -n|--namespace|--context|--cluster|--kubeconfig|--user|-s|--server) connection+=("$flag" "\${word/#\\~/$HOME}") ;; esac
+      flag=""
+    elif [[ $word == -* ]]; then [[ " $valued $global_valued " == *" $word "* ]] && flag=$word
+    elif [[ " $subcommands " == *" $word "* ]]; then path=\${path:+$path }$word; _wherry_command "$path"
+    else operands+=("$word")
+    fi
+  done
+  [[ $cur == = ]] && cur=""
+  COMPREPLY=()
+  while IFS= read -r word; do
+    [[ -n $word && $word == "$cur"* ]] && COMPREPLY+=("$word")
+  done < <(_wherry_words | tr ' ' '\\n')
+  return 0
+}
+_wherry_words() {
+  case $flag in
+    -n|--namespace) _wherry_names namespaces; return ;;
+    --context) _wherry_ask config get-contexts -o name; return ;;
+    ?*) return ;;
+  esac
+  if [[ $cur == -* ]]; then echo "$flags $globals"; return; fi
+  if [[ -n $subcommands ]]; then echo "$subcommands"; return; fi
+  case $path in
+    logs|exec|attach|port-forward) ((\${#operands[@]})) || _wherry_names pods ;;
+    cordon|uncordon|drain) _wherry_names nodes ;;
+    "config use-context"|"config delete-context") _wherry_ask config get-contexts -o name ;;
+    *)
+      local types=$(_wherry_types "$path") type=\${operands[*]:0:1}
+      if [[ -z $types ]]; then return
+      elif [[ $cur == */* ]]; then for word in $(_wherry_names "\${cur%%/*}"); do echo "\${cur%%/*}/$word"; done
+      elif [[ -z $type ]]; then echo "$types"
+      elif [[ $type != */* && $path != explain ]]; then _wherry_names "$type"
+      fi ;;
+  esac
+}
+_wherry_names() {
+  _wherry_ask get "$1" -o jsonpath='{.items[*].metadata.name}{"\\n"}'
+}
+_wherry_ask() {
+  wherry "$@" "\${connection[@]}" --request-timeout=2s 2>/dev/null
+}`;
 
 /** Returns the completion script for zsh, which runs the bash script with zsh's bash emulation. */
 export function zshCompletion(specs: readonly CommandSpec[], globals: Flags): string {

@@ -127,6 +127,12 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./dashboard/dashboard-command.ts')).dashboardCommand,
   },
   {
+    name: 'why',
+    group,
+    summary: 'Find the root cause of a problem, and show a command that would repair it',
+    load: async () => (await import('./why/why-command.ts')).whyCommand,
+  },
+  {
     name: 'trace',
     group,
     summary: 'Show who created or changed an object, which components reacted, and how long each step took',

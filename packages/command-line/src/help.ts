@@ -1,6 +1,13 @@
 import type { CommandEntry, CommandSpec } from './command.ts';
 import type { Flag, Flags } from './flags.ts';
 
+const howToStart = `To get started:
+  wherry play        Try a cluster with simulated nodes, on any computer
+  sudo wherry up     Run a real cluster on this Linux host
+  sudo wherry init   Create a cluster that other hosts can join
+  wherry why         Find out why something does not work
+`;
+
 export function programHelp(entries: readonly CommandEntry[]): string {
   const groups = [...new Set(entries.map((e) => e.group))];
   const width = Math.max(...entries.map((e) => e.name.length)) + 3;
@@ -10,6 +17,7 @@ export function programHelp(entries: readonly CommandEntry[]): string {
   });
   return [
     'wherry runs a small Kubernetes cluster, and controls any Kubernetes cluster.\n',
+    howToStart,
     ...sections,
     'Usage:\n  wherry [flags] [options]\n',
     'Use "wherry <command> --help" for more information about a given command.',

@@ -2,7 +2,7 @@ import { humanDuration } from '@wherry/basics';
 import type { TimelineStep } from '@wherry/client/trace';
 
 const width = 120;
-const maxName = 40;
+const maxLines = 12;
 const tookWidth = 7;
 
 export interface StepFormat {
@@ -14,11 +14,12 @@ export function formatTraceHeader({ withDate }: StepFormat): string {
   return `${'TIME (UTC)'.padEnd(timeWidth(withDate))}  ${'TOOK'.padEnd(tookWidth)}  STEP\n`;
 }
 
-/** Formats a step as a line of at most 120 characters. */
+/** Formats a step in lines of at most 120 characters. */
 export function formatTraceStep(step: TimelineStep, { withDate }: StepFormat): string {
   const iso = new Date(step.time).toISOString().replace('T', ' ');
   const time = iso.slice(withDate ? 0 : 11, step.isExact ? -1 : -5).padEnd(timeWidth(withDate));
-  const text = sentence(step, width - timeWidth(withDate) - tookWidth - 4);
+  const margin = timeWidth(withDate) + tookWidth + 4;
+  const text = wrapText(sentence(step, width - margin), width - margin).join(`\n${' '.repeat(margin)}`);
   return `${time}  ${formatTook(step).padEnd(tookWidth)}  ${text}\n`;
 }
 
@@ -38,7 +39,7 @@ function sentence({ message, cause }: TimelineStep, limit: number): string {
   const text = plainText(message);
   const reaction = cause && ` (reacted in ${Math.round(cause.reactionMs)}ms)`;
   if (reaction !== undefined && text.length + reaction.length < limit) return `${text}${reaction}.`;
-  return shorten(/[.!?]$/.test(text) ? text : `${text}.`, limit);
+  return /[.!?]$/.test(text) ? text : `${text}.`;
 }
 
 /**
@@ -52,17 +53,19 @@ export function plainText(text: string): string {
     .replace(/\p{C}/gu, (letter) => `\\u{${letter.codePointAt(0)!.toString(16)}}`);
 }
 
-/**
- * Shortens a text to `limit` characters. Long names lose their middle, because the end of a name distinguishes pods. If
- * the text is still too long, its end is cut off.
- */
-function shorten(text: string, limit: number): string {
-  if (text.length <= limit) return text;
-  const shorter = text.replace(/\S{41,}/gu, (name) => `${name.slice(0, maxName - 20)}...${name.slice(-17)}`);
-  return shorter.length <= limit ? shorter : `${shorter.slice(0, limit - 3)}...`;
+/** Breaks a text into lines of at most `limit` characters. The end of a very long text is left out. */
+export function wrapText(text: string, limit: number): string[] {
+  const lines: string[] = [];
+  let rest = text;
+  while (rest.length > limit && lines.length < maxLines - 1) {
+    const space = rest.lastIndexOf(' ', limit);
+    lines.push(rest.slice(0, space > 0 ? space : limit));
+    rest = rest.slice(space > 0 ? space + 1 : limit);
+  }
+  return [...lines, rest.length > limit ? `${rest.slice(0, limit - 3)}...` : rest];
 }
 
-/** Formats a step as a line of JSON. It also escapes the control characters that JSON.stringify() leaves unchanged. */
+/** Formats a step as a line of JSON. */
 export function formatTraceStepJson(step: TimelineStep): string {
   const { time, phase, object, message, tookMs, user, userAgent, cause } = step;
   const json = JSON.stringify({
@@ -75,5 +78,10 @@ export function formatTraceStepJson(step: TimelineStep): string {
     userAgent,
     cause,
   });
-  return `${json.replace(/[\x7f-\x9f]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`)}\n`;
+  return `${escapeControls(json)}\n`;
+}
+
+/** Escapes the control characters that JSON.stringify() leaves unchanged. */
+export function escapeControls(json: string): string {
+  return json.replace(/[\x7f-\x9f]/g, (letter) => `\\u00${letter.charCodeAt(0).toString(16)}`);
 }

@@ -6,6 +6,7 @@ import { OwnerTree, RequestLog } from '@wherry/client/trace';
 import { bool, type CommandSpec, defineCommand, duration, string, UsageError } from '@wherry/command-line';
 import type { Invocation } from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
+import { CausePrinter } from './cause-printer.ts';
 import { observeFamily } from './observe-family.ts';
 import { readTraces } from './read-trace.ts';
 import { ownedResourcesOf } from './related-kinds.ts';
@@ -27,8 +28,10 @@ export const traceCommand: CommandSpec = defineCommand({
 reacted, when pods were assigned, started and ready, and how long each step took.
 
 The command reads what the objects and their Events still show, and then continues until the object is ready, complete or has
-failed. Meanwhile, the trace of Wherry's apiserver gives exact times and the time that components needed to react. With
-other apiservers, or without permission for it, times have no fractions of a second.`,
+failed. If it does not work, the cause is shown as by "wherry why".
+
+While the command runs, the trace of Wherry's apiserver gives exact times and the time that components needed to react.
+With other apiservers, or without permission for it, times have no fractions of a second.`,
   examples: `# Show the history of a Deployment, and follow it until its rollout is complete
 wherry trace deployment/web
 
@@ -87,6 +90,8 @@ async function traceObject(
   }
   await observeFamily(client, family, { resource, name, namespace, now, signal });
   const isOver = (): boolean => family.isGone || (family.root !== undefined && isSettled(family.root, family.below));
+  const ref = { kind: resource.kind, name, namespace };
+  const causes = given.output === 'json' ? undefined : new CausePrinter({ io, session, out }, ref);
   printer.print(family.steps(log, now()));
   if (given.watch && !isOver()) {
     for (let overSince: number | undefined; !signal.aborted; ) {
@@ -94,10 +99,12 @@ async function traceObject(
       printer.print(family.steps(log, now() - holdMs));
       overSince = isOver() ? (overSince ?? now()) : undefined;
       if (overSince !== undefined && now() - overSince > holdMs) break;
-      await sleep(tickMs, undefined, { signal });
+      if (overSince === undefined) await causes?.update();
+      await sleep(tickMs);
     }
     printer.print(family.steps(log, now()));
   }
   if (printer.count === 0)
     err(`Nothing happened to ${found.singular} ${name} in the last ${humanDuration(given.since)}.\n`);
+  await causes?.end(isOver());
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { installError, requireRootOnLinux } from './requirements.ts';
+import { installError, playHint, requireRootOnLinux } from './requirements.ts';
 
 const user = { platform: 'linux', uid: 1000 };
 
@@ -9,7 +9,7 @@ test.each([
   ['the npm package', 'npx wherry', 'sudo env "PATH=$PATH" npx wherry up'],
 ])('a user of %s without root gets the command that works', (_, installed, command) => {
   expect(() => requireRootOnLinux('up', { ...user, installed })).toThrow(
-    expect.objectContaining({ message: `wherry up needs root. Try: ${command}` }),
+    expect.objectContaining({ message: `wherry up needs root. Try: ${command}\n${playHint(installed)}` }),
   );
   expect(() => requireRootOnLinux('up', { ...user, uid: 0, installed })).not.toThrow();
 });

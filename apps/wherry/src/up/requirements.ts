@@ -18,13 +18,19 @@ export function requireRootOnLinux(
   },
 ): void {
   const { platform, uid, installed } = caller;
+  const play = command === 'up' ? `\n${playHint(installed)}` : '';
   if (platform !== 'linux')
-    throw new Error(`wherry ${command} needs Linux, and this is ${platform}. Run it in a Linux virtual machine`);
+    throw new Error(`wherry ${command} needs Linux, and this is ${platform}. Run it in a Linux virtual machine${play}`);
   if (uid === 0) return;
   const typed = installed === undefined ? `scripts/${command}` : `${installed} ${command}`;
   // Root's own PATH may have no Node, or an older one.
   const path = installed?.startsWith('npx') === true ? 'env "PATH=$PATH" ' : '';
-  throw new Error(`wherry ${command} needs root. Try: sudo ${path}${typed}`);
+  throw new Error(`wherry ${command} needs root. Try: sudo ${path}${typed}${play}`);
+}
+
+/** Returns the advice for a host on which no real cluster can run. */
+export function playHint(command: string = userFacingCommand()): string {
+  return `For a cluster with simulated nodes, which needs only Node, run: ${command} play`;
 }
 
 /** Returns the error for a failed installation of packages, with a suggested fix. */

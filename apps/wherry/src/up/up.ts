@@ -22,7 +22,7 @@ import { waitForNode } from '../life-cycle/start-node.ts';
 import type { Settings } from '../settings/settings.ts';
 import { startWatchdog } from '../supervisor/watchdog.ts';
 import { buildDemoImage, curlDemo, deployDemo } from './demo.ts';
-import { requireRootOnLinux } from './requirements.ts';
+import { playHint, requireRootOnLinux } from './requirements.ts';
 
 /**
  * Add-ons that the demo and other pods need. They are applied before the other add-ons, so that they are ready sooner.
@@ -52,8 +52,12 @@ export async function up(options: UpOptions): Promise<void> {
   await checkHostFlags(paths, host);
   using _lock = await lockHost(paths);
   const progress = new Progress();
-  await progress.step('programs', ensurePrograms);
-  await progress.step('Docker engine', () => ensureEngine(paths));
+  try {
+    await progress.step('programs', ensurePrograms);
+    await progress.step('Docker engine', () => ensureEngine(paths));
+  } catch (error) {
+    throw new Error(`${(error as Error).message}\n${playHint()}`);
+  }
   // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
   const isExpanding = existingCount > 0 && controlPlanes > existingCount;
   const mustRestart = ({ app }: Component): boolean => options.renew === true || (isExpanding && app !== 'apiserver');

@@ -1,5 +1,5 @@
 export { serverResources } from './discovery.ts';
-export { type ApiResource, qualifiedName, resourcePath, singularName } from './api-resource.ts';
+export { type ApiResource, findApiResource, qualifiedName, resourcePath, singularName } from './api-resource.ts';
 export { getObjectIfExists, getObject, listObjects, type ResourceInfo } from './read-objects.ts';
 export { resolveTargets, requireResourceTypes } from './select.ts';
 export type { Unstructured } from './unstructured.ts';

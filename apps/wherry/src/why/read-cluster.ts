@@ -1,0 +1,27 @@
+import { statusOf, type Invocation } from '@wherry/command-line';
+import { readSnapshot, type ReadOptions, type Snapshot } from '@wherry/diagnosis';
+
+/** Reads what a diagnosis needs, with the connection of a command. */
+export async function readCluster(
+  { session, io }: Pick<Invocation, 'session' | 'io'>,
+  options: Omit<ReadOptions, 'nowMs'>,
+): Promise<Snapshot> {
+  const client = await session.client();
+  const timeoutMs = session.timeoutMs;
+  const send = (path: string, accept?: string) =>
+    client.raw({ method: 'GET', path, accept, timeoutMs, signal: io.signal });
+  // The ages of objects refer to the cluster's clock, which may differ from that of a laptop.
+  const { headers } = await send('/version');
+  const skewMs = Date.parse(headers.date ?? '') - Date.now();
+  const nowMs = io.now().getTime() + (Math.abs(skewMs) > 2_000 ? skewMs : 0);
+  const get = async (path: string, accept?: string): Promise<unknown> => {
+    try {
+      const response = await send(path, accept);
+      const text = response.body.toString('utf8');
+      return response.headers['content-type']?.includes('json') ? JSON.parse(text) : text;
+    } catch (error) {
+      throw Object.assign(error as Error, { code: statusOf(error)?.code ?? (error as { code?: unknown }).code });
+    }
+  };
+  return readSnapshot(get, { ...options, nowMs });
+}

@@ -18,7 +18,11 @@ export {
 } from './faults/fault.ts';
 export type { Faults, RandomFaults } from './faults/faults.ts';
 export type { FaultTarget } from './faults/target.ts';
-export { waitFor, type WaitOptions } from './cluster/wait-for.ts';
+export type { KubeconfigUser } from './cluster/kubeconfig.ts';
+export { apply, type ApplyOptions } from './kit/apply.ts';
+export type { ManifestSource } from './kit/read-manifests.ts';
+export type { WebhookServer } from './kit/redirect-webhooks.ts';
+export { waitFor, type WaitCondition, type WaitOptions } from './kit/wait-for.ts';
 export {
   behaviourAnnotation,
   type BehaviourOf,

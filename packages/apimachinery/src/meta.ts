@@ -1,4 +1,5 @@
 import {
+  alwaysWritten,
   boolean,
   fieldsV1,
   int64,
@@ -12,6 +13,7 @@ import {
   string,
   time,
   type Static,
+  type TypedField,
 } from './schema.ts';
 
 export const ManagedFieldsEntry = object('io.k8s.apimachinery.pkg.apis.meta.v1.ManagedFieldsEntry', {
@@ -97,6 +99,14 @@ export const ObjectMeta = object(
   { doc: 'Metadata that all objects have.' },
 );
 export type ObjectMeta = Static<typeof ObjectMeta>;
+
+/** The metadata of a template, or of an object that does not have its name yet. */
+export type TemplateMeta = Omit<ObjectMeta, 'name'> & { name?: string | undefined };
+
+/** The field `metadata` of a template. It has the schema of all metadata, but its type needs no name. */
+export function templateMetadata(doc: string): TypedField<TemplateMeta, 'optional'> {
+  return alwaysWritten(ObjectMeta, doc);
+}
 
 /** The schemas of apiVersion, kind and metadata, which all kinds have. */
 export const objectFields = {

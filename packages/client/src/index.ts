@@ -61,6 +61,7 @@ export {
   type DeleteOptions,
   type GetOptions,
   type ListOptions,
+  type NewObject,
   type PatchOptions,
   type SelectOptions,
   type WatchOptions,

@@ -218,7 +218,7 @@ test.skipIf(address === undefined)('a service can be addressed by the name or nu
   const { client } = cluster;
   const ports = [{ name: 'web', port: 80, targetPort: 1 }];
   const service = { metadata: { name: 's', namespace: 'default' }, spec: { ports } };
-  await client.resource(services).create(service as Parameters<ReturnType<typeof client.resource<never>>['create']>[0]);
+  await client.resource(services).create(service);
   const at = (id: string) =>
     client.request<string>({ method: 'GET', path: `/api/v1/namespaces/default/services/${id}/proxy/x` });
   expect((await refusal(at('s:80'))).message).toBe('no endpoints available for service "s:80"');

@@ -11,9 +11,13 @@ import { issue } from '@wherry/pki';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
 import { stringify } from 'yaml';
 import { ClusterFaults, type Faults } from '../faults/faults.ts';
+import { apply, type ApplyOptions } from '../kit/apply.ts';
+import type { ManifestSource } from '../kit/read-manifests.ts';
+import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } from '../kit/wait-for.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
+import { checkOptions } from './check-options.ts';
 import {
   createCredentials,
   loadCredentials,
@@ -21,11 +25,10 @@ import {
   type ClusterCredentials,
   type ComponentName,
 } from './credentials.ts';
-import { kubeconfigOf } from './kubeconfig.ts';
+import { createUserKubeconfig, kubeconfigOf, type KubeconfigUser } from './kubeconfig.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 import { prepareControllers } from './run-controllers.ts';
 import { prepareScheduler } from './run-scheduler.ts';
-import { waitFor, type WaitOptions } from './wait-for.ts';
 
 /** A running control plane in this process. */
 export interface Cluster extends AsyncDisposable {
@@ -44,14 +47,22 @@ export interface Cluster extends AsyncDisposable {
   readonly clock: ClusterClock;
   /** Writes the kubeconfig to a file. Default: a temporary file, which `stop` removes. @returns the path */
   writeKubeconfig(path?: string): Promise<string>;
+  /** Writes the kubeconfig of another user to a file. @returns the path */
+  writeKubeconfig(options: KubeconfigUser & { readonly path?: string | undefined }): Promise<string>;
+  /** Creates the kubeconfig of another user, as YAML. */
+  kubeconfigFor(user: KubeconfigUser): Promise<string>;
+  /** Applies files, folders or objects, and waits until their CustomResourceDefinitions are established. */
+  apply(sources: ManifestSource | readonly ManifestSource[], options?: ApplyOptions): Promise<KubeObject[]>;
   /** Creates a client certificate for a user. */
   clientConfig(user: string, groups?: readonly string[]): Promise<ClientConfig>;
-  /** Watches an object until the condition is true. */
+  /** Watches an object until it does not exist. */
   waitFor<T extends KubeObject>(
     resource: Resource<T>,
     options: WaitOptions,
-    condition: (object: T | undefined) => boolean,
+    condition: AbsenceCondition<T>,
   ): Promise<T | undefined>;
+  /** Watches an object until the condition is true, and returns the object. The condition may be async. */
+  waitFor<T extends KubeObject>(resource: Resource<T>, options: WaitOptions, condition: WaitCondition<T>): Promise<T>;
   /** Stops all components. Data that is stored in a directory is kept. */
   stop(): Promise<void>;
 }
@@ -64,6 +75,7 @@ const backOffMs = { initial: 10_000, max: 300_000 };
  * pods can be created. Several clusters can run at the same time, and `stop` leaves nothing behind.
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
+  checkOptions(options);
   await using resources = new AsyncDisposableStack();
   const log = options.log ?? silentLogger();
   const { store = 'memory' } = options;
@@ -108,37 +120,44 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   resources.defer(() => faults.close());
 
   const activeResources = resources.move();
-  const config = configOf('admin');
-  const kubeconfig = kubeconfigOf(config);
-  const kubeconfigText = stringify(kubeconfig);
   let stopped: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopped ??= activeResources.disposeAsync());
   return {
     url: server.url,
-    config,
+    ...createAccess(configOf('admin'), credentials, activeResources),
     client,
-    kubeconfig,
-    kubeconfigText,
     nodes,
     faults,
     clock,
-    async writeKubeconfig(path) {
-      const file = path ?? join(await temporaryFolder(activeResources), 'kubeconfig');
-      await writeFile(file, kubeconfigText, { mode: 0o600 });
-      return file;
-    },
-    async clientConfig(user, groups = []) {
-      const pair = await issue(credentials.clientCa, {
-        commonName: user,
-        organizations: [...groups],
-        usages: ['client'],
-      });
-      return { servers: [server.url], ca: credentials.servingCa, cert: pair.cert, key: pair.key };
-    },
-    waitFor: (resource, wait, condition) => waitFor(client, resource, wait, condition),
+    apply: (sources, applyOptions) => apply(client, sources, applyOptions),
+    waitFor: <T extends KubeObject>(resource: Resource<T>, wait: WaitOptions, condition: WaitCondition<T>) =>
+      waitFor(client, resource, wait, condition),
     stop,
     [Symbol.asyncDispose]: stop,
   };
+}
+
+/** Returns the members of a cluster that give credentials to other clients. */
+function createAccess(config: ClientConfig, credentials: ClusterCredentials, resources: AsyncDisposableStack) {
+  const kubeconfig = kubeconfigOf(config);
+  const kubeconfigText = stringify(kubeconfig);
+  const clientConfig = async (user: string, groups: readonly string[] = []): Promise<ClientConfig> => {
+    const { cert, key } = await issue(credentials.clientCa, {
+      commonName: user,
+      organizations: [...groups],
+      usages: ['client'],
+    });
+    return { servers: config.servers, ca: config.ca, cert, key };
+  };
+  const kubeconfigFor = (user: KubeconfigUser): Promise<string> => createUserKubeconfig(user, clientConfig);
+  const writeKubeconfig = async (target?: string | (KubeconfigUser & { readonly path?: string | undefined })) => {
+    const [path, text] =
+      typeof target === 'object' ? [target.path, await kubeconfigFor(target)] : [target, kubeconfigText];
+    const file = path ?? join(await temporaryFolder(resources), 'kubeconfig');
+    await writeFile(file, text, { mode: 0o600 });
+    return file;
+  };
+  return { config, kubeconfig, kubeconfigText, clientConfig, kubeconfigFor, writeKubeconfig };
 }
 
 interface ClockContext {

@@ -7,12 +7,12 @@ import {
   list,
   object,
   objectFields,
-  ObjectMeta,
   optional,
   pointer,
   required,
   stored,
   string,
+  templateMetadata,
   time,
   type Static,
 } from '@wherry/apimachinery';
@@ -173,7 +173,7 @@ export const Job = object(
 export type Job = Static<typeof Job>;
 
 export const JobTemplateSpec = object('io.k8s.api.batch.v1.JobTemplateSpec', {
-  metadata: alwaysWritten(ObjectMeta, 'Metadata of the Jobs that are created, such as labels and annotations.'),
+  metadata: templateMetadata('Metadata of the Jobs that are created, such as labels and annotations.'),
   spec: stored(JobSpec, 'Desired state of the Jobs that are created.'),
 });
 export type JobTemplateSpec = Static<typeof JobTemplateSpec>;

@@ -7,13 +7,13 @@ import {
   map,
   object,
   objectFields,
-  ObjectMeta,
   optional,
   pointer,
   quantity,
   rawExtension,
   required,
   string,
+  templateMetadata,
   time,
   type Static,
 } from '@wherry/apimachinery';
@@ -279,7 +279,7 @@ export const DynamicResourceClaim = object('io.k8s.api.resource.v1.ResourceClaim
 export type DynamicResourceClaim = Static<typeof DynamicResourceClaim>;
 
 export const ResourceClaimTemplateSpec = object('io.k8s.api.resource.v1.ResourceClaimTemplateSpec', {
-  metadata: alwaysWritten(ObjectMeta, 'Labels and annotations of the created claims.'),
+  metadata: templateMetadata('Labels and annotations of the created claims.'),
   spec: required(ResourceClaimSpec, 'Spec of the created claims.'),
 });
 export type ResourceClaimTemplateSpec = Static<typeof ResourceClaimTemplateSpec>;

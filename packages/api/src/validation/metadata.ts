@@ -12,6 +12,7 @@ import {
   type FieldError,
   type LabelSelector,
   type ObjectMeta,
+  type TemplateMeta,
   type OwnerReference,
 } from '@wherry/apimachinery';
 import {
@@ -108,7 +109,7 @@ export function* validateAnnotations(
 }
 
 /** Validates the metadata in the template of a claim, which may only have labels and annotations. */
-export function* validateTemplateMetadata(meta: Partial<ObjectMeta> | undefined, field: string): FieldErrors {
+export function* validateTemplateMetadata(meta: TemplateMeta | undefined, field: string): FieldErrors {
   const { labels, annotations, ...others } = meta ?? {};
   yield* validateLabels(labels, `${field}.labels`);
   yield* validateAnnotations(annotations, `${field}.annotations`);

@@ -1,4 +1,4 @@
-import { isDns1123Label, isLabelValue, quantityMilliValue, type ObjectMeta } from '@wherry/apimachinery';
+import { isDns1123Label, isLabelValue, quantityMilliValue, type TemplateMeta } from '@wherry/apimachinery';
 import type { Container, ContainerPort, EnvVar } from '../types/core/container.ts';
 import type { Pod, PodSpec, PodTemplateSpec } from '../types/core/pod.ts';
 import type { PersistentVolumeClaimSpec } from '../types/core/persistent-volume-claim.ts';
@@ -33,7 +33,7 @@ export function* hostnameWarnings(name: string, use: string): Iterable<string> {
     yield `metadata.name: this is used in ${use}, which can result in surprising behavior; a DNS label is recommended: [${why.join(' ')}]`;
 }
 
-function* specWarnings(metadata: ObjectMeta | undefined, spec: PodSpec, prefix: string): Iterable<string> {
+function* specWarnings(metadata: TemplateMeta | undefined, spec: PodSpec, prefix: string): Iterable<string> {
   const path = `${prefix}spec`;
   yield* nodeLabelWarnings(spec, path);
   yield* annotationWarnings(metadata?.annotations ?? {}, spec, `${prefix}metadata.annotations`);

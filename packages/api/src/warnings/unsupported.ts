@@ -1,4 +1,4 @@
-import { compareQuantities, type KubeObject, type ObjectMeta } from '@wherry/apimachinery';
+import { compareQuantities, type KubeObject, type TemplateMeta } from '@wherry/apimachinery';
 import { localPath } from '../logic/local-path.ts';
 import type { StatefulSet } from '../types/apps.ts';
 import type { CronJob } from '../types/batch.ts';
@@ -59,7 +59,7 @@ const podTemplates: Readonly<Record<string, (object: never) => readonly [string,
   'batch/Job': inSpec,
 };
 
-type WithMetadata = { readonly metadata?: ObjectMeta | undefined };
+type WithMetadata = { readonly metadata?: TemplateMeta | undefined };
 
 function metadataKey(map: 'annotations' | 'labels', key: string, effect: string): Unsupported<WithMetadata> {
   return [`metadata.${map}[${key}]`, effect, ({ metadata }) => metadata?.[map]?.[key] !== undefined];

@@ -1,4 +1,4 @@
-import type { KubeList, KubeObject, Status, WatchEvent } from '@wherry/apimachinery';
+import type { KubeList, KubeObject, Status, TemplateMeta, WatchEvent } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
 import type { Query, RequestSender } from './request.ts';
 import { watchBatches } from './watch-stream.ts';
@@ -47,6 +47,13 @@ export interface DeleteOptions extends CallOptions {
     | undefined;
   readonly dryRun?: boolean | undefined;
 }
+
+/** An object to create. It may have `generateName` instead of a name, and may omit a spec that requires no field. */
+export type NewObject<T> = T | WithoutSpec<T> | WithGeneratedName<T | WithoutSpec<T>>;
+type WithoutSpec<T> = T extends { spec: infer Spec } ? (object extends Spec ? Omit<T, 'spec'> : never) : never;
+type WithGeneratedName<T> = T extends unknown
+  ? Omit<T, 'metadata'> & { metadata: TemplateMeta & { generateName: string } }
+  : never;
 
 const patchTypes = {
   json: 'application/json-patch+json',
@@ -115,9 +122,9 @@ export class ResourceClient<T extends KubeObject> {
   }
 
   /** Creates the object in `options.namespace`, or in the namespace from its metadata. */
-  async create(object: T, options: WriteOptions = {}): Promise<T> {
-    const path = this.path(options.namespace ?? object.metadata.namespace);
-    return this.#write('POST', path, this.#typed(object), options);
+  async create(object: NewObject<T>, options: WriteOptions = {}): Promise<T> {
+    const typed = this.#typed(object as T);
+    return this.#write('POST', this.path(options.namespace ?? typed.metadata.namespace), typed, options);
   }
 
   async update(object: T, options: WriteOptions = {}): Promise<T> {

@@ -7,13 +7,13 @@ import {
   map,
   object,
   objectFields,
-  ObjectMeta,
   optional,
   pointer,
   quantity,
   required,
   stored,
   string,
+  templateMetadata,
   time,
   type Static,
 } from '@wherry/apimachinery';
@@ -60,7 +60,7 @@ export const PersistentVolumeClaimSpec = object('io.k8s.api.core.v1.PersistentVo
 export type PersistentVolumeClaimSpec = Static<typeof PersistentVolumeClaimSpec>;
 
 export const PersistentVolumeClaimTemplate = object('io.k8s.api.core.v1.PersistentVolumeClaimTemplate', {
-  metadata: alwaysWritten(ObjectMeta, 'Metadata of the claim, such as labels and annotations.'),
+  metadata: templateMetadata('Metadata of the claim, such as labels and annotations.'),
   spec: required(PersistentVolumeClaimSpec, 'Desired state of the claim.'),
 });
 export type PersistentVolumeClaimTemplate = Static<typeof PersistentVolumeClaimTemplate>;

@@ -1,5 +1,4 @@
 import {
-  alwaysWritten,
   boolean,
   int32,
   int64,
@@ -7,13 +6,13 @@ import {
   map,
   object,
   objectFields,
-  ObjectMeta,
   optional,
   pointer,
   quantity,
   required,
   stored,
   string,
+  templateMetadata,
   type Static,
 } from '@wherry/apimachinery';
 import { DNSPolicy, PreemptionPolicy, RestartPolicy } from '../enums.ts';
@@ -212,7 +211,7 @@ export type Pod = Static<typeof Pod>;
 export const PodTemplateSpec = object(
   'io.k8s.api.core.v1.PodTemplateSpec',
   {
-    metadata: alwaysWritten(ObjectMeta, 'Metadata of the pods that are created, such as labels and annotations.'),
+    metadata: templateMetadata('Metadata of the pods that are created, such as labels and annotations.'),
     spec: stored(PodSpec, 'Desired state of the pods that are created.'),
   },
   { doc: 'Template for the pods that a workload creates.' },

@@ -2,9 +2,7 @@ import { isPodTerminal, nodes, type Node, type Pod } from '@wherry/api';
 import { recordPodEvent } from '../events.ts';
 import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts';
 import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
-import { checkResize, resizeEventMessage } from '../pod/plan/resize.ts';
-import { changedResources, needsRestart, resizableContainers, findPendingAllocation } from '../pod/state/allocation.ts';
-import { newestInstance } from '../pod/state/observed-pod.ts';
+import { grantResize } from '../pod/plan/resize.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
 import { isStaticPod } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
@@ -177,36 +175,13 @@ export class PodManager {
     return !isRefused;
   }
 
-  /** Grants the resources in the pod's spec. If the node has too few free resources, the resize stays pending. */
   #resize(worker: PodWorker, pod: Pod): void {
-    const { history } = worker;
-    const { granted } = worker;
-    const before = history.resize.pending;
-    history.allocation = findPendingAllocation(granted, pod);
-    history.resize.pending = undefined;
-    if (history.allocation === undefined) return;
-    const pending = checkResize(pod, this.#othersOf(pod), this.#node().status?.allocatable ?? {});
-    const { generation } = pod.metadata;
-    if (pending !== undefined) {
-      history.resize.pending = { ...pending, generation };
-      if (before?.reason === pending.reason && before.generation === generation) return;
-      const message = resizeEventMessage(`Pod resize ${pending.reason}`, pod, pending.message);
-      recordPodEvent(this.#parts, pod, 'Warning', `Resize${pending.reason}`, message);
-      return;
-    }
-    const observed = this.#parts.containerCache.pod(worker.uid);
-    for (const container of resizableContainers(pod)) {
-      const changed = changedResources(history.allocation.containers.get(container.name), container.resources);
-      const instance = newestInstance(observed, container.name);
-      if (instance !== undefined && needsRestart(container, changed)) {
-        history.resize.restarts[container.name] = instance.id;
-      }
-    }
-    history.resize.isPodStale = true;
-    history.allocation = undefined;
-    history.resize.error = undefined;
-    history.resize.generation = generation;
-    recordPodEvent(this.#parts, pod, 'Normal', 'ResizeStarted', resizeEventMessage('Pod resize started', pod));
+    const event = grantResize(pod, worker, {
+      observed: () => this.#parts.containerCache.pod(worker.uid),
+      others: () => this.#othersOf(pod),
+      allocatable: this.#node().status?.allocatable ?? {},
+    });
+    if (event !== undefined) recordPodEvent(this.#parts, pod, event.type, event.reason, event.message);
   }
 
   /**

@@ -24,6 +24,7 @@ import type { ObservedPod } from '../pod/state/observed-pod.ts';
 import { hostPorts } from '../pod/settings/host-ports.ts';
 import type { PodOperation } from '../metrics/kubelet-metrics.ts';
 import { planPod } from '../pod/plan/plan.ts';
+import { withOthersConditions } from '../pod/status/conditions.ts';
 import { computePodStatus } from '../pod/status/status.ts';
 import { statusEvents } from '../pod/status/status-events.ts';
 import { VolumeSetupError } from '../volumes/volume-manager.ts';
@@ -262,10 +263,7 @@ export class PodWorker implements PodHandle {
    */
   #knownStatus(): PodStatus | undefined {
     const stored = this.parts.statuses.stored(this.#pod);
-    if (this.#reported === undefined) return stored;
-    const own = (this.#reported.conditions ?? []).filter(({ type }) => ownConditions.has(type));
-    const others = (stored?.conditions ?? []).filter(({ type }) => !ownConditions.has(type));
-    return { ...this.#reported, conditions: [...own, ...others] };
+    return withOthersConditions(this.#reported, stored);
   }
 
   /**
@@ -331,5 +329,3 @@ function hasSameMetadata(a: Pod, b: Pod): boolean {
   const { labels, annotations } = a.metadata;
   return deepEqual(labels, b.metadata.labels) && deepEqual(annotations, b.metadata.annotations);
 }
-
-const ownConditions = new Set(['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled']);

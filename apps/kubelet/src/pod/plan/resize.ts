@@ -2,10 +2,65 @@ import { podRequests, type Container, type Pod } from '@wherry/api';
 import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
 import { findResourceShortage, shortageMessage } from '../admission/resource-fit.ts';
 import { createResourceSettings } from '../settings/resource-settings.ts';
-import { needsRestart, resizableContainers, type ResizableResource } from '../state/allocation.ts';
-import type { ObservedContainer, ObservedPod, ResourceSettings } from '../state/observed-pod.ts';
+import {
+  changedResources,
+  findPendingAllocation,
+  needsRestart,
+  resizableContainers,
+  type ResizableResource,
+} from '../state/allocation.ts';
+import {
+  newestInstance,
+  type ObservedContainer,
+  type ObservedPod,
+  type ResourceSettings,
+} from '../state/observed-pod.ts';
 import type { PendingResize, PodHistory, ConditionState } from '../state/pod-history.ts';
 import { readySandbox } from '../state/pod-properties.ts';
+
+/** The state of a node that decides about a resize. */
+export interface ResizeContext {
+  observed(): ObservedPod;
+  /** Returns the other pods that use resources of the node. */
+  others(): readonly Pod[];
+  readonly allocatable: Readonly<Record<string, string>>;
+}
+
+/**
+ * Grants the resources in the pod's spec, and records this in its history. If the node has too few free resources, the
+ * resize stays pending.
+ * @returns the event to record, if something has changed
+ */
+export function grantResize(
+  pod: Pod,
+  { granted, history }: { readonly granted: Pod; readonly history: PodHistory },
+  context: ResizeContext,
+): { type: 'Normal' | 'Warning'; reason: string; message: string } | undefined {
+  const before = history.resize.pending;
+  history.allocation = findPendingAllocation(granted, pod);
+  history.resize.pending = undefined;
+  if (history.allocation === undefined) return undefined;
+  const pending = checkResize(pod, context.others(), context.allocatable);
+  const { generation } = pod.metadata;
+  if (pending !== undefined) {
+    history.resize.pending = { ...pending, generation };
+    if (before?.reason === pending.reason && before.generation === generation) return undefined;
+    const message = resizeEventMessage(`Pod resize ${pending.reason}`, pod, pending.message);
+    return { type: 'Warning', reason: `Resize${pending.reason}`, message };
+  }
+  const observed = context.observed();
+  for (const container of resizableContainers(pod)) {
+    const changed = changedResources(history.allocation.containers.get(container.name), container.resources);
+    const instance = newestInstance(observed, container.name);
+    if (instance !== undefined && needsRestart(container, changed))
+      history.resize.restarts[container.name] = instance.id;
+  }
+  history.resize.isPodStale = true;
+  history.allocation = undefined;
+  history.resize.error = undefined;
+  history.resize.generation = generation;
+  return { type: 'Normal', reason: 'ResizeStarted', message: resizeEventMessage('Pod resize started', pod) };
+}
 
 /** Checks whether the node has enough free resources to resize a pod. Returns undefined if it has. */
 export function checkResize(

@@ -15,12 +15,18 @@ const forgetAfterMs = 2 * maxDelayMs;
  * Returns the back-off after a container was restarted again.
  * @param eventMs time at which the container had exited
  * @param nowMs time of the restart
+ * @param firstMs the first delay
  */
-export function nextBackOff(entry: BackOff | undefined, eventMs: number, nowMs: number): BackOff {
+export function nextBackOff(
+  entry: BackOff | undefined,
+  eventMs: number,
+  nowMs: number,
+  firstMs: number = initialDelayMs,
+): BackOff {
   if (entry === undefined || eventMs - entry.lastUpdateMs > forgetAfterMs) {
-    return { delayMs: initialDelayMs, lastUpdateMs: nowMs };
+    return { delayMs: firstMs, lastUpdateMs: nowMs };
   }
-  return { delayMs: Math.min(entry.delayMs * 2, maxDelayMs), lastUpdateMs: nowMs };
+  return { delayMs: Math.min(entry.delayMs * 2, Math.max(maxDelayMs, firstMs)), lastUpdateMs: nowMs };
 }
 
 /** Returns the time at which a container that exited at `eventMs` may restart, or 0 if it may restart now. */

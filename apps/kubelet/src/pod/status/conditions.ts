@@ -1,4 +1,4 @@
-import type { ContainerStatus, Pod, PodCondition } from '@wherry/api';
+import type { ContainerStatus, Pod, PodCondition, PodStatus } from '@wherry/api';
 import type { ConditionState } from '../state/pod-history.ts';
 import { isSidecar } from '../state/pod-properties.ts';
 
@@ -16,6 +16,19 @@ export interface ConditionInput {
 
 /** Types of the conditions that the kubelet removes when they are no longer True. */
 export const resizeConditionTypes: readonly string[] = ['PodResizePending', 'PodResizeInProgress'];
+
+const ownConditions = new Set(['PodReadyToStartContainers', 'Initialized', 'Ready', 'ContainersReady', 'PodScheduled']);
+
+/** Returns a status that the kubelet has reported, with the conditions of other writers from the stored one. */
+export function withOthersConditions(
+  reported: PodStatus | undefined,
+  stored: PodStatus | undefined,
+): PodStatus | undefined {
+  if (reported === undefined) return stored;
+  const own = (reported.conditions ?? []).filter(({ type }) => ownConditions.has(type));
+  const others = (stored?.conditions ?? []).filter(({ type }) => !ownConditions.has(type));
+  return { ...reported, conditions: [...own, ...others] };
+}
 
 /**
  * Returns the conditions of a pod: first those that the kubelet writes, in upstream's order, then the unchanged

@@ -43,6 +43,8 @@ export interface ApiserverOptions {
   allowLoopbackNodes: boolean;
   /** Whether all nodes are simulated, without kubelets. Requests that need a kubelet are then rejected. */
   withoutKubelets?: boolean | undefined;
+  /** Port on 127.0.0.1 of the server that has the logs of all simulated nodes. */
+  simulatedLogsPort?: number | undefined;
   serviceClusterIpRange: string;
   serviceNodePortRange: string;
   maxRequestsInFlight: number;

@@ -53,6 +53,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     identity: options.kubelet,
     allowLoopback: options.allowLoopbackNodes,
     withoutKubelets: options.withoutKubelets,
+    simulatedLogsPort: options.simulatedLogsPort,
     stopping,
     auditor: options.auditor,
     answered: (seen, code, auditId) => requestLog.upgraded(seen, code, auditId),

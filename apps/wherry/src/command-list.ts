@@ -7,6 +7,12 @@ const group = 'Cluster Commands';
 /** Commands that create, operate and remove clusters. */
 export const clusterCommands: readonly CommandEntry[] = [
   {
+    name: 'play',
+    group,
+    summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
+    load: async () => (await import('./play/play-command.ts')).playCommand,
+  },
+  {
     name: 'up',
     group,
     summary: 'Start a cluster on this host',

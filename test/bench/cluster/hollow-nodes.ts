@@ -12,7 +12,7 @@ const nodes = new SimulatedNodes(
   client,
   {
     behaviour: undefined,
-    backOff: { initialMs: 10_000, maxMs: 300_000 },
+    firstBackOffMs: 10_000,
     heartbeatMs: 10_000,
     leaseDurationSeconds: 40,
   },

@@ -42,7 +42,8 @@ export async function requestPodLogs(
 ): Promise<IncomingMessage | undefined> {
   const query = logQuery(request);
   const { namespace, name } = request.info;
-  const target = await findContainerTarget(registry, namespace, name, request.query.get('container') ?? '', options);
+  const container = request.query.get('container') ?? '';
+  const target = await findContainerTarget(registry, namespace, name, container, { ...options, isLog: true });
   if (target === undefined) return undefined;
   const sent = connector.open(target.endpoint, {
     method: 'GET',

@@ -12,6 +12,7 @@ export interface StreamingOptions {
   allowLoopback: boolean;
   /** Whether all nodes are simulated and have no kubelet. */
   withoutKubelets?: boolean | undefined;
+  simulatedLogsPort?: number | undefined;
   stopping: AbortSignal;
   auditor: UpgradeOptions['auditor'];
   answered: UpgradeOptions['answered'];
@@ -63,9 +64,8 @@ export class StreamingHandlers {
     aggregator: AggregatedServers,
   ): Promise<void> {
     const { handleUpgrade } = await import('./upgrades.ts');
-    const { allowLoopback, withoutKubelets, stopping, auditor, answered } = this.#options;
     const connector = await this.connect();
-    const options = { registry, connector, aggregator, allowLoopback, withoutKubelets, stopping, auditor, answered };
+    const options = { ...this.#options, registry, connector, aggregator };
     await handleUpgrade(request, socket, head, auditId, options);
   }
 

@@ -18,6 +18,10 @@ export interface AddressOptions {
   allowLoopback: boolean;
   /** Whether all nodes are simulated and have no kubelet. */
   withoutKubelets?: boolean | undefined;
+  /** Port on 127.0.0.1 of the server that has the logs of all simulated nodes. */
+  simulatedLogsPort?: number | undefined;
+  /** Whether the request is for a log. */
+  isLog?: boolean;
 }
 
 const kubeletPort = 10_250;
@@ -76,6 +80,8 @@ export async function findKubelet(
 ): Promise<BackendEndpoint> {
   const node = findCachedObject(registry, '/v1/nodes', nodeName) as Node | undefined;
   if (node === undefined) throw notFound({ group: '', resource: 'nodes' }, nodeName);
+  if (options.isLog === true && options.simulatedLogsPort !== undefined)
+    return { scheme: 'https', address: '127.0.0.1', host: '127.0.0.1', port: options.simulatedLogsPort, kubelet: true };
   if (options.withoutKubelets === true)
     throw serviceUnavailable(`the node ${nodeName} is simulated and has no kubelet`);
   const host = addressOf(node);

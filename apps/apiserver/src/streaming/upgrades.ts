@@ -53,6 +53,7 @@ export interface UpgradeOptions {
   aggregator: AggregatedServers;
   allowLoopback: boolean;
   withoutKubelets?: boolean | undefined;
+  simulatedLogsPort?: number | undefined;
   /** Aborted when the server stops. */
   stopping: AbortSignal;
   auditor: Auditor | undefined;

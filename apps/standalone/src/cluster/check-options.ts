@@ -54,6 +54,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   serviceClusterIpRange: 'string',
   serviceNodePortRange: 'string',
   shutdownGraceMs: 'number',
+  simulatedLogsPort: 'number',
   storage: 'object',
   storeReachable: 'function',
   tlsCert: 'string',
@@ -77,7 +78,7 @@ const controllerRules: RuleTable = Object.fromEntries(
   ]),
 );
 
-const clusterRules: Record<keyof ClusterOptions | 'realistic', Rule> = {
+const clusterRules: Record<keyof ClusterOptions, Rule> = {
   apiserver: apiserverRules,
   controllers: ['boolean', controllerRules],
   log: 'object',

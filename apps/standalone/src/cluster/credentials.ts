@@ -17,7 +17,13 @@ export interface ClusterCredentials {
 }
 
 const names = {
-  dnsNames: ['localhost', 'kubernetes', 'kubernetes.default', 'kubernetes.default.svc'],
+  dnsNames: [
+    'localhost',
+    'kubernetes',
+    'kubernetes.default',
+    'kubernetes.default.svc',
+    'metrics-server.kube-system.svc',
+  ],
   ipAddresses: ['127.0.0.1'],
 };
 

@@ -20,6 +20,11 @@ export interface ClusterOptions {
    * working directory. Defaults to true.
    */
   readonly scheduler?: boolean | KubeSchedulerConfiguration | undefined;
+  /**
+   * Whether the simulated nodes behave like real ones, as in `wherry play`: with events, logs, metrics, probes, a
+   * default StorageClass and addresses for load balancers. Pods wait for their ConfigMaps and Secrets. Defaults to false.
+   */
+  readonly realistic?: boolean | undefined;
   /** HTTPS port on 127.0.0.1. Defaults to a free port. */
   readonly port?: number | undefined;
   /** Further settings of the apiserver, such as authorizationMode and enableAdmissionPlugins. */

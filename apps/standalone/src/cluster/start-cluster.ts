@@ -10,6 +10,9 @@ import { Registry } from '@wherry/daemon/metrics';
 import { issue } from '@wherry/pki';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
 import { stringify } from 'yaml';
+import { applyAddOnObjects } from '../add-ons/add-on-objects.ts';
+import { assignLoadBalancers } from '../add-ons/load-balancers.ts';
+import { NodeServer } from '../add-ons/node-server.ts';
 import { ClusterFaults, type Faults } from '../faults/faults.ts';
 import { apply, type ApplyOptions } from '../kit/apply.ts';
 import type { ManifestSource } from '../kit/read-manifests.ts';
@@ -68,7 +71,6 @@ export interface Cluster extends AsyncDisposable {
 }
 
 const lostAfterMs = 40_000;
-const backOffMs = { initial: 10_000, max: 300_000 };
 
 /**
  * Starts an apiserver with TLS and RBAC, a scheduler, controllers and simulated nodes in this process. Resolves when
@@ -87,7 +89,8 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   resources.use(storage);
   const { tokens, tokenFile } = createComponentTokens();
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
-  const server = await startServer(options, { credentials, storage, tokenFile, log, clock, faults });
+  const nodeServer = options.realistic ? resources.use(await NodeServer.listen(credentials, clock)) : undefined;
+  const server = await startServer(options, { credentials, storage, tokenFile, log, clock, faults, nodeServer });
   resources.defer(() => server.close());
   const configOf = (component: ComponentName): ClientConfig => {
     return { servers: [server.url], ca: credentials.servingCa, token: tokens[component] };
@@ -98,11 +101,15 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const components = resources.use(new RunningComponents(log));
   const nodes = createNodes(componentClients[0], options, log, clock);
   components.run('nodes', (signal) => nodes.run(signal));
+  nodeServer?.serve(SimulatedNodes.stateOf(nodes));
+  if (nodeServer)
+    components.run('load balancers', (signal) => assignLoadBalancers(componentClients[0], clock, log, signal));
   const runControllers = createControllers(options, credentials);
   const client = clientOf('admin');
   await Promise.all([
     nodes.add(nodeNames(options), nodeOptions(options)),
-    ...(runControllers === undefined ? [] : [ensureDefaultAccount(client)]),
+    runControllers && ensureDefaultAccount(client),
+    nodeServer && applyAddOnObjects(componentClients[0], { port: nodeServer.port, ca: credentials.servingCa }),
   ]);
   const startingComponents = new Set<string>();
   // Scheduler and controllers start last, because their initial lists would delay the first requests.
@@ -238,10 +245,11 @@ interface ServerContext {
   readonly log: Logger;
   readonly clock: ClusterClock;
   readonly faults: ClusterFaults;
+  readonly nodeServer: NodeServer | undefined;
 }
 
 function startServer(options: ClusterOptions, context: ServerContext): Promise<Apiserver> {
-  const { credentials, storage, tokenFile, log, clock, faults } = context;
+  const { credentials, storage, tokenFile, log, clock, faults, nodeServer } = context;
   const serviceAccounts = readServiceAccountKeys({
     issuers: ['https://kubernetes.default.svc.cluster.local'],
     signingKey: credentials.serviceAccountKey,
@@ -275,6 +283,10 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
     proxyClient: credentials.frontProxy.client,
     allowLoopbackNodes: true,
     withoutKubelets: true,
+    ...(nodeServer && {
+      simulatedLogsPort: nodeServer.port,
+      kubelet: { ...credentials.frontProxy.client, ca: credentials.servingCa },
+    }),
     shutdownGraceMs: 1_000,
     now: () => clock.epochMs(),
     faults,
@@ -296,16 +308,13 @@ function createControllers(options: ClusterOptions, credentials: ClusterCredenti
 }
 
 function createNodes(client: RestClient, options: ClusterOptions, log: Logger, clock: ClusterClock): SimulatedNodes {
-  const {
-    pods,
-    lostAfterMs: lostMs = lostAfterMs,
-    restartBackOffMs: initialMs = backOffMs.initial,
-  } = nodeOptions(options);
+  const { pods, lostAfterMs: lostMs = lostAfterMs, restartBackOffMs: firstBackOffMs = 10_000 } = nodeOptions(options);
   return new SimulatedNodes(
     client,
     {
       behaviour: pods,
-      backOff: { initialMs, maxMs: Math.max(backOffMs.max, initialMs) },
+      firstBackOffMs,
+      isRealistic: options.realistic,
       heartbeatMs: lostMs / 4,
       leaseDurationSeconds: Math.max(1, Math.round(lostMs / 1000)),
       clock,

@@ -8,12 +8,21 @@ const pod = (metadata: Partial<Pod['metadata']>): Pod => ({
   spec: { containers: [container] },
 });
 
-test('a pod of a Job succeeds by default', () => {
+test('a pod of a Job succeeds by default, and on realistic nodes every pod that is not restarted', () => {
   const owner = { apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'u', controller: true };
   const ofJob = pod({ ownerReferences: [owner] });
-  expect(behaviourOf(ofJob, undefined)).toEqual({ exit: { code: 0 } });
-  expect(behaviourOf(ofJob, () => ({ exit: { code: 3 } }))).toEqual({ exit: { code: 3 } });
-  expect(behaviourOf(pod({ ownerReferences: [{ ...owner, kind: 'ReplicaSet' }] }), undefined)).toEqual({});
+  expect(behaviourOfContainer(ofJob, {}, container, false)).toEqual({ exit: { code: 0 } });
+  expect(behaviourOfContainer(ofJob, { exit: { code: 3 } }, container, false)).toEqual({ exit: { code: 3 } });
+  const bare = { ...pod({}), spec: { containers: [container], restartPolicy: 'Never' } };
+  expect(behaviourOfContainer(bare, {}, container, false)).toEqual({});
+  expect(behaviourOfContainer(bare, {}, container, true)).toEqual({ exit: { code: 0 } });
+});
+
+test('a behaviour can depend on the image, and on a variable that is not set', () => {
+  const configured = { images: { old: { ready: false } }, withoutEnv: { URL: { exit: { code: 3 } } } };
+  const of = (more: object) => behaviourOfContainer(pod({}), configured, { ...container, ...more }, false);
+  expect([of({ image: 'old' }).ready, of({}).ready]).toEqual([false, undefined]);
+  expect([of({}).exit, of({ env: [{ name: 'URL' }] }).exit]).toEqual([{ code: 3 }, undefined]);
 });
 
 test('fields of the annotation override those of the function', () => {
@@ -26,13 +35,13 @@ test('fields of the annotation override those of the function', () => {
 
 test('the behaviour of a container overrides that of the pod, which applies only to app containers', () => {
   const configured = { startMs: 5, ready: false, containers: { app: { ready: true } } };
-  expect(behaviourOfContainer(configured, container, 'app')).toMatchObject({ startMs: 5, ready: true });
-  expect(behaviourOfContainer(configured, { ...container, name: 'other' }, 'app')).toMatchObject({
-    startMs: 5,
-    ready: false,
-  });
-  expect(behaviourOfContainer(configured, { ...container, name: 'first' }, 'init')).toEqual({ exit: { code: 0 } });
-  expect(behaviourOfContainer(configured, { ...container, name: 'side' }, 'sidecar')).toEqual({});
+  const initContainers = [{ name: 'first' }, { name: 'side', restartPolicy: 'Always' }];
+  const whole = { ...pod({}), spec: { initContainers, containers: [container, { name: 'other' }] } };
+  const of = (name: string) => behaviourOfContainer(whole, configured, { name }, false);
+  expect(of('app')).toMatchObject({ startMs: 5, ready: true });
+  expect(of('other')).toMatchObject({ startMs: 5, ready: false });
+  expect(of('first')).toEqual({ exit: { code: 0 } });
+  expect(of('side')).toEqual({});
 });
 
 test.each([
@@ -46,7 +55,11 @@ test.each([
 test.each([
   [null, 'must be an object'],
   [[], 'must be an object'],
-  [{ colour: 'red' }, 'unknown field "colour"; known are pull, startMs, ready, readyAfterMs, exit, stop, containers'],
+  [{ colour: 'red' }, 'unknown field "colour"; known are pull, startMs, ready, readyAfterMs, exit, stop, log'],
+  [{ log: 'text' }, 'log: must be a list'],
+  [{ cpu: 'much' }, 'cpu: must be a quantity'],
+  [{ listen: [0] }, 'listen[0]: must be a port'],
+  [{ images: { a: { images: {} } } }, 'unknown field "images.a.images"'],
   [{ toString: 1 }, 'unknown field "toString"'],
   [{ exit: 3 }, 'exit: must be an object'],
   [{ exit: {} }, 'exit.code: is missing'],

@@ -1,5 +1,7 @@
 import type { Container, Pod } from '@wherry/api';
+import { tryParseQuantity } from '@wherry/apimachinery';
 import { parse } from 'yaml';
+import { behaviourOfCommand } from './command-behaviour.ts';
 
 /**
  * Behaviour of a simulated container. By default it starts immediately, is ready immediately and runs until it is
@@ -35,6 +37,18 @@ export interface ContainerBehaviour {
    * period it is killed.
    */
   readonly stop?: { readonly afterMs?: number | undefined; readonly code?: number | undefined } | undefined;
+  /** Lines that each run of the container writes to its log. */
+  readonly log?: readonly string[] | undefined;
+  /** CPU usage, such as `250m`. It is capped at the container's limit. Default: 1m. */
+  readonly cpu?: string | number | undefined;
+  /** Memory usage, such as `64Mi`. Above its limit, the container is killed. Default: 4Mi. */
+  readonly memory?: string | number | undefined;
+  /** Ports on which the container listens. Probes of other ports fail. Default: all ports. */
+  readonly listen?: readonly number[] | undefined;
+  /** Behaviour that applies only while the container has a certain image, by image. */
+  readonly images?: Readonly<Record<string, ContainerBehaviour>> | undefined;
+  /** Behaviour that applies only while an environment variable is not set, by the name of the variable. */
+  readonly withoutEnv?: Readonly<Record<string, ContainerBehaviour>> | undefined;
 }
 
 /**
@@ -50,22 +64,38 @@ export type BehaviourOf = (pod: Pod) => PodBehaviour | undefined;
 /** Pod annotation with a PodBehaviour as YAML or JSON. It overrides the BehaviourOf function. */
 export const behaviourAnnotation = 'simulated.wherry.io/behaviour';
 
-/** Merges a pod's annotation, the BehaviourOf function and the defaults. @throws {Error} for an invalid annotation */
+/** Merges a pod's annotation and the BehaviourOf function. @throws {Error} for an invalid annotation */
 export function behaviourOf(pod: Pod, behaviourFunction: BehaviourOf | undefined): PodBehaviour {
   const text = pod.metadata.annotations?.[behaviourAnnotation];
   const annotated = text === undefined ? undefined : parseBehaviour(text);
-  return { ...(isJobPod(pod) ? { exit: { code: 0 } } : {}), ...behaviourFunction?.(pod), ...annotated };
+  return { ...behaviourFunction?.(pod), ...annotated };
 }
 
-/** Returns the behaviour of one container. By default, init containers except sidecars exit immediately with code 0. */
+/**
+ * Returns the behaviour of one container, with its defaults. Init containers except sidecars, and the containers of
+ * Jobs, exit immediately with code 0.
+ * @param isRealistic whether to read the container's command, and to let every pod end that is meant to
+ */
 export function behaviourOfContainer(
-  pod: PodBehaviour,
+  pod: Pod,
+  configured: PodBehaviour,
   container: Container,
-  role: 'init' | 'sidecar' | 'app',
+  isRealistic: boolean,
 ): ContainerBehaviour {
-  const own = pod.containers?.[container.name];
-  if (role === 'init') return { exit: { code: 0 }, ...own };
-  return role === 'app' ? { ...pod, ...own } : { ...own };
+  const isApp = pod.spec.containers.some(({ name }) => name === container.name);
+  const isInit = pod.spec.initContainers?.some(({ name, restartPolicy }) => name === container.name && !restartPolicy);
+  const ends =
+    isInit === true || (isApp && (isRealistic ? (pod.spec.restartPolicy ?? 'Always') !== 'Always' : isJobPod(pod)));
+  const own = { ...(isApp ? configured : {}), ...configured.containers?.[container.name] };
+  const variables = new Set(container.env?.map(({ name }) => name));
+  const unset = Object.entries(own.withoutEnv ?? {}).find(([name]) => !variables.has(name));
+  return {
+    ...(ends ? { exit: { code: 0 } } : {}),
+    ...(isRealistic ? behaviourOfCommand([...(container.command ?? []), ...(container.args ?? [])]) : {}),
+    ...own,
+    ...unset?.[1],
+    ...own.images?.[container.image ?? ''],
+  };
 }
 
 function parseBehaviour(text: string): PodBehaviour {
@@ -100,6 +130,29 @@ const checkExitCode: Check = (value, path) => {
   }
 };
 
+const checkQuantity: Check = (value, path) => {
+  const isText = typeof value === 'string' || typeof value === 'number';
+  if (!isText || String(value).startsWith('-') || typeof tryParseQuantity(String(value)) === 'string')
+    throw new Error(`${path}: must be a quantity, such as 250m or 64Mi`);
+};
+const checkPort: Check = (value, path) => {
+  if (!Number.isInteger(value) || Number(value) < 1 || Number(value) > 65_535)
+    throw new Error(`${path}: must be a port`);
+};
+
+function checkList(check: Check): Check {
+  return (value, path) => {
+    if (!Array.isArray(value)) throw new Error(`${path}: must be a list`);
+    for (const [index, one] of value.entries()) check(one, `${path}[${index}]`);
+  };
+}
+
+function checkMap(check: Check): Check {
+  return (value, path) => {
+    for (const [name, one] of Object.entries(asObject(value, path))) check(one, `${path}.${name}`);
+  };
+}
+
 /** Returns a check that accepts only objects with the allowed fields, and requires some of them. */
 function checkFields(allowed: Readonly<Record<string, Check>>, required: readonly string[] = []): Check {
   return (value, path) => {
@@ -121,7 +174,7 @@ function asObject(value: unknown, path: string): Record<string, unknown> {
   throw new Error(`${path === '' ? '' : `${path}: `}must be an object`);
 }
 
-const containerFields: Readonly<Record<string, Check>> = {
+const plainFields: Readonly<Record<string, Check>> = {
   pull: checkFields({ afterMs: checkMilliseconds, error: checkText }),
   startMs: checkMilliseconds,
   ready: checkBoolean,
@@ -130,14 +183,14 @@ const containerFields: Readonly<Record<string, Check>> = {
     'code',
   ]),
   stop: checkFields({ afterMs: checkMilliseconds, code: checkExitCode }),
+  log: checkList(checkText),
+  cpu: checkQuantity,
+  memory: checkQuantity,
+  listen: checkList(checkPort),
 };
-const checkContainer = checkFields(containerFields);
-const checkPod = checkFields({
-  ...containerFields,
-  containers(value, path) {
-    for (const [name, one] of Object.entries(asObject(value, path))) checkContainer(one, `${path}.${name}`);
-  },
-});
+const checkConditional = checkMap(checkFields(plainFields));
+const containerFields = { ...plainFields, images: checkConditional, withoutEnv: checkConditional };
+const checkPod = checkFields({ ...containerFields, containers: checkMap(checkFields(containerFields)) });
 
 /** Validates a PodBehaviour. @throws {Error} with the path of the first invalid field */
 export function validatePodBehaviour(value: unknown): asserts value is PodBehaviour {

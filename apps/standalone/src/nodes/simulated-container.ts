@@ -1,196 +1,109 @@
-import type { ContainerStateTerminated, ContainerStatus } from '@wherry/api';
-import { formatDuration } from '@wherry/basics';
+import type { Container, ContainerStateTerminated, Pod } from '@wherry/api';
+import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
+import { formatTime } from '@wherry/client';
+import {
+  allContainers,
+  createResourceSettings,
+  specHash,
+  withReportedResources,
+  type ObservedContainer,
+} from '@wherry/kubelet/pod-core';
 import type { ContainerBehaviour } from './behaviour.ts';
 
-/** State of a simulated container. Times are in milliseconds since the epoch. */
-export interface SimulatedContainer {
-  readonly state:
-    | {
-        readonly name: 'waiting';
-        readonly reason: string;
-        readonly message?: string | undefined;
-        readonly sinceMs: number;
-        /** Time of the next start or image pull. */
-        readonly untilMs: number;
-      }
-    | { readonly name: 'running'; readonly startedAtMs: number }
-    | { readonly name: 'ended'; readonly terminated: Termination };
-  readonly restarts: number;
-  readonly last?: Termination | undefined;
-  /** Last back-off delay of an image pull or a restart. */
-  readonly delayMs?: number | undefined;
-  readonly isPulled?: boolean | undefined;
+/** One run of a container, in the form in which a runtime reports it to the kubelet. */
+export interface SimulatedContainer extends ObservedContainer {
+  /** Time at which the container received the stop signal. */
+  readonly stoppingSinceMs?: number;
 }
 
-export interface Termination {
-  readonly startedAtMs: number;
-  readonly finishedAtMs: number;
-  readonly exitCode: number;
-  readonly reason: string;
-  readonly message?: string | undefined;
-}
+/** A simulated pod has one sandbox in its whole life. */
+export const sandboxId = 'sandbox';
+const killedCode = 137;
 
-export interface BackOff {
-  readonly initialMs: number;
-  readonly maxMs: number;
-}
-
-/** Running time after which the restart back-off is reset, as upstream. */
-const backOffResetMs = 600_000;
-
-export function newSimulatedContainer(nowMs: number): SimulatedContainer {
-  return { state: { name: 'waiting', reason: 'ContainerCreating', sinceMs: nowMs, untilMs: nowMs }, restarts: 0 };
-}
-
-/** Restores the state of a container from its status, after a restart of the simulation. */
-export function restoreContainer(status: ContainerStatus, nowMs: number): SimulatedContainer {
-  const ended = status.state?.terminated;
-  const last = status.lastState?.terminated && terminationOf(status.lastState.terminated, nowMs);
-  const restarts = status.restartCount;
-  if (status.state?.running) {
-    const startedAtMs = Date.parse(status.state.running.startedAt ?? '') || nowMs;
-    return { state: { name: 'running', startedAtMs }, restarts, last, isPulled: true };
-  }
-  if (ended)
-    return { state: { name: 'ended', terminated: terminationOf(ended, nowMs) }, restarts, last, isPulled: true };
+export function startedContainer(pod: Pod, container: Container, attempt: number, nowMs: number): SimulatedContainer {
+  const id = `${pod.metadata.uid}-${container.name}-${attempt}`;
+  const { name, image = '' } = container;
   return {
-    ...newSimulatedContainer(nowMs),
-    restarts: last === undefined ? restarts : restarts + 1,
-    last,
-    isPulled: last !== undefined,
+    ...{ id, qualifiedId: `simulated://${id}`, name, attempt, sandboxId, image, imageId: `simulated://${image}` },
+    ...{ state: 'running', pid: 0, createdAtMs: nowMs, startedAtMs: nowMs, finishedAtMs: 0 },
+    ...{ exitCode: 0, oomKilled: false, startError: '', message: '' },
+    specHash: specHash(container),
+    resources: createResourceSettings(pod, container),
   };
 }
 
-function terminationOf(from: ContainerStateTerminated, nowMs: number): Termination {
-  const finishedAtMs = Date.parse(from.finishedAt ?? '') || nowMs;
-  return {
-    startedAtMs: Date.parse(from.startedAt ?? '') || finishedAtMs,
-    finishedAtMs,
-    exitCode: from.exitCode,
-    reason: from.reason ?? (from.exitCode === 0 ? 'Completed' : 'Error'),
-    message: from.message,
-  };
+/** Returns the runs that the status of a pod shows, so that a cluster continues after its restart. */
+export function restoreContainers(pod: Pod, nowMs: number): SimulatedContainer[] {
+  const { initContainerStatuses = [], containerStatuses = [], ephemeralContainerStatuses = [] } = pod.status ?? {};
+  const statuses = [...initContainerStatuses, ...containerStatuses, ...ephemeralContainerStatuses];
+  if (statuses.length === 0) return [];
+  const granted = withReportedResources(pod);
+  const specs = new Map(allContainers(granted).map((container) => [container.name, container]));
+  const timeMs = (text: string | undefined): number => Date.parse(text ?? '') || nowMs;
+  return statuses.flatMap(({ name, image, restartCount, state, lastState }) => {
+    const runs = [state?.running ?? state?.terminated, lastState?.terminated].filter((run) => run !== undefined);
+    return runs.map((run, age) => {
+      const started = startedContainer(
+        granted,
+        { ...specs.get(name), name, image },
+        restartCount - age,
+        timeMs(run.startedAt),
+      );
+      if (!('exitCode' in run)) return started;
+      const { exitCode: code, finishedAt, reason, message } = run as ContainerStateTerminated;
+      return exited(started, { code, reason, message }, timeMs(finishedAt));
+    });
+  });
 }
 
 /**
- * Advances a container to the current time.
- * @param restarts whether the restart policy restarts the container after an exit code
- * @returns the new state, and the time of its next change
+ * Lets a running container exit if its time has come.
+ * @param killAtMs the end of the grace period, if the container is being stopped
+ * @returns the new state, or the time of the exit, which is Infinity if there is none
  */
 export function advanceContainer(
-  container: SimulatedContainer,
+  run: SimulatedContainer,
   behaviour: ContainerBehaviour,
-  restarts: (exitCode: number) => boolean,
-  backOff: BackOff,
-  nowMs: number,
-): { container: SimulatedContainer; nextMs: number | undefined } {
-  for (let current = container; ; ) {
-    const next = nextState(current, behaviour, restarts, backOff, nowMs);
-    if (typeof next === 'number' || next === undefined) return { container: current, nextMs: next };
-    current = next;
-  }
-}
-
-/** @returns the next state if it is due, otherwise the time of the next change, or undefined if there is none */
-function nextState(
-  container: SimulatedContainer,
-  behaviour: ContainerBehaviour,
-  restarts: (exitCode: number) => boolean,
-  backOff: BackOff,
-  nowMs: number,
-): SimulatedContainer | number | undefined {
-  const { state } = container;
-  if (state.name === 'waiting') return startWhenDue(container, state, behaviour, backOff, nowMs);
-  if (state.name === 'running') {
-    const { exit } = behaviour;
-    const readyMs = state.startedAtMs + (behaviour.readyAfterMs ?? 0);
-    const laterReadyMs = behaviour.ready !== false && readyMs > nowMs ? readyMs : undefined;
-    if (exit === undefined) return laterReadyMs;
-    const exitMs = state.startedAtMs + (exit.afterMs ?? 0);
-    if (exitMs > nowMs) return Math.min(exitMs, laterReadyMs ?? exitMs);
-    const reason = exit.reason ?? (exit.code === 0 ? 'Completed' : 'Error');
-    return terminateContainer(container, exit.code, reason, exitMs, exit.message);
-  }
-  const { terminated } = state;
-  if (!restarts(terminated.exitCode)) return undefined;
-  return {
-    ...waitForRestart(container, terminated, backOff, nowMs),
-    restarts: container.restarts + 1,
-    last: terminated,
-  };
-}
-
-function startWhenDue(
-  container: SimulatedContainer,
-  state: Extract<SimulatedContainer['state'], { name: 'waiting' }>,
-  { pull, startMs }: ContainerBehaviour,
-  backOff: BackOff,
+  killAtMs: number | undefined,
   nowMs: number,
 ): SimulatedContainer | number {
-  if (state.untilMs > nowMs) return state.untilMs;
-  if (container.isPulled !== true) {
-    const pulledMs = state.untilMs + (pull?.afterMs ?? 0);
-    if (pulledMs > nowMs) return pulledMs;
-    if (pull?.error !== undefined) return afterFailedPull(container, pull.error, backOff, nowMs);
-    const waiting = { ...state, untilMs: pulledMs };
-    return { ...container, state: waiting, isPulled: true, delayMs: undefined };
-  }
-  const startedAtMs = state.untilMs + (startMs ?? 0);
-  if (startedAtMs > nowMs) return startedAtMs;
-  return { ...container, state: { name: 'running', startedAtMs } };
+  const { exit, stop, memory } = behaviour;
+  const isTooLarge = memory !== undefined && quantityValue(String(memory)) > (run.resources.memoryBytes ?? Infinity);
+  const ends = [
+    { atMs: isTooLarge ? nowMs : Infinity, code: killedCode, reason: 'OOMKilled' },
+    { code: 0, ...exit, atMs: exit === undefined ? Infinity : run.startedAtMs + (exit.afterMs ?? 0) },
+    { atMs: (run.stoppingSinceMs ?? Infinity) + (stop?.afterMs ?? 0), code: stop?.code ?? 0 },
+    { atMs: killAtMs ?? Infinity, code: killedCode },
+  ];
+  const first = ends.reduce((a, b) => (b.atMs < a.atMs ? b : a));
+  return first.atMs > nowMs ? first.atMs : exited(run, first, first.atMs);
 }
 
-function afterFailedPull(
-  container: SimulatedContainer,
-  error: string,
-  backOff: BackOff,
-  nowMs: number,
-): SimulatedContainer {
-  const first = container.delayMs === undefined;
-  const delayMs = nextDelayMs(container.delayMs, backOff);
-  const state = {
-    name: 'waiting',
-    reason: first ? 'ErrImagePull' : 'ImagePullBackOff',
-    message: first ? error : `Back-off pulling image: ${error}`,
-    sinceMs: nowMs,
-    untilMs: nowMs + delayMs,
-  } as const;
-  return { ...container, state, delayMs };
+/** Returns the usage of a running container. */
+export function usageOf({ resources }: Container, { cpu = '1m', memory = '4Mi' }: ContainerBehaviour) {
+  const limit = resources?.limits?.['cpu'];
+  const cpuMilli = Math.min(
+    quantityMilliValue(String(cpu)),
+    limit === undefined ? Infinity : quantityMilliValue(limit),
+  );
+  return { cpuCores: cpuMilli / 1_000, memoryBytes: quantityValue(String(memory)) };
 }
 
-/** Returns the waiting state before a restart. The first restart is immediate, later ones have a growing back-off. */
-function waitForRestart(
-  container: SimulatedContainer,
-  ended: Termination,
-  backOff: BackOff,
-  nowMs: number,
-): Omit<SimulatedContainer, 'restarts'> {
-  const waiting = { name: 'waiting', reason: 'ContainerCreating', sinceMs: nowMs, untilMs: nowMs } as const;
-  const ranLongEnough = ended.finishedAtMs - ended.startedAtMs > backOffResetMs;
-  if (container.restarts === 0 || ranLongEnough) return { state: waiting, isPulled: true };
-  const delayMs = nextDelayMs(container.delayMs, backOff);
-  const untilMs = ended.finishedAtMs + delayMs;
-  if (untilMs <= nowMs) return { state: waiting, delayMs, isPulled: true };
-  const message = `back-off ${formatDuration(delayMs)} restarting failed container`;
-  return { state: { ...waiting, reason: 'CrashLoopBackOff', message, untilMs }, delayMs, isPulled: true };
-}
-
-function nextDelayMs(delayMs: number | undefined, backOff: BackOff): number {
-  return delayMs === undefined ? backOff.initialMs : Math.min(delayMs * 2, backOff.maxMs);
-}
-
-/** Terminates a running container. Containers in other states stay unchanged. */
-export function terminateContainer(
-  container: SimulatedContainer,
-  exitCode: number,
-  reason: string,
+function exited(
+  run: SimulatedContainer,
+  {
+    code,
+    reason,
+    message,
+  }: { readonly code: number; readonly reason?: string | undefined; readonly message?: string | undefined },
   atMs: number,
-  message?: string,
 ): SimulatedContainer {
-  if (container.state.name !== 'running') return container;
-  const { startedAtMs } = container.state;
+  const ended = { ...run, state: 'exited', finishedAtMs: atMs, exitCode: code, message: message ?? '' } as const;
+  if (reason === undefined) return ended;
+  // The kubelet knows only a few reasons. It reports a given state unchanged.
+  const [startedAt, finishedAt] = [run.startedAtMs, atMs].map(formatTime);
   return {
-    ...container,
-    state: { name: 'ended', terminated: { startedAtMs, finishedAtMs: atMs, exitCode, reason, message } },
+    ...ended,
+    lostState: { exitCode: code, reason, message, startedAt, finishedAt, containerID: run.qualifiedId },
   };
 }

@@ -1,96 +1,65 @@
-import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
-import { nodes, pods, type Node, type Pod, type PodStatus } from '@wherry/api';
-import {
-  formatTime,
-  Informer,
-  keyOf,
-  runWorkers,
-  systemClock,
-  WorkQueue,
-  type Clock,
-  type RestClient,
-} from '@wherry/client';
+import { isAlreadyExists, isNotFound } from '@wherry/apimachinery';
+import { nodes, type Node } from '@wherry/api';
+import { formatTime, Informer, systemClock, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
-import { behaviourOf, type BehaviourOf, type PodBehaviour } from './behaviour.ts';
-import type { BackOff } from './simulated-container.ts';
 import { Heartbeats } from './heartbeats.ts';
 import { confirmVolumeRemovals } from './volume-removals.ts';
 import { nodeAddressesOf, maxNodes, newNodeObject, readyConditions, type NodeShape } from './node-object.ts';
 import { PodAddresses } from './pod-addresses.ts';
-import { advancePod, restorePod, type SimulatedPod } from './simulated-pod.ts';
-import { statusComparisonKey, simulatedPodStatus } from './pod-status.ts';
+import { SimulatedPods, type PodSettings, type SimulatedNode } from './simulated-pods.ts';
 
-export interface NodeSettings {
-  /** Behaviour of the pods. By default they start immediately and run until they are deleted. */
-  readonly behaviour: BehaviourOf | undefined;
-  /** Back-off between container restarts, and between failed image pulls. */
-  readonly backOff: BackOff;
+export interface NodeSettings extends PodSettings {
   readonly heartbeatMs: number;
   readonly leaseDurationSeconds: number;
   /** Default: the system clock. */
   readonly clock?: Clock | undefined;
 }
 
-interface SimulatedNode {
-  readonly name: string;
-  readonly ip: string;
-  readonly addresses: PodAddresses;
-  running: boolean;
+export interface SimulationState {
+  readonly pods: SimulatedPods;
+  readonly nodes: Informer<Node>;
+  isRunning(node: string): boolean;
 }
 
-interface PodState {
-  simulated: SimulatedPod;
-  readonly node: SimulatedNode;
-  /** Result of `statusComparisonKey` for the status that was written last. */
-  writtenStatusKey: string | undefined;
-  /** Whether the simulation has removed the Pod object, after its containers have ended. */
-  isDeleted: boolean;
-}
-
-const workers = 16;
 const maxConcurrentCreates = 16;
 
-/**
- * Nodes that report pod statuses like a kubelet but run no containers. All nodes share one watch and one work queue.
- */
+/** Nodes that report pod statuses like a kubelet but run no containers. */
 export class SimulatedNodes {
   readonly #client: RestClient;
   readonly #log: Logger;
-  readonly #settings: NodeSettings;
   readonly #nodes = new Map<string, SimulatedNode>();
-  readonly #pods = new Map<string, PodState>();
   readonly #clock: Clock;
-  readonly #queue: WorkQueue;
-  readonly #informer: Informer<Pod>;
+  readonly #pods: SimulatedPods;
   readonly #nodeObjects: Informer<Node>;
   readonly #heartbeats: Heartbeats;
   #index = 0;
 
   constructor(client: RestClient, settings: NodeSettings, log: Logger) {
     this.#client = client;
-    this.#settings = settings;
     this.#log = log;
     const { clock = systemClock } = settings;
     this.#clock = clock;
-    this.#queue = new WorkQueue({ clock });
     this.#nodeObjects = new Informer(client, nodes);
-    this.#informer = new Informer(client, pods, {
-      fieldSelector: 'spec.nodeName!=',
-      indexers: { node: (pod) => [pod.spec.nodeName ?? ''] },
-      transform: withoutManagedFields,
-      onError: (error, delayMs) => log.warn({ err: error, delayMs }, 'cannot list or watch pods'),
-    });
-    const enqueue = (pod: Pod): void => this.#queue.add(keyOf(pod));
-    this.#informer.addHandler({ onAdd: enqueue, onUpdate: (_, pod) => enqueue(pod), onDelete: enqueue });
+    const lookup = {
+      simulated: (name: string) => this.#nodes.get(name),
+      stored: (name: string) => this.#nodeObjects.store.get(name),
+    };
+    this.#pods = new SimulatedPods(client, settings, lookup, clock, log);
     const { heartbeatMs: intervalMs, leaseDurationSeconds: durationSeconds } = settings;
     this.#heartbeats = new Heartbeats(client, { intervalMs, durationSeconds, clock });
+  }
+
+  /** Returns the state from which logs and metrics are served. It is static, so that it is no member of `cluster.nodes`. */
+  static stateOf(simulation: SimulatedNodes): SimulationState {
+    const isRunning = (name: string): boolean => simulation.#nodes.get(name)?.running === true;
+    return { pods: simulation.#pods, nodes: simulation.#nodeObjects, isRunning };
   }
 
   /** Runs the simulation until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const logError = (what: string) => (key: string, error: unknown) => this.#log.warn({ key, err: error }, what);
     await Promise.all([
-      this.#informer.run(signal),
+      this.#pods.run(signal),
       this.#nodeObjects.run(signal),
       this.#heartbeats.run(signal, logError('node lease not renewed')),
       confirmVolumeRemovals(
@@ -100,9 +69,7 @@ export class SimulatedNodes {
         signal,
         logError('removal of local volumes not confirmed'),
       ),
-      runWorkers(this.#queue, workers, (key) => this.#syncPod(key, signal), signal, logError('pod status not written')),
     ]);
-    this.#queue.shutDown();
   }
 
   /** Whether all nodes of the cluster are simulated and running, and all pods are bound to such a node. */
@@ -110,7 +77,7 @@ export class SimulatedNodes {
     const isRunning = (name: string | undefined): boolean => this.#nodes.get(name ?? '')?.running === true;
     return (
       this.#nodeObjects.store.list().every(({ metadata }) => isRunning(metadata.name)) &&
-      this.#informer.store.list().every(({ spec }) => isRunning(spec.nodeName))
+      this.#pods.informer.store.list().every(({ spec }) => isRunning(spec.nodeName))
     );
   }
 
@@ -154,7 +121,7 @@ export class SimulatedNodes {
 
   /** Evaluates the behaviour of all pods again. Call it when the BehaviourOf function returns new results. */
   refresh(): void {
-    for (const key of this.#pods.keys()) this.#queue.add(key);
+    this.#pods.refresh();
   }
 
   /** @throws {Error} for an unknown node name */
@@ -198,102 +165,6 @@ export class SimulatedNodes {
   #startNode(node: SimulatedNode, stored: Node): void {
     node.running = true;
     this.#heartbeats.start(node.name, stored.metadata.uid ?? '');
-    for (const pod of this.#informer.store.byIndex('node', node.name)) this.#queue.add(keyOf(pod));
+    this.#pods.resume(node);
   }
-
-  /** Advances a pod to the current time and writes its status. */
-  async #syncPod(key: string, signal: AbortSignal): Promise<{ requeueAfterMs: number } | undefined> {
-    const pod = this.#informer.store.get(key);
-    const state = this.#podState(key, pod);
-    if (pod === undefined || state === undefined || !state.node.running || state.isDeleted) return undefined;
-    const nowMs = this.#clock.epochMs();
-    const behaviour = this.#behaviour(pod);
-    const advanced = advancePod(state.simulated, pod, behaviour, this.#settings.backOff, nowMs);
-    state.simulated = advanced.simulated;
-    const { ip: hostIP, addresses } = state.node;
-    const podIP = pod.spec.hostNetwork === true ? hostIP : addresses.allocate(state.simulated.uid, pod.status?.podIP);
-    await this.#writeStatus(
-      pod,
-      state,
-      simulatedPodStatus(state.simulated, pod, behaviour, { hostIP, podIP }, nowMs),
-      signal,
-    );
-    if (state.simulated.isOver && pod.metadata.deletionTimestamp !== undefined)
-      await this.#deletePod(pod, state, signal);
-    return advanced.nextMs === undefined
-      ? undefined
-      : { requeueAfterMs: Math.max(1, advanced.nextMs - this.#clock.epochMs()) };
-  }
-
-  /** Returns the state of a pod, or creates it for a new pod. Undefined for deleted pods and pods of other nodes. */
-  #podState(key: string, pod: Pod | undefined): PodState | undefined {
-    const state = this.#pods.get(key);
-    const uid = pod?.metadata.uid;
-    if (state !== undefined && state.simulated.uid === uid) return state;
-    if (state !== undefined) {
-      state.node.addresses.release(state.simulated.uid);
-      this.#pods.delete(key);
-    }
-    const node = this.#nodes.get(pod?.spec.nodeName ?? '');
-    if (pod === undefined || node === undefined) return undefined;
-    const newState: PodState = {
-      simulated: restorePod(pod, this.#clock.epochMs()),
-      node,
-      writtenStatusKey: undefined,
-      isDeleted: false,
-    };
-    if (newState.simulated.isOver && pod.status !== undefined)
-      newState.writtenStatusKey = statusComparisonKey(pod.status);
-    this.#pods.set(key, newState);
-    return newState;
-  }
-
-  #behaviour(pod: Pod): PodBehaviour {
-    try {
-      return behaviourOf(pod, this.#settings.behaviour);
-    } catch (error) {
-      // An invalid behaviour is shown as a container error, like an invalid container configuration in a kubelet.
-      return { pull: { error: (error as Error).message } };
-    }
-  }
-
-  async #writeStatus(pod: Pod, state: PodState, status: PodStatus, signal: AbortSignal): Promise<void> {
-    if (hasFinalPhase(pod)) return;
-    const newStatusKey = statusComparisonKey(status);
-    if (newStatusKey === state.writtenStatusKey) return;
-    const { name, namespace, uid } = pod.metadata;
-    // With the uid the apiserver rejects the patch if another pod with the same name exists by now.
-    const patch = { metadata: { uid }, status };
-    await ignoreIfReplaced(() =>
-      this.#client.resource(pods).patch(name, patch, { type: 'strategic', subresource: 'status', namespace, signal }),
-    );
-    state.writtenStatusKey = newStatusKey;
-  }
-
-  async #deletePod(pod: Pod, state: PodState, signal: AbortSignal): Promise<void> {
-    const { name, namespace, uid } = pod.metadata;
-    await ignoreIfReplaced(() =>
-      this.#client.resource(pods).delete(name, { namespace, gracePeriodSeconds: 0, preconditions: { uid }, signal }),
-    );
-    state.isDeleted = true;
-  }
-}
-
-/** Whether the reported phase is final. A final phase must never change. */
-function hasFinalPhase(pod: Pod): boolean {
-  return pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-}
-
-/** Runs a write and ignores errors for a pod that was deleted or replaced. The watch reports that change. */
-async function ignoreIfReplaced(write: () => Promise<unknown>): Promise<void> {
-  try {
-    await write();
-  } catch (error) {
-    if (!isNotFound(error) && !isConflict(error)) throw error;
-  }
-}
-
-function withoutManagedFields(pod: Pod): Pod {
-  pod.metadata.managedFields = undefined;
-  return pod;
 }

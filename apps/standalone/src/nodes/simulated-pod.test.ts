@@ -2,12 +2,18 @@ import type { ContainerStatus, Pod, PodSpec } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import { expect, test } from 'vitest';
 import type { PodBehaviour } from './behaviour.ts';
-import { advancePod, restorePod, type SimulatedPod } from './simulated-pod.ts';
-import { simulatedPodStatus } from './pod-status.ts';
+import { SimulatedPod, type PodHost } from './simulated-pod.ts';
 
 const startMs = Date.parse('2026-01-01T00:00:00Z');
-const backOff = { initialMs: 10_000, maxMs: 300_000 };
-const addresses = { hostIP: '198.18.0.1', podIP: '10.128.0.2' };
+const host: PodHost = {
+  ip: '198.18.0.1',
+  firstBackOffMs: 10_000,
+  objects: undefined,
+  node: () => undefined,
+  others: () => [],
+  allocateAddress: () => '10.128.0.2',
+  releaseAddress: () => undefined,
+};
 
 function podOf(spec: Partial<PodSpec> = {}): Pod {
   return {
@@ -19,14 +25,12 @@ function podOf(spec: Partial<PodSpec> = {}): Pod {
 /** Lists the changes of a pod as `+seconds phase container: state`, until there are none left or the time is over. */
 function timeline(pod: Pod, behaviour: PodBehaviour, untilMs = 120_000): string[] {
   const lines: string[] = [];
-  let simulated: SimulatedPod = restorePod(pod, startMs);
+  const simulated = new SimulatedPod(pod, host, startMs);
   for (let nowMs = startMs; nowMs <= startMs + untilMs; ) {
-    const next = advancePod(simulated, pod, behaviour, backOff, nowMs);
-    simulated = next.simulated;
-    const status = simulatedPodStatus(simulated, pod, behaviour, addresses, nowMs);
+    const { status, ...next } = simulated.sync(pod, behaviour, nowMs);
     const all = [...(status.initContainerStatuses ?? []), ...(status.containerStatuses ?? [])];
     lines.push([`+${(nowMs - startMs) / 1000}`, status.reason ?? status.phase, ...all.map(describeStatus)].join(' '));
-    if (next.nextMs === undefined) return [...lines, simulated.isOver ? 'over' : 'still'];
+    if (next.nextMs === undefined) return [...lines, simulated.isActive ? 'still' : 'over'];
     expect(next.nextMs).toBeGreaterThan(nowMs);
     nowMs = next.nextMs;
   }
@@ -45,7 +49,6 @@ test('by default a pod is ready immediately and keeps running', () => {
 test('image pull, start and readiness are delayed as configured', () => {
   expect(timeline(podOf(), { pull: { afterMs: 1000 }, startMs: 500, readyAfterMs: 2000 })).toEqual([
     '+0 Pending app: ContainerCreating',
-    '+1 Pending app: ContainerCreating',
     '+1.5 Running app: running',
     '+3.5 Running app: running ready',
     'still',
@@ -53,11 +56,12 @@ test('image pull, start and readiness are delayed as configured', () => {
 });
 
 test('a failing image pull is retried with back-off', () => {
-  expect(timeline(podOf(), { pull: { error: 'gone' } }, 75_000)).toEqual([
+  expect(timeline(podOf(), { pull: { error: 'gone' } }, 30_000)).toEqual([
     '+0 Pending app: ErrImagePull',
-    '+10 Pending app: ImagePullBackOff',
-    '+30 Pending app: ImagePullBackOff',
-    '+70 Pending app: ImagePullBackOff',
+    '+2 Pending app: ImagePullBackOff',
+    '+10 Pending app: ErrImagePull',
+    '+12 Pending app: ImagePullBackOff',
+    '+30 Pending app: ErrImagePull',
     '...',
   ]);
 });
@@ -96,7 +100,7 @@ test('init containers run one after another, and sidecars end with the app conta
   expect(timeline(podOf({ initContainers, restartPolicy: 'Never' }), { containers })).toEqual([
     '+0 Pending first: exit 0 ready side: running ready second: running app: PodInitializing',
     '+3 Running first: exit 0 ready side: running ready second: exit 0 ready app: running ready',
-    '+4 Succeeded first: exit 0 ready side: exit 0 second: exit 0 ready app: exit 0',
+    '+4 Succeeded first: exit 0 side: exit 0 second: exit 0 app: exit 0',
     'over',
   ]);
 });
@@ -119,7 +123,11 @@ test('a pod fails after activeDeadlineSeconds', () => {
 });
 
 test('a deleted pod exits as configured, at the latest after its grace period', () => {
-  const running = { containerStatuses: [statusRunning('app')], startTime: formatTime(startMs - 1000) };
+  const running = {
+    podIP: '10.128.0.2',
+    containerStatuses: [statusRunning('app')],
+    startTime: formatTime(startMs - 1000),
+  };
   const deletedPodTimeline = (behaviour: PodBehaviour): string[] => {
     const pod = podOf();
     const metadata = { ...pod.metadata, deletionTimestamp: formatTime(startMs + 30_000) };
@@ -148,9 +156,9 @@ test('the state of a pod is restored from its status', () => {
   };
   const pod = { ...podOf(), status: { containerStatuses: [crashedStatus] } };
   expect(timeline(pod, {})).toEqual(['+0 Running app: running ready x3', 'still']);
-  const runningPod = { ...podOf(), status: { containerStatuses: [statusRunning('app')] } };
-  const { simulated } = advancePod(restorePod(runningPod, startMs), runningPod, {}, backOff, startMs);
-  const [status] = simulatedPodStatus(simulated, runningPod, {}, addresses, startMs).containerStatuses ?? [];
+  const runningPod = { ...podOf(), status: { podIP: '10.128.0.2', containerStatuses: [statusRunning('app')] } };
+  const [status] =
+    new SimulatedPod(runningPod, host, startMs).sync(runningPod, {}, startMs).status.containerStatuses ?? [];
   expect(status?.state?.running?.startedAt).toBe(formatTime(startMs - 1000));
 });
 

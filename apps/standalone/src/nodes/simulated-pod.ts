@@ -1,155 +1,327 @@
-import { isPodTerminal, type Container, type Pod } from '@wherry/api';
-import { behaviourOfContainer, type PodBehaviour } from './behaviour.ts';
+import { isPodTerminal, type Container, type Node, type Pod, type PodStatus } from '@wherry/api';
 import {
-  restoreContainer,
-  terminateContainer,
+  activeDeadlineMs,
+  admitPod,
+  allContainers,
+  computePodStatus,
+  findPendingAllocation,
+  forgetChangedContainers,
+  grantResize,
+  newPodHistory,
+  nextBackOff,
+  planPod,
+  statusEvents,
+  withAllocation,
+  withOthersConditions,
+  withReportedResources,
+  type ObservedPod,
+  type PodAction,
+  type PodEvent,
+  type PodHistory,
+} from '@wherry/kubelet/pod-core';
+import { behaviourOfContainer, type ContainerBehaviour, type PodBehaviour } from './behaviour.ts';
+import { checkContainer, checkVolumes, type ConfigObjects } from './check-configuration.ts';
+import {
   advanceContainer,
-  newSimulatedContainer,
-  type BackOff,
+  restoreContainers,
+  sandboxId,
+  startedContainer,
   type SimulatedContainer,
 } from './simulated-container.ts';
+import { SimulatedImages } from './simulated-images.ts';
+import { configuredReadiness, runProbes } from './simulated-probes.ts';
 
-/** State of a simulated pod. */
-export interface SimulatedPod {
-  readonly uid: string;
-  readonly acceptedAtMs: number;
-  readonly containers: Readonly<Record<string, SimulatedContainer>>;
-  /** Time at which the containers received the stop signal. */
-  readonly stoppingSinceMs?: number | undefined;
-  /** Reason and message in the status of a pod that has failed as a whole. */
-  readonly failed?: { readonly reason: string; readonly message: string } | undefined;
-  /** Whether all containers have ended, and none will be restarted. */
-  readonly isOver: boolean;
+/** The node of a simulated pod. */
+export interface PodHost {
+  readonly ip: string;
+  readonly firstBackOffMs: number;
+  /** Present if the node is realistic. Only then can a pod be refused, lack an object, or fail a probe. */
+  readonly objects: ConfigObjects | undefined;
+  node(): Node | undefined;
+  /** Returns the other pods that use resources of the node. */
+  others(): readonly Pod[];
+  allocateAddress(): string;
+  releaseAddress(): void;
 }
 
-/** Creates the state of a pod. For a pod from an earlier run of the simulation it is restored from the pod's status. */
-export function restorePod(pod: Pod, nowMs: number): SimulatedPod {
-  const { status } = pod;
-  const statuses = [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])];
-  // Containers that have not started yet get their state when they start.
-  const startedContainers = statuses.filter(
-    ({ state, lastState }) => state?.waiting === undefined || lastState?.terminated,
-  );
-  return {
-    uid: pod.metadata.uid ?? '',
-    acceptedAtMs: Date.parse(status?.startTime ?? '') || nowMs,
-    containers: Object.fromEntries(startedContainers.map((one) => [one.name, restoreContainer(one, nowMs)])),
-    isOver: isPodTerminal(pod),
-  };
+export interface PodSync {
+  readonly status: PodStatus;
+  readonly events: readonly PodEvent[];
+  /** Time of the next change. */
+  readonly nextMs: number | undefined;
+  /** Whether the pod was deleted, and its containers have ended. */
+  readonly isGone: boolean;
 }
 
-/** Advances a pod to the current time. @returns the new state, and the time of its next change */
-export function advancePod(
-  simulated: SimulatedPod,
-  pod: Pod,
-  behaviour: PodBehaviour,
-  backOff: BackOff,
-  nowMs: number,
-): { simulated: SimulatedPod; nextMs: number | undefined } {
-  if (simulated.isOver) return { simulated, nextMs: undefined };
-  if (pod.metadata.deletionTimestamp !== undefined) return advanceDeletedPod(simulated, pod, behaviour, nowMs);
-  const deadlineMs = deadlineOf(simulated, pod);
-  if (deadlineMs !== undefined && nowMs >= deadlineMs) {
-    const message = 'Pod was active on the node longer than the specified deadline';
-    return { simulated: endPod(simulated, 137, nowMs, { reason: 'DeadlineExceeded', message }), nextMs: undefined };
-  }
-  const result = advanceRunningPod(simulated, pod, behaviour, backOff, nowMs);
-  return {
-    simulated: result.simulated,
-    nextMs: result.simulated.isOver ? undefined : earliest(result.nextMs, deadlineMs),
-  };
-}
+/** The creation of the missing object ends the wait, so this time only keeps the event fresh. */
+const missingObjectMs = 600_000;
+/** Time after which a pod continues whose containers keep changing without any delay. */
+const pauseMs = 100;
 
-function deadlineOf(simulated: SimulatedPod, pod: Pod): number | undefined {
-  const seconds = pod.spec.activeDeadlineSeconds;
-  return seconds === undefined ? undefined : simulated.acceptedAtMs + seconds * 1000;
-}
+/**
+ * A pod whose containers only exist as data. The kubelet's own functions plan each step and compute the status. This
+ * class takes the place of the kubelet's worker and of the runtime. It does no I/O.
+ */
+export class SimulatedPod {
+  readonly history: PodHistory;
+  readonly #host: PodHost;
+  readonly #images: SimulatedImages;
+  /** The runs of all containers, newest first. Of each container, the last two are kept. */
+  #runs: SimulatedContainer[];
+  #ip: string | undefined;
+  #pod: Pod;
+  #behaviour: PodBehaviour = {};
+  #reported: PodStatus | undefined;
+  #probeFailures = new Set<string>();
+  #events: PodEvent[] = [];
+  #isGone = false;
 
-/** Advances the containers: init containers and sidecars in their order, then app containers. */
-function advanceRunningPod(
-  simulated: SimulatedPod,
-  pod: Pod,
-  behaviour: PodBehaviour,
-  backOff: BackOff,
-  nowMs: number,
-) {
-  const policy = pod.spec.restartPolicy ?? 'Always';
-  const containers: Record<string, SimulatedContainer> = { ...simulated.containers };
-  let nextMs: number | undefined;
-  const advance = (container: Container, role: 'init' | 'sidecar' | 'app'): SimulatedContainer => {
-    const restarts = (exitCode: number): boolean => {
-      if (role === 'sidecar') return true;
-      if (policy === 'Never') return false;
-      return exitCode !== 0 || (role === 'app' && policy === 'Always');
-    };
-    const containerBehaviour = behaviourOfContainer(behaviour, container, role);
-    const advanced = advanceContainer(
-      containers[container.name] ?? newSimulatedContainer(nowMs),
-      containerBehaviour,
-      restarts,
-      backOff,
-      nowMs,
+  constructor(pod: Pod, host: PodHost, nowMs: number) {
+    this.#pod = pod;
+    this.#host = host;
+    this.history = newPodHistory(Date.parse(pod.status?.startTime ?? '') || nowMs);
+    this.#runs = restoreContainers(pod, nowMs);
+    this.#images = new SimulatedImages(
+      this.history,
+      this.#runs.map(({ image }) => image),
+      host.firstBackOffMs,
     );
-    containers[container.name] = advanced.container;
-    nextMs = earliest(nextMs, advanced.nextMs);
-    return advanced.container;
-  };
-  for (const container of pod.spec.initContainers ?? []) {
-    const isSidecar = container.restartPolicy === 'Always';
-    const { state } = advance(container, isSidecar ? 'sidecar' : 'init');
-    if (isSidecar ? state.name === 'running' : state.name === 'ended' && state.terminated.exitCode === 0) continue;
-    const failed = !isSidecar && state.name === 'ended';
-    const now = { ...simulated, containers };
-    return { simulated: failed ? endPod(now, 0, nowMs) : now, nextMs };
+    if (this.#runs.length > 0) this.history.allocation = findPendingAllocation(withReportedResources(pod), pod);
+    if (isPodTerminal(pod)) this.history.released = true;
+    else if (pod.status?.podIP !== undefined) this.#createSandbox();
+    else this.#admit();
   }
-  const ended = pod.spec.containers.map((container) => {
-    const { state } = advance(container, 'app');
-    return state.name === 'ended';
-  });
-  const now = { ...simulated, containers };
-  return { simulated: ended.every(Boolean) ? endPod(now, 0, nowMs) : now, nextMs };
-}
 
-/** Advances a deleted pod. Each container exits as configured, at the latest at the end of the grace period. */
-function advanceDeletedPod(simulated: SimulatedPod, pod: Pod, behaviour: PodBehaviour, nowMs: number) {
-  const stoppingSinceMs = simulated.stoppingSinceMs ?? nowMs;
-  const killMs = Math.max(Date.parse(pod.metadata.deletionTimestamp ?? ''), stoppingSinceMs);
-  const containers: Record<string, SimulatedContainer> = { ...simulated.containers };
-  let nextMs: number | undefined;
-  const all = [...(pod.spec.initContainers ?? []), ...pod.spec.containers];
-  for (const container of all) {
-    const one = containers[container.name];
-    if (one?.state.name !== 'running') continue;
-    const role = pod.spec.containers.includes(container) ? 'app' : 'sidecar';
-    const { afterMs = 0, code = 0 } = behaviourOfContainer(behaviour, container, role).stop ?? {};
-    const exitMs = stoppingSinceMs + afterMs;
-    if (exitMs <= nowMs && exitMs <= killMs) {
-      containers[container.name] = terminateContainer(one, code, code === 0 ? 'Completed' : 'Error', exitMs);
-    } else if (killMs <= nowMs) {
-      containers[container.name] = terminateContainer(one, 137, 'Error', killMs);
-    } else {
-      nextMs = earliest(nextMs, Math.min(exitMs, killMs));
+  /** The pod, with the resources that its node has granted. */
+  get granted(): Pod {
+    return withAllocation(this.#pod, this.history.allocation);
+  }
+
+  get isActive(): boolean {
+    return !this.history.released && !this.#isGone;
+  }
+
+  /** Whether a container waits for a ConfigMap or Secret. */
+  get lacksObject(): boolean {
+    return Object.values(this.history.holds).some(isMissingObject);
+  }
+
+  /** Returns the runs of a container, newest first, with their specs and behaviours. */
+  runsOf(name?: string): { run: SimulatedContainer; container: Container; behaviour: ContainerBehaviour }[] {
+    const specs = new Map(allContainers(this.granted).map((container) => [container.name, container]));
+    return this.#runs
+      .filter((run) => name === undefined || run.name === name)
+      .map((run) => {
+        const container = { ...specs.get(run.name), name: run.name, image: run.image };
+        return { run, container, behaviour: this.#behaviourOf(container) };
+      });
+  }
+
+  /** Lets containers that wait for a ConfigMap or Secret try again in the next sync. */
+  retryObjects(): void {
+    for (const [name, hold] of Object.entries(this.history.holds))
+      if (isMissingObject(hold)) delete this.history.holds[name];
+  }
+
+  /** Advances the pod to the current time. */
+  sync(pod: Pod, behaviour: PodBehaviour, nowMs: number): PodSync {
+    this.#behaviour = behaviour;
+    this.#update(pod);
+    forgetChangedContainers(this.history, allContainers(this.granted));
+    let times: (number | undefined)[] = [nowMs + pauseMs];
+    for (let rounds = 16 + 2 * allContainers(pod).length; rounds > 0 && !this.#isGone; rounds--) {
+      const due = [this.#checkDeadline(nowMs), ...this.#images.advance(nowMs), ...this.#advanceContainers(nowMs)];
+      const plan = planPod(this.#knownPod(), this.#observed(), this.history, nowMs);
+      if (plan.actions.length === 0) {
+        times = [...due, plan.wakeAtMs];
+        break;
+      }
+      // Some events follow from a status that lasts only until the next round.
+      if (this.history.resize.isPodStale === true) this.#report(nowMs);
+      for (const action of plan.actions) this.#execute(action, nowMs);
+    }
+    const status = this.#report(nowMs);
+    const next = times.reduce<number>(
+      (first, time = Infinity) => (time > nowMs ? Math.min(first, time) : first),
+      Infinity,
+    );
+    const nextMs = this.#isGone || next >= Number.MAX_SAFE_INTEGER ? undefined : next;
+    return { status, events: this.#events.splice(0), nextMs, isGone: this.#isGone };
+  }
+
+  #admit(): void {
+    const node = this.#host.objects && this.#host.node();
+    const input = { pod: this.#pod, appArmor: true, allowedSysctls: [], pressure: [] };
+    const rejection = node && admitPod({ ...input, node, others: this.#host.others() });
+    if (rejection === undefined) return;
+    this.history.failed = { reason: rejection.reason, message: `Pod was rejected: ${rejection.message}` };
+    this.#events.push({ type: 'Warning', ...rejection });
+  }
+
+  #update(pod: Pod): void {
+    const mayBeResized =
+      pod.metadata.generation !== this.#pod.metadata.generation || this.history.allocation !== undefined;
+    const allocatable = this.#host.node()?.status?.allocatable ?? {};
+    const context = { observed: () => this.#observed(), others: () => this.#host.others(), allocatable };
+    const event = mayBeResized ? grantResize(pod, this, context) : undefined;
+    if (event !== undefined) this.#events.push(event);
+    this.#pod = pod;
+  }
+
+  #checkDeadline(nowMs: number): number | undefined {
+    const deadlineMs = activeDeadlineMs(this.#pod, this.history.acceptedAtMs);
+    if (deadlineMs === undefined || this.history.failed !== undefined || this.history.released) return undefined;
+    if (deadlineMs > nowMs) return deadlineMs;
+    this.history.failed = {
+      reason: 'DeadlineExceeded',
+      message: 'Pod was active on the node longer than the specified deadline',
+    };
+    this.#events.push({ type: 'Normal', ...this.history.failed });
+    return undefined;
+  }
+
+  /** Lets containers exit, and runs the probes of the others. @returns the times of their next changes */
+  #advanceContainers(nowMs: number): number[] {
+    const times: number[] = [];
+    const failures = new Set<string>();
+    this.#runs = this.runsOf().map(({ run, container, behaviour }) => {
+      if (run.state !== 'running') return run;
+      const next = advanceContainer(run, behaviour, this.history.kills[run.id]?.deadlineMs, nowMs);
+      if (typeof next !== 'number') return next;
+      const target = { container, behaviour, ip: this.#ip ?? '', startedAtMs: run.startedAtMs };
+      const outcome = (this.#host.objects ? runProbes : configuredReadiness)(target, nowMs);
+      this.history.probes[run.id] = outcome.results;
+      times.push(next, ...outcome.changesAtMs);
+      for (const [key, message] of outcome.failures) {
+        failures.add(`${run.id} ${key}`);
+        if (!this.#probeFailures.has(`${run.id} ${key}`)) this.#note(run.name, 'Warning', 'Unhealthy', message);
+      }
+      return run;
+    });
+    this.#probeFailures = failures;
+    return times;
+  }
+
+  #execute(action: PodAction, nowMs: number): void {
+    const { history } = this;
+    switch (action.type) {
+      case 'createSandbox':
+        return this.#createSandbox();
+      case 'startContainer':
+        return this.#start(action, nowMs);
+      case 'killContainer':
+        return this.#kill(action, nowMs);
+      case 'resizeContainer':
+        return this.#change(action.id, ({ resources }) => ({ resources: { ...resources, ...action.settings } }));
+      case 'resizePod':
+        history.resize.isPodStale = false;
+        return;
+      case 'release':
+      case 'tearDown':
+        history.released = true;
+        this.#isGone = action.type === 'tearDown';
+        // The status keeps the address, although the node may give it to another pod.
+        this.#report(nowMs);
+        this.#ip = undefined;
+        return this.#host.releaseAddress();
+      case 'stopSandbox':
+      case 'removeContainer':
+        throw new Error(`a simulated pod has nothing for the action ${action.type}`);
     }
   }
-  return { simulated: { ...simulated, containers, stoppingSinceMs, isOver: nextMs === undefined }, nextMs };
+
+  #kill(
+    { id, name, message, graceSeconds, restart }: Extract<PodAction, { type: 'killContainer' }>,
+    nowMs: number,
+  ): void {
+    const { kills, failed } = this.history;
+    if (kills[id] === undefined) this.#note(name, 'Normal', 'Killing', message);
+    // Without the option `realistic`, the deadline of a pod kills its containers at once.
+    const isAbrupt = failed !== undefined && this.#host.objects === undefined;
+    kills[id] = { deadlineMs: nowMs + (isAbrupt ? 0 : graceSeconds * 1_000), restart };
+    if (!isAbrupt) this.#change(id, ({ stoppingSinceMs = nowMs }) => ({ stoppingSinceMs }));
+  }
+
+  #change(id: string, update: (run: SimulatedContainer) => Partial<SimulatedContainer>): void {
+    this.#runs = this.#runs.map((run) => (run.id === id ? { ...run, ...update(run) } : run));
+  }
+
+  #createSandbox(): void {
+    this.#ip = this.#pod.spec.hostNetwork === true ? this.#host.ip : this.#host.allocateAddress();
+  }
+
+  #start({ name, attempt, round, afterExitMs }: Extract<PodAction, { type: 'startContainer' }>, nowMs: number): void {
+    const [pod, { history }, { objects, ip: hostIp, firstBackOffMs }] = [this.granted, this, this.#host];
+    const container = allContainers(pod).find((one) => one.name === name) ?? { name };
+    const record = (event: PodEvent): void => void this.#events.push(event);
+    if (!this.#images.prepare(container, this.#behaviourOf(container), objects !== undefined, nowMs, record)) return;
+    const wait = { sinceMs: nowMs, untilMs: nowMs + missingObjectMs };
+    const volumeProblem = objects && checkVolumes(pod, objects);
+    if (volumeProblem !== undefined) {
+      record({ type: 'Warning', reason: 'FailedMount', message: volumeProblem });
+      history.holds[name] = { reason: 'ContainerCreating', message: '', ...wait };
+      return;
+    }
+    const allocatable = this.#host.node()?.status?.allocatable ?? {};
+    const context = { podIp: this.#ip ?? '', hostIp, nodeName: pod.spec.nodeName ?? '', allocatable };
+    const problem = objects && checkContainer(pod, container, objects, context);
+    if (problem !== undefined) {
+      this.#note(name, 'Warning', 'Failed', `Error: ${problem}`);
+      history.holds[name] = { reason: 'CreateContainerConfigError', message: problem, ...wait };
+      return;
+    }
+    this.#note(name, 'Normal', 'Created', 'Container created');
+    this.#note(name, 'Normal', 'Started', 'Container started');
+    const outdated = this.#runs.filter((run) => run.name === name).slice(1);
+    for (const { id } of outdated) for (const record of [history.kills, history.probes]) delete record[id];
+    this.#runs = [
+      { ...startedContainer(pod, container, attempt, nowMs), round },
+      ...this.#runs.filter((run) => !outdated.includes(run)),
+    ];
+    delete history.holds[name];
+    if (afterExitMs !== undefined)
+      history.restarts[name] = nextBackOff(history.restarts[name], afterExitMs, nowMs, firstBackOffMs);
+  }
+
+  #report(nowMs: number): PodStatus {
+    const pod = this.#knownPod();
+    const input = { pod, observed: this.#observed(), history: this.history, nowMs };
+    const status = computePodStatus(input, { hostIPs: [this.#host.ip] });
+    this.#events.push(...statusEvents(pod, this.#reported, status));
+    // Without the option `realistic`, the statuses have the order of the spec. A kubelet sorts them by name.
+    const position = (name: string): number => pod.spec.containers.findIndex((one) => one.name === name);
+    if (this.#host.objects === undefined) status.containerStatuses?.sort((a, b) => position(a.name) - position(b.name));
+    this.#reported = status;
+    return status;
+  }
+
+  /** Returns the pod with its last computed status. A final phase counts even if somebody else has written it. */
+  #knownPod(): Pod {
+    const stored = this.#pod.status;
+    return {
+      ...this.granted,
+      status: isPodTerminal(this.#pod) ? stored : withOthersConditions(this.#reported, stored),
+    };
+  }
+
+  #observed(): ObservedPod {
+    const [ip, createdAtMs] = [this.#ip, this.history.acceptedAtMs];
+    const sandboxes =
+      ip === undefined
+        ? []
+        : [{ id: sandboxId, attempt: 0, running: true, pid: 0, createdAtMs, ip, networkReady: true }];
+    return { sandboxes, containers: this.#runs };
+  }
+
+  #behaviourOf(container: Container): ContainerBehaviour {
+    return behaviourOfContainer(this.#pod, this.#behaviour, container, this.#host.objects !== undefined);
+  }
+
+  #note(container: string, type: PodEvent['type'], reason: string, message: string): void {
+    this.#events.push({ container, type, reason, message });
+  }
 }
 
-/** Terminates all running containers with an exit code and ends the pod. */
-function endPod(
-  simulated: SimulatedPod,
-  exitCode: number,
-  nowMs: number,
-  failed?: SimulatedPod['failed'],
-): SimulatedPod {
-  const reason = exitCode === 0 ? 'Completed' : 'Error';
-  const ended = Object.entries(simulated.containers).map(([name, one]) => [
-    name,
-    terminateContainer(one, exitCode, reason, nowMs),
-  ]);
-  return { ...simulated, containers: Object.fromEntries(ended), failed, isOver: true };
-}
-
-function earliest(a: number | undefined, b: number | undefined): number | undefined {
-  if (a === undefined || b === undefined) return a ?? b;
-  return Math.min(a, b);
+function isMissingObject({ reason }: { readonly reason: string }): boolean {
+  return reason === 'ContainerCreating' || reason === 'CreateContainerConfigError';
 }

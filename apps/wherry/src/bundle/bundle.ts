@@ -17,6 +17,7 @@ const scriptSources: Readonly<Record<string, string>> = {
   compose: 'apps/wherry/src/compose/main.ts',
   'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
   'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
+  play: 'apps/standalone/src/play/main.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',
 };
 

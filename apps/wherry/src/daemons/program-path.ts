@@ -20,6 +20,11 @@ export function programPath(app: string): string {
   return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../${app}/src/main.ts`);
 }
 
+/** Returns the main file of the program that runs the cluster of `wherry play`. */
+export function playProgramPath(): string {
+  return resolveFromModule(isBundle ? './play.mjs' : '../../../standalone/src/play/main.ts');
+}
+
 /** Returns the path of a file or folder in deploy/, such as `cluster-dns.yaml`. */
 export function deployFilePath(name: string): string {
   return resolveFromModule(isBundle ? `../deploy/${name}` : `../../../../deploy/${name}`);

@@ -1,0 +1,72 @@
+import { once } from 'node:events';
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import { createServer, type Server } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { internalError, serviceUnavailable, StatusError } from '@wherry/apimachinery';
+import type { Clock } from '@wherry/client';
+import type { MetricsApi } from '@wherry/metrics-server/api';
+import type { ClusterCredentials } from '../cluster/credentials.ts';
+import type { SimulationState } from '../nodes/simulated-nodes.ts';
+import { sendLog } from './simulated-logs.ts';
+import { createMetricsApi } from './simulated-metrics.ts';
+
+/**
+ * Serves the logs and the metrics API of all simulated nodes on 127.0.0.1. It accepts only the apiserver, which has
+ * authorized each request.
+ */
+export class NodeServer implements AsyncDisposable {
+  readonly #server: Server;
+  readonly #clock: Clock;
+  #source: { readonly state: SimulationState; readonly metrics: MetricsApi } | undefined;
+
+  private constructor({ serving, frontProxy }: ClusterCredentials, clock: Clock) {
+    this.#clock = clock;
+    const tls = { ...serving, ca: frontProxy.ca, requestCert: true, rejectUnauthorized: true };
+    this.#server = createServer(tls, (request, response) => {
+      this.#answer(request, response).catch((error: unknown) => sendError(request, response, error));
+    });
+  }
+
+  static async listen(credentials: ClusterCredentials, clock: Clock): Promise<NodeServer> {
+    const created = new NodeServer(credentials, clock);
+    await once(created.#server.listen(0, '127.0.0.1'), 'listening');
+    return created;
+  }
+
+  get port(): number {
+    return (this.#server.address() as AddressInfo).port;
+  }
+
+  /** Begins to answer. The apiserver needs the port before the nodes exist. */
+  serve(state: SimulationState): void {
+    this.#source = { state, metrics: createMetricsApi(state, this.#clock) };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const closed = once(this.#server.close(), 'close');
+    this.#server.closeAllConnections();
+    await closed;
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (this.#source === undefined) throw serviceUnavailable('the simulated nodes have not started yet');
+    const url = new URL(request.url ?? '/', 'https://node');
+    if (isForLog(request)) return sendLog(this.#source.state, url, response, this.#clock.epochMs());
+    const body = this.#source.metrics.answer(request.method ?? 'GET', url, request.headers.accept);
+    response.writeHead(200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
+  }
+}
+
+function isForLog({ url = '' }: IncomingMessage): boolean {
+  return url.startsWith('/containerLogs/');
+}
+
+function sendError(request: IncomingMessage, response: ServerResponse, error: unknown): void {
+  if (response.headersSent) return void response.destroy();
+  const { status } = error instanceof StatusError ? error : internalError((error as Error).message);
+  // A kubelet answers with plain text.
+  const [type, body] = isForLog(request)
+    ? ['text/plain', status.message]
+    : ['application/json', JSON.stringify(status)];
+  response.writeHead(status.code ?? 500, { 'content-type': type }).end(body);
+}

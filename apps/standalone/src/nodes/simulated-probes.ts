@@ -1,0 +1,82 @@
+import type { Container, Probe } from '@wherry/api';
+import type { ProbeResults } from '@wherry/kubelet/pod-core';
+import type { ContainerBehaviour } from './behaviour.ts';
+
+/** A running container, as its probes see it. */
+export interface ProbedContainer {
+  readonly container: Container;
+  readonly behaviour: ContainerBehaviour;
+  readonly ip: string;
+  readonly startedAtMs: number;
+}
+
+export interface ProbeOutcome {
+  readonly results: ProbeResults;
+  /** The failed probes that deserve an event, by a key that is different for each. */
+  readonly failures: ReadonlyMap<string, string>;
+  /** Times at which the outcome changes. */
+  readonly changesAtMs: readonly number[];
+}
+
+/** A readiness probe that keeps failing is reported again before its event expires. */
+const repeatMs = 1_800_000;
+
+/** Returns the readiness that the behaviour alone gives. The probes in the spec have no effect. */
+export function configuredReadiness({ behaviour, startedAtMs }: ProbedContainer, nowMs: number): ProbeOutcome {
+  const readyMs = startedAtMs + (behaviour.readyAfterMs ?? 0);
+  return {
+    results: { ready: behaviour.ready !== false && readyMs <= nowMs },
+    failures: new Map(),
+    changesAtMs: [readyMs],
+  };
+}
+
+/** Computes the results of a container's probes from the time since its start. Each probe always has the same outcome. */
+export function runProbes(target: ProbedContainer, nowMs: number): ProbeOutcome {
+  const { container, startedAtMs } = target;
+  const configured = configuredReadiness(target, nowMs);
+  const failures = new Map<string, string>();
+  const changesAtMs = [...configured.changesAtMs];
+  /** @returns whether the probe has succeeded, or undefined while it has no result */
+  const run = (kind: 'Startup' | 'Liveness' | 'Readiness', probe: Probe | undefined): boolean | undefined => {
+    if (probe === undefined) return true;
+    const { initialDelaySeconds = 0, periodSeconds = 10, failureThreshold = 3 } = probe;
+    const firstMs = startedAtMs + initialDelaySeconds * 1_000;
+    const problem = problemOf(target, probe, kind === 'Readiness');
+    changesAtMs.push(firstMs);
+    if (nowMs < firstMs) return undefined;
+    if (problem === undefined) return true;
+    const attempts = Math.floor((nowMs - firstMs) / (periodSeconds * 1_000)) + 1;
+    const isDecided = attempts >= failureThreshold;
+    const repeats = Math.floor((nowMs - firstMs) / repeatMs);
+    failures.set(`${kind} ${Math.min(attempts, failureThreshold)} ${repeats}`, `${kind} probe failed: ${problem}`);
+    changesAtMs.push(firstMs + (isDecided ? (repeats + 1) * repeatMs : attempts * periodSeconds * 1_000));
+    return isDecided ? false : undefined;
+  };
+  const started = run('Startup', container.startupProbe);
+  if (started !== true)
+    return {
+      results: { started: false, ready: false, failed: started === false ? 'startup' : undefined },
+      failures,
+      changesAtMs,
+    };
+  const failed = run('Liveness', container.livenessProbe) === false ? 'liveness' : undefined;
+  const ready = run('Readiness', container.readinessProbe) === true && configured.results.ready;
+  return { results: { ready, failed }, failures, changesAtMs };
+}
+
+function problemOf(
+  { container, behaviour, ip }: ProbedContainer,
+  probe: Probe,
+  isReadiness: boolean,
+): string | undefined {
+  const named = (probe.httpGet ?? probe.tcpSocket ?? probe.grpc)?.port;
+  const port = typeof named === 'string' ? container.ports?.find(({ name }) => name === named)?.containerPort : named;
+  if (named !== undefined && port === undefined) return `port "${named}" not found`;
+  if (port !== undefined && behaviour.listen?.includes(port) === false) {
+    const request = probe.httpGet ? `Get "http://${ip}:${port}${probe.httpGet.path ?? '/'}": ` : '';
+    return `${request}dial tcp ${ip}:${port}: connect: connection refused`;
+  }
+  if (isReadiness && behaviour.ready === false) return 'the simulated container is not ready';
+  return probe.exec?.command?.join() === 'false' ? '' : undefined;
+}

@@ -1,0 +1,22 @@
+import { createInterface } from 'node:readline';
+import { once } from 'node:events';
+import { startPlayground, type PlayOptions } from './start-playground.ts';
+
+// `wherry play` starts this program with its options as JSON. The program answers with one line of JSON, and runs until
+// its input is closed. So it never outlives the command, on any operating system.
+const stopped = Promise.race([
+  once(createInterface({ input: process.stdin }), 'close'),
+  ...(['SIGINT', 'SIGTERM'] as const).map((signal) => new Promise((resolve) => process.on(signal, resolve))),
+]);
+// The command may be gone before the answer is written.
+process.stdout.on('error', () => undefined);
+try {
+  await using playground = await startPlayground(JSON.parse(process.argv[2] ?? '') as PlayOptions);
+  const { config, kubeconfig } = playground;
+  process.stdout.write(`${JSON.stringify({ config, kubeconfig })}\n`);
+  await stopped;
+} catch (error) {
+  process.stdout.write(`${JSON.stringify({ error: (error as Error).message })}\n`);
+  process.exitCode = 1;
+}
+process.stdin.destroy();

@@ -1,0 +1,78 @@
+import { mkdir, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { nodes } from '@wherry/api';
+import type { ClientConfig } from '@wherry/client';
+import { startCluster, type Cluster } from '../cluster/start-cluster.ts';
+
+export interface PlayOptions {
+  readonly nodes: number;
+  readonly port: number;
+  /** Absolute path of the folder that keeps the data. Without it, the data is in memory. */
+  readonly dataDir?: string;
+  /** Absolute paths of manifests and their folders. */
+  readonly manifests: readonly string[];
+}
+
+export interface Playground extends AsyncDisposable {
+  readonly config: ClientConfig;
+  /** Path of the administrator's kubeconfig. */
+  readonly kubeconfig: string;
+}
+
+/** A laptop's size, so that a learner can fill a node. */
+const capacity = { cpu: '4', memory: '8Gi' };
+
+/** Starts the cluster of `wherry play`. @throws {Error} with one line for the user */
+export async function startPlayground(options: PlayOptions): Promise<Playground> {
+  const { dataDir, port, manifests } = options;
+  if (dataDir !== undefined) await prepareFolder(dataDir);
+  const store = dataDir === undefined ? 'memory' : { path: dataDir };
+  const cluster = await startCluster({ realistic: true, store, port, nodes: { count: options.nodes, capacity } }).catch(
+    (error: unknown) => {
+      throw new Error(explainStartError(error, options), { cause: error });
+    },
+  );
+  try {
+    if (dataDir !== undefined) await removeOtherNodes(cluster);
+    await cluster.apply(manifests);
+    const kubeconfig = await cluster.writeKubeconfig(dataDir && join(dataDir, 'kubeconfig'));
+    return { config: cluster.config, kubeconfig, [Symbol.asyncDispose]: () => cluster.stop() };
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}
+
+async function prepareFolder(path: string): Promise<void> {
+  let names: string[];
+  try {
+    await mkdir(path, { recursive: true, mode: 0o700 });
+    names = await readdir(path);
+  } catch (error) {
+    throw new Error(`cannot use the data folder: ${(error as Error).message}`, { cause: error });
+  }
+  const isCluster = names.includes('store') || names.includes('pki');
+  if (!isCluster && names.some((name) => !name.startsWith('.')))
+    throw new Error(`the data folder ${path} contains other files. Choose an empty folder`);
+}
+
+/** An earlier run with the same folder may have had more nodes. */
+async function removeOtherNodes({ client, nodes: { names } }: Cluster): Promise<void> {
+  for (const { metadata, status } of (await client.resource(nodes).list()).items) {
+    const isSimulated = status?.nodeInfo?.containerRuntimeVersion?.startsWith('simulated://') === true;
+    if (isSimulated && !names.includes(metadata.name)) await client.resource(nodes).delete(metadata.name);
+  }
+}
+
+function explainStartError(error: unknown, { port, dataDir }: PlayOptions): string {
+  const causes: NodeJS.ErrnoException[] = [];
+  for (let at = error; at instanceof Error && causes.length < 8; at = at.cause) causes.push(at);
+  const has = (code: string): boolean => causes.some((one) => one.code === code);
+  const message = causes.at(-1)?.message.split('\n')[0] ?? String(error);
+  if (has('EADDRINUSE')) return `the port ${port} is in use. Choose another one with --port`;
+  if (causes.some(({ syscall }) => syscall === 'listen') || dataDir === undefined) return message;
+  if (has('LEVEL_LOCKED'))
+    return `another cluster is using the data folder ${dataDir}. Stop it, or choose another folder`;
+  if (has('EACCES') || has('EPERM') || has('ENOSPC') || has('EROFS')) return `cannot use the data folder: ${message}`;
+  return `the data folder ${dataDir} cannot be opened, and may be damaged: ${message}. To start anew, remove it`;
+}

@@ -8,7 +8,7 @@ class ByName extends BaseSequencer {
   }
 }
 
-const integration = '{apps/*/src,packages/*/src,test/docs,test/cost}/**/*.integration.test.ts';
+const integration = '{apps/*/src,packages/*/src,test/docs,test/cost,test/why}/**/*.integration.test.ts';
 
 /**
  * `fast` has the tests without servers, processes and files; `integration` has those with them, beside the sources too.
@@ -53,6 +53,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
  * `monitoring` monitors that cluster with Prometheus and rsyslog.
  * `docs` runs the commands of the documents, on that cluster too.
  * `dashboard` opens the dashboard in Chromium, which scripts/dashboard-test installs, and also uses that cluster.
+ * `why` breaks things on that cluster and on upstream's control plane, and compares simulated nodes with real ones.
  * `upgrade` makes a cluster with the released version and goes on with this one.
  */
 const onThisHost: TestProjectInlineConfiguration[] = [
@@ -136,6 +137,15 @@ const onThisHost: TestProjectInlineConfiguration[] = [
       fileParallelism: false,
       testTimeout: 180_000,
       hookTimeout: 180_000,
+    },
+  },
+  {
+    test: {
+      name: 'why',
+      include: ['test/why/real/*.test.ts'],
+      fileParallelism: false,
+      testTimeout: 300_000,
+      hookTimeout: 300_000,
     },
   },
   {

@@ -152,7 +152,10 @@ test('events are told, except those that repeat what objects show', () => {
 
 test('text from the cluster cannot control the terminal, and lines have at most 120 columns', () => {
   const message = `\u001b[31mred\u009b2J\r\n\u202enext ${'x'.repeat(300)}`;
-  const lines = storyOf('Pod', 'web-1-a', [pod('web-1-a', 1)], [event('BackOff', message)]).slice(4);
+  const lines = storyOf('Pod', 'web-1-a', [pod('web-1-a', 1)], [event('BackOff', message)])
+    .slice(4)
+    .join('')
+    .split('\n');
   expect(lines[0]).toContain('\\u{1b}[31mred\\u{9b}2J \\u{202e}next');
   expect(Math.max(...lines.map(({ length }) => length))).toBeLessThanOrEqual(120);
   expect(lines.join('').match(/x{2,}/g)?.join('')).toHaveLength(300);

@@ -104,7 +104,7 @@ async function traceObject(
     }
     printer.print(family.steps(log, now()));
   }
-  if (printer.count === 0)
+  if (printer.count === 0 && !signal.aborted)
     err(`Nothing happened to ${found.singular} ${name} in the last ${humanDuration(given.since)}.\n`);
   await causes?.end(isOver());
 }

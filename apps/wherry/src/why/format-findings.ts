@@ -7,14 +7,21 @@ const maxOthers = 4;
 
 /** Formats root causes for a terminal. Namespaces are named only if they differ from `namespace`. */
 export function formatFindings(findings: readonly Finding[], namespace: string | undefined): string {
-  return findings.map((finding) => formatFinding(finding, namespace)).join('\n');
+  return findings.map((finding) => `${wrap(finding.cause, 0)}\n${formatDetails(finding, namespace)}`).join('\n');
 }
 
-export function formatSteps({ steps }: Answer): string {
-  return steps.map(({ ok, text }) => `${ok ? 'ok    ' : 'FAILS '}${wrap(text, 6)}\n`).join('');
+export function formatAnswer(
+  { steps, findings }: Pick<Answer, 'steps' | 'findings'>,
+  namespace: string | undefined,
+): string {
+  const lines = steps.map(({ ok, text }) => `${ok ? 'ok    ' : 'FAILS '}${wrap(text, 6)}\n`).join('');
+  const [first] = findings;
+  if (first === undefined) return lines;
+  const isSaid = findings.length === 1 && first.cause === steps.at(-1)?.text;
+  return isSaid ? `${lines}${formatDetails(first, namespace)}` : `${lines}\n${formatFindings(findings, namespace)}`;
 }
 
-function formatFinding({ cause, chain, affected, evidence, repair }: Finding, namespace: string | undefined): string {
+function formatDetails({ chain, affected, evidence, repair }: Finding, namespace: string | undefined): string {
   const names = (refs: Finding['chain']): string[] =>
     refs.map((ref, index) => {
       const isKnown = ref.namespace === undefined || ref.namespace === (refs[index - 1]?.namespace ?? namespace);
@@ -33,7 +40,7 @@ function formatFinding({ cause, chain, affected, evidence, repair }: Finding, na
   const details = rows.flatMap(([label, lines]) => {
     return lines.map((line, index) => `${index === 0 ? `  ${label}:`.padEnd(indent.length) : indent}${line}\n`);
   });
-  return `${wrap(cause, 0)}\n${details.join('')}`;
+  return details.join('');
 }
 
 function wrap(text: string, margin: number): string {

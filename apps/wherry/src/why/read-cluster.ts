@@ -1,4 +1,4 @@
-import { statusOf, type Invocation } from '@wherry/command-line';
+import type { Invocation } from '@wherry/command-line';
 import { readSnapshot, type ReadOptions, type Snapshot } from '@wherry/diagnosis';
 
 /** Reads what a diagnosis needs, with the connection of a command. */
@@ -15,13 +15,9 @@ export async function readCluster(
   const skewMs = Date.parse(headers.date ?? '') - Date.now();
   const nowMs = io.now().getTime() + (Math.abs(skewMs) > 2_000 ? skewMs : 0);
   const get = async (path: string, accept?: string): Promise<unknown> => {
-    try {
-      const response = await send(path, accept);
-      const text = response.body.toString('utf8');
-      return response.headers['content-type']?.includes('json') ? JSON.parse(text) : text;
-    } catch (error) {
-      throw Object.assign(error as Error, { code: statusOf(error)?.code ?? (error as { code?: unknown }).code });
-    }
+    const response = await send(path, accept);
+    const text = response.body.toString('utf8');
+    return response.headers['content-type']?.includes('json') ? JSON.parse(text) : text;
   };
   return readSnapshot(get, { ...options, nowMs });
 }

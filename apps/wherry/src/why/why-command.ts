@@ -17,7 +17,7 @@ import {
 } from '@wherry/diagnosis';
 import { findApiResource, getObject, resolveTargets, serverResources } from '@wherry/kubectl/resources';
 import { escapeControls } from '../trace/format-step.ts';
-import { formatFindings, formatSteps } from './format-findings.ts';
+import { formatAnswer, formatFindings } from './format-findings.ts';
 import { readCluster } from './read-cluster.ts';
 
 const flags = {
@@ -67,12 +67,12 @@ wherry why --as system:serviceaccount:shop:robot list secrets -n shop`,
     const { unreadable } = snapshot;
     if (unreadable.length > 0)
       err(`Warning: some causes may be missed, because you cannot list ${unreadable.toSorted().join(', ')}\n`);
-    const { findings, steps = [], allowed = true } = result;
+    const { findings, steps } = result;
     if (given.output === 'json') out(`${escapeControls(JSON.stringify({ ...result, unreadable }, undefined, 4))}\n`);
     else if (findings.length === 0 && healthy !== undefined) out(`${healthy}\n`);
     else {
       const namespace = given['all-namespaces'] ? undefined : await session.namespace();
-      out([formatSteps({ allowed, steps, findings }), formatFindings(findings, namespace)].filter(Boolean).join('\n'));
+      out(steps ? formatAnswer({ steps, findings }, namespace) : formatFindings(findings, namespace));
     }
     if (findings.length > 0) throw new SilentExit(1);
   },

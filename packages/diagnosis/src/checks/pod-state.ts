@@ -1,5 +1,5 @@
-import type { Container, ContainerStatus, Job, Pod } from '@wherry/api';
-import { getCondition } from '@wherry/api/pod-logic';
+import type { Container, ContainerStatus, Job, Pod, StatefulSet } from '@wherry/api';
+import { getCondition, isPodReady } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 
@@ -13,6 +13,9 @@ export interface PodContainer {
 
 /** Time after the grace period in which a node normally removes a pod. */
 export const removalMs = 30_000;
+
+/** Time for which a pod of a StatefulSet may be neither ready nor up to date. */
+const replaceMs = 30_000;
 
 /** Returns the init containers and app containers that have a status. */
 export function containersOf({ spec, status }: Pod): PodContainer[] {
@@ -48,4 +51,20 @@ export function hasEndingPod(view: ClusterView, workload: KubeObject): boolean {
   return view.podsOf(workload).some(({ metadata: { deletionTimestamp } }) => {
     return deletionTimestamp !== undefined && view.ageMs(deletionTimestamp) < removalMs;
   });
+}
+
+/** With the policy OrderedReady, a StatefulSet does not replace an outdated pod as long as it is not ready. */
+export function blocksItsReplacement(view: ClusterView, pod: Pod): boolean {
+  const owner = view.ownerOf(pod);
+  if (owner?.kind !== 'StatefulSet' || isPodReady(pod)) return false;
+  const {
+    spec: { updateStrategy, podManagementPolicy },
+    status,
+  } = owner as StatefulSet;
+  const isRolling = updateStrategy?.type !== 'OnDelete' && !updateStrategy?.rollingUpdate?.partition;
+  if (!isRolling || podManagementPolicy === 'Parallel' || status?.updateRevision === undefined) return false;
+  const { labels, deletionTimestamp, creationTimestamp } = pod.metadata;
+  const since = getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? creationTimestamp;
+  const isOld = labels?.['controller-revision-hash'] !== status.updateRevision && deletionTimestamp === undefined;
+  return isOld && view.ageMs(since) > replaceMs;
 }

@@ -8,7 +8,7 @@ import { checkConfiguration } from './configuration.ts';
 import { checkCrashes } from './crashes.ts';
 import { checkImages } from './images.ts';
 import { isNodeLost } from './nodes.ts';
-import { containersOf, isFailureCurrent } from './pod-state.ts';
+import { blocksItsReplacement, containersOf, isFailureCurrent } from './pod-state.ts';
 import { checkReadinessProbes } from './probes.ts';
 import { checkScheduling } from './scheduling.ts';
 
@@ -22,6 +22,8 @@ export function* checkPods(view: ClusterView): Iterable<Observation> {
     const node = view.get('Node', pod.spec.nodeName ?? '');
     if (node !== undefined && isNodeLost(view, node) && !isPodTerminal(pod)) yield symptomOf(pod, node);
     else if (pod.metadata.deletionTimestamp !== undefined || pod.status?.phase === 'Succeeded') continue;
+    // The new template may have repaired the fault of the pod.
+    else if (blocksItsReplacement(view, pod)) continue;
     else if (pod.status?.phase === 'Failed') yield* checkFailedPod(view, pod);
     else if (!pod.spec.nodeName) yield* checkScheduling(view, pod);
     else yield* checkBoundPod(view, pod);

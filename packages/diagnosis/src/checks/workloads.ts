@@ -1,14 +1,12 @@
 import type { Deployment, Job, StatefulSet } from '@wherry/api';
-import { getCondition, isPodReady } from '@wherry/api/pod-logic';
+import { getCondition } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
 import { listKey } from '../snapshot.ts';
 import { commandOn, recreateCommands, sentence, titleOf } from '../wording.ts';
-import { isJobUnresolved } from './pod-state.ts';
+import { blocksItsReplacement, isJobUnresolved } from './pod-state.ts';
 
-/** Time for which a pod of a StatefulSet may be neither ready nor up to date. */
-const replaceMs = 30_000;
 const recentMs = 3_600_000;
 
 /** Reports rollouts that are stuck, and workloads that have given up. The causes in their pods come first. */
@@ -68,18 +66,9 @@ function* checkDeployment(view: ClusterView, deployment: Deployment): Iterable<F
   });
 }
 
-/** With the policy OrderedReady, a StatefulSet does not replace a pod that has never become ready. */
 function* checkStatefulSet(view: ClusterView, set: StatefulSet): Iterable<Fault> {
-  const { updateStrategy, podManagementPolicy } = set.spec;
-  const isRolling = updateStrategy?.type !== 'OnDelete' && !updateStrategy?.rollingUpdate?.partition;
   const wanted = set.status?.updateRevision;
-  if (!isRolling || podManagementPolicy === 'Parallel' || wanted === undefined) return;
-  const stuck = view.ownedBy(set, 'Pod').find((pod) => {
-    const { labels, deletionTimestamp, creationTimestamp } = pod.metadata;
-    const since = getCondition(pod.status?.conditions, 'Ready')?.lastTransitionTime ?? creationTimestamp;
-    const isOld = labels?.['controller-revision-hash'] !== wanted && deletionTimestamp === undefined;
-    return isOld && !isPodReady(pod) && view.ageMs(since) > replaceMs;
-  });
+  const stuck = view.ownedBy(set, 'Pod').find((pod) => blocksItsReplacement(view, pod));
   if (stuck === undefined) return;
   yield faultOf(set, {
     reason: 'RolloutStuck',

@@ -52,7 +52,7 @@ export function explainAccess(snapshot: Snapshot, question: AccessQuestion): Ans
     const { binding, role } = allowing;
     const subject = binding.subjects?.find((one) => isSubject(one, binding, question.user, groups));
     return allowed(
-      `${titleOf(binding)} gives the ${role.kind} ${role.name} to the ${subject?.kind} ${subject?.name}. This role allows ${requestText(question)}.`,
+      `${titleOf(binding)} gives the ${role.kind} ${role.name} to the ${subject?.kind} ${subject?.name}. This role allows the user ${requestText(question)}.`,
     );
   }
   const { grant, repair = grantCommands(question), reason, cause } = findNearest(view, grants, own, question);
@@ -139,7 +139,7 @@ function findNearest(
 function explainNearRule(rule: PolicyRule, question: AccessQuestion): string | undefined {
   const { verb, resource, group, name } = matchParts(rule, question);
   const { verbs, apiGroups = [], resourceNames = [], resources = [] } = rule;
-  if (resource && group && !verb) return `allows only to ${listNames(verbs)} ${question.resource}`;
+  if (resource && group && !verb) return `allows only ${listNames(verbs)} for ${question.resource}`;
   if (resource && verb && !group)
     return `names the API group "${apiGroups.join('", "')}" for ${question.resource} instead of "${question.group}"`;
   if (resource && !name) return `allows this only for ${listNames(resourceNames)}`;

@@ -16,6 +16,7 @@ import { trace } from './apiserver/trace.ts';
 import { clusterLoad } from './cluster/cluster-load.ts';
 import { compose } from './cluster/compose.ts';
 import { packageStart } from './cluster/package-start.ts';
+import { playAndWhy } from './cluster/play.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
 import { addOnMemory } from './node/add-on-memory.ts';
@@ -54,6 +55,7 @@ const parts: Record<string, Part> = {
   standalone,
   'standalone-load': standaloneLoad,
   'package-start': packageStart,
+  play: playAndWhy,
   'cluster-load': clusterLoad,
   dns,
   compose,

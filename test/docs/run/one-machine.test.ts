@@ -15,6 +15,7 @@ const pages: [page: string, includes?: PageOptions['includes']][] = [
   ['docs/getting-started.md', ({ section }) => section !== 'Stop'],
   ['docs/how-a-pod-is-born.md'],
   ['docs/trace.md'],
+  ['docs/why.md'],
   ['docs/time-travel.md'],
   ['docs/writing-a-controller.md'],
   ['docs/load-balancers.md'],

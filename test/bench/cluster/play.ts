@@ -1,0 +1,57 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import { deployments } from '@wherry/api';
+import { runProgram } from '@wherry/basics';
+import { startCluster } from '@wherry/standalone';
+import { count, duration, mebibytes, median, type Table } from '../report.ts';
+import { deployment } from './standalone.ts';
+
+const rounds = 5;
+const podCount = 5_000;
+const timeoutMs = 600_000;
+const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
+const command = `${checkoutRoot}dist/bin/wherry.cjs`;
+
+/** Measures `wherry play` and `wherry why` of the npm package, each beside the command that does the least of its sort. */
+export async function playAndWhy(): Promise<Table> {
+  await runProgram(`${checkoutRoot}scripts/npm-package`, [], { timeoutMs });
+  const plays = [];
+  for (let i = 0; i < rounds; i++) plays.push({ ...(await play()), versionMs: await time(['version', '--client']) });
+  await using cluster = await startCluster({ nodes: 50 });
+  await cluster.client.resource(deployments).create(deployment('web', podCount));
+  await cluster.waitFor(deployments, { name: 'web', namespace: 'default', timeoutMs }, (found) => found?.status?.readyReplicas === podCount);
+  const everything = ['-A', `--kubeconfig=${await cluster.writeKubeconfig()}`];
+  const whys = [];
+  for (let i = 0; i < rounds; i++) whys.push({ whyMs: await time(['why', ...everything]), getMs: await time(['get', 'pods', ...everything]) });
+  const cells = (ownMs: number[], otherMs: number[]): string[] => [duration(median(ownMs)), duration(median(otherMs)), (median(ownMs) / median(otherMs)).toFixed(2)];
+  return {
+    header: ['Commands of the npm package', 'time', 'other command', 'times as long', 'memory (PSS)'],
+    rows: [
+      ['`play` until it is ready, beside `version --client`', ...cells(plays.map((one) => one.readyMs), plays.map((one) => one.versionMs)), mebibytes(median(plays.map((one) => one.bytes)))],
+      [`\`why -A\` with ${count(podCount)} pods, beside \`get pods -A\``, ...cells(whys.map((one) => one.whyMs), whys.map((one) => one.getMs)), ''],
+    ],
+  };
+}
+
+async function time(args: readonly string[]): Promise<number> {
+  const started = performance.now();
+  await runProgram(process.execPath, [command, ...args]);
+  return performance.now() - started;
+}
+
+async function play(): Promise<{ readyMs: number; bytes: number }> {
+  const started = performance.now();
+  const child = spawn(process.execPath, [command, 'play', '--json'], { stdio: ['ignore', 'pipe', 'inherit'] });
+  await once(createInterface({ input: child.stdout }), 'line', { signal: AbortSignal.timeout(timeoutMs) });
+  const readyMs = performance.now() - started;
+  const children = await runProgram('pgrep', ['-P', String(child.pid)]);
+  let bytes = 0;
+  for (const pid of [child.pid, ...children.trim().split('\n')])
+    bytes += Number(/^Pss: +(\d+)/m.exec(await readFile(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1]) * 1024;
+  child.kill();
+  await once(child, 'close');
+  return { readyMs, bytes };
+}

@@ -30,7 +30,7 @@ const tokenTtlMs = 3_600_000;
 export interface RestoreOptions {
   file: string;
   home: string | undefined;
-  /** By default, the address of the interface with the default route. */
+  /** The address of this host. By default it is that of the interface with the default route. */
   nodeIp: string | undefined;
   dockerEndpoint: string;
   ignorePreflightErrors: readonly string[];

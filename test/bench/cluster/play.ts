@@ -22,16 +22,39 @@ export async function playAndWhy(): Promise<Table> {
   for (let i = 0; i < rounds; i++) plays.push({ ...(await play()), versionMs: await time(['version', '--client']) });
   await using cluster = await startCluster({ nodes: 50 });
   await cluster.client.resource(deployments).create(deployment('web', podCount));
-  await cluster.waitFor(deployments, { name: 'web', namespace: 'default', timeoutMs }, (found) => found?.status?.readyReplicas === podCount);
+  await cluster.waitFor(
+    deployments,
+    { name: 'web', namespace: 'default', timeoutMs },
+    (found) => found?.status?.readyReplicas === podCount,
+  );
   const everything = ['-A', `--kubeconfig=${await cluster.writeKubeconfig()}`];
   const whys = [];
-  for (let i = 0; i < rounds; i++) whys.push({ whyMs: await time(['why', ...everything]), getMs: await time(['get', 'pods', ...everything]) });
-  const cells = (ownMs: number[], otherMs: number[]): string[] => [duration(median(ownMs)), duration(median(otherMs)), (median(ownMs) / median(otherMs)).toFixed(2)];
+  for (let i = 0; i < rounds; i++)
+    whys.push({ whyMs: await time(['why', ...everything]), getMs: await time(['get', 'pods', ...everything]) });
+  const cells = (ownMs: number[], otherMs: number[]): string[] => [
+    duration(median(ownMs)),
+    duration(median(otherMs)),
+    (median(ownMs) / median(otherMs)).toFixed(2),
+  ];
   return {
     header: ['Commands of the npm package', 'time', 'other command', 'times as long', 'memory (PSS)'],
     rows: [
-      ['`play` until it is ready, beside `version --client`', ...cells(plays.map((one) => one.readyMs), plays.map((one) => one.versionMs)), mebibytes(median(plays.map((one) => one.bytes)))],
-      [`\`why -A\` with ${count(podCount)} pods, beside \`get pods -A\``, ...cells(whys.map((one) => one.whyMs), whys.map((one) => one.getMs)), ''],
+      [
+        '`play` until it is ready, beside `version --client`',
+        ...cells(
+          plays.map((one) => one.readyMs),
+          plays.map((one) => one.versionMs),
+        ),
+        mebibytes(median(plays.map((one) => one.bytes))),
+      ],
+      [
+        `\`why -A\` with ${count(podCount)} pods, beside \`get pods -A\``,
+        ...cells(
+          whys.map((one) => one.whyMs),
+          whys.map((one) => one.getMs),
+        ),
+        '',
+      ],
     ],
   };
 }

@@ -14,11 +14,15 @@ const timeout = 180_000;
 afterAll(() => rmSync(folder, { recursive: true }));
 
 async function play(...args: string[]) {
-  const child = spawn(process.execPath, [programPath('wherry'), 'play', '--json', ...args], { cwd: folder, stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(process.execPath, [programPath('wherry'), 'play', '--json', ...args], {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   const ended = once(child, 'close');
   const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
   const ready = JSON.parse(line) as { kubeconfig: string; server: string; dashboard: string };
-  const run = async (...argv: string[]) => (await runCommand(argv, { folder, env: { KUBECONFIG: ready.kubeconfig } })).out;
+  const run = async (...argv: string[]) =>
+    (await runCommand(argv, { folder, env: { KUBECONFIG: ready.kubeconfig } })).out;
   const stop = (signal: NodeJS.Signals = 'SIGTERM') => (child.kill(signal), ended);
   return { ...ready, run, stop, [Symbol.asyncDispose]: async () => void (await stop()) };
 }
@@ -29,7 +33,9 @@ async function refusal(...args: string[]): Promise<string> {
   return err;
 }
 
-test('a data folder keeps the objects, serves one cluster at a time, and is refused when damaged', { timeout }, async () => {
+test('a data folder keeps the objects, serves one cluster at a time, and is refused when damaged', {
+  timeout,
+}, async () => {
   writeFileSync(join(folder, 'map.yaml'), '{apiVersion: v1, kind: ConfigMap, metadata: {name: kept}}');
   await using first = await play('--data-dir=data', '--nodes=2', '-f', 'map.yaml');
   expect((await fetch(first.dashboard)).status).toBe(200);

@@ -13,7 +13,18 @@ const run = (kubeconfig: string, ...args: string[]) => runCommand(args, { folder
 beforeAll(async () => {
   cluster = await startCluster({ realistic: true });
   admin = await cluster.writeKubeconfig();
-  await run(admin, 'create', 'deployment', 'web', '--image=web', '--replicas=2', '--', 'sh', '-c', 'echo "\u001b[2Jno database"; exit 3');
+  await run(
+    admin,
+    'create',
+    'deployment',
+    'web',
+    '--image=web',
+    '--replicas=2',
+    '--',
+    'sh',
+    '-c',
+    'echo "\u001b[2Jno database"; exit 3',
+  );
   await cluster.clock.advance('1s');
 });
 afterAll(async () => {
@@ -24,7 +35,9 @@ afterAll(async () => {
 test('a cause is printed once for all replicas, and a log cannot control the terminal', async () => {
   const { code, out, err } = await run(admin, 'why');
   expect([code, err]).toEqual([1, '']);
-  expect(out.replaceAll(/web-[\w-]+/g, 'web-X')).toBe(`Container web of Deployment web exits with code 3. Its last log line is: \\u{1b}[2Jno database
+  expect(
+    out.replaceAll(/web-[\w-]+/g, 'web-X'),
+  ).toBe(`Container web of Deployment web exits with code 3. Its last log line is: \\u{1b}[2Jno database
   Chain:    deployment/web -> replicaset/web-X -> pod/web-X
   Affects:  pod/web-X
   Evidence: The last run ended with exit code 3 (Error), after 1 restart.
@@ -40,7 +53,11 @@ test('a trace ends with the cause', async () => {
 });
 
 test('a healthy object and an allowed request have the exit code 0', async () => {
-  expect(await run(admin, 'why', 'node/node-0')).toEqual({ code: 0, out: 'Nothing is wrong with node/node-0.\n', err: '' });
+  expect(await run(admin, 'why', 'node/node-0')).toEqual({
+    code: 0,
+    out: 'Nothing is wrong with node/node-0.\n',
+    err: '',
+  });
   const { code, out } = await run(admin, 'why', '--as=system:kube-scheduler', 'create', 'pods/binding');
   expect([code, out]).toEqual([0, expect.stringContaining('ClusterRoleBinding system:kube-scheduler gives')]);
 });
@@ -55,13 +72,15 @@ test('a user with one namespace gets the cause and a warning, and one without pe
   });
   const err = 'error: you need permission to list pods in the cluster\n';
   expect(await run(ann, 'why', '-A')).toEqual({ code: 1, out: '', err });
-  expect((await run(ann, 'why', '--as=bob', 'get', 'pods')).err).toMatch(/^error: you need permission to list rolebindings.*\n$/);
+  expect((await run(ann, 'why', '--as=bob', 'get', 'pods')).err).toMatch(
+    /^error: you need permission to list rolebindings.*\n$/,
+  );
 });
 
 test.for([
   [['deployment/absent'], 'deployments.apps "absent" not found'],
   [['-n', 'absent'], 'namespaces "absent" not found'],
-  [['pods'], 'name exactly one object'],
+  [['pod/a', 'pod/b'], 'name exactly one object'],
   [['--from=a'], 'needs both --from POD and --to'],
   [['--from=absent', '--to=web:80'], 'pods "absent" not found'],
   [['--from=a', '--to=http://web'], 'is not in the form SERVICE'],

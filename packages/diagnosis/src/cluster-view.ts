@@ -14,6 +14,7 @@ export class ClusterView {
   readonly #byList = new Map<string, KubeObject[]>();
   readonly #byOwner = new Map<string, KubeObject[]>();
   readonly #podsByLabel = new Map<string, Pod[]>();
+  readonly #results = new Map<string, unknown>();
   readonly #events = new Map<string, Event[]>();
 
   constructor(snapshot: Snapshot) {
@@ -88,6 +89,12 @@ export class ClusterView {
     return this.#events.get(keyOf(refOf(object)))?.find((event) => {
       return event.reason === reason && (event.involvedObject.uid ?? uid) === uid && test(event);
     });
+  }
+
+  /** Computes a result that many objects share only once. */
+  once<T>(key: string, compute: () => T): T {
+    if (!this.#results.has(key)) this.#results.set(key, compute());
+    return this.#results.get(key) as T;
   }
 
   /** Returns the time since a timestamp, or 0 without one. */

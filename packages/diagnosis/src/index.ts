@@ -3,5 +3,5 @@ export { formatRef, type AffectedObject, type Finding, type ObjectRef } from './
 export type { Answer, AnswerStep } from './questions/answer.ts';
 export { explainAccess, type AccessQuestion } from './questions/access.ts';
 export { explainConnection, parseServiceAddress, type ConnectionQuestion } from './questions/connection.ts';
-export { readSnapshot, type Get, type ReadOptions } from './read-snapshot.ts';
+export { readSnapshot, withUniqueKind, type Get, type ReadOptions } from './read-snapshot.ts';
 export type { Snapshot } from './snapshot.ts';

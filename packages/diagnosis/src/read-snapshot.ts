@@ -115,7 +115,7 @@ class SnapshotReader {
     this.#get = get;
     this.snapshot = {
       nowMs,
-      objects: objects.map(withoutValues),
+      objects: objects.map((object) => withoutValues(withUniqueKind(object))),
       lists: [] as string[],
       logs: {} as Record<string, string[]>,
       unreadable: [] as string[],
@@ -129,7 +129,6 @@ class SnapshotReader {
       if (this.#requested.has(listKey(kind, namespace))) return;
       this.#requested.add(listKey(kind, namespace));
       const [group, plural] = paths[kind];
-      // The reason why a claim waits for its provisioner is in a normal event, but the checks can do without it.
       const selector = kind === 'Event' ? '&fieldSelector=type%3DWarning' : '';
       const items = await this.#listAll(pathOf(group, namespace, plural), selector, accept);
       if (items === undefined) {
@@ -188,9 +187,10 @@ class SnapshotReader {
     const readOne = async ({ namespace, group, plural }: ReturnType<typeof remainingResources>[number]) => {
       type ApiGroup = { preferredVersion: { groupVersion: string } } | undefined;
       const found = group === '' ? undefined : ((await this.#unlessRefused(`/apis/${group}`)) as ApiGroup);
-      const prefix = found === undefined ? 'api/v1' : `apis/${found.preferredVersion.groupVersion}`;
+      const apiVersion = found?.preferredVersion.groupVersion ?? 'v1';
+      const prefix = found === undefined ? 'api/v1' : `apis/${apiVersion}`;
       const items = (await this.#listAll(pathOf(prefix, namespace, plural))) ?? [];
-      for (const item of items) this.snapshot.objects.push(withoutValues(item));
+      for (const item of items) this.snapshot.objects.push(withoutValues(withUniqueKind({ ...item, apiVersion })));
     };
     await Promise.all(namespaces.flatMap(remainingResources).slice(0, maxDetails).map(readOne));
   }
@@ -227,6 +227,14 @@ function isUnreadable(code: number): boolean {
 
 function pathOf(group: string, namespace: string | undefined, plural: string): string {
   return `/${group}${namespace === undefined ? '' : `/namespaces/${encodeURIComponent(namespace)}`}/${plural}`;
+}
+
+/** Adds the group to the kind of a custom resource that has the name of a built-in kind, such as Knative's Service. */
+export function withUniqueKind(object: KubeObject): KubeObject {
+  const { kind = '', apiVersion = '' } = object;
+  const [group, version] = apiVersion.split('/');
+  const isOther = Object.hasOwn(paths, kind) && version !== undefined && paths[kind as Kind][0].split('/')[1] !== group;
+  return isOther ? { ...object, kind: `${kind}.${group}` } : object;
 }
 
 function withoutValues(object: KubeObject): KubeObject {

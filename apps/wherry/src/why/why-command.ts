@@ -11,6 +11,7 @@ import {
   findingsInNamespace,
   formatRef,
   parseServiceAddress,
+  withUniqueKind,
   type Answer,
   type Finding,
   type Snapshot,
@@ -109,10 +110,10 @@ async function examineObject(invocation: Why): Promise<Result> {
   const [target, ...others] = targets.kind === 'objects' ? targets.infos : [];
   if (target === undefined || others.length > 0)
     throw new UsageError('name exactly one object, such as deployment/web');
-  const ref = { kind: target.resource.kind, name: target.name, namespace: target.namespace };
+  const object = withUniqueKind((await getObject(session, target)) as KubeObject);
+  const ref = { kind: object.kind ?? '', name: target.name, namespace: target.namespace };
   const namespace = ref.kind === 'Namespace' ? ref.name : ref.namespace;
-  const objects = [(await getObject(session, target)) as KubeObject];
-  const snapshot = await readCluster(invocation, { namespace, objects });
+  const snapshot = await readCluster(invocation, { namespace, objects: [object] });
   const healthy = `Nothing is wrong with ${formatRef(ref)}.${namespace ? startingNote(snapshot, namespace) : ''}`;
   return { snapshot, findings: findingsAbout(diagnose(snapshot), ref), healthy };
 }

@@ -50,9 +50,6 @@ const reportedRules: readonly (readonly [pattern: RegExp, reason: string, words:
   ],
 ];
 
-/** The requests on each node are summed once for all pods of a snapshot. */
-const usageByView = new WeakMap<ClusterView, Map<string, Amounts>>();
-
 /**
  * Applies the rules of the scheduler that depend on one node alone. Each rule sees the nodes that the earlier ones have
  * left. The scheduler's own message counts the nodes, but does not name them.
@@ -125,7 +122,7 @@ function explainTaint(top: KubeObject, node: Node, { key, value, effect }: Taint
 }
 
 function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
-  const usage = usageOf(view);
+  const usage = view.once('requests by node', () => usageOf(view));
   const top = view.topOf(pod);
   let left = all;
   return [...requestsOf(pod)].map(([name, wanted]) => {
@@ -152,9 +149,7 @@ function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusi
 }
 
 function usageOf(view: ClusterView): Map<string, Amounts> {
-  const usage = usageByView.get(view) ?? new Map<string, Amounts>();
-  if (usageByView.has(view)) return usage;
-  usageByView.set(view, usage);
+  const usage = new Map<string, Amounts>();
   for (const pod of view.snapshot.allPods ?? view.list('Pod')) {
     if (!pod.spec.nodeName || isPodTerminal(pod)) continue;
     const sums = usage.get(pod.spec.nodeName) ?? new Map<string, number>();

@@ -1,7 +1,7 @@
 import type { Pod } from '@wherry/api';
 import { getCondition } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
-import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
+import { faultOf, refOf, symptomOf, type Fault, type Observation } from '../finding.ts';
 import {
   editPodsCommands,
   kubectl,
@@ -28,7 +28,13 @@ export function* checkScheduling(view: ClusterView, pod: Pod): Iterable<Observat
   if (condition?.reason !== 'Unschedulable') return yield* checkUndecided(view, pod);
   // The pod waits for the end of the pods that it has preempted, or for its claims.
   if (pod.status?.nominatedNodeName || condition.message?.includes('unbound immediate')) return;
-  yield* explainNoNode(view, pod, condition.message ?? '');
+  const owner = view.ownerOf(pod);
+  // The replicas of these owners are equal, and each explanation looks at all nodes.
+  const alike = owner?.kind === 'ReplicaSet' || owner?.kind === 'Job' ? owner : pod;
+  const found = view.once(`no node ${alike.metadata.uid}`, () => [
+    ...explainNoNode(view, pod, condition.message ?? ''),
+  ]);
+  for (const one of found) yield { ...one, object: refOf(pod) };
 }
 
 function* checkClaimsOfPod(view: ClusterView, pod: Pod): Iterable<Observation> {

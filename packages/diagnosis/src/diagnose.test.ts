@@ -14,9 +14,9 @@ function waitingPod(name: string, waiting: object, container: object = {}, owner
   return object(name, { spec: { nodeName: 'n', containers: [{ name: 'app', ...container }] }, status }, owner);
 }
 
-/** Reads a cluster that has these lists, by their plural. */
+/** Reads a cluster that has these lists, by their plural. Upstream's empty lists can have null as their items. */
 function read(lists: Record<string, readonly object[]>, options: Partial<ReadOptions> = {}) {
-  const get = (path: string) => Promise.resolve({ metadata: {}, items: lists[/(\w+)\?/.exec(path)?.[1] ?? ''] ?? [] });
+  const get = (path: string) => Promise.resolve({ metadata: {}, items: lists[/(\w+)\?/.exec(path)?.[1] ?? ''] ?? null });
   return readSnapshot(get, { nowMs, ...options });
 }
 

@@ -197,14 +197,14 @@ class SnapshotReader {
 
   /** @returns undefined if the user may not list the resource, or the server does not have it */
   async #listAll(path: string, selector = '', accept?: string): Promise<KubeObject[] | undefined> {
-    type Page = { kind?: string; items: KubeObject[]; metadata: { continue?: string } } | undefined;
+    type Page = { kind?: string; items: KubeObject[] | null; metadata: { continue?: string } } | undefined;
     const pages: KubeObject[][] = [];
     for (let next: string | undefined = ''; next !== undefined; ) {
       const query: string = `limit=${pageSize}${selector}${next && `&continue=${encodeURIComponent(next)}`}`;
       const page = (await this.#unlessRefused(`${path}?${query}`, isUnreadable, accept)) as Page;
       if (page === undefined) return undefined;
       const kind = page.kind?.replace(/List$/, '');
-      pages.push(page.items.map((item) => ({ ...item, kind })));
+      pages.push((page.items ?? []).map((item) => ({ ...item, kind })));
       next = page.metadata.continue || undefined;
     }
     return pages.flat();

@@ -387,6 +387,7 @@ const rollouts: SetUp[] = [
     objects: [web({}, { paused: true })],
     reason: 'RolloutPaused',
     cause: 'it is paused',
+    needsNode: true,
     isRepaired: true,
   },
   ...onNode([

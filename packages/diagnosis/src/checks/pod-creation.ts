@@ -90,7 +90,7 @@ function explainRefusal(
       : editPodsCommands(top, 'set requests and limits');
     return {
       reason: 'QuotaNeedsResources',
-      cause: `the ResourceQuota ${quota} requires ${sentence(required)}`,
+      cause: `the ResourceQuota ${quota} requires ${sentence(required.replaceAll(' for: ', ' for the container '))}`,
       repair,
     };
   }

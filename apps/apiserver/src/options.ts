@@ -45,6 +45,8 @@ export interface ApiserverOptions {
   withoutKubelets?: boolean | undefined;
   /** Port on 127.0.0.1 of the server that has the logs of all simulated nodes. */
   simulatedLogsPort?: number | undefined;
+  /** Whether a request for a custom resource waits until its new definition is established, instead of failing. */
+  waitForNewDefinitions?: boolean | undefined;
   serviceClusterIpRange: string;
   serviceNodePortRange: string;
   maxRequestsInFlight: number;

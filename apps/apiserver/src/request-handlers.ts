@@ -103,6 +103,7 @@ export function createRequestHandlers(given: RequestHandlerOptions): RequestHand
     tracer,
     revisionTimestamps: registry.revisionTimestamps,
     eraser,
+    waitForNewDefinitions: options.waitForNewDefinitions ?? false,
   });
   return { app, streaming, aggregator, idle: (waitMs) => waitForAnswers(unanswered, waitMs) };
 }

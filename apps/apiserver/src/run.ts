@@ -5,8 +5,8 @@ import { openAuditor } from './audit/open-auditor.ts';
 import { readAuthenticationOptions } from './access/authentication/read-authentication-options.ts';
 import type { Store } from '@wherry/store';
 import type { apiserverFlags } from './flags.ts';
-import { defaults } from './options.ts';
-import { startApiserver } from './server.ts';
+import { defaults, type ApiserverOptions } from './options.ts';
+import { startApiserver, type Apiserver } from './server.ts';
 import { detectUsableMemory } from './storage/capacity/usable-memory.ts';
 import { openEncryption } from './storage/encryption/open-encryption.ts';
 import { addEtcdChecks } from './storage/external-etcd.ts';
@@ -16,8 +16,11 @@ import { openStorage } from './storage/open.ts';
 
 type ApiserverContext = DaemonContext<typeof apiserverFlags>;
 
+/** Starts the server. A program that embeds the apiserver can start other components with it. */
+type Start = (options: ApiserverOptions) => Promise<Pick<Apiserver, 'close'>>;
+
 /** Runs the apiserver until the signal is aborted. The server is closed before the store. */
-export async function runApiserver(context: ApiserverContext): Promise<void> {
+export async function runApiserver(context: ApiserverContext, start: Start = startApiserver): Promise<void> {
   const { flags, log, signal, health, metrics } = context;
   await using auditor = await openAuditor(flags, log, metrics);
   await using store = await openStorage(flags, log, metrics, signal);
@@ -38,7 +41,7 @@ export async function runApiserver(context: ApiserverContext): Promise<void> {
     metrics,
   });
   const stopped = whenAborted(signal);
-  const starting = startApiserver({
+  const starting = start({
     storage: encrypted,
     capacity: {
       member,

@@ -139,6 +139,12 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./why/why-command.ts')).whyCommand,
   },
   {
+    name: 'envtest',
+    group,
+    summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
+    load: async () => (await import('./envtest/envtest-command.ts')).envtestCommand,
+  },
+  {
     name: 'trace',
     group,
     summary: 'Show who created or changed an object, which components reacted, and how long each step took',

@@ -52,6 +52,8 @@ const admissionPlugins: readonly AdmissionPlugin[] = [
   resourceQuota,
 ];
 
+export const admissionPluginNames: readonly string[] = admissionPlugins.map(({ name }) => name);
+
 export interface AdmissionPluginFlags {
   /** Plugins to enable in addition to the default ones (--enable-admission-plugins). */
   readonly enableAdmissionPlugins: readonly string[];
@@ -76,6 +78,6 @@ export function selectAdmissionPlugins(choice: AdmissionPluginFlags): AdmissionP
 }
 
 function checkNames(flag: string, names: readonly string[]): void {
-  const unknown = names.find((name) => !admissionPlugins.some((plugin) => plugin.name === name));
+  const unknown = names.find((name) => !admissionPluginNames.includes(name));
   if (unknown !== undefined) throw new Error(`${flag} plugin "${unknown}" is unknown`);
 }

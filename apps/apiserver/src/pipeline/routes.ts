@@ -15,6 +15,7 @@ import type { SubresourceTable } from '../verbs/handler.ts';
 import { historyPath } from '../verbs/past.ts';
 import { route } from '../verbs/route.ts';
 import { answerHistory } from './history.ts';
+import { waitForNewDefinition } from './new-definitions.ts';
 import { handle } from './stages.ts';
 
 export interface RouteOptions {
@@ -32,6 +33,7 @@ export interface RouteOptions {
   tracer: Tracer;
   revisionTimestamps: RevisionTimestamps;
   eraser: HistoryEraser;
+  waitForNewDefinitions: boolean;
 }
 
 /** Returns undefined if the path does not exist. */
@@ -93,8 +95,10 @@ async function answerApi(context: RequestContext, options: RouteOptions): Promis
     context.headers['audit-id'] = context.auditId;
     return options.aggregator.answer(context, remote);
   }
-  if (context.info.isResource) return route(context, options.registry, options.subresources);
-  return onlyForGet(context, await options.discovery.answer(context, options.advertised()));
+  if (!context.info.isResource)
+    return onlyForGet(context, await options.discovery.answer(context, options.advertised()));
+  if (options.waitForNewDefinitions) await waitForNewDefinition(context, options.registry);
+  return route(context, options.registry, options.subresources);
 }
 
 function onlyForGet(context: RequestContext, answer: Answer | undefined): Answer | undefined {

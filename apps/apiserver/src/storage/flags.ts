@@ -1,4 +1,4 @@
-import { durationFlag, integerFlag, listFlag, mapFlag, stringFlag } from '@wherry/daemon';
+import { booleanFlag, durationFlag, integerFlag, listFlag, mapFlag, stringFlag } from '@wherry/daemon';
 import { minMemoryMib } from './capacity/usable-memory.ts';
 
 /**
@@ -40,6 +40,7 @@ export const storeFlags = {
     'Size of the store on disk, in bytes, above which it must not grow; 0 for a third of --max-memory-mib',
     0,
   ),
+  etcdUnsafeNoFsync: booleanFlag('Do not flush writes to the disk; a power failure then loses or damages data', false),
   maxMemoryMib: integerFlag(
     "Memory that the apiserver may use, in MiB, which limits the size of the store; defaults to Node's heap limit, " +
       "and to at most half of the host's memory",

@@ -57,6 +57,7 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
   }
   const member = await openStore({
     path: flags.dataDir,
+    unsafeNoFsync: flags.etcdUnsafeNoFsync,
     name,
     clientUrls,
     ...(cluster === undefined ? {} : { cluster: { ...cluster, peerTls } }),

@@ -59,6 +59,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   storeReachable: 'function',
   tlsCert: 'string',
   tlsKey: 'string',
+  waitForNewDefinitions: 'boolean',
   withoutKubelets: 'boolean',
 };
 

@@ -78,15 +78,26 @@ const lostAfterMs = 40_000;
  */
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   checkOptions(options);
+  return startClusterWith(options);
+}
+
+/** The parts that envtest provides. The caller closes the storage. */
+interface ClusterParts {
+  readonly credentials: ClusterCredentials;
+  readonly storage: Storage;
+}
+
+/** Starts a cluster. With `parts`, the cluster has a default service account only if its controller runs. */
+export async function startClusterWith(options: ClusterOptions, parts?: ClusterParts): Promise<Cluster> {
   await using resources = new AsyncDisposableStack();
   const log = options.log ?? silentLogger();
   const { store = 'memory' } = options;
   const clock = new SimulatedClock();
   const [credentials, storage] = await Promise.all([
-    store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki')),
-    openStorage(store, clock),
+    parts?.credentials ?? (store === 'memory' ? createCredentials() : loadCredentials(join(store.path, 'pki'))),
+    parts?.storage ?? openStorage(store, clock),
   ]);
-  resources.use(storage);
+  if (parts === undefined) resources.use(storage);
   const { tokens, tokenFile } = createComponentTokens();
   const faults: ClusterFaults = new ClusterFaults((kind) => server.serves(kind));
   const nodeServer = options.realistic ? resources.use(await NodeServer.listen(credentials, clock)) : undefined;
@@ -108,7 +119,7 @@ export async function startCluster(options: ClusterOptions = {}): Promise<Cluste
   const client = clientOf('admin');
   await Promise.all([
     nodes.add(nodeNames(options), nodeOptions(options)),
-    runControllers && ensureDefaultAccount(client),
+    runControllers && !parts && ensureDefaultAccount(client),
     nodeServer && applyAddOnObjects(componentClients[0], { port: nodeServer.port, ca: credentials.servingCa }),
   ]);
   const startingComponents = new Set<string>();
@@ -278,7 +289,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
         extraHeaderPrefixes: ['X-Remote-Extra-'],
       },
       ...authentication,
-      tokenFile,
+      tokenFile: `${authentication?.tokenFile ?? ''}\n${tokenFile}`,
     },
     proxyClient: credentials.frontProxy.client,
     allowLoopbackNodes: true,
@@ -287,6 +298,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
       simulatedLogsPort: nodeServer.port,
       kubelet: { ...credentials.frontProxy.client, ca: credentials.servingCa },
     }),
+    waitForNewDefinitions: true,
     shutdownGraceMs: 1_000,
     now: () => clock.epochMs(),
     faults,

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { pathToFileURL } from 'node:url';
-import { configMaps, namespaces, pods, selfSubjectReviews } from '@wherry/api';
+import { configMaps, customResourceDefinitions, namespaces, pods, selfSubjectReviews } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { customResource, loadKubeconfig, RestClient } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
@@ -121,6 +121,13 @@ test('apply points admission and conversion webhooks at a server in the test', a
   await cluster.client.resource(boats).create({ metadata: { name: 'a', namespace } });
   expect(paths).toEqual(new Set(['/Mutating', '/Validating', '/convert']));
   expect(webhook.clientConfig).toEqual(clientConfig('/convert'));
+});
+
+test('a custom resource can be created directly after its definition', async () => {
+  const group = 'once.example.com';
+  await cluster.client.resource(customResourceDefinitions).create(definition(group));
+  const boats = cluster.client.resource(customResource({ group, version: 'v1', kind: 'Boat', plural: 'boats' }));
+  expect(await boats.create({ metadata: { name: 'a', namespace } })).toMatchObject({ kind: 'Boat' });
 });
 
 test('a pod can be created directly after its namespace, with generateName', async () => {

@@ -11,7 +11,15 @@ import { sourceSubstitutionPlugin } from './source-substitutions.ts';
 
 const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Programs that share code. esbuild puts common code and code that is loaded on demand into separate files. */
-const sharedPrograms = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'wherry'] as const;
+const sharedPrograms = [
+  'apiserver',
+  'controller-manager',
+  'scheduler',
+  'kubelet',
+  'kube-proxy',
+  'wherry',
+  'envtest',
+] as const;
 /** Scripts that run in a separate process or thread, or before the main module of a program. */
 const scriptSources: Readonly<Record<string, string>> = {
   compose: 'apps/wherry/src/compose/main.ts',

@@ -15,9 +15,13 @@ export function userFacingCommand(url: string = import.meta.url): string {
   return url.includes('/node_modules/') ? 'npx wherry' : 'wherry';
 }
 
+/** Programs that have a folder in apps/standalone/src instead of an app. */
+const standalonePrograms = ['envtest'];
+
 /** Returns the main file of a program. `app` is the name of its folder in apps/, such as `apiserver`. */
 export function programPath(app: string): string {
-  return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../${app}/src/main.ts`);
+  const folder = standalonePrograms.includes(app) ? `standalone/src/${app}` : `${app}/src`;
+  return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../${folder}/main.ts`);
 }
 
 /** Returns the main file of the program that runs the cluster of `wherry play`. */

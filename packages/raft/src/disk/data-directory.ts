@@ -28,10 +28,15 @@ const stateFolderPattern = /^(db|state-[1-9][0-9]{0,14})$/;
  *   state            the name of the current folder. If the file is missing, it is db (the layout before raft was added)
  *   acknowledged     see DataDirectory.readAcknowledged()
  */
-export async function openDataDirectory(path: string, observer?: DiskObserver): Promise<DataDirectory> {
+export async function openDataDirectory(
+  path: string,
+  observer?: DiskObserver,
+  unsafeNoFsync = false,
+): Promise<DataDirectory> {
   mkdirSync(path, { recursive: true, mode: 0o700 });
-  const log = await openLevelDisk(join(path, 'log'), path, observer?.logSynced);
-  const openState = (folder: string): Promise<Disk> => openLevelDisk(join(path, folder), path, observer?.stateSynced);
+  const log = await openLevelDisk(join(path, 'log'), path, observer?.logSynced, unsafeNoFsync);
+  const openState = (folder: string): Promise<Disk> =>
+    openLevelDisk(join(path, folder), path, observer?.stateSynced, unsafeNoFsync);
   try {
     const folder = currentFolder(path);
     for (const name of readdirSync(path)) {

@@ -13,12 +13,13 @@ type Snapshot = ReturnType<Level<string, Buffer>['snapshot']>;
 /**
  * Opens the LevelDB in the folder `path`, and creates it if it is missing. If another process has it open, throws
  * DiskError `unavailable`. `place` is the path that error messages contain. `synced` receives the duration of each
- * synced write in seconds.
+ * synced write in seconds. With `unsafeNoFsync`, no write is synced.
  */
 export async function openLevelDisk(
   path: string,
   place: string = path,
   synced?: (seconds: number) => void,
+  unsafeNoFsync = false,
 ): Promise<Disk> {
   mkdirSync(path, { recursive: true, mode: 0o700 });
   const damaged = await findDamagedTable(path);
@@ -38,18 +39,25 @@ export async function openLevelDisk(
   } catch (error) {
     throw toDiskError(error, 'open', place);
   }
-  return new LevelDisk(db, place, synced);
+  return new LevelDisk(db, place, synced, unsafeNoFsync);
 }
 
 class LevelDisk implements Disk {
   readonly #db: Level<string, Buffer>;
   readonly #errorLocation: string;
   readonly #synced: ((seconds: number) => void) | undefined;
+  readonly #unsafeNoFsync: boolean;
 
-  constructor(db: Level<string, Buffer>, place: string, synced: ((seconds: number) => void) | undefined) {
+  constructor(
+    db: Level<string, Buffer>,
+    place: string,
+    synced: ((seconds: number) => void) | undefined,
+    unsafeNoFsync: boolean,
+  ) {
     this.#db = db;
     this.#errorLocation = place;
     this.#synced = synced;
+    this.#unsafeNoFsync = unsafeNoFsync;
   }
 
   getSync(key: string): Buffer | undefined {
@@ -62,9 +70,10 @@ class LevelDisk implements Disk {
 
   async batch(operations: DiskOperation[], options: { sync: boolean }): Promise<void> {
     const beganMs = performance.now();
+    const sync = options.sync && !this.#unsafeNoFsync;
     try {
-      await this.#db.batch(operations, options);
-      if (options.sync) this.#synced?.((performance.now() - beganMs) / 1000);
+      await this.#db.batch(operations, { sync });
+      if (sync) this.#synced?.((performance.now() - beganMs) / 1000);
     } catch (error) {
       throw toDiskError(error, 'write', this.#errorLocation);
     }

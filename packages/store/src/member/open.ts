@@ -37,7 +37,9 @@ export async function openStore(options: OpenStoreOptions): Promise<Store> {
     observer,
   } = options;
   const dataDirectory =
-    'dataDirectory' in options ? options.dataDirectory : await openDirectory(options.path, observer);
+    'dataDirectory' in options
+      ? options.dataDirectory
+      : await openDirectory(options.path, observer, options.unsafeNoFsync);
   const { loaded, id, initialState } = await loadAndIdentify(dataDirectory, options);
   let members = (): Member[] => initialState.members;
   const transport =
@@ -102,9 +104,13 @@ async function loadAndIdentify(dataDirectory: DataDirectory, options: OpenStoreO
   }
 }
 
-async function openDirectory(path: string, observer: StoreObserver | undefined): Promise<DataDirectory> {
+async function openDirectory(
+  path: string,
+  observer: StoreObserver | undefined,
+  unsafeNoFsync: boolean | undefined,
+): Promise<DataDirectory> {
   try {
-    return await openDataDirectory(path, observer);
+    return await openDataDirectory(path, observer, unsafeNoFsync);
   } catch (error) {
     throw asStorageError(error);
   }

@@ -72,5 +72,9 @@ export interface ClusterOptions {
   peerTls?: PeerTls | undefined;
 }
 
-/** The location of the store: the path of a directory, which is created if it is missing, or an open DataDirectory. */
-export type OpenStoreOptions = StoreOptions & ({ path: string } | { dataDirectory: DataDirectory });
+/**
+ * The location of the store: the path of a directory, which is created if it is missing, or an open DataDirectory. With
+ * `unsafeNoFsync`, writes are not flushed to the disk, and a power failure can damage the store.
+ */
+export type OpenStoreOptions = StoreOptions &
+  ({ path: string; unsafeNoFsync?: boolean | undefined } | { dataDirectory: DataDirectory });

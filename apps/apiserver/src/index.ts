@@ -1,6 +1,4 @@
 export { readServiceAccountKeys, type ServiceAccountKeys } from './access/authentication/service-account-keys.ts';
-export { admissionPluginNames } from './admission/plugins.ts';
 export { defaults, type ApiserverOptions } from './options.ts';
 export type { FaultInjector, FaultRequest, OpenWatch, WatchFaults } from './request/faults.ts';
-export { runApiserver } from './run.ts';
 export { startApiserver, type Apiserver } from './server.ts';

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { access, constants, readdir, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { fileErrorReason } from './errors.ts';
 import type { Io } from './io.ts';
 
 const prefixes = ['wherry-', 'kubectl-'];
+const extension = process.platform === 'win32' ? '.exe' : '';
 
 /** A program on PATH whose name starts with `wherry-` or `kubectl-`. */
 export interface Plugin {
@@ -22,7 +23,7 @@ export async function findPlugins(
   onUnreadable: (folder: string, reason: string) => void = () => {},
 ): Promise<Plugin[]> {
   const plugins: Plugin[] = [];
-  for (const folder of new Set(path.split(':').filter((part) => part.trim() !== ''))) {
+  for (const folder of new Set(path.split(delimiter).filter((part) => part.trim() !== ''))) {
     const entries = await readdir(folder, { withFileTypes: true }).catch((error: unknown) => {
       onUnreadable(folder, fileErrorReason(error));
       return [];
@@ -54,13 +55,13 @@ async function isExecutable(file: string): Promise<boolean> {
 export async function runPlugin(argv: readonly string[], io: Io): Promise<number | undefined> {
   const flagAt = argv.findIndex((arg) => arg.startsWith('-'));
   const names = argv.slice(0, flagAt < 0 ? undefined : flagAt).map((arg) => arg.replaceAll('-', '_'));
-  const folders = (io.env['PATH'] ?? '').split(':').filter((part) => part !== '');
+  const folders = (io.env['PATH'] ?? '').split(delimiter).filter((part) => part !== '');
   for (let length = names.length; length > 0; length--) {
     const name = names.slice(0, length).join('-');
     if (name.includes('/')) continue;
     for (const prefix of prefixes) {
       for (const folder of folders) {
-        const file = join(folder, prefix + name);
+        const file = join(folder, prefix + name + extension);
         if (await isExecutable(file)) return await execute(file, argv.slice(length), io);
       }
     }

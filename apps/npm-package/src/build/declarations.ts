@@ -1,9 +1,10 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { tmpdir } from 'node:os';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import ts from 'typescript';
+import { importSpecifier, relativePath } from './paths.ts';
 import { SchemaTypes } from './schema-types.ts';
 
 const options: ts.CompilerOptions = {
@@ -23,7 +24,8 @@ export interface DeclarationOptions {
 
 /**
  * Writes the declarations of the given modules and of everything that they import. Users install only one package, so
- * imports of workspace packages become relative paths, and declarations of third-party packages are copied.
+ * imports of workspace packages become relative paths, and declarations of third-party packages are copied. All of them
+ * are CommonJS, like the entry points, because a CommonJS program cannot import the declarations of ES modules.
  */
 export async function writeDeclarations({ root, modules, folder }: DeclarationOptions): Promise<void> {
   const emitted = mkdtempSync(join(tmpdir(), 'wherry-declarations-'));
@@ -44,6 +46,7 @@ export async function writeDeclarations({ root, modules, folder }: DeclarationOp
       mkdirSync(dirname(target), { recursive: true });
       writeFileSync(target, rewriteImports(schemaTypes.shorten(source, text), source, pathOf));
     }
+    writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   } finally {
     rmSync(emitted, { recursive: true });
   }
@@ -66,7 +69,7 @@ function findImportedSources(modules: readonly string[], textOfSource: (source: 
  * third-party packages, whose sources are declaration files already.
  */
 function readDeclarations(root: string, emitted: string, source: string): string {
-  const file = isDeclaration(source) ? source : join(emitted, declarationPath(relative(root, source)));
+  const file = isDeclaration(source) ? source : join(emitted, declarationPath(relativePath(root, source)));
   return readFileSync(file, 'utf8');
 }
 
@@ -87,18 +90,14 @@ function resolve(specifier: string, source: string): string {
   const mode = ts.getImpliedNodeFormatForFile(source, undefined, ts.sys, options);
   const { resolvedModule } = ts.resolveModuleName(specifier, source, options, ts.sys, undefined, undefined, mode);
   if (resolvedModule === undefined) throw new Error(`${source} imports ${specifier}, which has no declarations`);
-  return resolvedModule.resolvedFileName;
+  // TypeScript writes slashes on Windows too.
+  return normalize(resolvedModule.resolvedFileName);
 }
 
-/**
- * Returns the path of a declaration file in the package. Its extension (`.d.mts` or `.d.cts`) states the module format,
- * because the whole package has only one package.json.
- */
+/** Returns the path of a declaration file in the package. */
 function targetPath(root: string, source: string): string {
-  const path = relative(root, source).replace(/^(.*\/)?node_modules\//, 'external/');
-  if (!path.startsWith('external/')) return declarationPath(path);
-  const isModule = ts.getImpliedNodeFormatForFile(source, undefined, ts.sys, options) === ts.ModuleKind.ESNext;
-  return path.replace(/\.d\.[cm]?ts$/, isModule ? '.d.mts' : '.d.cts');
+  const path = relativePath(root, source).replace(/^(.*\/)?node_modules\//, 'external/');
+  return path.startsWith('external/') ? path.replace(/\.d\.[cm]?ts$/, '.d.cts') : declarationPath(path);
 }
 
 function isDeclaration(source: string): boolean {
@@ -111,6 +110,5 @@ function declarationPath(path: string): string {
 
 /** Returns the path for an import, which must name the JavaScript file that the declaration describes. */
 function importPath(from: string, to: string): string {
-  const path = relative(dirname(from), to).replace(/\.d\.([cm]?)ts$/, '.$1js');
-  return path.startsWith('.') ? path : `./${path}`;
+  return importSpecifier(from, to).replace(/\.d\.(c?)ts$/, '.$1js');
 }

@@ -11,7 +11,7 @@ export async function writeEntryPoints(dist: string, names: readonly string[]): 
   for (const name of names) {
     const exported = Object.keys((await import(pathToFileURL(join(dist, `lib/${name}.mjs`)).href)) as object);
     writeFileSync(join(dist, `${name}.cjs`), entryPoint(name, exported));
-    writeFileSync(join(dist, `${name}.d.ts`), declaration(name));
+    writeFileSync(join(dist, `${name}.d.cts`), declaration(name));
   }
 }
 
@@ -20,7 +20,8 @@ function entryPoint(name: string, exported: readonly string[]): string {
   return [
     "'use strict';",
     "require('./check-node.cjs');",
-    `module.exports = require('./lib/${name}.mjs');`,
+    `if (process.env.JEST_WORKER_ID) module.exports = require('./require-outside-jest.cjs')('./lib/${name}.mjs');`,
+    `else module.exports = require('./lib/${name}.mjs');`,
     `0 && (module.exports = { ${exported.join(', ')} });`,
     '',
   ].join('\n');

@@ -1,6 +1,6 @@
-import { dirname, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Field, ObjectSchema, Schema } from '@wherry/apimachinery';
+import { ObjectMeta, type Field, type ObjectSchema, type Schema } from '@wherry/apimachinery';
+import { importSpecifier } from './paths.ts';
 
 /**
  * Matches the declaration of a schema in TypeScript's output, which contains the complete types of all nested schemas.
@@ -69,9 +69,12 @@ export class SchemaTypes {
 
   #fieldsOf({ fields }: ObjectSchema, source: string, indent: string): string {
     const inner = `${indent}    `;
-    const lineOf = ([name, { schema, doc, presence }]: [string, Field]): string => {
+    const lineOf = ([name, { schema, doc, presence, isAlwaysWritten }]: [string, Field]): string => {
       const key = /^\w+$/.test(name) ? name : JSON.stringify(name);
-      const type = this.#typeOf(schema, source, inner);
+      const declared = this.#typeOf(schema, source, inner);
+      // Such a field is the result of `templateMetadata`.
+      const type =
+        schema === ObjectMeta && isAlwaysWritten ? declared.replace(/ObjectMeta$/, 'TemplateMeta') : declared;
       const rest = presence === 'optional' ? `?: ${type} | undefined` : `: ${type}`;
       return `${docComment(doc, inner)}${inner}${key}${rest};\n`;
     };
@@ -80,8 +83,7 @@ export class SchemaTypes {
 }
 
 function importExpression({ name, source }: NamedSchema, from: string): string {
-  const path = relative(dirname(from), source);
-  return `import("${path.startsWith('.') ? path : `./${path}`}").${name}`;
+  return `import("${importSpecifier(from, source)}").${name}`;
 }
 
 function docComment(text: string | undefined, indent: string): string {

@@ -1,7 +1,9 @@
 import { existsSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { admissionPluginNames, runApiserver, type ApiserverOptions } from '@wherry/apiserver';
+import type { ApiserverOptions } from '@wherry/apiserver';
+import { admissionPluginNames } from '@wherry/apiserver/admission-plugins';
+import { runApiserver } from '@wherry/apiserver/run';
 import type { DaemonContext } from '@wherry/daemon';
 import { writePublicFile, writeSecretFile } from '@wherry/pki';
 import { createCredentials, type ClusterCredentials } from '../cluster/credentials.ts';

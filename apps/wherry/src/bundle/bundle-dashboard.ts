@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { build, type Metafile, type Plugin } from 'esbuild';
@@ -43,7 +43,7 @@ async function buildPage(): Promise<BundledDashboard> {
     logLevel: 'warning',
     plugins: [libraryStyles],
   });
-  const files = outputFiles.map(({ path, contents }) => [path, contents] as const);
+  const files = outputFiles.map(({ path, contents }) => [`/page/${basename(path)}`, contents] as const);
   const icon = [`/page/icon.svg`, await readFile(join(page, 'icon.svg'))] as const;
   const compressed = [...files, icon].map(([path, contents]) => [path, compress(contents)]);
   return { files: Object.fromEntries(compressed), metafile };

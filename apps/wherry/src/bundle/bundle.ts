@@ -30,7 +30,9 @@ const scriptSources: Readonly<Record<string, string>> = {
 };
 
 /** Files of deploy/ that the programs read at run time. */
-const deployFiles = ['addons', 'audit-policy.json', 'cluster-dns.yaml', 'demo', 'local-path.yaml', 'systemd'] as const;
+const deployFiles = ['addons', 'audit-policy.json', 'demo', 'systemd'] as const;
+/** Links in deploy/, with their targets. Git for Windows checks out a link as a file that contains the target's path. */
+const deployLinks = { 'cluster-dns.yaml': 'addons/dns.yaml', 'local-path.yaml': 'addons/storage.yaml' } as const;
 
 /**
  * Options for programs in pods. Removing white space saves 1.5 MB of memory in each process. Names and short lines are
@@ -95,6 +97,7 @@ export async function bundlePrograms(
 export function copyDeployFiles(folder: string): void {
   for (const name of deployFiles)
     cpSync(deployFilePath(name), join(folder, name), { recursive: true, dereference: true });
+  for (const [name, target] of Object.entries(deployLinks)) cpSync(deployFilePath(target), join(folder, name));
 }
 
 export interface BundledProgram {

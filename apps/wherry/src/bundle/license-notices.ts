@@ -46,7 +46,7 @@ function readPackage(folder: string): BundledPackage {
   // A package with native code has the licenses of its libraries in their folders.
   const files = globSync('**/{licen[cs]e,LICEN[CS]E,Licen[cs]e,COPYING,NOTICE}{,.*,-*}', {
     cwd: folder,
-    exclude: (file) => /(^|\/)node_modules$|\.[cm]?[jt]s$/.test(file),
+    exclude: (file) => /(^|[\\/])node_modules$|\.[cm]?[jt]s$/.test(file),
   });
   return { name, version, license, texts: files.toSorted().map((file) => readFileSync(join(folder, file), 'utf8')) };
 }

@@ -37,13 +37,13 @@ export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>, arch: str
     name: 'substituted',
     setup({ onLoad }) {
       for (const [ending, contents] of substitutesFor(arch)) {
-        onLoad({ filter: new RegExp(`${ending.replaceAll('.', '\\.')}$`) }, () => ({ contents, loader: 'js' }));
+        onLoad({ filter: pathFilter(`${ending.replaceAll('.', '\\.')}$`) }, () => ({ contents, loader: 'js' }));
       }
-      onLoad({ filter: /\/apps\/dashboard\/src\/page\/bundled-files\.ts$/ }, async () => {
+      onLoad({ filter: pathFilter(String.raw`/apps/dashboard/src/page/bundled-files\.ts$`) }, async () => {
         const { files } = await bundleDashboard();
         return { contents: `export const bundledFiles = ${JSON.stringify(files)};`, loader: 'js' };
       });
-      onLoad({ filter: /\/(apps|packages)\/[\w-]+\/src\/.*\.ts$/ }, async ({ path }) => {
+      onLoad({ filter: pathFilter(String.raw`/(apps|packages)/[\w-]+/src/.*\.ts$`) }, async ({ path }) => {
         const source = await readFile(path, 'utf8');
         const contents = source.replace(deferredRequire, 'require').replace(scriptUrl, (_, name: string) => {
           if (!scripts.has(name)) throw new Error(`${basename(path)} runs ${name}.ts, which is not in the bundle`);
@@ -53,6 +53,11 @@ export function sourceSubstitutionPlugin(scripts: ReadonlySet<string>, arch: str
       });
     },
   };
+}
+
+/** Returns a filter in which a slash also matches the separator of Windows. */
+function pathFilter(pattern: string): RegExp {
+  return new RegExp(pattern.replaceAll('/', String.raw`[\\/]`));
 }
 
 /**

@@ -235,6 +235,8 @@ test('a path refers to a local file or a file in a pod', () => {
   expect(parseFileSpec('/tmp/a')).toEqual({ pod: '', namespace: '', path: '/tmp/a' });
   expect(parseFileSpec('web:/tmp/a/')).toEqual({ pod: 'web', namespace: '', path: '/tmp/a' });
   expect(parseFileSpec('ns/web:/')).toEqual({ pod: 'web', namespace: 'ns', path: '/' });
+  expect(parseFileSpec('C:\\a', 'win32')).toEqual({ pod: '', namespace: '', path: 'C:\\a' });
+  expect(parseFileSpec('c:/a', 'linux')).toEqual({ pod: 'c', namespace: '', path: '/a' });
   for (const bad of [':/a', 'a/b/c:/d']) expect(() => parseFileSpec(bad)).toThrow('canonical format');
   const prefixes = ['/tmp/x', 'tmp/../tmp/x', '../../x', '/', '.', './a'].map(tarMemberPrefix);
   expect(prefixes).toEqual(['tmp/x', 'tmp/x', 'x', '', '', 'a']);

@@ -12,10 +12,11 @@ export interface FileSpec {
 
 const malformed = 'filespec must match the canonical format: [[namespace/]pod:]file/path';
 
-export function parseFileSpec(text: string): FileSpec {
+export function parseFileSpec(text: string, platform = process.platform): FileSpec {
   const colon = text.indexOf(':');
   if (colon === 0) throw new CliError(malformed);
-  if (colon < 0) return { pod: '', namespace: '', path: text };
+  const hasDrive = platform === 'win32' && /^[A-Za-z]:[\\/]/.test(text);
+  if (colon < 0 || hasDrive) return { pod: '', namespace: '', path: text };
   const parts = text.slice(0, colon).split('/');
   const path = text.slice(colon + 1).replace(/\/+$/, (slashes, at: number) => (at === 0 ? slashes.slice(0, 1) : ''));
   const [first = '', second] = parts;

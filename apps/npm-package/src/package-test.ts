@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { ProgramError, runProgram } from '@wherry/basics';
+
+/**
+ * This program installs the npm package as its users do, from git and from the tarball of `npm pack`, each in an empty
+ * folder. There it runs the example of the README and the programs in ../consumer. It needs only Node, npm and git.
+ */
+const root = fileURLToPath(new URL('../../../', import.meta.url));
+const jest = 'jest@30.5.2';
+const maxTarballBytes = 5_000_000;
+const timeoutMs = 900_000;
+
+const work = await mkdtemp(join(tmpdir(), 'wherry package-'));
+try {
+  // The installation from git contains only committed files.
+  const forms = await Promise.allSettled([install('git', `git+${pathToFileURL(root).href}`), testTarball()]);
+  for (const form of forms) if (form.status === 'rejected') throw form.reason;
+} catch (error) {
+  if (!(error instanceof ProgramError)) throw error;
+  process.stderr.write(`FAIL  ${error.message}\n${error.output}\n`);
+  process.exitCode = 1;
+} finally {
+  await rm(work, { recursive: true, force: true, maxRetries: 5 });
+}
+
+async function testTarball(): Promise<void> {
+  await npm(root, 'pack', '--pack-destination', work);
+  const tarball = join(work, (await readdir(work)).find((name) => name.endsWith('.tgz')) ?? 'no tarball');
+  const { size } = await stat(tarball);
+  assert.ok(size < maxTarballBytes, `the tarball has ${size} bytes, but the limit is ${maxTarballBytes}`);
+  const folder = await install('tarball', tarball);
+  await cp(join(root, 'apps/npm-package/consumer'), folder, { recursive: true });
+  await step('commands', () => node(folder, 'commands.mjs'));
+  await step('CommonJS', () => node(folder, 'commonjs.cjs'));
+  await step('types', () => checkTypes(folder));
+  await step('Jest', async () => {
+    await npm(folder, 'install', '--ignore-scripts', jest);
+    await npm(folder, 'exec', '--no', '--', 'jest');
+  });
+}
+
+async function install(form: string, source: string): Promise<string> {
+  const folder = join(work, form);
+  await step(`installation from ${form}`, async () => {
+    await mkdir(folder);
+    await writeFile(join(folder, 'package.json'), '{}');
+    await npm(folder, 'install', source);
+    const example = /^```js\n(.*?)^```/ms.exec(await readFile(join(root, 'README.md'), 'utf8'))?.[1];
+    assert.ok(example, 'README.md contains no JavaScript example');
+    await writeFile(join(folder, 'example.mjs'), example);
+    assert.equal(await node(folder, 'example.mjs'), 'web: 3 pods are ready\n');
+    await npm(folder, 'exec', '--no', '--', 'wherry', 'version', '--client');
+    assert.match(
+      await readFile(join(folder, 'node_modules/wherry/dist/lib/THIRD-PARTY-NOTICES'), 'utf8'),
+      /^fastify /m,
+    );
+  });
+  return folder;
+}
+
+/** Compiles programs with plain settings, and without skipLibCheck. */
+async function checkTypes(folder: string): Promise<void> {
+  await cp(join(root, 'docs/standalone/website-operator.ts'), join(folder, 'website-operator.mts'));
+  const files = ['website-operator.mts', 'types.mts', 'types.cts'];
+  for (const [compiler, ...settings] of [
+    ['typescript', '--module', 'node16'],
+    ['typescript-7', '--module', 'node16'],
+    ['typescript-7', '--module', 'nodenext', '--exactOptionalPropertyTypes', '--verbatimModuleSyntax'],
+    ['typescript-7', '--module', 'preserve', '--moduleResolution', 'bundler'],
+  ]) {
+    const tsc = join(root, `node_modules/${compiler}/bin/tsc`);
+    await node(folder, tsc, '--ignoreConfig', '--noEmit', '--strict', '--target', 'es2024', ...settings, ...files);
+  }
+}
+
+async function step(name: string, action: () => Promise<unknown>): Promise<void> {
+  const startMs = performance.now();
+  await action();
+  process.stdout.write(`ok    ${name} (${Math.round((performance.now() - startMs) / 1000)}s)\n`);
+}
+
+function node(cwd: string, ...args: string[]): Promise<string> {
+  return runProgram(process.execPath, args, { cwd, timeoutMs });
+}
+
+/** On Windows, the command `npm` is a batch file, which only a shell can start. */
+function npm(cwd: string, ...args: string[]): Promise<string> {
+  const all = ['--no-audit', '--no-fund', '--loglevel=error', ...args];
+  if (process.platform !== 'win32') return runProgram('npm', all, { cwd, timeoutMs });
+  return node(cwd, join(dirname(process.execPath), 'node_modules/npm/bin/npm-cli.js'), ...all);
+}

@@ -133,7 +133,7 @@ test('the default flags give an apiserver without controllers, whose data surviv
   await client.resource(namespaces).create({ metadata: { name: 'stays' } });
   await client.resource(namespaces).delete('stays');
   expect(await stop(apiserver.child)).toBe(0);
-  expect(apiserver.log()).not.toMatch(/"level":"(warn|error|fatal)"/);
+  expect(apiserver.log()).not.toMatch(/"level":[456]0/);
   const restarted = await startApiserver();
   await writeFile(join(dir, 'kubeconfig'), stringify(kubeconfigOf(config)));
   const kubectl = [`--kubeconfig=${join(dir, 'kubeconfig')}`, 'get', 'pods', '-o', 'name'];

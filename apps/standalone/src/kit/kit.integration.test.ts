@@ -143,7 +143,7 @@ test('the kubeconfig of a service account has its groups and its namespace', asy
   const user = 'system:serviceaccount:pier:operator';
   const path = await cluster.writeKubeconfig({ user });
   expect(await readFile(path, 'utf8')).toContain('namespace: pier');
-  await using client = new RestClient((await loadKubeconfig({ path })).config);
+  await using client = new RestClient(loadKubeconfig({ path }).config);
   const review = await client.resource(selfSubjectReviews).create({ metadata: { name: '' } });
   expect(review.status?.userInfo).toMatchObject({
     username: user,
@@ -166,7 +166,10 @@ test('waitFor ends with the error of its condition, of its signal or of its time
   const absent = { name: 'absent', namespace };
   await expect(cluster.waitFor(pods, absent, () => Promise.reject(new Error('broken')))).rejects.toThrow('broken');
   const stop = new AbortController();
-  const aborting = () => void stop.abort(new Error('stopped'));
+  const aborting = (): boolean => {
+    stop.abort(new Error('stopped'));
+    return false;
+  };
   await expect(cluster.waitFor(pods, { ...absent, signal: stop.signal }, aborting)).rejects.toThrow('stopped');
   const brief = { ...absent, timeoutMs: 1_000 };
   const unserved = customResource({ group: 'no.example.com', version: 'v1', kind: 'Boat', plural: 'boats' });

@@ -20,6 +20,7 @@ await wherry('apply', '-f', 'web.yaml');
 await wherry('rollout', 'status', 'deployment/web');
 assert.match(await wherry('get', 'deployments'), /^web +2\/2 /m);
 await testDashboard();
+await testPlay();
 await testEnvtest();
 
 async function testDashboard() {
@@ -27,6 +28,12 @@ async function testDashboard() {
   const [line] = await once(createInterface({ input: dashboard.child.stdout }), 'line');
   const page = await fetch(new URL('/', /http:\S+/.exec(line)[0]));
   assert.match(await page.text(), /<html/);
+}
+
+async function testPlay() {
+  await using play = start(process.execPath, [command, 'play', '--json', '-f', 'web.yaml']);
+  const [line] = await once(createInterface({ input: play.child.stdout }), 'line');
+  await wherry('rollout', 'status', 'deployment/web', `--kubeconfig=${JSON.parse(line).kubeconfig}`);
 }
 
 async function testEnvtest() {

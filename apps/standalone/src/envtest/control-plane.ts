@@ -22,28 +22,46 @@ export async function runControlPlane(context: Context, env: NodeJS.ProcessEnv):
   let isStarted = false;
   health.addCheck('poststarthook/start-envtest-components', () => isStarted || 'not finished');
   const start = async (options: ApiserverOptions) => {
-    const { storage, tlsCert, clientCa, advertiseAddress, ...rest } = options;
-    const keyFile = flags.serviceAccountSigningKeyFile;
-    const serviceAccountKey = keyFile === undefined ? credentials.serviceAccountKey : await readFile(keyFile, 'utf8');
-    const apiserver = {
-      ...rest,
-      tlsCert,
-      // The second CA signs the certificates of CertificateSigningRequests, because envtest keeps the key of its own.
-      clientCa: `${clientCa}\n${credentials.clientCa.cert}`,
-      allowLoopbackNodes: true,
-      waitForNewDefinitions: false,
-      // Endpoints must not be loopback addresses.
-      ...(!/^(127\.|::1$|localhost$)/.test(advertiseAddress) && { advertiseAddress }),
-    };
     const cluster = await startClusterWith(
-      { ...components, apiserver, log },
-      { storage, credentials: { ...credentials, servingCa: tlsCert, serviceAccountKey } },
+      { ...components, apiserver: serverOptions(options, credentials), log },
+      { storage: options.storage, credentials: await completeCredentials(credentials, options, context) },
     );
     isStarted = true;
     return { close: () => cluster.stop() };
   };
   const completed = { ...flags, ...store, ...admissionFlags(context), ...(await tlsFlags(context, credentials)) };
   await runApiserver({ ...context, flags: completed }, start);
+}
+
+/** Returns the options of the flags. Those that no flag sets keep the values of a cluster with simulated nodes. */
+function serverOptions(options: ApiserverOptions, credentials: ClusterCredentials): Partial<ApiserverOptions> {
+  const { advertiseAddress, clientCa, proxyClient, kubelet: _, ...rest } = options;
+  const { requestHeader, ...authentication } = options.authentication ?? {};
+  return {
+    ...rest,
+    // The second CA signs the certificates of CertificateSigningRequests, because envtest keeps the key of its own.
+    clientCa: `${clientCa}\n${credentials.clientCa.cert}`,
+    authentication: { ...authentication, ...(requestHeader && { requestHeader }) },
+    allowLoopbackNodes: true,
+    waitForNewDefinitions: false,
+    ...(proxyClient && { proxyClient }),
+    // Endpoints must not be loopback addresses.
+    ...(!/^(127\.|::1$|localhost$)/.test(advertiseAddress) && { advertiseAddress }),
+  };
+}
+
+/** Adds the certificates and the key of the flags to the credentials of the components. */
+async function completeCredentials(
+  own: ClusterCredentials,
+  { tlsCert, authentication }: ApiserverOptions,
+  { flags: { serviceAccountSigningKeyFile: keyFile } }: Context,
+): Promise<ClusterCredentials> {
+  return {
+    ...own,
+    servingCa: `${tlsCert}\n${own.servingCa}`,
+    frontProxy: { ...own.frontProxy, ca: `${own.frontProxy.ca}\n${authentication?.requestHeader?.clientCa ?? ''}` },
+    serviceAccountKey: keyFile === undefined ? own.serviceAccountKey : await readFile(keyFile, 'utf8'),
+  };
 }
 
 function selectComponents(env: NodeJS.ProcessEnv): ClusterOptions {
@@ -63,7 +81,7 @@ function selectComponents(env: NodeJS.ProcessEnv): ClusterOptions {
         'persistentvolume-protection-controller',
       );
     case 'all':
-      return { nodes: Number(nodes) };
+      return { nodes: Number(nodes), realistic: true };
     default:
       throw new Error(`WHERRY_ENVTEST_CONTROLLERS must be none, gc or all, not "${level}"`);
   }

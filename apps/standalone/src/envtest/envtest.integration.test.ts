@@ -231,6 +231,9 @@ test('WHERRY_ENVTEST_CONTROLLERS=all runs a Deployment on simulated nodes', asyn
   const spec = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
   await client.resource(deployments).create({ metadata: { name: 'web', namespace }, spec });
   await waitFor(client, deployments, { name: 'web', namespace }, (found) => found?.status?.readyReplicas === 1);
+  expect(await client.request({ method: 'GET', path: '/apis/metrics.k8s.io/v1beta1/nodes' })).toMatchObject({
+    kind: 'NodeMetricsList',
+  });
 });
 
 test('an unknown value of WHERRY_ENVTEST_CONTROLLERS ends the apiserver', async () => {

@@ -19,13 +19,13 @@ const sharedPrograms = [
   'kube-proxy',
   'wherry',
   'envtest',
+  'play',
 ] as const;
 /** Scripts that run in a separate process or thread, or before the main module of a program. */
 const scriptSources: Readonly<Record<string, string>> = {
   compose: 'apps/wherry/src/compose/main.ts',
   'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
   'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
-  play: 'apps/standalone/src/play/main.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',
 };
 

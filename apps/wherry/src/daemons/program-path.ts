@@ -16,17 +16,12 @@ export function userFacingCommand(url: string = import.meta.url): string {
 }
 
 /** Programs that have a folder in apps/standalone/src instead of an app. */
-const standalonePrograms = ['envtest'];
+const standalonePrograms = ['envtest', 'play'];
 
 /** Returns the main file of a program. `app` is the name of its folder in apps/, such as `apiserver`. */
 export function programPath(app: string): string {
   const folder = standalonePrograms.includes(app) ? `standalone/src/${app}` : `${app}/src`;
   return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../${folder}/main.ts`);
-}
-
-/** Returns the main file of the program that runs the cluster of `wherry play`. */
-export function playProgramPath(): string {
-  return resolveFromModule(isBundle ? './play.mjs' : '../../../standalone/src/play/main.ts');
 }
 
 /** Returns the path of a file or folder in deploy/, such as `cluster-dns.yaml`. */

@@ -14,7 +14,7 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
-import { playProgramPath, userFacingCommand } from '../daemons/program-path.ts';
+import { programPath, userFacingCommand } from '../daemons/program-path.ts';
 import { openBrowser } from '../dashboard/open-browser.ts';
 import { startDashboard } from '../dashboard/start-dashboard.ts';
 
@@ -110,7 +110,7 @@ async function startCluster(
     dataDir,
     manifests: given.filename.map((path) => resolve(io.cwd, path)),
   };
-  const child = spawn(process.execPath, [playProgramPath(), JSON.stringify(options)], {
+  const child = spawn(process.execPath, [programPath('play'), JSON.stringify(options)], {
     stdio: ['pipe', 'pipe', 'inherit'],
   });
   const ended = once(child, 'close');

@@ -5,7 +5,9 @@ const nowMs = Date.parse('2026-01-01T01:00:00Z');
 const creationTimestamp = '2026-01-01T00:00:00Z';
 
 function object(name: string, fields: object, owner?: [kind: string, name: string]) {
-  const ownerReferences = owner && [{ kind: owner[0], name: owner[1], uid: owner[1], controller: true }];
+  const ownerReferences = owner && [
+    { apiVersion: 'apps/v1', kind: owner[0], name: owner[1], uid: owner[1], controller: true },
+  ];
   return { metadata: { name, namespace: 'shop', uid: name, creationTimestamp, ownerReferences }, ...fields };
 }
 
@@ -16,7 +18,8 @@ function waitingPod(name: string, waiting: object, container: object = {}, owner
 
 /** Reads a cluster that has these lists, by their plural. Upstream's empty lists can have null as their items. */
 function read(lists: Record<string, readonly object[]>, options: Partial<ReadOptions> = {}) {
-  const get = (path: string) => Promise.resolve({ metadata: {}, items: lists[/(\w+)\?/.exec(path)?.[1] ?? ''] ?? null });
+  const get = (path: string) =>
+    Promise.resolve({ metadata: {}, items: lists[/(\w+)\?/.exec(path)?.[1] ?? ''] ?? null });
   return readSnapshot(get, { nowMs, ...options });
 }
 

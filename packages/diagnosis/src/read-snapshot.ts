@@ -153,7 +153,7 @@ class SnapshotReader {
       const text = await this.#unlessRefused(path, () => true);
       if (typeof text === 'string') this.snapshot.logs[logKey(pod, status.name)] = text.split('\n').filter(Boolean);
     };
-    await Promise.all([...groups.values()].slice(0, maxDetails).flatMap(([first]) => first && [readLog(first)]));
+    await Promise.all([...groups.values()].slice(0, maxDetails).flatMap((group) => group.slice(0, 1).map(readLog)));
   }
 
   /** Reads the names of the ConfigMaps and Secrets of namespaces in which one may be missing. */

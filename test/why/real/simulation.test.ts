@@ -108,7 +108,12 @@ async function summarize(commands: Commands, namespace: string): Promise<object>
   const containers = [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses];
   const { code, out } = await commands.run(namespace, ['logs', 'p', '-c', 'app']);
   return {
-    ...{ phase, reason, message, qosClass, hasAddress: status.podIP !== undefined, log: code === 0 ? out : 'none' },
+    phase,
+    reason,
+    message,
+    qosClass,
+    hasAddress: status.podIP !== undefined,
+    log: code === 0 ? out : 'none',
     conditions: conditions.map((one) => `${one.type} ${one.status} ${one.reason} ${one.message}`).toSorted(),
     containers: containers.map((list) => list?.map(summarizeContainer)),
     events: [

@@ -24,9 +24,22 @@ export function startedContainer(pod: Pod, container: Container, attempt: number
   const id = `${pod.metadata.uid}-${container.name}-${attempt}`;
   const { name, image = '' } = container;
   return {
-    ...{ id, qualifiedId: `simulated://${id}`, name, attempt, sandboxId, image, imageId: `simulated://${image}` },
-    ...{ state: 'running', pid: 0, createdAtMs: nowMs, startedAtMs: nowMs, finishedAtMs: 0 },
-    ...{ exitCode: 0, oomKilled: false, startError: '', message: '' },
+    id,
+    qualifiedId: `simulated://${id}`,
+    name,
+    attempt,
+    sandboxId,
+    image,
+    imageId: `simulated://${image}`,
+    state: 'running',
+    pid: 0,
+    createdAtMs: nowMs,
+    startedAtMs: nowMs,
+    finishedAtMs: 0,
+    exitCode: 0,
+    oomKilled: false,
+    startError: '',
+    message: '',
     specHash: specHash(container),
     resources: createResourceSettings(pod, container),
   };

@@ -152,10 +152,13 @@ async function canConnect(backend: Backend): Promise<boolean> {
 export function passesHealthCheck({ host, port }: Pick<Backend, 'host' | 'port'>, path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const options = { host, port, path, lookup, rejectUnauthorized: false, agent: false as const };
-    const request = https.get({ ...options, timeout: checkTimeoutMs }, (response) => {
-      response.resume();
-      resolve(response.statusCode === 200);
-    });
+    const request = https.get(
+      { ...options, headers: { 'user-agent': 'wherry' }, timeout: checkTimeoutMs },
+      (response) => {
+        response.resume();
+        resolve(response.statusCode === 200);
+      },
+    );
     request.on('timeout', () => request.destroy(new Error('timeout')));
     request.on('error', () => resolve(false));
   });

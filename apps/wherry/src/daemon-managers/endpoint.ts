@@ -11,7 +11,12 @@ export function requestEndpoint(
   timeoutMs: number,
   onConnect: () => void = () => undefined,
 ): Promise<number | Error> {
-  const options = { timeout: timeoutMs, rejectUnauthorized: false, agent: false as const };
+  const options = {
+    headers: { 'user-agent': 'wherry' },
+    timeout: timeoutMs,
+    rejectUnauthorized: false,
+    agent: false as const,
+  };
   return new Promise((resolve) => {
     const request = (url.startsWith('https:') ? https : http).get(url, options, (response) => {
       response.resume();

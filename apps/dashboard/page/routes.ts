@@ -22,6 +22,11 @@ export const routes: readonly Route[] = [
   { path: '/tour', title: 'How a pod is born', load: async () => (await import('./tour/index.ts')).Tour },
   { path: '/exercises', title: 'Exercises', load: async () => (await import('./tour/index.ts')).Exercises },
   {
+    path: '/objects/core/v1/events',
+    title: 'Events',
+    load: async () => (await import('./events/event-list.ts')).EventList,
+  },
+  {
     path: '/objects/:group/:version/:plural',
     title: 'Objects',
     isCommon: true,

@@ -17,13 +17,15 @@ type Context = DaemonContext<typeof dashboardFlags>;
 export async function runDashboard({ flags, log, signal }: Context): Promise<void> {
   const stop = new AbortController();
   signal.addEventListener('abort', () => stop.abort());
-  const config = await readConnection(flags, () => stop.abort());
+  const { config, namespace: ofContext } = await readConnection(flags, () => stop.abort());
+  const namespace = flags.namespace ?? ofContext;
   await using client = new RestClient({ ...config, userAgent: 'wherry-dashboard' });
   const access: LoginSessions | AddressToken = flags.login
     ? new LoginSessions(client)
     : new AddressToken(() => printAddress());
   const page = await openPage();
-  await using server = await serveDashboard({ host: flags.bindAddress, port: flags.port, access, client, page });
+  const { bindAddress: host, port } = flags;
+  await using server = await serveDashboard({ host, port, access, client, page, namespace });
   log.info({ url: server.url }, 'serving');
   const printAddress = (): void =>
     void process.stdout.write(`${access.kind === 'address' ? access.address(server.url) : server.url}\n`);
@@ -34,15 +36,19 @@ export async function runDashboard({ flags, log, signal }: Context): Promise<voi
 }
 
 /** @param onClose called when the process that provided the connection has ended */
-async function readConnection(flags: Context['flags'], onClose: () => void): Promise<ClientConfig> {
+async function readConnection(
+  flags: Context['flags'],
+  onClose: () => void,
+): Promise<{ config: ClientConfig; namespace?: string }> {
   if (flags.connectionFromStdin) {
     const lines = createInterface({ input: process.stdin });
     lines.once('close', onClose);
     const [line] = (await once(lines, 'line')) as [string];
-    return JSON.parse(line) as ClientConfig;
+    return { config: JSON.parse(line) as ClientConfig };
   }
   const { kubeconfig: path, context } = flags;
-  const config = (flags.login && path === undefined && inClusterConfig()) || loadKubeconfig({ path, context }).config;
+  if (!flags.login) return loadKubeconfig({ path, context });
+  const config = (path === undefined && inClusterConfig()) || loadKubeconfig({ path, context }).config;
   // Requests of users who log in must have no other credentials than theirs.
-  return flags.login ? { servers: config.servers, ca: config.ca, tlsServerName: config.tlsServerName } : config;
+  return { config: { servers: config.servers, ca: config.ca, tlsServerName: config.tlsServerName } };
 }

@@ -1,14 +1,7 @@
+import type { Permission } from '../client/access.ts';
 import type { ObjectRef } from '../client/resource.ts';
 
-/** The resourceAttributes of a SelfSubjectAccessReview. */
-export interface Permission {
-  readonly verb: string;
-  readonly group: string;
-  readonly resource: string;
-  readonly subresource?: string;
-  readonly namespace?: string;
-  readonly name?: string;
-}
+export type { Permission };
 
 /** The object that an action changes. */
 export interface Target extends ObjectRef {

@@ -69,3 +69,15 @@ export function formatQuery(query: Query = {}): string {
   const pairs = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]));
   return pairs.length === 0 ? '' : `?${new URLSearchParams(pairs).toString()}`;
 }
+
+export function isForbidden(error: unknown): boolean {
+  return error instanceof StatusError && error.code === 403;
+}
+
+/** Returns the message of an error. A denial of the authorizer becomes a short sentence. */
+export function describeError({ message }: Error): string {
+  const denial = /cannot (\w+) resource "(.+?)" in API group ".*?" (?:in the namespace "(.+?)"|at the cluster scope)/;
+  const [, verb, resource, namespace] = denial.exec(message) ?? [];
+  if (verb === undefined) return message;
+  return `You may not ${verb} ${resource} ${namespace === undefined ? 'in the whole cluster' : `in the namespace ${namespace}`}.`;
+}

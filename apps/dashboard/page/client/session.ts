@@ -11,3 +11,8 @@ export function storeSessionKey(): void {
 export function sessionKey(): string {
   return globalThis.localStorage?.getItem(storageKey) ?? '';
 }
+
+/** Whether users of this dashboard log in with a token. */
+export function hasLogin(): boolean {
+  return document.documentElement.dataset['access'] === 'login';
+}

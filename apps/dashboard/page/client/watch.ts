@@ -97,8 +97,10 @@ function bookmarkVersion(object: unknown): string | undefined {
   return rows?.[0]?.object.metadata.resourceVersion ?? (metadata.resourceVersion || undefined);
 }
 
-function pause(ms: number, signal: AbortSignal): Promise<void> {
+/** Waits for a time, or until the signal aborts. */
+export function pause(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
+    if (signal.aborted) return resolve();
     const end = (): void => {
       clearTimeout(timer);
       signal.removeEventListener('abort', end);

@@ -1,47 +1,37 @@
+import type { Container, ContainerStatus, Pod } from '@wherry/api';
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import type { KubeObject } from '../client/resource.ts';
 import { State } from '../ui/badge.ts';
-
-interface Container {
-  readonly name: string;
-  readonly image?: string;
-  readonly ports?: readonly { readonly containerPort: number; readonly protocol?: string }[];
-  readonly resources?: {
-    readonly requests?: Readonly<Record<string, string>>;
-    readonly limits?: Readonly<Record<string, string>>;
-  };
-}
-interface ContainerStatus {
-  readonly name: string;
-  readonly ready?: boolean;
-  readonly restartCount?: number;
-  readonly state?: Readonly<
-    Record<string, { readonly reason?: string; readonly message?: string; readonly exitCode?: number } | undefined>
-  >;
-}
-interface PodSpec {
-  readonly initContainers?: readonly Container[];
-  readonly containers?: readonly Container[];
-}
+import { formatValue, podSpecOf, type Fact } from './describe.ts';
+import { labelOf } from './label-of.ts';
 
 /** Shows the containers of a pod and their states. For a workload, shows the containers in its pod template. */
 export function Containers({ object }: { readonly object: KubeObject }): VNode | null {
-  const template = (object['spec'] as { template?: { spec?: PodSpec } } | undefined)?.template?.spec;
-  const spec = object.kind === 'Pod' ? (object['spec'] as PodSpec) : template;
-  const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
+  const spec = podSpecOf(object) as Partial<Pod['spec']> | undefined;
+  const containers = [spec?.initContainers, spec?.containers, spec?.ephemeralContainers].flatMap(
+    (list) => (list ?? []) as Container[],
+  );
   if (containers.length === 0) return null;
-  const status = (object['status'] ?? {}) as Readonly<Record<string, readonly ContainerStatus[] | undefined>>;
-  const statuses = [...(status['initContainerStatuses'] ?? []), ...(status['containerStatuses'] ?? [])];
+  const status = object['status'] as Pod['status'];
+  const statuses = [
+    status?.initContainerStatuses,
+    status?.containerStatuses,
+    status?.ephemeralContainerStatuses,
+  ].flat();
   return html`<section>
     <h2>Containers</h2>
     <ul class="containers">
       ${containers.map((container) => {
-        const found = statuses.find(({ name }) => name === container.name);
+        const found = statuses.find((one) => one?.name === container.name);
+        const isInit = spec?.initContainers?.includes(container) === true;
+        const facts = [...(found === undefined ? [] : stateFacts(found)), ...specFacts(container)];
         return html`<li key=${container.name}>
-          <div class="containers-head"><strong>${container.name}</strong>${found && html`<${ContainerState} status=${found} />`}</div>
-          <code>${container.image}</code>
-          <p class="muted">${describeContainer(container)}</p>
+          <div class="containers-head">
+            <strong>${container.name}</strong>${isInit && html`<span class="muted">init container</span>`}
+            ${found && html`<${ContainerState} status=${found} />`}
+          </div>
+          <dl>${facts.map(([label, value]) => html`<dt>${label}</dt><dd>${value}</dd>`)}</dl>
         </li>`;
       })}
     </ul>
@@ -49,27 +39,75 @@ export function Containers({ object }: { readonly object: KubeObject }): VNode |
 }
 
 function ContainerState({ status }: { readonly status: ContainerStatus }): VNode {
-  const [name = 'waiting', detail] = Object.entries(status.state ?? {})[0] ?? [];
-  const text = detail?.reason ?? name.charAt(0).toUpperCase() + name.slice(1);
-  const restarts = status.restartCount ?? 0;
-  return html`<${State} text=${text} />
-    ${restarts > 0 && html`<span class="muted">${restarts === 1 ? '1 restart' : `${restarts} restarts`}</span>`}
-    ${detail?.message && html`<span class="muted">${detail.message}</span>`}`;
+  const { state: { running, waiting, terminated } = {}, ready, restartCount } = status;
+  const state =
+    running !== undefined && !ready
+      ? html`<${State} text="Running, not ready" tone="warning" />`
+      : html`<${State} text=${running === undefined ? ((waiting ?? terminated)?.reason ?? 'Waiting') : 'Running'} />`;
+  return html`${state}${restartCount > 0 && html`<span class="muted">${restartCount === 1 ? '1 restart' : `${restartCount} restarts`}</span>`}`;
 }
 
-function describeContainer({ ports = [], resources = {} }: Container): string {
-  const list = (title: string, values: Readonly<Record<string, string>> = {}): string[] =>
-    Object.keys(values).length === 0
-      ? []
-      : [
-          `${title} ${Object.entries(values)
-            .map((pair) => pair.join(' '))
-            .join(', ')}`,
-        ];
-  const shown = ports.map(({ containerPort, protocol = 'TCP' }) => `${containerPort}/${protocol}`);
-  return [
-    ...(shown.length === 0 ? [] : [`Ports ${shown.join(', ')}`]),
-    ...list('requests', resources.requests),
-    ...list('limits', resources.limits),
-  ].join(' · ');
+function stateFacts({ state, lastState }: ContainerStatus): Fact[] {
+  const facts: (readonly [string, string | undefined])[] = [
+    ['Message', state?.waiting?.message],
+    ['Started', formatValue(state?.running?.startedAt)],
+    ['Ended', describeEnd(state)],
+    ['Last run', describeEnd(lastState)],
+  ];
+  return facts.filter((fact): fact is Fact => Boolean(fact[1]));
+}
+
+function describeEnd(state: ContainerStatus['state']): string | undefined {
+  if (state?.terminated === undefined) return undefined;
+  const { exitCode, reason, finishedAt, message } = state.terminated;
+  return [`exit code ${exitCode}`, reason, formatValue(finishedAt), message].filter(Boolean).join(', ');
+}
+
+function specFacts(container: Container): Fact[] {
+  const {
+    name: _name,
+    image = '',
+    ports = [],
+    env = [],
+    volumeMounts = [],
+    command = [],
+    args = [],
+    ...rest
+  } = container;
+  const lines = (texts: readonly string[]): string => texts.join('\n');
+  const facts: Fact[] = [
+    ['Image', image],
+    ['Command', lines(command)],
+    ['Arguments', lines(args)],
+    [
+      'Ports',
+      ports
+        .map(
+          (port) =>
+            `${port.containerPort}/${port.protocol ?? 'TCP'}${port.name ? ` (${port.name})` : ''}${port.hostPort ? ` on host port ${port.hostPort}` : ''}`,
+        )
+        .join(', '),
+    ],
+    [
+      'Environment',
+      lines(
+        env.map(({ name, value = '', valueFrom }) =>
+          valueFrom ? `${name} from ${formatValue(valueFrom)}` : `${name}=${value}`,
+        ),
+      ),
+    ],
+    [
+      'Mounts',
+      lines(
+        volumeMounts.map(
+          (mount) =>
+            `${mount.mountPath} from ${[mount.name, mount.subPath].filter(Boolean).join('/')} (${mount.readOnly ? 'ro' : 'rw'})`,
+        ),
+      ),
+    ],
+    ...Object.entries(rest)
+      .filter(([field]) => !field.startsWith('terminationMessage'))
+      .map(([field, value]): Fact => [labelOf(field), formatValue(value)]),
+  ];
+  return facts.filter(([, value]) => value !== '' && value !== '{}');
 }

@@ -7,11 +7,13 @@ import type { KubeObject } from '../client/resource.ts';
 export function Data({ object }: { readonly object: KubeObject }): VNode | null {
   const isSecret = object.kind === 'Secret';
   const values = Object.entries((object['data'] ?? {}) as Record<string, string>);
+  const binaries = Object.entries((object['binaryData'] ?? {}) as Record<string, string>);
   if (object.kind !== 'ConfigMap' && !isSecret) return null;
   return html`<section>
     <h2>Data</h2>
-    ${values.length === 0 && html`<p class="muted">No values.</p>`}
+    ${values.length + binaries.length === 0 && html`<p class="muted">No values.</p>`}
     ${values.map(([key, value]) => html`<${Value} key=${key} name=${key} value=${value} isSecret=${isSecret} />`)}
+    ${binaries.map(([key, value]) => html`<div class="value" key=${key}><code>${key}</code><p class="muted">${atob(value).length} bytes</p></div>`)}
   </section>`;
 }
 

@@ -3,6 +3,7 @@ import { html } from 'htm/preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { ActionMenu } from '../actions/index.ts';
 import type { KubeObject, ObjectRef } from '../client/resource.ts';
+import { ObjectFindings } from '../diagnosis/findings.ts';
 import { titleOfKind } from '../objects/kind-title.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
@@ -25,6 +26,7 @@ export function ObjectDetails({ params }: { readonly params: Params }): VNode {
   // A deleted object stays on the page, because it may be what the user wants to understand.
   const last = useRef<KubeObject | undefined>(undefined);
   if (object !== undefined) last.current = object;
+  const { tab } = useAddress().query;
   useTitle(name);
   if (last.current === undefined) {
     if (error !== undefined) return html`<${ErrorNotice} error=${error} />`;
@@ -38,6 +40,7 @@ export function ObjectDetails({ params }: { readonly params: Params }): VNode {
       isDeleted &&
       html`<div class="notice notice-warning" role="status"><p><strong>This object has been deleted.</strong> The page shows its last state.</p></div>`
     }
+    ${!isDeleted && html`<${ObjectFindings} object=${{ kind: last.current.kind, namespace: ref.namespace, name }} isOpen=${tab === undefined} />`}
     <${Content} target=${ref} object=${last.current} />`;
 }
 

@@ -8,6 +8,7 @@ import { pathOfKind, pathOfObject } from '../state/links.ts';
 import { useTable } from '../state/live-table.ts';
 import { titleOfKind } from '../objects/kind-title.ts';
 import { State } from '../ui/badge.ts';
+import { toneOfStatus } from '../ui/tone.ts';
 import { relationsOf, type Relation } from './related.ts';
 
 /** Maximum number of related objects that are shown for a kind. A link leads to the others. */
@@ -58,15 +59,18 @@ function isOwned({ metadata }: KubeObject, ownerUid: string | undefined): boolea
   return ownerUid === undefined || (metadata.ownerReferences ?? []).some(({ uid }) => uid === ownerUid);
 }
 
-/** Returns the status of a pod, which is in the third column of its table row. Returns undefined for other kinds. */
-function stateOf({ plural }: ResourceRef, cells: TableRow['cells']): string | undefined {
-  return plural === 'pods' ? String(cells[2]) : undefined;
+/** Returns the status of a pod, from the columns Ready and Status of its table row. Returns undefined for other kinds. */
+function stateOf({ plural }: ResourceRef, cells: TableRow['cells']): VNode | undefined {
+  const [ready, status] = [String(cells[1]), String(cells[2])];
+  return plural === 'pods'
+    ? html`<${State} text=${`${status}, ${ready} ready`} tone=${toneOfStatus(status, ready)} />`
+    : undefined;
 }
 
 interface RelatedLinkProps {
   readonly title: string;
   readonly refOfObject: ObjectRef;
-  readonly state?: string;
+  readonly state?: VNode;
 }
 
 function RelatedLink({ title, refOfObject, state }: RelatedLinkProps): VNode {
@@ -75,6 +79,6 @@ function RelatedLink({ title, refOfObject, state }: RelatedLinkProps): VNode {
   return html`<a class="related-link" href=${linkTo(pathOfObject(refOfObject))}>
     <span class="muted">${title} ${name}</span>
     <span class="name">${refOfObject.name}</span>
-    ${state !== undefined && html`<${State} text=${state} />`}
+    ${state}
   </a>`;
 }

@@ -57,3 +57,14 @@ test('an ingress is related to each service that it routes to', () => {
   const ingress = { kind: 'Ingress', metadata: { name: 'main', namespace: 'default', uid: '4' }, spec };
   expect(relationsOf(ingress).map(describeRelation)).toEqual(['Routes to services/web', 'Routes to services/api']);
 });
+
+test('a Deployment is related to its pods, and a binding to its role', () => {
+  const metadata = { name: 'web', namespace: 'default', uid: '5' };
+  const selector = { matchExpressions: [{ key: 'app', operator: 'In', values: ['web'] }] };
+  expect(relationsOf({ kind: 'Deployment', metadata, spec: { selector } }).map(describeRelation)).toEqual([
+    'Runs pods app in (web)',
+    'Owns replicasets 5',
+  ]);
+  const binding = { kind: 'RoleBinding', metadata, roleRef: { kind: 'ClusterRole', name: 'view' } };
+  expect(relationsOf(binding).map(describeRelation)).toEqual(['Grants clusterroles/view']);
+});

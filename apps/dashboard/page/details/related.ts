@@ -1,5 +1,7 @@
+import { formatLabels, formatLabelSelector, type LabelSelector, type Labels } from '@wherry/apimachinery';
 import type { Selection } from '../state/live-list.ts';
 import type { KubeObject, ObjectRef, ResourceRef } from '../client/resource.ts';
+import { podSpecOf } from './describe.ts';
 
 /**
  * A link from an object to related objects: either to one object (`ref`), or to all objects of a kind that match a
@@ -69,32 +71,29 @@ export function relationsOf(object: KubeObject): readonly Relation[] {
   return [
     ...selectedPods(object),
     ...owned.map((resource) => ({ title: 'Owns', resource, selection: { namespace }, ownerUid: uid })),
-    ...usedObjects(podSpecOf(object), namespace),
+    ...usedObjects(podSpecOf(object) as PodSpec | undefined, namespace),
     ...referencedObjects(object),
+    ...grantedRole(object),
   ];
 }
 
-/** Returns a link to the pods that a Service, PodDisruptionBudget or NetworkPolicy selects by labels. */
-function selectedPods({ kind, metadata, spec }: KubeObject): Relation[] {
-  const selectors = spec as { selector?: unknown; podSelector?: { matchLabels?: object } } | undefined;
-  const labels =
-    kind === 'Service'
-      ? selectors?.selector
-      : kind === 'PodDisruptionBudget'
-        ? (selectors?.selector as { matchLabels?: object } | undefined)?.matchLabels
-        : kind === 'NetworkPolicy'
-          ? selectors?.podSelector?.matchLabels
-          : undefined;
-  if (labels === undefined || labels === null || Object.keys(labels).length === 0) return [];
-  const labelSelector = Object.entries(labels)
-    .map(([key, value]) => `${key}=${value}`)
-    .join(',');
-  return [{ title: 'Selects', resource: pods, selection: { namespace: metadata.namespace, labelSelector } }];
+/** Returns a link to the pods that a Service, Deployment, PodDisruptionBudget or NetworkPolicy selects by labels. */
+function selectedPods({ kind = '', metadata: { namespace }, spec }: KubeObject): Relation[] {
+  if (!['Service', 'Deployment', 'PodDisruptionBudget', 'NetworkPolicy'].includes(kind)) return [];
+  const { selector, podSelector } = (spec ?? {}) as { selector?: object; podSelector?: object };
+  const found = selector ?? podSelector;
+  const text = kind === 'Service' ? formatLabels(found as Labels) : formatLabelSelector(found as LabelSelector);
+  // An empty selector selects all pods, except in a Service.
+  if (found === undefined || (kind === 'Service' && text === '<none>')) return [];
+  const selection = { namespace, labelSelector: text === '<none>' ? undefined : text };
+  return [{ title: kind === 'Deployment' ? 'Runs' : 'Selects', resource: pods, selection }];
 }
 
-function podSpecOf({ kind, spec }: KubeObject): PodSpec | undefined {
-  if (kind === 'Pod') return spec as PodSpec;
-  return (spec as { template?: { spec?: PodSpec } } | undefined)?.template?.spec;
+function grantedRole({ metadata, roleRef }: KubeObject): Relation[] {
+  if (roleRef === undefined) return [];
+  const { kind, name } = roleRef as { kind: string; name: string };
+  const [plural, namespace] = kind === 'Role' ? ['roles', metadata.namespace] : ['clusterroles', undefined];
+  return [{ title: 'Grants', ref: { group: 'rbac.authorization.k8s.io', version: 'v1', plural, namespace, name } }];
 }
 
 /** Returns the objects that a pod mounts, or reads as environment variables. */

@@ -4,22 +4,29 @@ import type { KubeObject } from '../client/resource.ts';
 import { Conditions } from './conditions.ts';
 import { Containers } from './containers.ts';
 import { Data } from './data.ts';
+import { describeObject } from './describe.ts';
+import { Endpoints } from './endpoints.ts';
 import { Events } from './events.ts';
-import { factsOf } from './facts.ts';
 import { Labels } from './labels.ts';
 import { RelatedObjects } from './related-objects.ts';
+import { SectionTable } from './section-table.ts';
 
-/** The most important facts about an object of any kind. */
+/** Length of a value above which it gets a whole row. */
+const longFact = 40;
+
+/** The fields, conditions, events and related objects of an object of any kind. */
 export function Summary({ object }: { readonly object: KubeObject }): VNode {
-  const facts = factsOf(object);
+  const { facts, sections } = describeObject(object);
   return html`<div class="summary">
     <div class="summary-main">
+      <${Containers} object=${object} />
       ${
         facts.length > 0 &&
-        html`<dl class="facts">${facts.map(([label, value]) => html`<div key=${label}><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`
+        html`<dl class="facts">${facts.map(([label, value]) => html`<div key=${label} class=${value.length > longFact ? 'long' : ''}><dt>${label}</dt><dd>${value}</dd></div>`)}</dl>`
       }
-      <${Containers} object=${object} />
+      ${object.kind === 'Service' && html`<${Endpoints} service=${object} />`}
       <${Data} object=${object} />
+      ${sections.map((section) => html`<${SectionTable} key=${section.title} ...${section} />`)}
       <${Conditions} object=${object} />
       <${Events} object=${object} />
     </div>

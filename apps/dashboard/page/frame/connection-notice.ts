@@ -1,6 +1,6 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { VNode } from 'preact';
-import { sessionKey } from '../client/session.ts';
+import { hasLogin, sessionKey } from '../client/session.ts';
 import { html } from 'htm/preact';
 import { useConnectionError } from '../state/connection.ts';
 
@@ -24,11 +24,6 @@ export function ConnectionNotice(): VNode | null {
         : html`<p>${error.message}</p><p>Renew them, then run <code>wherry dashboard</code> again.</p>`
     }
   </div>`;
-}
-
-/** Whether users of this dashboard log in with a token. */
-export function hasLogin(): boolean {
-  return document.documentElement.dataset['access'] === 'login';
 }
 
 export function LogOut({ label }: { readonly label: string }): VNode {

@@ -1,11 +1,15 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
+import { isForbidden } from '../client/request.ts';
+import { hasLogin } from '../client/session.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { useTable } from '../state/live-table.ts';
 import { useStore } from '../state/store.ts';
+import { userNamespace } from '../state/user-namespace.ts';
 import { Icon } from '../ui/icon.ts';
 import { nextTheme, theme } from '../ui/theme.ts';
-import { hasLogin, LogOut } from './connection-notice.ts';
+import { LogOut } from './connection-notice.ts';
+import { SimulatedNotice } from './simulated-notice.ts';
 import { TimeTravel } from './time-travel.ts';
 
 const themeLabels = { auto: 'Colours: as the system', light: 'Colours: light', dark: 'Colours: dark' } as const;
@@ -17,6 +21,7 @@ export function Toolbar(): VNode {
   return html`<header class="toolbar">
     <${NamespaceFilter} />
     <${TimeTravel} />
+    <${SimulatedNotice} />
     <span class="spacer"></span>
     <a class="button button-quiet" href=${linkTo('/create')}>Create</a>
     <button class="icon-button" onClick=${nextTheme} title=${themeLabels[current]} aria-label=${themeLabels[current]}>
@@ -28,13 +33,17 @@ export function Toolbar(): VNode {
 
 function NamespaceFilter(): VNode {
   const { namespace = '' } = useAddress().query;
-  const { items } = useTable({ group: '', version: 'v1', plural: 'namespaces' });
+  const { items, error } = useTable({ group: '', version: 'v1', plural: 'namespaces' });
+  const { name: own, isLimited } = userNamespace();
+  const change = ({ currentTarget }: { currentTarget: { value: string } }): void =>
+    setQuery({ namespace: currentTarget.value.trim() || (isLimited ? own : undefined) });
+  if (isForbidden(error))
+    return html`<input type="text" class="namespace" aria-label="Namespace" title="Namespace" placeholder="All namespaces"
+      key=${namespace} defaultValue=${namespace} onChange=${change} />`;
   const names = items.map(({ object }) => object.metadata.name ?? '');
-  // Users without the permission to list namespaces can still have one in the address.
   const all = [...new Set([...names, ...(namespace === '' ? [] : [namespace])])].toSorted();
-  return html`<select class="select" aria-label="Namespace" value=${namespace}
-    onChange=${(event: Event) => setQuery({ namespace: (event.currentTarget as HTMLSelectElement).value })}>
-    <option value="">All namespaces</option>
+  return html`<select class="select namespace" aria-label="Namespace" value=${namespace} onChange=${change}>
+    ${!isLimited && html`<option value="">All namespaces</option>`}
     ${all.map((name) => html`<option key=${name} value=${name}>${name}</option>`)}
   </select>`;
 }

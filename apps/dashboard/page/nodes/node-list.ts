@@ -10,10 +10,11 @@ import { useTable } from '../state/live-table.ts';
 import { State } from '../ui/badge.ts';
 import { Meter } from '../ui/meter.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
+import { formatTaint, type Taint } from '../ui/taint.ts';
 import { useNodeUsage, type NodeUsage } from './node-usage.ts';
 
 interface Node extends KubeObject {
-  readonly spec?: { readonly unschedulable?: boolean };
+  readonly spec?: { readonly unschedulable?: boolean; readonly taints?: readonly Taint[] };
   readonly status?: {
     readonly allocatable?: Readonly<Record<string, string>>;
     readonly conditions?: readonly { readonly type: string; readonly status: string }[];
@@ -61,6 +62,7 @@ function NodeCard({ node, podCount, usage }: NodeCardProps): VNode {
       <${State} text=${stateOfNode(node)} />
     </div>
     <p class="muted">${[isControlPlane ? 'Control plane' : 'Worker', address, nodeInfo?.kubeletVersion].filter(Boolean).join(' · ')}</p>
+    ${(node.spec?.taints ?? []).map((taint) => html`<p class="card-taint">Taint ${formatTaint(taint)}</p>`)}
     <${Meter} title="Pods" value=${podCount} max=${quantityValue(allocatable['pods'] ?? '0')} format=${String} />
     ${
       usage !== undefined &&

@@ -55,7 +55,10 @@ function compare(a: string | number, b: string | number): number {
 
 /** Returns a column width, in characters, that is sufficient for most cells of the column. */
 export function widthOf(title: string, index: number, rows: readonly TableRow[]): number {
+  // The page computes ages itself, and they grow up to texts such as `9m59s`.
+  if (title === 'Age') return 6;
   const sample = rows.slice(0, 200).map((row) => String(row.cells[index] ?? '').length);
-  const longest = sample.toSorted((a, b) => a - b)[Math.floor(sample.length * 0.95)] ?? 0;
+  const longest =
+    sample.toSorted((a, b) => a - b)[Math.floor(sample.length * (title === 'Status' ? 0.999 : 0.95))] ?? 0;
   return Math.min(48, Math.max(title.length + 1, longest, 4));
 }

@@ -3,6 +3,8 @@ import { html } from 'htm/preact';
 import { useMemo } from 'preact/hooks';
 import type { ResourceRef } from '../client/resource.ts';
 import type { Cell, TableColumn, TableRow } from '../client/table.ts';
+import { reasonsOf, type ReasonOf } from '../diagnosis/reasons.ts';
+import { useDiagnosis } from '../diagnosis/use-diagnosis.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
 import { pathOfObject, resourceOf } from '../state/links.ts';
@@ -11,7 +13,7 @@ import { State } from '../ui/badge.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
 import { Age } from '../ui/time.ts';
 import { useTitle } from '../ui/title.ts';
-import { toneOfCount } from '../ui/tone.ts';
+import { toneOfCount, toneOfStatus } from '../ui/tone.ts';
 import { VirtualTable, type Column } from '../ui/virtual-table.ts';
 import type { Params } from '../view.ts';
 import { searchRows, sortRows, widthOf } from './columns.ts';
@@ -26,6 +28,9 @@ export function ObjectList({ params }: { readonly params: Params }): VNode {
   const { query } = useAddress();
   const namespace = kind?.namespaced === false ? undefined : query['namespace'];
   const { columns, items, isLoaded, error } = useTable(resource, { namespace, labelSelector: query['labels'] });
+  // The diagnosis reads many objects, and must not delay the first rows.
+  const { findings } = useDiagnosis(namespace, isLoaded && items.length > 0);
+  const reasonOf = useMemo(() => reasonsOf(findings, kind?.kind), [findings, kind]);
   const sort = readSort(query['sort']);
   const rows = useMemo(
     () => sortRows(searchRows(items, query['search'] ?? ''), columns, sort),
@@ -46,7 +51,7 @@ export function ObjectList({ params }: { readonly params: Params }): VNode {
       rows.length > 0 &&
       html`<${VirtualTable}
         label=${title}
-        columns=${tableColumns(resource, columns, items, kind?.namespaced !== false && namespace === undefined)}
+        columns=${tableColumns({ resource, columns, reasonOf }, items, kind?.namespaced !== false && namespace === undefined)}
         rows=${rows}
         keyOf=${({ object }: TableRow) => object.metadata.uid}
         sort=${sort.column === '' ? undefined : sort}
@@ -84,13 +89,15 @@ function nextSort(sort: Sort, column: string): string | undefined {
   return sort.isDescending ? undefined : `-${column}`;
 }
 
+interface List {
+  readonly resource: ResourceRef;
+  readonly columns: readonly TableColumn[];
+  readonly reasonOf: ReasonOf;
+}
+
 /** Returns the columns with the most important ones first, because the last ones are omitted in a narrow window. */
-function tableColumns(
-  resource: ResourceRef,
-  columns: readonly TableColumn[],
-  rows: readonly TableRow[],
-  hasNamespace: boolean,
-): readonly Column<TableRow>[] {
+function tableColumns(list: List, rows: readonly TableRow[], hasNamespace: boolean): readonly Column<TableRow>[] {
+  const { columns, reasonOf } = list;
   const made = columns.flatMap((column, index): readonly (Column<TableRow> & { readonly rank: number })[] => {
     // Some columns are only for rare cases, such as the nominated node of a pod.
     if (index > 0 && !rows.some(({ cells }) => !isEmpty(cells[index]))) return [];
@@ -100,7 +107,7 @@ function tableColumns(
         // A state has a dot before its text.
         width: widthOf(column.name, index, rows) + (isState(column) ? 3 : 0),
         isNumber: column.type === 'integer' || column.type === 'number',
-        render: (row) => renderCell(resource, column, row, row.cells[index]),
+        render: (row) => renderCell(list, column, row, row.cells[index]),
         rank: rankOf(column),
       },
     ];
@@ -111,7 +118,16 @@ function tableColumns(
     render: ({ object }: TableRow) => html`<span class="muted">${object.metadata.namespace}</span>`,
     rank: 4,
   };
-  return [...made, ...(hasNamespace ? [namespace] : [])].toSorted((a, b) => a.rank - b.rank);
+  const reasons = columns.some(isState) ? [] : rows.flatMap(({ object }) => reasonOf(object) ?? []);
+  // Kinds without a status, such as Services, get a column for the result of the diagnosis.
+  const problem = {
+    title: 'Problem',
+    width: Math.max(...new Set(reasons.map(({ length }) => length))) + 3,
+    render: ({ object }: TableRow) => reasonOf(object) && html`<${State} text=${reasonOf(object)} tone="bad" />`,
+    rank: 1,
+  };
+  const all = [...made, ...(reasons.length > 0 ? [problem] : []), ...(hasNamespace ? [namespace] : [])];
+  return all.toSorted((a, b) => a.rank - b.rank);
 }
 
 function isState({ name }: TableColumn): boolean {
@@ -128,7 +144,12 @@ function rankOf({ name, priority }: TableColumn): number {
   return 5 + priority;
 }
 
-function renderCell(resource: ResourceRef, column: TableColumn, { object }: TableRow, value: Cell) {
+function renderCell(
+  { resource, columns, reasonOf }: List,
+  column: TableColumn,
+  { object, cells }: TableRow,
+  value: Cell,
+) {
   const { namespace, name, creationTimestamp } = object.metadata;
   if (column.name === 'Name') {
     const path = pathOfObject({ ...resource, namespace, name });
@@ -137,7 +158,11 @@ function renderCell(resource: ResourceRef, column: TableColumn, { object }: Tabl
   if (column.name === 'Age') return html`<${Age} time=${creationTimestamp} />`;
   if (isEmpty(value)) return html`<span class="muted">–</span>`;
   const text = String(value);
-  if (isState(column)) return html`<${State} text=${text} />`;
+  if (isState(column)) {
+    const ready = cells[columns.findIndex((one) => one.name === 'Ready')]?.toString();
+    const reason = reasonOf(object);
+    return html`<span title=${reason}><${State} text=${text} tone=${reason === undefined ? toneOfStatus(text, ready) : 'bad'} /></span>`;
+  }
   if (column.name === 'Ready' && text.includes('/'))
     return html`<span class=${`tone-${toneOfCount(text)}`}>${text}</span>`;
   return html`<span title=${text}>${text}</span>`;

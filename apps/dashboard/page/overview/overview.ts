@@ -1,52 +1,67 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
+import { isForbidden } from '../client/request.ts';
+import { Findings } from '../diagnosis/findings.ts';
+import { reasonsOf } from '../diagnosis/reasons.ts';
+import { useDiagnosis } from '../diagnosis/use-diagnosis.ts';
 import { linkTo, useAddress } from '../state/address.ts';
-import { pathOfKind, pathOfObject } from '../state/links.ts';
-import { useTable, type LiveTable } from '../state/live-table.ts';
-import { State } from '../ui/badge.ts';
+import { pathOfKind } from '../state/links.ts';
+import { useTable } from '../state/live-table.ts';
 import { ErrorNotice, Loading } from '../ui/notice.ts';
-import { Age } from '../ui/time.ts';
-import type { ResourceRef } from '../client/resource.ts';
-import { findProblems, summarize, type Problem } from './problems.ts';
+import { countObjects, type Counts } from './counts.ts';
 import { RecentEvents } from './recent-events.ts';
 
-const nodes = { group: '', version: 'v1', plural: 'nodes' };
-const pods = { group: '', version: 'v1', plural: 'pods' };
-const deployments = { group: 'apps', version: 'v1', plural: 'deployments' };
-const statefulSets = { group: 'apps', version: 'v1', plural: 'statefulsets' };
-const daemonSets = { group: 'apps', version: 'v1', plural: 'daemonsets' };
-const maxProblems = 12;
+const counted = [
+  { title: 'Nodes', kind: 'Node', group: '', plural: 'nodes' },
+  { title: 'Pods', kind: 'Pod', group: '', plural: 'pods' },
+  { title: 'Deployments', kind: 'Deployment', group: 'apps', plural: 'deployments' },
+  { title: 'StatefulSets', kind: 'StatefulSet', group: 'apps', plural: 'statefulsets' },
+  { title: 'DaemonSets', kind: 'DaemonSet', group: 'apps', plural: 'daemonsets' },
+  { title: 'Services', kind: 'Service', group: '', plural: 'services' },
+  { title: 'Volume claims', kind: 'PersistentVolumeClaim', group: '', plural: 'persistentvolumeclaims' },
+].map((entry) => ({ ...entry, version: 'v1' }));
+const maxFindings = 30;
 
-/** The start view, with the state of the cluster and the objects that have problems. */
+/** The start view, with the causes of the cluster's problems and the numbers of its objects. */
 export function Overview(): VNode {
   const { namespace } = useAddress().query;
-  const tables: readonly (readonly [title: string, resource: ResourceRef, table: LiveTable])[] = [
-    ['Nodes', nodes, useTable(nodes)],
-    ['Pods', pods, useTable(pods, { namespace })],
-    ['Deployments', deployments, useTable(deployments, { namespace })],
-    ['StatefulSets', statefulSets, useTable(statefulSets, { namespace })],
-    ['DaemonSets', daemonSets, useTable(daemonSets, { namespace })],
-  ];
-  const error = tables.find(([, , table]) => table.error !== undefined && !table.isLoaded)?.[2].error;
-  if (error !== undefined && tables.every(([, , table]) => !table.isLoaded))
-    return html`<${ErrorNotice} error=${error} />`;
-  if (tables.some(([, , table]) => !table.isLoaded && table.error === undefined)) return html`<${Loading} />`;
-  const problems = tables.flatMap(([, resource, table]) => findProblems(resource, table));
-  return html`<header class="view-head"><h1>${headline(problems.length)}</h1></header>
+  const diagnosis = useDiagnosis(namespace);
+  const { findings, unreadable } = diagnosis;
+  const tables = counted.map((type) => ({ type, ...useTable(type, type.kind === 'Node' ? {} : { namespace }) }));
+  const readable = tables.filter(({ error }) => !isForbidden(error));
+  if (readable.length === 0) return html`<${ErrorNotice} error=${tables[1]?.error} />`;
+  const missing = [diagnosis, ...readable].filter(({ isLoaded }) => !isLoaded);
+  const error = missing.find((one) => one.error !== undefined)?.error;
+  if (missing.length > 0) return error === undefined ? html`<${Loading} />` : html`<${ErrorNotice} error=${error} />`;
+  const cards = readable.map((table) => ({
+    ...table.type,
+    ...countObjects(table, reasonsOf(findings, table.type.kind)),
+  }));
+  return html`<header class="view-head"><h1>${headline(findings.length, cards)}</h1></header>
+    ${findings.length > 0 && html`<${Findings} findings=${findings} max=${maxFindings} />`}
     <ul class="counts">
-      ${tables.map(([title, resource, table]) => {
-        const { good, all } = summarize(resource, table);
-        return html`<li key=${title}>
-          <a href=${linkTo(resource === nodes ? '/nodes' : pathOfKind(resource))}>
-            <span>${title}</span><strong>${all}</strong>
-            <span class=${good === all ? 'muted' : 'tone-warning'}>${good === all ? 'all well' : `${all - good} not ready`}</span>
+      ${cards.map(
+        (card) => html`<li key=${card.kind}>
+          <a href=${linkTo(card.kind === 'Node' ? '/nodes' : pathOfKind(card))}>
+            <span>${card.title}</span><strong>${card.all}</strong><${Health} ...${card} />
           </a>
-        </li>`;
-      })}
+        </li>`,
+      )}
     </ul>
-    ${problems.length > 0 && html`<${Problems} problems=${problems} />`}
+    ${unreadable.length > 0 && html`<p class="unchecked muted">Not checked, because you may not list them: ${unreadable.join(', ')}.</p>`}
     <${RecentEvents} namespace=${namespace} />
     <${Explanations} />`;
+}
+
+function headline(causes: number, counts: readonly Counts[]): string {
+  if (causes > 0) return causes === 1 ? 'One thing needs attention' : `${causes} things need attention`;
+  return counts.some(({ waiting }) => waiting > 0) ? 'Not everything is ready yet' : 'Everything is running';
+}
+
+function Health({ all, broken, waiting }: Counts): VNode {
+  if (broken > 0) return html`<span class="tone-bad">${broken + waiting} not well</span>`;
+  if (waiting > 0) return html`<span class="tone-warning">${waiting} not ready</span>`;
+  return html`<span class="muted">${all === 0 ? 'none' : 'all well'}</span>`;
 }
 
 /** Links to the views that explain how the cluster works. */
@@ -58,27 +73,5 @@ function Explanations(): VNode {
       <li><a href=${linkTo('/tour')}>How a pod is born</a><span class="muted">Follow one pod from the command to its start</span></li>
       <li><a href=${linkTo('/exercises')}>Exercises</a><span class="muted">Break something, and repair it</span></li>
     </ul>
-  </section>`;
-}
-
-function headline(problems: number): string {
-  if (problems === 0) return 'Everything is running';
-  return problems === 1 ? 'One thing needs attention' : `${problems} things need attention`;
-}
-
-function Problems({ problems }: { readonly problems: readonly Problem[] }): VNode {
-  return html`<section>
-    <h2>Needs attention</h2>
-    <ul class="problems">
-      ${problems.slice(0, maxProblems).map(
-        ({ ref, state, tone, since }) => html`<li key=${pathOfObject(ref)}>
-          <a class="name" href=${linkTo(pathOfObject(ref))}>${ref.name}</a>
-          <span class="muted">${ref.namespace ?? ''}</span>
-          <${State} text=${state} tone=${tone} />
-          <span class="muted"><${Age} time=${since} /></span>
-        </li>`,
-      )}
-    </ul>
-    ${problems.length > maxProblems && html`<p class="muted">and ${problems.length - maxProblems} more</p>`}
   </section>`;
 }

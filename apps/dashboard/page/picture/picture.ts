@@ -1,11 +1,11 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useState } from 'preact/hooks';
-import { snapshotAt } from './model/snapshot.ts';
 import { PlaygroundPanel } from './playground/playground-panel.ts';
 import { thisCluster } from './source/this-cluster.ts';
 import { StoryPanel } from './story/story-panel.ts';
 import { Controls } from './view/controls.ts';
+import { Faults } from './view/faults.ts';
 import { Feed } from './view/feed.ts';
 import { Legend } from './view/legend.ts';
 import { ComponentPanel } from './view/panel.ts';
@@ -13,6 +13,7 @@ import type { Selection } from './view/selection.ts';
 import { Stage } from './view/stage.ts';
 import { useKeys } from './view/use-keys.ts';
 import { usePicture, useRefresh } from './view/use-picture.ts';
+import { useSnapshot } from './view/use-snapshot.ts';
 
 /** The live picture of a cluster: its components, and the messages between them while they travel. */
 export function Picture(): VNode {
@@ -22,7 +23,7 @@ export function Picture(): VNode {
   const [showsBackground, showBackground] = useState(true);
   const refresh = useRefresh(picture);
   const { player, timeline } = model;
-  const snapshot = snapshotAt(timeline, player.time);
+  const snapshot = useSnapshot(picture);
   useKeys({
     Escape: () => select(undefined),
     ' ': () => {
@@ -30,6 +31,8 @@ export function Picture(): VNode {
       refresh();
     },
   });
+  if (picture.isForbidden)
+    return html`<section class="picture"><header><h1>Live picture</h1></header><p class="picture-problem" role="alert">${problem}</p></section>`;
   const common = { timeline, time: player.time, onSelect: select };
   return html`<section class="picture" aria-label="Live picture of the cluster">
     <header><h1>Live picture</h1><p>Everything that happens in your cluster goes through the API server. Watch the messages travel.</p></header>
@@ -44,7 +47,8 @@ export function Picture(): VNode {
       <aside class="picture-panel">
         ${
           selection === undefined
-            ? html`<h2>What happens</h2><${Feed} headlines=${snapshot.headlines} onSelect=${select} /><${PlaygroundPanel} />`
+            ? html`<${PlaygroundPanel} /><${Faults} pods=${snapshot.pods} onSelect=${select} />
+              <h2>What happens</h2><${Feed} headlines=${snapshot.headlines} onSelect=${select} />`
             : html`<button class="picture-close" onClick=${() => select(undefined)} title="Escape">Close</button>`
         }
         ${selection?.type === 'component' ? html`<${ComponentPanel} component=${selection.component} ...${common} />` : null}

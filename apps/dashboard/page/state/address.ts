@@ -1,4 +1,5 @@
 import { createStore, useStore } from './store.ts';
+import { userNamespace } from './user-namespace.ts';
 
 /** The address of the page. Filters are kept in its query, so that every view can be shared and opened again. */
 export interface Address {
@@ -42,8 +43,12 @@ export function linkTo(path: string, query: Readonly<Record<string, string | und
 
 /** Lets links within the page change the view without loading the page again. Call it once, at the start. */
 export function startNavigation(): void {
+  const { name, isLimited } = userNamespace();
+  const { token, namespace } = store.get().query;
+  // A user who can see all namespaces starts in that of the context, and may leave it.
+  const startsInOwn = isLimited || (token !== undefined && name !== 'default');
   // The token of the first address has been used up, and does not belong into the history of the browser.
-  if ('token' in store.get().query) setQuery({ token: undefined });
+  setQuery({ token: undefined, namespace: namespace ?? (startsInOwn ? name : undefined) });
   addEventListener('popstate', () => store.set(readAddress()));
   addEventListener('click', (event) => {
     const link = event.target instanceof Element ? event.target.closest('a') : null;

@@ -5,6 +5,7 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { kubectlCommand, namespaceFlag } from '../actions/kubectl-command.ts';
 import { KubectlHint } from '../actions/kubectl-hint.ts';
 import { type KubeObject, type ObjectRef, objectPath } from '../client/resource.ts';
+import { isSimulatedPod } from '../client/simulated.ts';
 import { openSocket } from '../client/stream.ts';
 import { containersOf } from '../logs/containers.ts';
 import { useObject } from '../state/live-list.ts';
@@ -18,6 +19,8 @@ import { ShellSession } from './shell-session.ts';
 /** A terminal with a shell in a container of a pod. */
 export function Shell(ref: ObjectRef): VNode {
   const { object, isLoaded, error } = useObject<KubeObject & Pod>(ref);
+  if (object !== undefined && isSimulatedPod(object))
+    return html`<p>This pod is on a simulated node, which runs no containers. So it has no shell.</p>`;
   if (object !== undefined) return html`<${PodShell} key=${object.metadata.uid} pod=${object} target=${ref} />`;
   if (error !== undefined) return html`<${ErrorNotice} error=${error} />`;
   return isLoaded ? html`<p>The pod does not exist.</p>` : html`<${Loading} />`;

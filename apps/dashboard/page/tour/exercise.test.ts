@@ -1,19 +1,42 @@
+import { readdir, readFile } from 'node:fs/promises';
+import type { Deployment } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { judgeDeployment } from './exercise.ts';
+import { exerciseLabel, loadExercises, objectsOf } from './exercise.ts';
+import { judgeDeployment } from './goal.ts';
 
-const metadata = { name: 'shop', generation: 2 };
-const status = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, readyReplicas: 3 };
+const folder = new URL('./exercises/', import.meta.url);
+const exercises = await loadExercises((name) => readFile(new URL(name, folder), 'utf8'));
 
-test('a Deployment is repaired when all its pods are of the current version and ready', () => {
-  const judge = (replicas: number, change = {}, wanted = 3) =>
-    judgeDeployment({ metadata, spec: { replicas }, status: { ...status, ...change } }, wanted);
+test('the index lists all exercises', async () => {
+  expect(['index', ...exercises.map(({ id }) => id)].map((id) => `${id}.yaml`).toSorted()).toEqual(
+    (await readdir(folder)).toSorted(),
+  );
+});
+
+test.for(exercises)('the exercise $id has all its texts, and only marked objects in its namespace', (exercise) => {
+  const text = expect.stringMatching(/\w/);
+  const command = expect.stringContaining('-n $NAMESPACE');
+  expect(exercise).toMatchObject({ title: text, task: text, look: command, solution: command, explanation: text });
+  expect(exercise.hints).toEqual([text, text]);
+  for (const { metadata } of objectsOf(exercise, 'class'))
+    expect(metadata).toMatchObject({
+      name: expect.stringMatching(/^toy-/),
+      namespace: 'class',
+      labels: { [exerciseLabel]: exercise.id },
+    });
+});
+
+test('a Deployment is repaired when it has pods, and all of them are of the current version and ready', () => {
+  const status = { observedGeneration: 2, replicas: 3, updatedReplicas: 3, readyReplicas: 3 };
+  const judge = (replicas: number, change = {}) =>
+    judgeDeployment({
+      metadata: { name: 'shop', generation: 2 },
+      spec: { replicas },
+      status: { ...status, ...change },
+    } as Deployment);
   expect(judge(3)).toEqual({ isRepaired: true, state: 'Ready pods: 3 of 3' });
   expect(judge(3, { readyReplicas: 1 })).toEqual({ isRepaired: false, state: 'Ready pods: 1 of 3' });
   expect(judge(3, { updatedReplicas: 2 }).isRepaired).toBe(false);
   expect(judge(3, { observedGeneration: 1 }).isRepaired).toBe(false);
-});
-
-test('wanting fewer pods is no repair', () => {
-  const state = judgeDeployment({ metadata, spec: { replicas: 2 }, status: { ...status, readyReplicas: 2 } }, 3);
-  expect(state).toEqual({ isRepaired: false, state: 'The Deployment wants fewer pods now, and 3 are needed' });
+  expect(judge(0, { replicas: 0, updatedReplicas: 0, readyReplicas: 0 }).isRepaired).toBe(false);
 });

@@ -1,53 +1,53 @@
+import { parse } from 'yaml';
 import type { KubeObject } from '../client/resource.ts';
+import { deployment, lessonImage, type App } from '../picture/source/sandbox.ts';
+import type { Goal } from './goal.ts';
 
-export interface Lesson {
-  readonly namespace: string;
-  readonly image: string;
-  /** Name of a node that can run pods. */
-  readonly node: string;
-}
-
-/** A small fault in the cluster that the user finds and repairs, with kubectl or with the other views of the page. */
+/**
+ * A small fault that the user finds and repairs, with kubectl or with the other views of the page. Each exercise is a
+ * file in `exercises/`. In `task`, `look`, `hints` and `solution`, $NAMESPACE and $IMAGE are replaced.
+ */
 export interface Exercise {
+  /** Name of the file, without its extension. */
   readonly id: string;
   /** A short description of the visible problem, without its cause. */
   readonly title: string;
   readonly task: string;
-  /** Commands that show the fault. */
-  readonly look: (lesson: Lesson) => string;
-  /** Hints in the order in which the user sees them. The last one contains the solution. */
+  /** A command that shows the fault. */
+  readonly look: string;
   readonly hints: readonly string[];
+  /** Commands that repair the fault. They are shown after the last hint, and the tests run them. */
+  readonly solution: string;
   /** An explanation of the fault, which is shown after the repair. */
   readonly explanation: string;
-  /**
-   * Whether the exercise needs nodes that run real containers, for example because it uses probes. Simulated nodes do
-   * not.
-   */
-  readonly needsContainers?: boolean;
-  readonly setUp: (lesson: Lesson) => Promise<void>;
-  readonly check: (lesson: Lesson) => Promise<Verdict>;
-  /** Reverts changes outside of the exercise's namespace. */
-  readonly cleanUp?: (lesson: Lesson) => Promise<void>;
+  readonly goal: Goal;
+  /** Whether the exercise needs a default StorageClass. */
+  readonly needsStorage?: boolean;
+  /** Whether the exercise would disturb other pods of its namespace. */
+  readonly needsOwnNamespace?: boolean;
+  /** Namespaced objects, which are created before the apps. */
+  readonly objects?: readonly KubeObject[];
+  /** At least one. The goal is about the first. */
+  readonly apps: readonly App[];
 }
 
-export interface Verdict {
-  readonly isRepaired: boolean;
-  /** A sentence for the user about the current state of the cluster. */
-  readonly state: string;
+/** Label of all objects of an exercise, with its ID as the value. */
+export const exerciseLabel = 'dashboard.wherry.io/exercise';
+
+/** Reads the exercises that `index.yaml` lists. @param read returns the text of a file in `exercises/` */
+export async function loadExercises(read: (name: string) => Promise<string>): Promise<Exercise[]> {
+  const ids = parse(await read('index.yaml')) as string[];
+  return Promise.all(ids.map(async (id) => ({ ...(parse(await read(`${id}.yaml`)) as Exercise), id })));
 }
 
-export interface DeploymentState extends KubeObject {
-  spec: { replicas?: number };
-  status?: { readyReplicas?: number; updatedReplicas?: number; replicas?: number; observedGeneration?: number };
+/** Returns the objects of an exercise, in the order of their creation. */
+export function objectsOf({ id, objects = [], apps }: Exercise, namespace: string): KubeObject[] {
+  return [...objects, ...apps.map((app) => deployment(namespace, app))].map((object) => {
+    const labels = { ...object.metadata.labels, [exerciseLabel]: id };
+    return { ...object, metadata: { ...object.metadata, namespace, labels } };
+  });
 }
 
-/** Checks whether the pods of a Deployment are ready and up to date. @param wanted number of pods that must be ready */
-export function judgeDeployment({ metadata, spec, status = {} }: DeploymentState, wanted: number): Verdict {
-  const { replicas = 1 } = spec;
-  if (replicas < wanted)
-    return { isRepaired: false, state: `The Deployment wants fewer pods now, and ${wanted} are needed` };
-  const { readyReplicas: ready = 0, updatedReplicas: updated = 0, replicas: all = 0, observedGeneration = 0 } = status;
-  const isCurrent = observedGeneration >= (metadata.generation ?? 0);
-  const isRepaired = isCurrent && ready >= wanted && updated === replicas && all === replicas;
-  return { isRepaired, state: `Ready pods: ${ready} of ${replicas}` };
+export function fillIn(text: string, namespace: string): string {
+  return text.replaceAll('$NAMESPACE', namespace).replaceAll('$IMAGE', lessonImage).trim();
 }

@@ -77,7 +77,9 @@ export const tourSteps: readonly TourStep[] = [
     text: 'Pods come and go, and each one has another address. So a Service has one address that stays. A controller keeps the list of the pods behind it, and now adds the new pod.',
     source: 'apps/controller-manager/src/endpoint-slice/reconcile.ts',
     isShownBy: ({ message }) =>
-      message.type === 'REQUEST' && message.kind === 'EndpointSlice' && message.verb !== 'delete',
+      message.type === 'REQUEST' &&
+      message.kind === 'EndpointSlice' &&
+      ['create', 'update', 'patch'].includes(message.verb),
   },
   {
     title: 'Traffic finds the pod',

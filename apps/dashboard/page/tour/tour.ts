@@ -1,24 +1,17 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { createObject } from '../client/objects.ts';
+import { describeError } from '../client/request.ts';
 import { travelMs } from '../picture/model/flight-times.ts';
-import { focusOn, snapshotAt } from '../picture/model/snapshot.ts';
+import { focusOn } from '../picture/model/snapshot.ts';
+import { closeSandbox, openSandbox, removeForgotten } from '../picture/source/sandbox.ts';
 import { formatDuration } from '../picture/view/format-time.ts';
 import { SourceLink } from '../picture/view/source-link.ts';
 import { Stage } from '../picture/view/stage.ts';
 import { usePicture, useRefresh, type LivePicture } from '../picture/view/use-picture.ts';
-import {
-  closeSandbox,
-  deployment,
-  deployments,
-  findImage,
-  openSandbox,
-  removeForgotten,
-  service,
-  services,
-} from '../picture/source/sandbox.ts';
-import { findSteps, type ShownStep } from './steps.ts';
+import { useSnapshot } from '../picture/view/use-snapshot.ts';
+import { recordTour } from './record-tour.ts';
+import type { ShownStep } from './steps.ts';
 
 type State =
   | { readonly phase: 'intro' }
@@ -33,15 +26,8 @@ type State =
   | { readonly phase: 'failed'; readonly message: string };
 
 const lesson = 'tour';
-const name = 'hello';
 /** Speed of the messages in the tour, compared with the normal speed. It leaves enough time to read their labels. */
 const speed = 0.3;
-/**
- * Maximum time to wait for the pod to become ready. After this time, the tour shows only the steps that have happened.
- */
-const maxWaitMs = 60_000;
-/** Time to wait for further messages after the pod is ready, such as those of the kube-proxies. */
-const settleMs = 1_500;
 
 /** The view with the guided tour. It creates a real Deployment, and shows the resulting messages one by one. */
 export function Tour(): VNode {
@@ -49,6 +35,8 @@ export function Tour(): VNode {
   const refresh = useRefresh(picture);
   const { model, problem } = picture;
   const [state, setState] = useState<State>({ phase: 'intro' });
+  const [leave] = useState(() => new AbortController());
+  useEffect(() => () => leave.abort(), []);
   const namespace = 'namespace' in state ? state.namespace : undefined;
   useEffect(() => {
     // The namespace is also deleted when somebody leaves the tour before its end.
@@ -65,11 +53,9 @@ export function Tour(): VNode {
       await removeForgotten();
       const created = await openSandbox(lesson);
       setState({ phase: 'running', namespace: created });
-      const steps = await createAndWait(picture, created);
-      if (steps.length === 0) throw new Error('The trace of the API server shows no message of the new Deployment.');
-      show(steps, 0, created);
+      show(await recordTour(picture, created, leave.signal), 0, created);
     } catch (error) {
-      setState({ phase: 'failed', message: (error as Error).message });
+      setState({ phase: 'failed', message: describeError(error as Error) });
     }
   };
   const end = (): void => {
@@ -77,18 +63,18 @@ export function Tour(): VNode {
     model.player.goLive(picture.clock.now());
   };
   const shown = state.phase === 'steps' ? state.steps[state.index]!.flight : undefined;
-  const current = snapshotAt(model.timeline, model.player.time);
+  const current = useSnapshot(picture);
   const snapshot = shown === undefined ? current : focusOn(current, shown);
-  return html`<section class="picture tour" aria-label="Guided tour">
+  return html`<section class="picture lesson" aria-label="Guided tour">
     <header><h1>How a pod is born</h1><p>A guided tour with a real Deployment on your cluster, one message at a time.</p></header>
     ${problem === undefined ? null : html`<p class="picture-problem" role="alert">${problem}</p>`}
-    <div class="picture-columns">
+    <div class="picture-columns" hidden=${picture.isForbidden}>
       <${Stage} model=${model} snapshot=${snapshot} showsBackground=${false} focus=${shown?.id} selection=${undefined} onSelect=${() => undefined} />
       <aside class="picture-panel" aria-live="polite">
         ${
           state.phase === 'steps'
             ? html`<${Step} steps=${state.steps} index=${state.index} onShow=${(index: number) => show(state.steps, index, state.namespace)} onEnd=${end} />`
-            : html`<${Around} state=${state} onStart=${() => void start()} />`
+            : html`<${Around} state=${state} isConnected=${model.apiservers.length > 0} onStart=${() => void start()} />`
         }
       </aside>
     </div>
@@ -101,24 +87,6 @@ function play({ model: { player } }: LivePicture, { flight }: ShownStep): void {
   player.stopAt = flight.arriveAt;
   player.speed = speed;
   player.isPaused = false;
-}
-
-async function createAndWait({ model, clock }: LivePicture, namespace: string): Promise<ShownStep[]> {
-  const { timeline } = model;
-  timeline.apart = namespace;
-  const image = await findImage();
-  await createObject(services, service(namespace, name, { app: name }));
-  await createObject(deployments, deployment(namespace, name, { image }));
-  const own = () => timeline.flights.filter(({ message }) => message.namespace === namespace);
-  const isReady = (): boolean => own().some(({ headline }) => headline?.label === 'pod ready');
-  const until = clock.now() + maxWaitMs;
-  while (!isReady() && clock.now() < until) await sleep(200);
-  await sleep(settleMs);
-  return findSteps(own());
-}
-
-function sleep(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
 interface StepProps {
@@ -145,7 +113,7 @@ function Step({ steps, index, onShow, onEnd }: StepProps): VNode {
   </div>` as VNode;
 }
 
-function Around({ state, onStart }: { state: State; onStart: () => void }): VNode {
+function Around({ state, isConnected, onStart }: { state: State; isConnected: boolean; onStart: () => void }): VNode {
   switch (state.phase) {
     case 'running':
       return html`<h2>Your program starts …</h2><p>The messages are being recorded. In a moment you see them one by one.</p>` as VNode;
@@ -165,7 +133,7 @@ function Around({ state, onStart }: { state: State; onStart: () => void }): VNod
         <p>You start a small program on this cluster, and follow it through all components: from your wish to a running pod. You see one
           message at a time, slowed down.</p>
         <p>It takes two minutes. Everything happens in a namespace of its own, which is removed at the end.</p>
-        <div class="tour-buttons"><button class="primary" onClick=${onStart}>Start the tour</button></div>` as VNode;
+        <div class="tour-buttons"><button class="primary" disabled=${!isConnected} onClick=${onStart}>Start the tour</button></div>` as VNode;
   }
 }
 

@@ -1,6 +1,7 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { ComponentChildren, VNode } from 'preact';
 import { html } from 'htm/preact';
+import { describeError } from '../client/request.ts';
 
 /** A message that is shown when there is no content. */
 export function EmptyState({
@@ -17,7 +18,7 @@ export function EmptyState({
 export function ErrorNotice({ error, onRetry }: { readonly error: Error; readonly onRetry?: () => void }): VNode {
   return html`<div class="notice notice-error" role="alert">
     <strong>${errorTitle(error)}</strong>
-    <p>${error.message}</p>
+    <p>${describeError(error)}</p>
     ${onRetry && html`<button class="button" onClick=${onRetry}>Try again</button>`}
   </div>`;
 }

@@ -3,9 +3,9 @@ export type Tone = 'good' | 'warning' | 'bad' | 'neutral';
 const good =
   /^(Running|Ready|Active|Available|Bound|Complete|Completed|Succeeded|Established|Approved|Approved,Issued|Healthy|Normal)$/;
 const warning =
-  /^(Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Terminating|Released|Suspended|Progressing|SchedulingGated|NotReady|Ready,SchedulingDisabled|Warning|Unknown)$/;
+  /^(Pending|ContainerCreating|PodInitializing|Init:\d+\/\d+|Terminating|Released|Suspended|Progressing|SchedulingGated|Ready,SchedulingDisabled|Warning|Unknown)$/;
 const bad =
-  /(Error|BackOff|Failed|Lost|Evicted|OOMKilled|Invalid|NeverPull|Denied|Deadline|Cannot|Unschedulable|NotReady,)/i;
+  /(Error|ErrImage|BackOff|Failed|Lost|Evicted|OOMKilled|Invalid|Denied|Deadline|Cannot|Unschedulable|NotReady|ExitCode)/i;
 
 /** Returns the tone of a status that the cluster reports. The tone determines the colour of the status. */
 export function toneOf(state: string): Tone {
@@ -17,5 +17,10 @@ export function toneOf(state: string): Tone {
 /** Returns the tone of a count such as `1/3`. A count that is not complete is a warning. */
 export function toneOfCount(text: string): Tone {
   const [, ready, all] = /^(\d+)\/(\d+)$/.exec(text) ?? [];
-  return ready === all ? 'neutral' : 'warning';
+  return Number(ready) < Number(all) ? 'warning' : 'neutral';
+}
+
+/** Returns the tone of a status with a count of ready containers. A pod that is `Running` at `0/1` is not well. */
+export function toneOfStatus(state: string, ready = ''): Tone {
+  return state === 'Running' && toneOfCount(ready) === 'warning' ? 'warning' : toneOf(state);
 }

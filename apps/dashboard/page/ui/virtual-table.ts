@@ -28,6 +28,8 @@ export const rowHeight = 44;
 const overscan = 12;
 const characterWidth = 8.2;
 const columnPadding = 24;
+/** The first column has two lines, so it shrinks to half its width, but not below this number of characters. */
+const minFirstWidth = 15;
 
 /** A table that renders only the visible rows, so that it stays fast with many thousands of rows. */
 export function VirtualTable<T>(props: VirtualTableProps<T>): VNode {
@@ -36,7 +38,9 @@ export function VirtualTable<T>(props: VirtualTableProps<T>): VNode {
   const width = useWidth(body);
   const { first, last } = useVisibleRows(body, rows.length);
   const columns = fitColumns(props.columns, width);
-  const template = columns.map(({ width: share }) => `minmax(0, ${share}fr)`).join(' ');
+  const template = columns
+    .map((column, index) => `minmax(min(${minWidthOf(column, index)}px, ${index === 0 ? 35 : 57}%), ${column.width}fr)`)
+    .join(' ');
   const moveFocus = (event: KeyboardEvent): void => {
     const step = event.key === 'ArrowDown' ? 1 : event.key === 'ArrowUp' ? -1 : 0;
     const row = (event.target as Element).closest('[role=row]');
@@ -68,14 +72,18 @@ export function VirtualTable<T>(props: VirtualTableProps<T>): VNode {
   </div>`;
 }
 
-/** Returns the columns that fit, in their order. The first one is always shown. */
+/** Returns the columns that fit, in their order. The first two are always shown. */
 export function fitColumns<T>(columns: readonly Column<T>[], width: number): readonly Column<T>[] {
   let used = 0;
   const end = columns.findIndex((column, index) => {
-    used += column.width * characterWidth + columnPadding;
-    return index > 0 && used > width;
+    used += minWidthOf(column, index) + (index > 0 ? columnPadding : 0);
+    return index > 1 && used > width;
   });
   return end === -1 ? columns : columns.slice(0, end);
+}
+
+function minWidthOf({ width }: { readonly width: number }, index: number): number {
+  return Math.ceil((index === 0 ? Math.min(width, Math.max(minFirstWidth, width / 2 + 2)) : width) * characterWidth);
 }
 
 /**

@@ -33,11 +33,15 @@ const thirdParty = {
 
 /** Packages of Wherry that do no I/O and need only what browsers have. */
 const ownPackages = {
+  '@wherry/api/pod-logic': '/packages/api/src/logic/pod-logic.ts',
   '@wherry/apimachinery': '/packages/apimachinery/src/index.ts',
   '@wherry/basics/duration': '/packages/basics/src/duration.ts',
+  '@wherry/basics/edit-distance': '/packages/basics/src/edit-distance.ts',
+  '@wherry/basics/ip': '/packages/basics/src/ip.ts',
   '@wherry/client/yaml-data': '/packages/client/src/yaml-data.ts',
   '@wherry/client/yaml-options': '/packages/client/src/yaml-options.ts',
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',
+  '@wherry/diagnosis': '/packages/diagnosis/src/index.ts',
 } as const;
 
 export const importMap: Readonly<Record<string, string>> = {

@@ -12,9 +12,11 @@ const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
 /** Folders that are served, by the start of their URL paths. */
 const folders: readonly (readonly [prefix: string, folder: string])[] = [
   ['/page/', 'apps/dashboard/page/'],
+  ['/packages/api/src/', 'packages/api/src/'],
   ['/packages/apimachinery/src/', 'packages/apimachinery/src/'],
   ['/packages/basics/src/', 'packages/basics/src/'],
   ['/packages/client/src/', 'packages/client/src/'],
+  ['/packages/diagnosis/src/', 'packages/diagnosis/src/'],
   ...libraryFolders.map((name) => [`/libraries/${name}/`, `node_modules/${name}/`] as const),
 ];
 

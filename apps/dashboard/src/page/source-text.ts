@@ -1,6 +1,7 @@
 import { readFile, realpath, stat } from 'node:fs/promises';
 import { join, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { gunzipSync } from 'node:zlib';
 import { bundledFiles } from './bundled-files.ts';
 
 const checkoutRoot = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -17,8 +18,11 @@ const maxBytes = 1 << 20;
  */
 export async function readSource(path: string): Promise<string | undefined> {
   if (!allowed.test(path) || path.includes('node_modules')) return undefined;
-  if (bundledFiles !== undefined)
-    return `This Wherry was installed without its sources. In its repository, this is\n\n  ${path}\n`;
+  if (bundledFiles !== undefined) {
+    // A bundle has only the files to which the page links.
+    const compressed = bundledFiles[`/sources/${path}`];
+    return compressed === undefined ? undefined : gunzipSync(Buffer.from(compressed, 'base64')).toString();
+  }
   const folder = await realpath(checkoutRoot);
   const found = await realpath(join(checkoutRoot, path)).catch(() => undefined);
   if (found === undefined || !found.startsWith(folder + sep) || found.includes(`${sep}node_modules${sep}`))

@@ -9,11 +9,11 @@ import type { Access, NewSession } from './access.ts';
  * @param started the session that this request has started. Only then does the document contain its key.
  */
 export function sendDocument(
-  { main, style, icon, importMap }: Page,
-  access: Access,
+  { page, access, namespace = 'default' }: { page: Page; access: Access; namespace?: string | undefined },
   reply: FastifyReply,
   started?: NewSession,
 ): FastifyReply {
+  const { main, style, icon, importMap } = page;
   if (started !== undefined) reply.header('set-cookie', started.cookie);
   const key = started === undefined ? '' : ` data-session-key="${started.key}"`;
   const imports = JSON.stringify({ imports: importMap });
@@ -25,7 +25,8 @@ export function sendDocument(
 <script type="importmap">${imports}</script>
 <script type="module" src="${main}"></script>`;
   const body = '<div id="page"></div><noscript>This page needs JavaScript.</noscript>';
-  return send(reply, { head, body, attributes: `data-access="${access.kind}"${key}` }, [
+  const attributes = `data-access="${access.kind}" data-namespace="${encodeURIComponent(namespace)}"${key}`;
+  return send(reply, { head, body, attributes }, [
     `script-src 'self' 'sha256-${hash}'`,
     `style-src 'self' 'nonce-${nonce}'`,
   ]);

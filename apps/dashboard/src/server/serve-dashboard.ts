@@ -21,6 +21,8 @@ export interface DashboardServerOptions {
   readonly access: AddressToken | LoginSessions;
   readonly client: RestClient;
   readonly page: Page;
+  /** The namespace of the user's context. */
+  readonly namespace?: string | undefined;
 }
 
 export interface DashboardServer extends AsyncDisposable {
@@ -77,8 +79,7 @@ export async function serveDashboard(options: DashboardServerOptions): Promise<D
     // The response to a HEAD request has no body for the key, so it must not use up the token.
     const started =
       access.kind === 'address' && request.method === 'GET' ? access.exchange(readToken(request.raw)) : undefined;
-    if (started !== undefined || access.hasCookie(request.headers.cookie))
-      return sendDocument(page, access, reply, started);
+    if (started !== undefined || access.hasCookie(request.headers.cookie)) return sendDocument(options, reply, started);
     return access.kind === 'login' ? sendLogin(page, reply) : sendLocked(page, reply);
   });
   app.setErrorHandler(sendError);
@@ -132,7 +133,7 @@ function addLogin(app: FastifyInstance, access: LoginSessions, page: Page): void
     try {
       const started = await access.logIn(readField(request, 'token'));
       if (started === undefined) return sendLogin(page, reply, 'The cluster does not accept this token.');
-      return sendDocument(page, access, reply, started);
+      return sendDocument({ page, access }, reply, started);
     } catch {
       return sendLogin(page, reply, 'The cluster does not respond. Try again in a moment.');
     }

@@ -29,3 +29,14 @@ test('the bundle contains the style sheets of libraries, and loads nothing from 
   expect(style).toContain('.xterm');
   expect(style).not.toMatch(/@import|url\(["']?(https?:)?\/\//);
 });
+
+test('the bundle contains the exercises, and the sources to which the page links', async () => {
+  const { files } = await bundleDashboard();
+  expect(Object.keys(files)).toEqual(
+    expect.arrayContaining([
+      '/page/tour/exercises/index.yaml',
+      '/sources/apps/scheduler',
+      '/sources/apps/apiserver/src/writes/create.ts',
+    ]),
+  );
+});

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
@@ -44,9 +44,27 @@ async function buildPage(): Promise<BundledDashboard> {
     plugins: [libraryStyles],
   });
   const files = outputFiles.map(({ path, contents }) => [`/page/${basename(path)}`, contents] as const);
-  const icon = [`/page/icon.svg`, await readFile(join(page, 'icon.svg'))] as const;
-  const compressed = [...files, icon].map(([path, contents]) => [path, compress(contents)]);
+  const compressed = [...files, ...(await readDataFiles()), ...(await readLinkedSources())].map(([path, contents]) => [
+    path,
+    compress(contents),
+  ]);
   return { files: Object.fromEntries(compressed), metafile };
+}
+
+/** Reads the files that the page loads by their URL: its icon and the exercises. */
+async function readDataFiles(): Promise<(readonly [string, Buffer])[]> {
+  const exercises = (await readdir(join(page, 'tour/exercises'))).map((name) => `tour/exercises/${name}`);
+  const paths = ['icon.svg', ...exercises];
+  return Promise.all(paths.map(async (path) => [`/page/${path}`, await readFile(join(page, path))] as const));
+}
+
+/** Reads the source files to which the tour and the picture link. A link to a folder shows its README. */
+async function readLinkedSources(): Promise<(readonly [string, Buffer])[]> {
+  const modules = ['tour/steps.ts', 'picture/view/about.ts'];
+  const texts = await Promise.all(modules.map((path) => readFile(join(page, path), 'utf8')));
+  const paths = [...texts.join('').matchAll(/\bsource: '(.+?)'/g)].map((match) => match[1] as string);
+  const read = (path: string) => readFile(join(checkoutRoot, path, path.endsWith('.ts') ? '' : 'README.md'));
+  return Promise.all(paths.map(async (path) => [`/sources/${path}`, await read(path)] as const));
 }
 
 function compress(contents: Uint8Array): string {

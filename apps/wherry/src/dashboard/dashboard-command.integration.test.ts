@@ -55,6 +55,15 @@ test('the reason is printed if the dashboard cannot start', async () => {
   await first.ended;
 });
 
+test('a cluster that has stopped is reported in one line', async () => {
+  const stopped = await startCluster({ nodes: 0, controllers: false, scheduler: false });
+  const env = { KUBECONFIG: await stopped.writeKubeconfig(join(folder, 'stopped')) };
+  await stopped.stop();
+  const result = await runCommand(['dashboard', '--no-browser'], { folder, env });
+  expect(result).toMatchObject({ code: 1, out: '' });
+  expect(result.err).toMatch(/^error: there is no cluster to show .*"wherry play".*\n$/);
+});
+
 test.for([
   [['now'], 'accepts no arguments, received 1'],
   [['--port=70000'], '--port must be from 0 to 65535, not 70000'],

@@ -1,4 +1,4 @@
-import { bool, CliError, defineCommand, int, UsageError } from '@wherry/command-line';
+import { bool, CliError, defineCommand, int, UsageError, type Session } from '@wherry/command-line';
 import { openBrowser } from './open-browser.ts';
 import { startDashboard } from './start-dashboard.ts';
 
@@ -23,8 +23,10 @@ wherry dashboard --context=production --no-browser`,
     if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
     if (flags.port < 0 || flags.port > 65_535) throw new CliError(`--port must be from 0 to 65535, not ${flags.port}`);
     const { config } = await session.settings();
+    await requireCluster(session);
     const dashboard = await startDashboard(config, {
       port: flags.port,
+      namespace: await session.namespace(),
       signal: io.signal,
       onNextAddress: (address) => out(`A browser has opened the dashboard. For another one, use ${address}\n`),
     });
@@ -33,3 +35,16 @@ wherry dashboard --context=production --no-browser`,
     await dashboard.ended;
   },
 });
+
+const connectTimeoutMs = 15_000;
+
+/** Fails if no apiserver responds. The page itself explains error responses, such as missing permissions. */
+async function requireCluster(session: Session): Promise<void> {
+  const [{ ConnectionError }, client] = await Promise.all([import('@wherry/client'), session.client()]);
+  try {
+    await client.request({ method: 'GET', path: '/version', timeoutMs: connectTimeoutMs, signal: session.signal });
+  } catch (error) {
+    if (!(error instanceof ConnectionError)) return;
+    throw new CliError(`there is no cluster to show (${error.message}); start one with "wherry play" or "wherry up"`);
+  }
+}

@@ -13,6 +13,8 @@ export interface RunningDashboard {
 
 export interface DashboardOptions {
   readonly port: number;
+  /** The namespace in which the page starts. */
+  readonly namespace?: string;
   readonly signal: AbortSignal;
   /** Called with a new address when the last one has been used. */
   readonly onNextAddress?: (address: string) => void;
@@ -23,9 +25,10 @@ const maxErrorLines = 20;
 /** Starts the program of the dashboard (apps/dashboard). @throws {CliError} if it does not start */
 export async function startDashboard(
   config: ClientConfig,
-  { port, signal, onNextAddress }: DashboardOptions,
+  { port, namespace = 'default', signal, onNextAddress }: DashboardOptions,
 ): Promise<RunningDashboard> {
-  const child = spawn(process.execPath, [programPath('dashboard'), '--connection-from-stdin', `--port=${port}`], {
+  const flags = ['--connection-from-stdin', `--port=${port}`, `--namespace=${namespace}`];
+  const child = spawn(process.execPath, [programPath('dashboard'), ...flags], {
     stdio: ['pipe', 'pipe', 'pipe'],
   });
   const lastLines: string[] = [];

@@ -40,3 +40,9 @@ test('other programs have the name that they give themselves', () => {
   expect(senderOf('admin', 'Mozilla/5.0 (X11; Linux)')).toBe('client Browser');
   expect(senderOf('system:serviceaccount:default:robot', '')).toBe('client system:serviceaccount:default:robot');
 });
+
+test('the health checks of Wherry are not those of an anonymous client', () => {
+  expect(senderOf('system:anonymous', 'wherry', { path: '/livez' })).toBe('host');
+  expect(senderOf('system:anonymous', 'curl/8.0', { path: '/livez' })).toBe('client curl');
+  expect(senderOf('admin', 'wherry/v1.36')).toBe('client wherry');
+});

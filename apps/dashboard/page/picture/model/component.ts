@@ -9,6 +9,7 @@ export type ComponentKind =
   | 'dns'
   | 'metrics'
   | 'cloud'
+  | 'host'
   | 'client';
 
 /** An apiserver, or a program that sends requests to one. */
@@ -31,6 +32,7 @@ export const controllers: Component = { id: 'controllers', kind: 'controllers', 
 const dns: Component = { id: 'dns', kind: 'dns', name: 'DNS' };
 const metrics: Component = { id: 'metrics', kind: 'metrics', name: 'Metrics server' };
 const cloud: Component = { id: 'cloud', kind: 'cloud', name: 'Cloud controllers' };
+const host: Component = { id: 'host', kind: 'host', name: 'Wherry' };
 
 /** The dashboard itself, which also sends requests to the apiserver. */
 export const dashboard: Component = { id: 'client Dashboard', kind: 'client', name: 'Dashboard' };
@@ -43,6 +45,7 @@ const byProgram: Readonly<Record<string, Component>> = {
   'metrics-server': metrics,
   'cloud-controller-manager': cloud,
   'wherry-dashboard': dashboard,
+  'wherry-manifests': host,
 };
 const byUser: Readonly<Record<string, Component>> = {
   'system:kube-scheduler': scheduler,
@@ -77,6 +80,8 @@ export function componentOf(message: TraceRequest | TraceEvent, addresses: NodeA
     const node = addresses.get(from) ?? (addresses.size === 1 ? [...addresses.values()][0] : undefined);
     return node === undefined ? undefined : proxy(node);
   }
+  // Health checks, and requests for the addresses of the apiservers, need no credentials.
+  if (user === 'system:anonymous' && program === 'wherry') return host;
   const known = byUser[user] ?? byProgram[program];
   if (known !== undefined) return known;
   // Upstream's controllers have service accounts of their own.

@@ -5,7 +5,7 @@ import { snapshotAt } from './snapshot.ts';
 import { event, request, start } from './testing.ts';
 
 const [first, second] = [apiserver('192.0.2.1:6443'), apiserver('192.0.2.2:6443')];
-const node = { name: 'node-1', addresses: ['10.0.0.1'], isReady: true, isControlPlane: false, hasProxy: true };
+const node = { name: 'node-1', addresses: ['10.0.0.1'], isReady: true, taints: [], hasProxy: true };
 
 function modelWith(...messages: Parameters<PictureModel['receive']>[0][]): PictureModel {
   const model = new PictureModel(start);

@@ -16,7 +16,8 @@ export interface NodeInfo {
   readonly name: string;
   readonly addresses: readonly string[];
   readonly isReady: boolean;
-  readonly isControlPlane: boolean;
+  /** The node's taints, as `key=value:effect`. */
+  readonly taints: readonly string[];
   /** Whether the node has a kube-proxy. Simulated nodes have none. */
   readonly hasProxy: boolean;
 }

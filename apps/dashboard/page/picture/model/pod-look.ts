@@ -12,10 +12,11 @@ export const podLooks: Readonly<Record<PodLook, string>> = {
   ending: 'is being stopped',
 };
 
-export function lookOf({ node, phase, isReady, isEnding }: PodState): PodLook {
+export function lookOf({ node, phase, isReady, isEnding, mark }: PodState): PodLook {
   if (phase === 'Succeeded') return 'done';
   if (phase === 'Failed') return 'failed';
   if (isEnding) return 'ending';
+  if (mark?.fault !== undefined && !isReady) return 'failed';
   if (node === undefined) return 'waiting';
   if (phase !== 'Running') return 'starting';
   return isReady ? 'ready' : 'running';

@@ -1,4 +1,5 @@
 import type { TraceEvent, TraceRequest } from '@wherry/client/trace';
+import type { PodMark } from './pod-marks.ts';
 
 /** A pod in the picture. */
 export interface PodState {
@@ -11,6 +12,7 @@ export interface PodState {
   readonly revision: number;
   /** Whether the pod is being deleted. */
   readonly isEnding: boolean;
+  readonly mark?: PodMark | undefined;
 }
 
 /** A change of a pod that the picture shows at the time `at`. `pod` is undefined if the pod was deleted. */

@@ -1,6 +1,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
+import { describeError } from '../../client/request.ts';
 import { playground } from './playground.ts';
 
 type Action = 'addPod' | 'deletePod' | 'update' | 'remove';
@@ -23,7 +24,7 @@ export function PlaygroundPanel(): VNode {
     try {
       setNamespace(await action());
     } catch (error) {
-      setProblem((error as Error).message);
+      setProblem(describeError(error as Error));
     }
     setBusy(false);
   };

@@ -4,7 +4,6 @@ import {
   closeSandbox,
   deployment,
   deployments,
-  findImage,
   findSandbox,
   openSandbox,
   pods,
@@ -32,9 +31,8 @@ export const playground = {
 
   async start(): Promise<string> {
     const namespace = await openSandbox(lesson);
-    await createObject(services, service(namespace, name, { app: name }));
-    const image = await findImage();
-    await createObject(deployments, deployment(namespace, name, { image, replicas: firstReplicas }));
+    await createObject(services, service(namespace, name));
+    await createObject(deployments, deployment(namespace, { name, replicas: firstReplicas }));
     return namespace;
   },
 

@@ -1,5 +1,7 @@
 import type { Node, Pod } from '@wherry/api';
 import type { TraceMessage } from '@wherry/client/trace';
+import { isForbidden } from '../../client/request.ts';
+import { pause } from '../../client/watch.ts';
 import { apiserver, type Component } from '../model/component.ts';
 import type { PictureModel } from '../model/picture-model.ts';
 import { PodStates } from '../model/pod-states.ts';
@@ -30,6 +32,10 @@ export interface FollowOptions {
   readonly onProblem: (message: string | undefined) => void;
 }
 
+/** The problem of a user who lacks a permission. */
+export const forbidden =
+  'You may not see the live picture. It needs permission to list all nodes and pods, and to get /debug/wherry/trace.';
+
 const retryMs = 2_000;
 /**
  * Interval at which the nodes are listed. They are not watched, because nodes change rarely, but each heartbeat would
@@ -43,7 +49,7 @@ export async function followCluster(options: FollowOptions): Promise<void> {
   const problems = new Map<string, string>();
   const note = (part: string, error: Error | undefined): void => {
     if (error === undefined) problems.delete(part);
-    else problems.set(part, error.message);
+    else problems.set(part, isForbidden(error) ? forbidden : error.message);
     if (!signal.aborted) onProblem(problems.get('nodes') ?? problems.get('apiservers') ?? lostTraces(problems, count));
   };
   let count = 0;
@@ -126,17 +132,4 @@ async function repeat(delayMs: number, signal: AbortSignal, work: () => Promise<
     await work();
     await pause(delayMs, signal);
   }
-}
-
-function pause(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener('abort', end);
-      resolve();
-    };
-    const timer = setTimeout(end, ms);
-    signal.addEventListener('abort', end);
-  });
 }

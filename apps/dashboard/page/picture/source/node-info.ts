@@ -1,17 +1,18 @@
 import type { Node, Pod } from '@wherry/api';
+import { isSimulatedNode } from '../../client/simulated.ts';
+import { formatTaint } from '../../ui/taint.ts';
 import type { NodeInfo } from '../model/picture-model.ts';
 import type { PodState } from '../model/pod-states.ts';
 
-const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
-
-export function nodeInfo({ metadata, status }: Node): NodeInfo {
+export function nodeInfo(node: Node): NodeInfo {
+  const { metadata, spec, status } = node;
   const ready = status?.conditions?.find(({ type }) => type === 'Ready');
   return {
     name: metadata.name,
     addresses: (status?.addresses ?? []).filter(({ type }) => type !== 'Hostname').map(({ address }) => address),
     isReady: ready?.status === 'True',
-    isControlPlane: metadata.labels?.[controlPlaneLabel] !== undefined,
-    hasProxy: !(status?.nodeInfo?.containerRuntimeVersion ?? '').startsWith('simulated:'),
+    taints: (spec?.taints ?? []).map(formatTaint),
+    hasProxy: !isSimulatedNode(node),
   };
 }
 

@@ -1,22 +1,23 @@
 import { createObject, deleteObject, listObjects } from '../../client/objects.ts';
 import type { KubeObject, ResourceRef } from '../../client/resource.ts';
 
-export const namespaces: ResourceRef = { group: '', version: 'v1', plural: 'namespaces' };
+const namespaces: ResourceRef = { group: '', version: 'v1', plural: 'namespaces' };
 export const deployments: ResourceRef = { group: 'apps', version: 'v1', plural: 'deployments' };
 export const services: ResourceRef = { group: '', version: 'v1', plural: 'services' };
 export const pods: ResourceRef = { group: '', version: 'v1', plural: 'pods' };
-export const nodes: ResourceRef = { group: '', version: 'v1', plural: 'nodes' };
-export const quotas: ResourceRef = { group: '', version: 'v1', plural: 'resourcequotas' };
-export const endpointSlices: ResourceRef = { group: 'discovery.k8s.io', version: 'v1', plural: 'endpointslices' };
 
 /**
  * Label of the namespaces that the tour and the exercises create. With it, a later visit finds and deletes abandoned
  * ones.
  */
 const label = 'dashboard.wherry.io/lesson';
-/** The image of the demo that `scripts/up` deploys. No registry is needed for it. */
-const demoImage = 'wherry/demo:1';
-export const demoPort = 8080;
+/**
+ * The image of all lessons, of which they use only Node.js. Each host of a Wherry cluster builds it, so no registry is
+ * needed.
+ */
+export const lessonImage = 'wherry/dashboard:1';
+const port = 8080;
+const webServer = `http.createServer((request, response) => response.end('Hello')).listen(${port}, () => console.log('listening on ${port}'))`;
 
 /** Creates a namespace with a unique name for a lesson. @returns the name */
 export async function openSandbox(lesson: string): Promise<string> {
@@ -25,11 +26,10 @@ export async function openSandbox(lesson: string): Promise<string> {
   return created.metadata.name;
 }
 
-/** Returns the namespace of a lesson that is still running. If `name` is set, only this namespace is considered. */
-export async function findSandbox(lesson: string, name?: string): Promise<string | undefined> {
+/** Returns the namespace of a lesson that is still running. */
+export async function findSandbox(lesson: string): Promise<string | undefined> {
   const { items } = await listObjects(namespaces, { labelSelector: `${label}=${lesson}` });
-  const running = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return running.find(({ metadata }) => name === undefined || metadata.name === name)?.metadata.name;
+  return items.find(({ metadata }) => metadata.deletionTimestamp === undefined)?.metadata.name;
 }
 
 /** Deletes the namespace with all that is in it. */
@@ -49,47 +49,50 @@ export async function removeForgotten(): Promise<void> {
   await Promise.all(left.map(({ metadata }) => closeSandbox(metadata.name)));
 }
 
-/** Returns the image of the Deployment `demo`, which the nodes already have. */
-export async function findImage(): Promise<string> {
-  interface Found extends KubeObject {
-    spec: { template: { spec: { containers: { image: string }[] } } };
-  }
-  // A list is empty if there is none. A browser would log the error of a single object.
-  const { items } = await listObjects<Found>(deployments, {
-    namespace: 'default',
-    fieldSelector: 'metadata.name=demo',
-  });
-  return items[0]?.spec.template.spec.containers[0]?.image ?? demoImage;
-}
-
-export interface DeploymentOptions {
-  readonly image: string;
+/** A small web server. */
+export interface App {
+  readonly name: string;
   readonly replicas?: number;
+  /** JavaScript that runs before the server starts. */
+  readonly script?: string;
   /** Additional fields for the spec of the pods. */
   readonly pod?: object;
   /** Additional fields for the container. */
   readonly container?: object;
+  /** Behaviour of the pods on simulated nodes, which do not run the script. */
+  readonly simulated?: object;
 }
 
-/** Returns a Deployment. Its pods have the label `app` with the name of the Deployment as its value. */
-export function deployment(namespace: string, name: string, options: DeploymentOptions): KubeObject {
-  const { image, replicas = 1, pod = {}, container = {} } = options;
+/** Returns the Deployment of an app. Its pods have the label `app`, and pass the Pod Security level `restricted`. */
+export function deployment(namespace: string, app: App): KubeObject {
+  const { name, replicas = 1, script = '', pod, container, simulated } = app;
   const labels = { app: name };
-  const containers = [{ name, image, ports: [{ containerPort: demoPort }], ...container }];
+  const behaviour = { listen: [port], log: [`listening on ${port}`], ...simulated };
+  const annotations = { 'simulated.wherry.io/behaviour': JSON.stringify(behaviour) };
+  const web = {
+    name: 'web',
+    image: lessonImage,
+    imagePullPolicy: 'Never',
+    command: ['node', '-e', `${script}${webServer}`],
+    ports: [{ containerPort: port }],
+    readinessProbe: { httpGet: { path: '/', port }, periodSeconds: 2, timeoutSeconds: 5 },
+    resources: { requests: { cpu: '10m', memory: '32Mi' } },
+    securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
+    ...container,
+  };
+  const securityContext = { runAsNonRoot: true, runAsUser: 65_534, seccompProfile: { type: 'RuntimeDefault' } };
+  // Lessons should not wait for pods that ignore the request to stop.
+  const spec = { terminationGracePeriodSeconds: 1, securityContext, containers: [web], ...pod };
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
     metadata: { name, namespace, labels },
-    spec: {
-      replicas,
-      selector: { matchLabels: labels },
-      // Lessons should not wait for pods that ignore the request to stop.
-      template: { metadata: { labels }, spec: { terminationGracePeriodSeconds: 1, containers, ...pod } },
-    },
+    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels, annotations }, spec } },
   };
 }
 
-export function service(namespace: string, name: string, selector: Readonly<Record<string, string>>): KubeObject {
-  const ports = [{ port: 80, targetPort: demoPort }];
-  return { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec: { selector, ports } };
+/** Returns the Service for the app of the same name. */
+export function service(namespace: string, name: string): KubeObject {
+  const spec = { selector: { app: name }, ports: [{ port: 80, targetPort: port }] };
+  return { apiVersion: 'v1', kind: 'Service', metadata: { name, namespace }, spec };
 }

@@ -2,6 +2,7 @@ import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { RequestLog, TimelineStep } from '@wherry/client/trace';
+import { ObjectFindings } from '../../diagnosis/findings.ts';
 import { formatDuration } from '../view/format-time.ts';
 import type { ObjectName, Select } from '../view/selection.ts';
 import { StoryReader, type ReadJson, type Story } from './story-reader.ts';
@@ -23,6 +24,7 @@ export function StoryPanel({ object, log, read, onSelect }: Props): VNode {
   return html`<div class="picture-story">
     <h2>${kind} ${name}</h2>
     ${story === undefined ? null : html`<${Owners} owners=${story.owners} onSelect=${onSelect} />`}
+    <${ObjectFindings} object=${object} isOpen=${false} />
     ${problem === undefined ? null : html`<p class="picture-problem" role="alert">${problem}</p>`}
     ${story === undefined && problem === undefined ? html`<p>Reading its story …</p>` : null}
     ${

@@ -59,6 +59,12 @@ export const about: Readonly<Record<ComponentKind, About>> = {
     text: 'The cloud controller manager gives an address to each Service of type LoadBalancer. In a cloud it would ask the provider for one; here it uses the addresses of the nodes, or a pool of its own.',
     source: 'apps/cloud-controller-manager',
   },
+  host: {
+    title: 'Wherry',
+    purpose: 'Keeps the components running',
+    text: 'Wherry on the hosts of the cluster. It asks each API server regularly whether it is alive, and restarts one that hangs. It also reads the addresses of the API servers, and applies the manifests of the cluster’s folder.',
+    source: 'apps/wherry/src/supervisor/liveness-monitor.ts',
+  },
   client: {
     title: 'Client',
     purpose: 'Sends requests',

@@ -80,8 +80,8 @@ export function ApiserverCard(
       </span>
     </div>
     <div class="picture-waiting">
-      <span>${waiting.length === 0 ? 'No pod waits for a node' : 'Waiting for a node'}</span>
-      <${PodTiles} pods=${waiting} room=${{ width: width - 140, rows: 1 }} onSelect=${onSelect} />
+      <span>${waiting.length === 0 ? 'No pod waits for a node' : 'No node yet'}</span>
+      <${PodTiles} pods=${waiting} room=${{ width: width - 116, rows: 1 }} onSelect=${onSelect} />
     </div>
   <//>` as VNode;
 }

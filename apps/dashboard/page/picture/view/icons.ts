@@ -13,6 +13,7 @@ const outlines: Readonly<Record<ComponentKind | 'node' | 'store', string>> = {
   dns: 'M5 4h12a2 2 0 0 1 2 2v14H7a2 2 0 0 1-2-2zM5 18a2 2 0 0 1 2-2h12M9 8h6',
   metrics: 'M4 20V4M4 20h16M8 16v-4M12 16V8M16 16v-6',
   cloud: 'M7 18a4 4 0 0 1-.5-8A6 6 0 0 1 18 9.5a4.3 4.3 0 0 1-.5 8.5zM12 12v9M9.5 18.500l2.500 2.500 2.500-2.500',
+  host: 'M3 12h4l2.500-6 5 12 2.500-6h4',
   client: 'M4 5h16v14H4zM8 10l2.500 2.500L8 15M13 15h3.500',
   node: 'M4 5h16v6H4zM4 13h16v6H4zM7.500 8h.01M7.500 16h.01',
   store: 'M5 6c0-4 14-4 14 0v12c0 4-14 4-14 0zM5 6c0 4 14 4 14 0M5 12c0 4 14 4 14 0',

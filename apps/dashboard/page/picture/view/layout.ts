@@ -26,12 +26,15 @@ export interface Inhabitants {
   readonly nodes: readonly { readonly name: string; readonly kubelet: string; readonly proxy: string | undefined }[];
 }
 
-const narrowWidth = 660;
+const narrowWidth = 620;
 const gap = 16;
+const minApiserverWidth = 212;
 const pill = { minWidth: 104, maxWidth: 132, height: 42, gap: 10 };
 const control = { minWidth: 172, maxWidth: 226, height: 170 };
+/** Height of the controllers and the scheduler in a narrow window. */
+const stackedHeight = 172;
 /** Height of the space between two rows of components, in which the messages move. */
-const air = 74;
+const air = 66;
 const node = { minWidth: 108, maxWidth: 320, height: 160 };
 const part = { top: 36, height: 26 };
 
@@ -67,7 +70,7 @@ function placeAbreast(width: number, top: number, all: Inhabitants, places: Map<
   const side = Math.min(control.maxWidth, Math.max(control.minWidth, width * 0.235));
   const servers = all.apiservers.length;
   // Labels of messages need room between the components.
-  const between = servers > 1 ? 60 : Math.min(150, width * 0.12);
+  const between = servers > 1 ? 60 : Math.min(150, width * 0.12, (width - minApiserverWidth) / 2 - side);
   const room = width - 2 * (side + between);
   placeRow(all.apiservers, { x: side + between, y, width: room, height: control.height }, places);
   places.set(all.controllers.id, { x: 0, y, width: side, height: control.height });
@@ -81,10 +84,10 @@ function placeAbreast(width: number, top: number, all: Inhabitants, places: Map<
  */
 function placeStacked(width: number, top: number, all: Inhabitants, places: Map<string, Rect>): number {
   const y = top + gap + 8;
-  placeRow([all.controllers, all.scheduler], { x: 0, y, width, height: 152 }, places);
-  const below = y + 152 + air - 14;
-  placeRow(all.apiservers, { x: 0, y: below, width, height: 130 }, places);
-  return below + 130;
+  placeRow([all.controllers, all.scheduler], { x: 0, y, width, height: stackedHeight }, places);
+  const below = y + stackedHeight + air - 14;
+  placeRow(all.apiservers, { x: 0, y: below, width, height: 140 }, places);
+  return below + 140;
 }
 
 function placeRow(row: readonly Component[], room: Rect, places: Map<string, Rect>): void {

@@ -9,11 +9,12 @@ const messages: readonly (readonly [Traffic, string])[] = [
   ['read', 'reads'],
   ['refused', 'refused'],
 ];
-const pods: readonly (readonly [PodLook, string])[] = [
+const pods: readonly (readonly [PodLook | 'ready old', string])[] = [
   ['waiting', 'waits'],
-  ['starting', 'starts'],
+  ['starting', 'not ready yet'],
   ['ready', 'ready'],
-  ['failed', 'failed'],
+  ['ready old', 'old version'],
+  ['failed', 'has a fault'],
 ];
 
 export function Legend(): VNode {

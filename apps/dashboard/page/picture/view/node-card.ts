@@ -34,6 +34,12 @@ export function NodeCard({ node, pods, layout, snapshot, selection, onSelect }: 
       ${node.isReady ? null : html`<span class="picture-lost">no signal</span>`}</div>
     ${part(kubelet(node.name))}
     ${node.hasProxy ? part(proxy(node.name)) : null}
-    <div class="picture-area"><${PodTiles} pods=${pods} room=${{ width: place.width - 18, rows: podRows }} onSelect=${onSelect} /></div>
+    <div class="picture-area"><${PodTiles} pods=${pods} room=${{ width: place.width - 18, rows: node.taints.length > 0 ? podRows - 1 : podRows }} onSelect=${onSelect} /></div>
+    ${node.taints.length > 0 && html`<p class="picture-taints" title=${node.taints.join('\n')}>Taint ${node.taints.map(shortTaint).join(', ')}</p>`}
   </div>` as VNode;
+}
+
+/** Returns a taint without the prefix of its key and without its effect. */
+function shortTaint(taint: string): string {
+  return taint.replace(/^.*\/|:\w+$/g, '');
 }

@@ -10,27 +10,45 @@ interface Props {
   readonly onSelect: Select;
 }
 
-const named = { width: 62, perRow: 1 };
 const plain = { width: 19, height: 19 };
 const rowHeight = 25;
+const characterWidth = 6.3;
+/** Padding and border of a tile with a text, and the gap after it. */
+const tilePadding = 21;
 
-/** The pods of a node, with their names if there is room for them. */
+const nameOf = ({ name }: PodState): string => appOf(name);
+const faultOf = (pod: PodState): string | undefined => (lookOf(pod) === 'failed' ? pod.mark?.fault : undefined);
+const nameAndFaultOf = (pod: PodState): string => [nameOf(pod), faultOf(pod)].filter(Boolean).join(': ');
+
+/** The pods of a node, with their names and faults if there is room for them. Pods with a fault come first. */
 export function PodTiles({ pods, room, onSelect }: Props): VNode {
-  const hasNames = pods.length <= Math.max(named.perRow, Math.floor(room.width / named.width)) * room.rows;
+  const isWell = (pod: PodState): number => Number(lookOf(pod) !== 'failed');
+  const sorted = pods.toSorted((a, b) => isWell(a) - isWell(b) || (a.name < b.name ? -1 : 1));
+  const textOf = [nameAndFaultOf, nameOf].find((format) => fits(sorted.map(format), room));
   const perRow = Math.max(1, Math.floor(room.width / plain.width));
   const places = perRow * Math.floor((room.rows * rowHeight) / plain.height);
-  const shown = hasNames || pods.length <= places ? pods : pods.slice(0, places - 2);
-  const sorted = shown.toSorted((a, b) => (a.name < b.name ? -1 : 1));
-  return html`<div class=${hasNames ? 'picture-pods' : 'picture-pods plain'}>
-    ${sorted.map((pod) => {
-      const { uid, namespace, name } = pod;
+  const shown = textOf !== undefined || pods.length <= places ? sorted : sorted.slice(0, Math.max(1, places - 2));
+  return html`<div class=${textOf === undefined ? 'picture-pods plain' : 'picture-pods'}>
+    ${shown.map((pod) => {
+      const { uid, namespace, name, mark } = pod;
       const look = lookOf(pod);
-      const title = `Pod ${name} (${namespace}): ${podLooks[look]}`;
-      return html`<button key=${uid} class=${`picture-pod ${look}`} title=${title} aria-label=${title}
+      const title = `Pod ${name} (${namespace})${mark?.isOld ? ', old version' : ''}: ${faultOf(pod) ?? podLooks[look]}`;
+      return html`<button key=${uid} class=${`picture-pod ${look}${mark?.isOld ? ' old' : ''}`} title=${title} aria-label=${title}
         onClick=${() => onSelect({ type: 'object', object: { kind: 'Pod', namespace, name } })}>
-        ${hasNames ? appOf(name) : ''}
+        ${textOf?.(pod)}
       </button>`;
     })}
     ${shown.length < pods.length ? html`<span class="picture-more">+${pods.length - shown.length}</span>` : null}
   </div>` as VNode;
+}
+
+function fits(texts: readonly string[], { width, rows }: Props['room']): boolean {
+  let [row, used] = [1, 0];
+  for (const { length } of texts) {
+    const needed = length * characterWidth + tilePadding;
+    if (needed > width) return false;
+    if (used + needed > width) [row, used] = [row + 1, 0];
+    used += needed;
+  }
+  return row <= rows;
 }

@@ -1,6 +1,6 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { PictureModel } from '../model/picture-model.ts';
-import { followCluster, type Cluster } from '../source/follow-cluster.ts';
+import { followCluster, forbidden, type Cluster } from '../source/follow-cluster.ts';
 import { ServerClock } from '../source/server-clock.ts';
 import { thisCluster } from '../source/this-cluster.ts';
 
@@ -12,6 +12,8 @@ export interface LivePicture {
   readonly clock: ServerClock;
   /** The reason why the picture cannot be updated; undefined if there is no problem. */
   readonly problem: string | undefined;
+  /** Whether the problem is a missing permission. */
+  readonly isForbidden: boolean;
 }
 
 /** Follows the cluster while the page is visible. */
@@ -19,7 +21,9 @@ export function usePicture(cluster: Cluster = thisCluster): LivePicture {
   const [clock] = useState(() => new ServerClock());
   const [model] = useState(() => new PictureModel(clock.now()));
   const [problem, setProblem] = useState<string>();
+  const isForbidden = problem === forbidden;
   useEffect(() => {
+    if (isForbidden) return undefined;
     let following: AbortController | undefined;
     const update = (): void => {
       if (document.hidden) {
@@ -37,8 +41,8 @@ export function usePicture(cluster: Cluster = thisCluster): LivePicture {
       document.removeEventListener('visibilitychange', update);
       following?.abort();
     };
-  }, [cluster]);
-  return { model, clock, problem };
+  }, [cluster, isForbidden]);
+  return { model, clock, problem, isForbidden };
 }
 
 /** Calls a function before each frame that the browser shows. */

@@ -1,0 +1,11 @@
+import type { Node, Pod } from '@wherry/api';
+
+const prefix = 'simulated://';
+
+export function isSimulatedNode({ status }: Node): boolean {
+  return status?.nodeInfo?.containerRuntimeVersion?.startsWith(prefix) === true;
+}
+
+export function isSimulatedPod({ status }: Pod): boolean {
+  return (status?.containerStatuses ?? []).some(({ containerID }) => containerID?.startsWith(prefix) === true);
+}

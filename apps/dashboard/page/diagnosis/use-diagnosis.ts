@@ -1,0 +1,50 @@
+import { diagnose, findingsInNamespace, type Finding } from '@wherry/diagnosis';
+import { pause } from '../client/watch.ts';
+import { useCollection } from '../state/collection.ts';
+import { useMoment } from '../state/moment.ts';
+import { readCluster } from './read-cluster.ts';
+
+interface Result {
+  readonly findings: readonly Finding[];
+  /** The resources that the user may not list. */
+  readonly unreadable: readonly string[];
+}
+
+export interface Diagnosis extends Result {
+  readonly isLoaded: boolean;
+  readonly error: Error | undefined;
+}
+
+const minIntervalMs = 3_000;
+/** The pause after a diagnosis is this many times its duration, so that a large cluster is read less often. */
+const pauseFactor = 8;
+const nothing: Result = { findings: [], unreadable: [] };
+
+/** Returns the causes of problems in a namespace or in the cluster, and repeats the diagnosis while the tab is visible. */
+export function useDiagnosis(namespace: string | undefined, isEnabled = true): Diagnosis {
+  const moment = useMoment();
+  const key = isEnabled ? JSON.stringify(['diagnosis', namespace, moment?.resourceVersion]) : undefined;
+  const { items, isLoaded, error } = useCollection<Result>(
+    key,
+    () => '',
+    async (sink, signal) => {
+      do {
+        const startMs = performance.now();
+        try {
+          const snapshot = await readCluster(namespace, moment);
+          if (signal.aborted) return;
+          const all = diagnose(snapshot);
+          const findings = namespace === undefined ? all : findingsInNamespace(all, namespace);
+          sink.replace([{ findings, unreadable: snapshot.unreadable }]);
+          sink.setError(undefined);
+        } catch (failure) {
+          if (!signal.aborted) sink.setError(failure as Error);
+        }
+        const pauseMs = Math.max(minIntervalMs, (performance.now() - startMs) * pauseFactor);
+        do await pause(pauseMs, signal);
+        while (document.hidden && !signal.aborted);
+      } while (!signal.aborted && moment === undefined);
+    },
+  );
+  return { ...(items[0] ?? nothing), isLoaded, error };
+}

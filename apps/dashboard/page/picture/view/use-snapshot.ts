@@ -1,0 +1,18 @@
+import type { Pod } from '@wherry/api';
+import { useMemo } from 'preact/hooks';
+import type { KubeObject } from '../../client/resource.ts';
+import { useObjects } from '../../state/live-list.ts';
+import { markPods } from '../model/pod-marks.ts';
+import { snapshotAt, type Snapshot } from '../model/snapshot.ts';
+import type { LivePicture } from './use-picture.ts';
+
+/** Returns the state of the picture at the shown time, with the faults and versions that its pods have now. */
+export function useSnapshot({ model, clock, isForbidden }: LivePicture): Snapshot {
+  const { items } = useObjects<KubeObject & Pod>(
+    isForbidden ? undefined : { group: '', version: 'v1', plural: 'pods' },
+  );
+  const seconds = Math.floor(clock.now() / 1000);
+  const marks = useMemo(() => markPods(items, seconds * 1000), [items, seconds]);
+  const snapshot = snapshotAt(model.timeline, model.player.time);
+  return { ...snapshot, pods: snapshot.pods.map((pod) => ({ ...pod, mark: marks.get(pod.uid) })) };
+}

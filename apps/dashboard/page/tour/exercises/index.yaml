@@ -1,0 +1,11 @@
+# The exercises, in the order of the list. Each one is the file NAME.yaml, with the fields of Exercise in ../exercise.ts.
+- crash
+- image
+- no-node
+- no-answer
+- not-ready
+- claim
+- forgotten
+- too-few
+- access
+- network-policy

@@ -33,15 +33,14 @@ test.for([
   const check = async (name: string): Promise<void> => {
     await title.waitFor();
     await page.getByRole('status', { name: 'Loading' }).first().waitFor({ state: 'detached' });
-    // Simulated nodes have no shells.
-    const unexpected = errors.splice(0).filter((error) => !error.includes('/exec?'));
-    const found = [...(await findLowContrast(page)), ...unexpected];
+    const found = [...(await findLowContrast(page)), ...errors.splice(0)];
     const excess = await page.evaluate<number>(overflow);
     if (excess > 0) found.push(`${excess} pixels too wide`);
     if (found.length > 0) problems[name] = found;
   };
   const toggle = page.getByRole('button', { name: 'Views' });
   const links = page.getByRole('navigation', { name: 'Views' }).locator('section a');
+  await title.waitFor();
   const names = await links.allTextContents();
   expect(names.length).toBeGreaterThan(15);
   for (const [index, name] of names.entries()) {

@@ -41,7 +41,7 @@ const pod = (name: string, namespace = 'default') => ({
 
 test('the overview opens with the address, whose token then leaves it', async () => {
   const { page, errors } = await dashboard.open('/');
-  await page.getByRole('heading', { level: 1, name: /running|attention/ }).waitFor();
+  await page.getByRole('heading', { level: 1, name: /running|ready|attention/ }).waitFor();
   expect(page.url()).not.toContain('token');
   await page.getByRole('link', { name: /^Nodes 2/ }).click();
   await page.getByText('node-1', { exact: true }).waitFor();

@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { get, kubectl, ok, checkoutRoot, up } from '../e2e/run.ts';
+import { exerciseTitles, solveExercise, takeTour } from './lessons.ts';
 import { type DashboardProcess, openPage, runDashboard, startBrowser } from './open-page.ts';
+import { shellFor } from './play.ts';
+
+const kubeconfig = join(homedir(), '.kube/config');
 
 let browser: Browser;
 let dashboard: DashboardProcess;
@@ -15,7 +19,7 @@ beforeAll(async () => {
   await up();
   // Chromium cancels its requests when the host gets a new network interface, as it does for each pod of an add-on.
   await ok(kubectl, ['wait', 'deployments', '--all', '-A', '--for=condition=Available', '--timeout=100s']);
-  dashboard = resources.use(await runDashboard(join(homedir(), '.kube/config')));
+  dashboard = resources.use(await runDashboard(kubeconfig));
   browser = await startBrowser();
   resources.defer(() => browser.close());
 });
@@ -23,25 +27,21 @@ afterAll(() => resources.disposeAsync());
 
 const open = async (path: string): Promise<Page> => (await openPage(browser, dashboard, path)).page;
 
-test('the exercise with a failing probe is repaired with kubectl', async () => {
-  const page = await open('/exercises');
-  await page.getByRole('button', { name: /^A program runs, but is never ready\s*Start/ }).click();
-  await page.getByRole('button', { name: 'Check my repair' }).click();
-  await page.getByText('Ready pods: 0 of 1').waitFor();
-  const { items } = await get<{ items: { metadata: { name: string } }[] }>('namespaces');
-  const namespace = items.map(({ metadata }) => metadata.name).find((name) => name.startsWith('exercise-'))!;
-  const probe = [{ op: 'replace', path: '/spec/template/spec/containers/0/readinessProbe/httpGet/port', value: 8080 }];
-  await ok(kubectl, ['-n', namespace, 'patch', 'deployment/shop', '--type=json', '-p', JSON.stringify(probe)]);
-  await ok(kubectl, ['-n', namespace, 'rollout', 'status', 'deployment/shop', '--timeout=100s']);
-  await page.getByRole('button', { name: 'Check my repair' }).click();
-  await page.getByText('Repaired.').waitFor();
-  await page.getByRole('button', { name: 'Clean up' }).click();
-  await ok(kubectl, ['wait', '--for=delete', `namespace/${namespace}`, '--timeout=60s']);
+test('the tour shows the messages up to those of kube-proxy', async () => {
+  expect(await takeTour(await open('/'))).toEqual(
+    expect.arrayContaining(['The pod is ready', 'Traffic finds the pod']),
+  );
+});
+
+test.for(exerciseTitles)('the solution of "%s" repairs the fault', async (title) => {
+  await solveExercise(await open('/exercises'), title, shellFor(kubeconfig));
 });
 
 test('the picture shows a rollout, and the pods have logs and a shell', async () => {
   const page = await open('/picture');
   await page.locator('[data-node]').first().waitFor();
+  await page.locator('[data-component="host"]').waitFor();
+  expect(await page.getByText(/system:anonymous|simulated/).count()).toBe(0);
   await ok(kubectl, ['create', 'deployment', 'shop', '--image=wherry/demo:1']);
   await page.getByRole('button', { name: /^Pod shop-.*: ready$/ }).waitFor();
   await page

@@ -52,9 +52,14 @@ export async function openPage(
   path: string,
   options: BrowserContextOptions = {},
 ): Promise<OpenPage> {
-  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
+  const opened = await openWindow(browser, await server.addressOf(path), options);
   // Open pages follow the cluster, and would slow the next test down.
-  onTestFinished(() => context.close());
+  onTestFinished(() => opened.page.context().close());
+  return opened;
+}
+
+export async function openWindow(browser: Browser, address: string, options: BrowserContextOptions): Promise<OpenPage> {
+  const context = await browser.newContext({ viewport: { width: 1440, height: 900 }, ...options });
   context.setDefaultTimeout(actionMs);
   const page = await context.newPage();
   const errors: string[] = [];
@@ -62,7 +67,7 @@ export async function openPage(
   page.on('console', (message) => {
     if (message.type() === 'error') errors.push(`${message.text()} ${message.location().url}`);
   });
-  await page.goto(await server.addressOf(path));
+  await page.goto(address);
   return { page, errors };
 }
 

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
+import { shootFaults } from './fault-screenshots.ts';
 import { runDashboard, startBrowser } from './open-page.ts';
 import { startCluster } from '../fixture/simulated-cluster.ts';
 
@@ -68,7 +69,12 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
   return image.length;
 }
 
-const { values, positionals } = parseArgs({ options: { kubeconfig: { type: 'string' } }, allowPositionals: true });
+const options = { kubeconfig: { type: 'string' }, faults: { type: 'string' } } as const;
+const { values, positionals } = parseArgs({ options, allowPositionals: true });
+if (values.faults !== undefined) {
+  await shootFaults(values.faults, positionals);
+  process.exit(0);
+}
 await using resources = new AsyncDisposableStack();
 const pods = () => ({ pull: { afterMs: 900 }, startMs: 400, readyAfterMs: 600 });
 const cluster =

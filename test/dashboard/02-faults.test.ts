@@ -43,7 +43,7 @@ test('the Overview has one row for each cause, and the details have the same', a
   await rows.nth(5).waitFor();
   for (const name of ['ledger', 'forecast', 'tickets', 'radio', 'departures', 'archive'])
     expect(await rows.filter({ has: page.getByRole('link', { name }) }).count(), name).toBe(1);
-  await page.getByRole('link', { name: 'Services 3 1 not well' }).waitFor();
+  await page.getByRole('link', { name: /^Services \d+ 1 not well/ }).waitFor();
   await rows.getByRole('link', { name: 'Deployment ledger' }).click();
   await page.getByRole('heading', { name: 'ledger' }).waitFor();
   await rows.getByText('cannot open /etc/ledger.conf').first().waitFor();

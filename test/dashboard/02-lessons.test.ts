@@ -33,8 +33,9 @@ test('an exercise goes on after a visit to other views, and leaves nothing behin
   await page.getByRole('link', { name: 'its objects' }).click();
   await page.getByRole('link', { name: 'toy-shop' }).waitFor();
   expect(await shell('kubectl get nodes -o jsonpath={..taints}')).toBe('');
-  await show(page, '/exercises');
+  await show(page, `/exercises${new URL(page.url()).search}`);
   await page.getByRole('button', { name: 'Give up' }).click();
+  await page.waitForURL(({ search }) => search === '');
   await expect.poll(() => shell('kubectl get namespaces,persistentvolumes'), waiting).not.toMatch(/exercise-|pvc-/);
 });
 

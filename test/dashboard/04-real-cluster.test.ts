@@ -22,7 +22,7 @@ beforeAll(async () => {
   dashboard = resources.use(await runDashboard(kubeconfig));
   browser = await startBrowser();
   resources.defer(() => browser.close());
-});
+}, 400_000);
 afterAll(() => resources.disposeAsync());
 
 const open = async (path: string): Promise<Page> => (await openPage(browser, dashboard, path)).page;

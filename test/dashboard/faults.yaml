@@ -122,7 +122,7 @@ metadata:
   name: notices.for-passengers-of-the-northern-ferry-lines.in-the-languages-of-all-ports
   namespace: harbour
   labels: { example.com/responsible-department-of-the-port-authority: passenger-information-and-signposting }
-data: { greeting.html: '<b>Velkommen</b> ようこそ' }
+data: { greeting.html: '<b>Velkommen på færgen</b>' }
 binaryData: { bell: AAEC }
 ---
 apiVersion: v1

@@ -38,7 +38,7 @@ export function NewObjectEditor({ namespace = 'default' }: { readonly namespace?
     <div class="editor-text">
       <${TextEditor}
         label="New objects as YAML" initialText="" view=${view} onSubmit=${create}
-        hint="Paste or drop YAML here. Separate several objects with ---"
+        hint=${'Paste or drop YAML here.\nSeparate objects with ---'}
         check=${(changed: string) => findNewProblems(changed, kinds, namespace)}
       />
       <div class="editor-buttons">

@@ -106,7 +106,7 @@ function graphOptions(
       y: { range: (_plot, _min, max) => [0, (max || 1) * 1.1] },
     },
     axes: [
-      { ...axis, size: axisHeight, values: (_plot, splits) => splits.map(formatTime) },
+      { ...axis, size: axisHeight, space: 80, values: (_plot, splits) => splits.map(formatTime) },
       { ...axis, size: axisWidth, incrs: [...steps], values: (_plot, splits) => splits.map(format) },
     ],
     series: [

@@ -5,7 +5,7 @@ import { describeError } from '../client/request.ts';
 import { Stage } from '../picture/view/stage.ts';
 import { usePicture, useRefresh } from '../picture/view/use-picture.ts';
 import { useSnapshot } from '../picture/view/use-snapshot.ts';
-import { useAddress } from '../state/address.ts';
+import { setQuery, useAddress } from '../state/address.ts';
 import { userNamespace } from '../state/user-namespace.ts';
 import { Loading } from '../ui/notice.ts';
 import { CurrentExercise } from './current-exercise.ts';
@@ -66,9 +66,15 @@ function Panel({ namespace }: { readonly namespace: string }): VNode {
   const { runner } = course;
   if (running === undefined)
     return html`${notice}<${ExerciseList} ...${course} isBusy=${isBusy} onStart=${(exercise: Exercise) => change(() => runner.start(exercise))} />`;
+  const end = async (): Promise<undefined> => {
+    await runner.end(running);
+    // The user may have selected the namespace that is now being deleted.
+    if (runner.sharedNamespace === undefined && namespace === running.namespace) setQuery({ namespace: undefined });
+    return undefined;
+  };
   return html`${notice}<${CurrentExercise} ...${running}
     onSolved=${() => localStorage.setItem(solvedKey, [...readSolved().add(running.exercise.id)].join(','))}
-    onEnd=${() => change(() => runner.end(running).then(() => undefined))} />`;
+    onEnd=${() => change(end)} />`;
 }
 
 async function openCourse(namespace: string): Promise<Course> {

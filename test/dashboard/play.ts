@@ -56,6 +56,7 @@ export function shellFor(kubeconfig: string): Shell {
 
 /** Opens another view without loading the page again, as a link does. */
 export async function show(page: Page, path: string): Promise<void> {
+  await page.getByRole('main').waitFor();
   await page.evaluate(
     `history.pushState(null, '', ${JSON.stringify(path)}); dispatchEvent(new Event('popstate')); scrollTo(0, 0)`,
   );

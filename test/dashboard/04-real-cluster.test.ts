@@ -27,6 +27,10 @@ afterAll(() => resources.disposeAsync());
 
 const open = async (path: string): Promise<Page> => (await openPage(browser, dashboard, path)).page;
 
+/** Waits until the pods of the last lesson are gone, because their network interfaces also cancel Chromium's requests. */
+const removeLessons = (): Promise<string> =>
+  ok(kubectl, ['delete', 'namespaces', '--selector=dashboard.wherry.io/lesson', '--timeout=100s']);
+
 test('the tour shows the messages up to those of kube-proxy', async () => {
   expect(await takeTour(await open('/'))).toEqual(
     expect.arrayContaining(['The pod is ready', 'Traffic finds the pod']),
@@ -34,10 +38,12 @@ test('the tour shows the messages up to those of kube-proxy', async () => {
 });
 
 test.for(exerciseTitles)('the solution of "%s" repairs the fault', async (title) => {
+  await removeLessons();
   await solveExercise(await open('/exercises'), title, shellFor(kubeconfig));
 });
 
 test('the picture shows a rollout, and the pods have logs and a shell', async () => {
+  await removeLessons();
   const page = await open('/picture');
   await page.locator('[data-node]').first().waitFor();
   await page.locator('[data-component="host"]').waitFor();

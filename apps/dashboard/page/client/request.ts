@@ -44,15 +44,16 @@ const attempts = 3;
 const retryMs = 200;
 
 /**
- * Sends a request. Repeats failed GET requests, because browsers abort all requests when the network interfaces of the
+ * Sends a request. Repeats failed requests that change nothing, because browsers abort all requests when the network interfaces of the
  * host change, for example when a pod starts on the host.
  */
-async function send(url: string, init: RequestInit): Promise<Response> {
+export async function send(url: string, init: RequestInit): Promise<Response> {
+  const isRead = init.method === 'GET' || /\.k8s\.io\/v1\/(namespaces\/[^/]+\/local|self)subject\w*reviews$/.test(url);
   for (let attempt = 1; ; attempt++)
     try {
       return await fetch(url, init);
     } catch (error) {
-      if (init.method !== 'GET' || attempt === attempts || (error as Error).name === 'AbortError') throw error;
+      if (!isRead || attempt === attempts || (error as Error).name === 'AbortError') throw error;
       await new Promise((resolve) => setTimeout(resolve, retryMs));
     }
 }

@@ -1,7 +1,7 @@
 import { html } from 'htm/preact';
 import type { VNode } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
-import { describeError } from '../client/request.ts';
+import { describeError, send } from '../client/request.ts';
 import { Stage } from '../picture/view/stage.ts';
 import { usePicture, useRefresh } from '../picture/view/use-picture.ts';
 import { useSnapshot } from '../picture/view/use-snapshot.ts';
@@ -62,7 +62,10 @@ function Panel({ namespace }: { readonly namespace: string }): VNode {
   };
   useEffect(() => void change(open), []);
   const notice = failure !== undefined && html`<p class="picture-problem" role="alert">${failure}</p>`;
-  if (course === undefined) return notice || html`<${Loading} />`;
+  if (course === undefined)
+    return notice
+      ? html`${notice}<button class="button" onClick=${() => change(open)}>Try again</button>`
+      : html`<${Loading} />`;
   const { runner } = course;
   if (running === undefined)
     return html`${notice}<${ExerciseList} ...${course} isBusy=${isBusy} onStart=${(exercise: Exercise) => change(() => runner.start(exercise))} />`;
@@ -83,7 +86,7 @@ async function openCourse(namespace: string): Promise<Course> {
 }
 
 async function readExerciseFile(name: string): Promise<string> {
-  const response = await fetch(`/page/tour/exercises/${name}`);
+  const response = await send(`/page/tour/exercises/${name}`, { method: 'GET' });
   if (!response.ok) throw new Error(`The file ${name} of the exercises is missing.`);
   return response.text();
 }

@@ -43,6 +43,16 @@ test('text from the cluster is quoted in a repair', async () => {
   expect(found?.repair).toBe("kubectl create configmap 'a;b'\\''$(c)' -n shop");
 });
 
+test('a claim that has its volume but not yet the phase Bound is no problem', async () => {
+  const claim = object('data', { spec: { volumeName: 'v' }, status: { phase: 'Pending' } });
+  const bound = {
+    ...claim,
+    metadata: { ...claim.metadata, annotations: { 'pv.kubernetes.io/bind-completed': 'yes' } },
+  };
+  expect(diagnose(await read({ persistentvolumeclaims: [claim] }))).toMatchObject([{ reason: 'NoVolume' }]);
+  expect(diagnose(await read({ persistentvolumeclaims: [bound] }))).toEqual([]);
+});
+
 test('owners that form a cycle give a chain that ends', async () => {
   const set = (name: string, owner: string) => object(name, { spec: { replicas: 0 } }, ['ReplicaSet', owner]);
   const pods = [waitingPod('p', { reason: 'InvalidImageName' }, { image: 'A' }, ['ReplicaSet', 'a'])];

@@ -44,7 +44,8 @@ function explainClaim(view: ClusterView, claim: PersistentVolumeClaim): Explanat
     const cause = `${subject} the StorageClass ${className} does not exist.${suggestion(className, classes)}`;
     return { reason: 'MissingStorageClass', cause, evidence, repair: withClass };
   }
-  if (waitedMs < bindMs) return undefined;
+  // The controller writes this annotation just before the phase Bound.
+  if (waitedMs < bindMs || claim.metadata.annotations?.['pv.kubernetes.io/bind-completed']) return undefined;
   if (volumeName) {
     const cause = `${subject} the PersistentVolume ${volumeName} that it names is missing, taken or does not fit.`;
     return { reason: 'NoVolume', cause, evidence, repair: kubectl(undefined, 'get', `persistentvolume/${volumeName}`) };

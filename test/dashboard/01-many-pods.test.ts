@@ -21,7 +21,7 @@ test('the first rows of ten thousand pods are shown within half a second', { tim
   await Promise.all(Array.from({ length: parallel }, create));
   const open = async (): Promise<{ page: Page; elapsedMs: number }> => {
     const { page } = await dashboard.open('/kinds?search=pod');
-    await page.getByRole('link', { name: 'Pods', exact: true }).last().waitFor();
+    await page.locator('.kinds a[href^="/objects/core/v1/pods"]').first().waitFor();
     const elapsedMs = await page.evaluate<number>(`(async () => {
       const start = performance.now();
       document.querySelector('.kinds a[href^="/objects/core/v1/pods"]').click();

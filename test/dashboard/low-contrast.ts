@@ -6,6 +6,8 @@ import type { Page } from 'playwright-core';
  */
 export function findLowContrast(page: Page): Promise<string[]> {
   return page.evaluate<string[]>(`(() => {
+    // Colours between two states last only a moment.
+    for (const animation of document.getAnimations()) if (animation instanceof CSSTransition) animation.finish();
     const context = new OffscreenCanvas(1, 1).getContext('2d', { willReadFrequently: true });
     // Draws one colour over another one, because a canvas understands all notations of colours.
     const over = (top, bottom) => {

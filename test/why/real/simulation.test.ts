@@ -44,7 +44,7 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   'no-config-map': { container: { envFrom: [{ configMapRef: { name: 'absent' } }] } },
   'no-secret-volume': withVolume({ secret: { secretName: 'absent' } }),
   'probe-fails': { container: { readinessProbe: probe } },
-  'probe-succeeds': { container: { readinessProbe: { exec: { command: ['echo'] }, timeoutSeconds: 60 } } },
+  'probe-succeeds': { container: { readinessProbe: { exec: { command: ['sh', '-c', 'true'] }, timeoutSeconds: 60 } } },
   'readiness-gate': { pod: { readinessGates: [{ conditionType: 'example.com/open' }] } },
   claim: { ...withClaim('data'), others: [claim('data')] },
   rejected: { pod: { securityContext: { sysctls: [{ name: 'kernel.msgmax', value: '1' }] } } },

@@ -72,7 +72,8 @@ test.each([
   // The arguments of scripts/test are the names of parts.
   ...scripts.map((name) => (name === 'test' ? 'scripts/test' : `scripts/${name} .bundle`)),
   'deploy/docker/build-bases',
-  ...Object.values(npmScripts),
+  // `prepare` is a program for Node, which is only recorded here. scripts/package-test runs it in a fresh clone.
+  ...Object.entries(npmScripts).flatMap(([name, command]) => (name === 'prepare' ? [] : [command])),
 ])('in a fresh clone `%s` installs the npm packages before it uses any', async (command) => {
   accessSync(join(clone, 'scripts/install'), constants.X_OK);
   const [first] = await callsOf(command);

@@ -45,6 +45,7 @@ export const faultViews: readonly FaultView[] = [
   { name: 'deployment', path: `${apps}/deployments/harbour/forecast`, text: 'Runs Pod' },
   { name: 'service', path: `${core}/services/harbour/departures`, text: /^No endpoints$/ },
   { name: 'node', path: `${core}/nodes/-/node-2`, text: /^example.com\/reserved$/ },
+  { name: 'node-resources', path: `${core}/nodes/-/node-0`, text: 'Allocated resources' },
   { name: 'role', path: `${rbac}/roles/harbour/lookout`, text: 'get, list, watch' },
   { name: 'binding', path: `${rbac}/rolebindings/harbour/pilot`, text: 'Subjects' },
   {

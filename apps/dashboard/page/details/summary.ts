@@ -1,6 +1,7 @@
 import type { VNode } from 'preact';
 import { html } from 'htm/preact';
 import type { KubeObject } from '../client/resource.ts';
+import { AllocatedResources } from './allocated-resources.ts';
 import { Conditions } from './conditions.ts';
 import { Containers } from './containers.ts';
 import { Data } from './data.ts';
@@ -27,6 +28,7 @@ export function Summary({ object }: { readonly object: KubeObject }): VNode {
       ${object.kind === 'Service' && html`<${Endpoints} service=${object} />`}
       <${Data} object=${object} />
       ${sections.map((section) => html`<${SectionTable} key=${section.title} ...${section} />`)}
+      ${object.kind === 'Node' && object.apiVersion === 'v1' && html`<${AllocatedResources} node=${object} />`}
       <${Conditions} object=${object} />
       <${Events} object=${object} />
     </div>

@@ -1,4 +1,4 @@
 // These functions need none of the schemas, so a browser can load them as `@wherry/api/pod-logic`.
 export { getCondition, isPodActive, isPodReady, isPodTerminal } from './conditions.ts';
-export { podRequests } from './pod-requests.ts';
+export { podLimits, podRequests } from './pod-requests.ts';
 export { findUntoleratedTaint, matchesNodeAffinity } from './scheduling.ts';

@@ -63,7 +63,7 @@ test('the cause of a failed backup is kept in a file until a backup succeeds', a
   await expect.poll(error, { timeout: 20_000 }).toContain('the disk is full');
   expect(own()).toEqual([]);
   broken = false;
-  await expect.poll(error, { timeout: 20_000 }).toBe('');
+  await expect.poll(() => existsSync(errorFile), { timeout: 20_000 }).toBe(false);
   expect(own().length).toBeGreaterThan(0);
   stop.abort();
   await running;

@@ -15,6 +15,7 @@ const closeTimeoutMs = 5_000;
 
 /** A SPDY connection over an upgraded HTTP connection (the transport). If one of them closes, the other closes too. */
 export class SpdyConnection {
+  readonly #isClient: boolean;
   readonly #session: SpdySession;
   readonly #transport: Duplex;
   readonly #streams = new Map<number, SpdyStream>();
@@ -23,6 +24,7 @@ export class SpdyConnection {
 
   /** @param onStream called for each stream that the peer opens, after the SYN_REPLY */
   constructor(role: 'client' | 'server', transport: Duplex, onStream: (stream: SpdyStream) => void = () => undefined) {
+    this.#isClient = role === 'client';
     this.#session = new SpdySession(role);
     this.#transport = transport;
     this.#onStream = onStream;
@@ -68,7 +70,9 @@ export class SpdyConnection {
       send: (data, onSent) => this.#send(id, data, onSent),
       end: (onSent) => this.#write(this.#session.data(id, 0, true), onSent),
       drained: (of) => this.#resumeIfDrained(of),
-      consumed: (bytes) => this.#write(this.#session.consumed(id, bytes)),
+      // The servers of Kubernetes ignore window updates, and close their socket as soon as they have written all data.
+      // An update that arrives after that makes their kernel reset the connection and drop the data that is not sent.
+      consumed: (bytes) => this.#isClient || this.#write(this.#session.consumed(id, bytes)),
       destroyed: (of) => {
         this.#streams.delete(id);
         this.#resumeIfDrained(of);
@@ -113,7 +117,9 @@ export class SpdyConnection {
         this.#streams.get(event.id)?.receiveEnd();
         return;
       case 'reset':
-        this.#streams.get(event.id)?.destroy();
+        // A server in Go also resets the streams of a session that has succeeded.
+        if (this.#isClient) this.#streams.get(event.id)?.closeAfterReading();
+        else this.#streams.get(event.id)?.destroy();
         return;
       case 'goAway':
         if (this.#streams.size === 0) this.#transport.end();
@@ -166,6 +172,7 @@ export class SpdyStream extends Duplex {
   #isAccepted = false;
   #unreportedBytes = 0;
   #allReceived = false;
+  #closesAfterReading = false;
 
   constructor(headers: SpdyHeaders, callbacks: StreamCallbacks) {
     super({ allowHalfOpen: true, readableHighWaterMark: streamBufferBytes, emitClose: true });
@@ -225,6 +232,18 @@ export class SpdyStream extends Duplex {
    */
   connectionLost(): void {
     if (!this.#allReceived) this.destroy();
+  }
+
+  /** @internal Closes the stream as soon as the data that has arrived is read. */
+  closeAfterReading(): void {
+    if (this.readableLength === 0) this.destroy();
+    else this.#closesAfterReading = true;
+  }
+
+  override read(size?: number): Buffer | null {
+    const chunk = super.read(size) as Buffer | null;
+    if (this.#closesAfterReading && this.readableLength === 0) process.nextTick(() => this.destroy());
+    return chunk;
   }
 
   override _read(): void {

@@ -3,7 +3,7 @@ import { duplexPair, type Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { once } from 'node:events';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { SpdyConnection, type SpdyStream } from './connection.ts';
 import { headerDictionary } from './dictionary.ts';
 import { controlFrame, frameType, SpdyError } from './frames.ts';
@@ -224,4 +224,15 @@ test('data that was received completely can be read after the connection is lost
   const stream = await client.open({});
   if (!wires[0].closed) await once(wires[0], 'close');
   expect((await text(stream)).length).toBe(100_000);
+});
+
+test('a client can read the data that the server has sent before it reset the stream', async () => {
+  const { client, wires } = pair((stream) => stream.end('y'.repeat(100_000), () => stream.destroy()));
+  const sentByClient = vi.spyOn(wires[0], 'write');
+  const stream = await client.open({});
+  // The reply to the second stream arrives after the reset of the first.
+  await new Promise((resolve) => setImmediate(resolve));
+  await client.open({});
+  expect((await text(stream)).length).toBe(100_000);
+  expect(sentByClient, 'no window updates').toHaveBeenCalledTimes(2);
 });

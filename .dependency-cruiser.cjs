@@ -15,6 +15,9 @@ const ladder = {
   daemon: [],
   'node-iptables': [],
   streaming: [],
+  grpc: [],
+  cri: ['grpc'],
+  cni: [],
 };
 const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;
 
@@ -126,10 +129,16 @@ module.exports = {
       to: { path: 'node_modules/(@types/)?docker(ode|-modem)/' },
     },
     {
+      name: 'only-the-cri-runtime-imports-grpc',
+      severity: 'error',
+      from: { path: kubelet, pathNot: `${kubelet}runtime/cri/` },
+      to: { path: '^packages/(cri|grpc)/' },
+    },
+    {
       name: 'only-the-composition-root-chooses-the-runtime',
       severity: 'error',
-      from: { path: kubelet, pathNot: [`${kubelet}(runtime/docker/|open-local-node\\.ts)`, test] },
-      to: { path: `${kubelet}runtime/docker/` },
+      from: { path: kubelet, pathNot: [`${kubelet}(runtime/(docker|cri)/|open-local-node\\.ts)`, test] },
+      to: { path: `${kubelet}runtime/(docker|cri)/` },
     },
     ...Object.entries(proxyLayers).map(([layer, allowed]) => ({
       name: `kube-proxy-layer-${layer}`,

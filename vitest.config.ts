@@ -45,6 +45,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
 /**
  * These need root and change the host, so they run only in scripts/sandbox.
  * `netns` has real rules and packets, in network namespaces of its own.
+ * `runtimes` has containerd and CNI plugins beside Docker.
  * `wire` drives an apiserver and a controller-manager with other people's clients, which scripts/wire fetches.
  * `ha` kills, cuts off and pauses apiservers that are members of one store, each in a network namespace.
  * `cluster` makes hosts of network namespaces, each with a Docker engine of its own, and joins them.
@@ -64,6 +65,15 @@ const onThisHost: TestProjectInlineConfiguration[] = [
       fileParallelism: false,
       testTimeout: 60_000,
       hookTimeout: 60_000,
+    },
+  },
+  {
+    test: {
+      name: 'runtimes',
+      include: ['test/runtimes/*.test.ts'],
+      fileParallelism: false,
+      testTimeout: 300_000,
+      hookTimeout: 300_000,
     },
   },
   {

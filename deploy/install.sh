@@ -127,6 +127,7 @@ if [ -n "$before" ] && [ "$before" != "$name" ] && runs "$lib/$before"; then
 else
   for program in dockerd iptables-restore ip conntrack; do
     if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi
+    if [ $program = dockerd ] && command -v containerd > /dev/null; then continue; fi
     echo "$program is missing; a node needs these packages: $install $packages"
     break
   done

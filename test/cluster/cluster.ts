@@ -5,8 +5,8 @@ import { pods, type Pod } from '@wherry/api';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { inject } from 'vitest';
 import { ensureNodeImage } from '../../apps/wherry/src/addons/node-image.ts';
+import { requireHostRuntime } from '../../apps/wherry/src/runtimes/open-runtime.ts';
 import { eventually } from '../e2e/run.ts';
-import type { Engine } from './engine.ts';
 import type { Host } from './host.ts';
 import { Hosts } from './hosts.ts';
 import { joinLines } from './join-lines.ts';
@@ -109,15 +109,14 @@ export function isReady({ metadata, status }: Pod): boolean {
 }
 
 /** Creates the image of the agent on hosts, from programs of this machine. */
-export async function loadPeerImage(hosts: readonly { engine: Pick<Engine, 'docker'> }[]): Promise<void> {
+export async function loadPeerImage(hosts: readonly Pick<Host, 'runtimeEndpoint'>[]): Promise<void> {
   const content = createHash('sha256').update(readFileSync(peer)).update(process.version).digest('hex').slice(0, 16);
-  for (const { engine } of hosts)
-    await ensureNodeImage(engine.docker, {
+  for (const { runtimeEndpoint } of hosts)
+    await ensureNodeImage(await requireHostRuntime(runtimeEndpoint), {
       name: peerImage,
       content,
       script: { source: peer, target: '/srv/peer.ts' },
       programs: ['sh', 'sleep', 'cat'],
-      changes: [],
     });
 }
 

@@ -3,6 +3,7 @@ import { closeSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cgroupRootOf } from '../../apps/wherry/src/host/paths.ts';
 import { kubectl, ok, type Result, run, wherry } from '../e2e/run.ts';
+import { Containerd, type RuntimeName } from '../fixture/containerd.ts';
 import { Engine } from './engine.ts';
 import type { Fabric, Way } from './fabric.ts';
 import { killProcesses, removeCgroups, unmountBelow } from './leftovers.ts';
@@ -49,6 +50,7 @@ export class Host {
   address: string;
   readonly home: string;
   readonly engine: Engine;
+  containerd: Containerd | undefined;
   readonly #fabric: Fabric;
   readonly #number: number;
   readonly #memory: SmallMemory | undefined;
@@ -78,8 +80,20 @@ export class Host {
     return [
       `--node-name=${this.name}`,
       `--node-ip=${this.address}`,
-      `--container-runtime-endpoint=${this.engine.endpoint}`,
+      `--container-runtime-endpoint=${this.runtimeEndpoint}`,
     ];
+  }
+
+  get runtimeEndpoint(): string {
+    return (this.containerd ?? this.engine).endpoint;
+  }
+
+  /** Stops the Docker engine of this host for good, and starts containerd instead. */
+  async useContainerd(name: RuntimeName, pluginFolder?: string): Promise<void> {
+    await this.engine.kill();
+    this.containerd = new Containerd(name, join(this.folder, 'containerd'), this.enter, pluginFolder);
+    this.installation = { ...this.installation, env: { PATH: this.containerd.path } };
+    await this.containerd.start();
   }
 
   /** Returns `flags` without the address, so that Wherry chooses and follows it. */

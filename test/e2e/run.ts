@@ -102,9 +102,16 @@ export function kubectls(): { name: string; path: string }[] {
 /** The newest stock kubectl. */
 export const kubectl: string = kubectls().at(-1)?.path ?? 'kubectl';
 
-/** Starts the cluster, unless it runs already. */
+/** Starts the cluster, unless it runs already. $WHERRY_RUNTIME can name a containerd that `scripts/clients` has downloaded. */
 export async function up(...flags: string[]): Promise<string> {
-  const result = await run(`${checkoutRoot}scripts/up`, flags, { timeoutMs: 280_000 });
+  const runtime = process.env['WHERRY_RUNTIME'] ?? 'docker';
+  const folder = process.env['WHERRY_CLIENTS'];
+  const env =
+    runtime === 'docker'
+      ? {}
+      : { PATH: `${folder}/${runtime}:${process.env['PATH']}`, CNI_PATH: `${folder}/cni-plugins` };
+  const all = runtime === 'docker' ? flags : ['--container-runtime=containerd', ...flags];
+  const result = await run(`${checkoutRoot}scripts/up`, all, { env, timeoutMs: 280_000 });
   if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
   return result.stdout + result.stderr;
 }

@@ -26,8 +26,9 @@ const weightOf = (path: string): number => read(path, isV2 ? 'cpu.weight' : 'cpu
 const limitsOf = (path: string): number[] =>
   (isV2 ? ['cpu.max', 'memory.max'] : ['cpu.cfs_quota_us', 'memory.limit_in_bytes']).map((file) => read(path, file));
 const containerOf = ({ status }: Pod): string => status?.containerStatuses?.[0]?.containerID?.split('//')[1] ?? '';
-const parentOf = (pod: Pod): Promise<string> =>
-  node.docker('inspect', '-f', '{{.HostConfig.CgroupParent}}', containerOf(pod));
+/** Returns the cgroup of a pod, or '' if its container is where the runtime puts it by default. */
+const parentOf = async (pod: Pod): Promise<string> =>
+  /^.*\/pod[\w-]+(?=\/)/.exec(await node.cgroupOf(containerOf(pod)))?.[0] ?? '';
 const isRunning = ({ status }: Pod): boolean => status?.containerStatuses?.[0]?.state?.running !== undefined;
 
 async function start(name: string, resources: ResourceRequirements): Promise<Pod> {
@@ -55,7 +56,7 @@ test('pods run if the tree cannot be created, and their later containers stay ou
   );
   await node.killKubelet();
   rmdirSync(obstacle);
-  await node.docker('kill', containerOf(pod));
+  await node.kill(containerOf(pod));
   await node.startKubelet();
   const restarted = await node.pod('outside', (found) => isRunning(found) && containerOf(found) !== containerOf(pod));
   expect([await parentOf(restarted), existsSync(folderOf(tree))]).toEqual(['', true]);
@@ -132,7 +133,7 @@ test('the trees are removed as soon as they have no processes', async () => {
   const rootDir = join(node.rootDir, 'root');
   await node.killKubelet();
   expect(await removeRecordedCgroups(rootDir)).toEqual(['/one', tree]);
-  await node.docker('rm', '-f', ...(await node.docker('ps', '-aq')).split('\n'));
+  await node.runtime.remove(...(await node.runtime.ids({ all: true })));
   await eventually('nothing is kept', async () => expect(await removeRecordedCgroups(rootDir)).toEqual([]));
   expect(await node.run('find', '/sys/fs/cgroup', '-name', 'one', '-o', '-path', '*/two/kubepods')).toBe('');
 });

@@ -1,22 +1,27 @@
 import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { once } from 'node:events';
 import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { retry } from '@wherry/basics';
-import { nodes, pods, type Pod, type PodSpec } from '@wherry/api';
+import { events, nodes, pods, type Pod, type PodSpec } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
+import { cgroupFolder, isCgroupV2 } from '../../apps/kubelet/src/cgroups/cgroupfs.ts';
 import { startTestApiserver, type TestApiserver } from '../fixture/cluster-fixture.ts';
+import { downloaded, type RuntimeName, runtimeUnderTest } from '../fixture/containerd.ts';
+import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';
+import { type ImageChanges, loadTestImage, testImage, writeImageFiles } from './test-images.ts';
 
 const run = promisify(execFile);
 /** Name of the network namespace of the node. */
 export const netns = 'kubelet-test';
 const hostAddress = '10.197.213.1';
 const nodeAddress = '10.197.213.2';
-const waitMs = 300_000;
+const waitMs = Number(process.env['WHERRY_WAIT_MS'] ?? 300_000);
 
-/** A node in a network namespace of its own: a Docker engine, a kubelet as a process, and an apiserver outside. */
+/** A node in a network namespace of its own: a container runtime, a kubelet as a process, and an apiserver outside. */
 export interface KubeletNode {
   readonly client: RestClient;
   readonly image: string;
@@ -26,13 +31,31 @@ export interface KubeletNode {
   readonly rootDir: string;
   /** Path to a kubeconfig file of an administrator. */
   readonly kubeconfig: string;
+  readonly runtime: NodeRuntime;
+  /** Runs Docker's command line, if the runtime is Docker. */
   docker(...args: string[]): Promise<string>;
+  /** Creates another image with the programs of `image`. */
+  buildImage(name: string, changes: ImageChanges): Promise<void>;
+  /** Kills the first process of a container or sandbox. */
+  kill(id: string): Promise<void>;
+  /** Returns the cgroup of a running container. */
+  cgroupOf(id: string): Promise<string>;
+  /** Returns the number at the start of a file of that cgroup, by the names of the file in cgroup v1 and v2. */
+  cgroupValue(id: string, v1: string, v2: string): Promise<number>;
   /** Runs a command in the network namespace of the node. */
   run(program: string, ...args: string[]): Promise<string>;
-  /** Stops the engine with all containers, and starts it again. */
-  restartEngine(): Promise<void>;
-  /** @param more flags for this start only */
+  /** Starts the kubelet, and waits until the node is ready. @param more flags for this start only */
   startKubelet(more?: readonly string[]): Promise<void>;
+  /** Starts the kubelet without waiting. */
+  spawnKubelet(more?: readonly string[]): void;
+  /** Returns the end of the log of the newest kubelet. */
+  kubeletLog(): string;
+  /** Waits until the node is registered, and gives it a podCIDR. */
+  assignPodCidr(): Promise<void>;
+  /** Waits until the condition Ready has this status, and a message with this text. */
+  readiness(status: 'True' | 'False', text?: string): Promise<void>;
+  /** Waits for an event of a pod, and returns its message. */
+  event(pod: string, reason: string, text?: string): Promise<string>;
   /** Kills the kubelet. Resolves when the process has ended. */
   killKubelet(): Promise<void>;
   create(name: string, spec: Partial<PodSpec>, metadata?: object): Promise<Pod>;
@@ -47,31 +70,31 @@ export interface KubeletNode {
 }
 
 /** @param flags for the kubelet, in addition to those that it needs here */
-export async function startKubeletNode(flags: readonly string[] = []): Promise<KubeletNode> {
+export async function startKubeletNode(
+  flags: readonly string[] = [],
+  runtimeName: RuntimeName = runtimeUnderTest,
+): Promise<KubeletNode> {
   // If a step fails, everything that was created before is removed. `close` does the same in reverse order.
   await using begun = new AsyncDisposableStack();
   const dir = await mkdtemp(join(tmpdir(), 'kubelet-'));
   begun.defer(() => removeDirectory(dir));
   begun.defer(() => run('ip', ['netns', 'del', netns]).then(() => undefined));
   await makeNamespace();
-  let engine = await startEngine(dir);
-  begun.defer(() => ended(engine, 'SIGTERM'));
-  const docker = async (...args: string[]): Promise<string> =>
-    (await run('docker', ['-H', `unix://${dir}/docker.sock`, ...args])).stdout.trim();
-  await eventually('the engine answers', () => docker('version'));
-  const image = await importImage(dir, docker);
+  const runtime = nodeRuntime(runtimeName, dir, ['nsenter', `--net=/run/netns/${netns}`]);
+  begun.defer(() => runtime.kill());
+  await runtime.start();
+  await writeImageFiles(dir);
+  const image = testImage;
+  await loadTestImage(runtime, dir, image);
   const api = await startApi();
   begun.defer(() => api.close());
   const { client } = api;
   await writeKubeconfig(api, dir);
   // Repeated, because the kubelet may be removing containers at the same time.
   begun.defer(() =>
-    eventually('all containers are removed', async () => {
-      const ids = (await docker('ps', '-aq')).split('\n').filter((id) => id !== '');
-      if (ids.length > 0) await docker('rm', '-f', ...ids);
-    }),
+    eventually('all containers are removed', async () => runtime.remove(...(await runtime.ids({ all: true })))),
   );
-  let kubelet: ChildProcess | undefined;
+  let kubelet: ReturnType<typeof spawnKubelet> | undefined;
 
   const node: KubeletNode = {
     client,
@@ -79,28 +102,51 @@ export async function startKubeletNode(flags: readonly string[] = []): Promise<K
     outside: [hostAddress, api.server.port],
     rootDir: dir,
     kubeconfig: join(dir, 'kubeconfig'),
-    docker,
+    runtime,
+    docker: (...args) => runDocker(dir, ...args),
+    buildImage: (name, changes) => loadTestImage(runtime, dir, name, changes),
+    kill: async (id) => void process.kill(await runtime.pidOf(id), 'SIGKILL'),
+    async cgroupOf(id) {
+      const text = await readFile(`/proc/${await runtime.pidOf(id)}/cgroup`, 'utf8');
+      return (/:memory:(.*)/.exec(text) ?? /^0::(.*)/m.exec(text))?.[1] ?? '';
+    },
+    async cgroupValue(id, v1, v2) {
+      const file = isCgroupV2('') ? v2 : v1;
+      const folder = cgroupFolder(await node.cgroupOf(id), file.split('.')[0] ?? '', '');
+      return Number.parseInt(await readFile(join(folder, file), 'utf8'), 10);
+    },
     run: async (program, ...args) =>
       (await run('nsenter', [`--net=/run/netns/${netns}`, program, ...args])).stdout.trim(),
-    async restartEngine() {
-      await ended(engine, 'SIGTERM');
-      engine = await startEngine(dir);
-      await eventually('the engine answers', () => docker('version'));
+    async startKubelet(more) {
+      node.spawnKubelet(more);
+      await node.assignPodCidr();
+      await node.readiness('True');
     },
-    async startKubelet(more = []) {
-      kubelet = spawnKubelet(dir, [...flags, ...more]);
+    spawnKubelet(more = []) {
+      kubelet = spawnKubelet(dir, runtime, [...flags, ...more]);
+    },
+    kubeletLog: () => kubelet?.log() ?? '',
+    async assignPodCidr() {
       const stored = await eventually('the node is registered', () => client.resource(nodes).get('node'));
-      if (!stored.spec.podCIDR) {
-        const spec = { podCIDR: '10.244.9.0/24', podCIDRs: ['10.244.9.0/24'] };
-        await client.resource(nodes).patch('node', { spec }, { type: 'merge' });
-      }
-      await eventually('the node is ready', async () => {
-        const { status } = await client.resource(nodes).get('node');
-        if (status?.conditions?.find(({ type }) => type === 'Ready')?.status !== 'True') throw new Error('not ready');
-      });
+      const spec = { podCIDR: '10.244.9.0/24', podCIDRs: ['10.244.9.0/24'] };
+      if (!stored.spec.podCIDR) await client.resource(nodes).patch('node', { spec }, { type: 'merge' });
     },
+    readiness: (wanted, text = '') =>
+      eventually(`the condition Ready is ${wanted}`, async () => {
+        const { status } = await client.resource(nodes).get('node');
+        const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+        if (ready?.status !== wanted || !ready.message?.includes(text)) throw new Error(JSON.stringify(ready));
+      }),
+    event: (pod, reason, text = '') =>
+      eventually(`${pod} has the event ${reason} ${text}`, async () => {
+        const { items } = await client.resource(events).list({ namespace: 'default' });
+        const own = items.filter(({ involvedObject }) => involvedObject.name === pod);
+        const found = own.find((event) => event.reason === reason && event.message?.includes(text));
+        if (found === undefined) throw new Error(own.map((event) => `${event.reason}: ${event.message}`).join('\n'));
+        return found.message ?? '';
+      }),
     async killKubelet() {
-      if (kubelet !== undefined) await ended(kubelet, 'SIGKILL');
+      if (kubelet !== undefined) await ended(kubelet.child, 'SIGKILL');
     },
     create: (name, spec, metadata = {}) =>
       client.resource(pods).create({
@@ -134,9 +180,15 @@ export async function startKubeletNode(flags: readonly string[] = []): Promise<K
       const mounts = (await readFile('/proc/self/mounts', 'utf8'))
         .split('\n')
         .filter((line) => line.includes(`${dir}/root`));
-      const links = (await run('ip', ['-n', netns, '-o', 'link'])).stdout.match(/\bwh[0-9a-f]{12}\b/g) ?? [];
-      const addresses = await readdir(join(dir, 'root/network/addresses'));
-      return [...mounts, ...links, ...addresses, ...(await readdir(join(dir, 'root/pods')))];
+      const links =
+        (await run('ip', ['-n', netns, '-o', 'link'])).stdout.match(/\b(wh[0-9a-f]{12}|veth[0-9a-f]{8}|bwp\w+)\b/g) ??
+        [];
+      const folders = ['network/addresses', 'network/host-local/wherry', 'network/cni', 'pods'].map((name) =>
+        join(dir, 'root', name),
+      );
+      const files = await Promise.all(folders.filter((folder) => existsSync(folder)).map((folder) => readdir(folder)));
+      // The plugin host-local keeps two files of its own.
+      return [...mounts, ...links, ...files.flat().filter((name) => !/^(lock|last_reserved_ip)/.test(name))];
     },
     close: () => parts.disposeAsync(),
   };
@@ -182,36 +234,6 @@ async function makeNamespace(): Promise<void> {
   for (const command of commands) await run('ip', command.split(' '));
 }
 
-async function startEngine(dir: string): Promise<ChildProcess> {
-  await writeFile(join(dir, 'empty.json'), '{}');
-  const paths = ['--data-root', `${dir}/data`, '--exec-root', `${dir}/exec`, '--pidfile', `${dir}/pid`];
-  const switches = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--add-runtime=other=runc'];
-  const args = [
-    'dockerd',
-    ...paths,
-    '-H',
-    `unix://${dir}/docker.sock`,
-    '--config-file',
-    `${dir}/empty.json`,
-    ...switches,
-  ];
-  const command = ['nsenter', `--net=/run/netns/${netns}`, ...args];
-  // The engine ends with the test process, also if that is killed.
-  return spawn('setpriv', ['--pdeathsig=TERM', ...command], { stdio: 'ignore' });
-}
-
-/** Creates an image with some programs of this host and their libraries, because no registry is available. */
-async function importImage(dir: string, docker: KubeletNode['docker']): Promise<string> {
-  const programs = ['sh', 'cat', 'sleep', 'env', 'ls', 'tar', 'stty', 'od']
-    .map((name) => `$(command -v ${name})`)
-    .join(' ');
-  const libraries = `$(ldd ${programs} | grep -o '/[^ ]*' | grep -v ':$' | sort -u)`;
-  const tar = `tar -C / -chf ${dir}/image.tar --absolute-names --transform='s,^/,,' ${programs} ${libraries}`;
-  await run('sh', ['-c', `${tar} 2>/dev/null || [ -s ${dir}/image.tar ]`]);
-  await docker('import', '-c', 'ENV PATH=/usr/bin:/bin', join(dir, 'image.tar'), 'kubelet-test:1');
-  return 'kubelet-test:1';
-}
-
 async function startApi(): Promise<TestApiserver> {
   // The CA key is not accessible, but a running server shows its client certificate. The certificate of the kubelet is
   // not verified here.
@@ -249,7 +271,11 @@ async function writeKubeconfig({ config, server }: TestApiserver, dir: string): 
   await writeFile(join(dir, 'ca.crt'), config.ca ?? '');
 }
 
-function spawnKubelet(dir: string, more: readonly string[]): ChildProcess {
+function spawnKubelet(
+  dir: string,
+  runtime: NodeRuntime,
+  more: readonly string[],
+): { child: ChildProcess; log(): string } {
   const flags = [
     `--kubeconfig=${dir}/kubeconfig`,
     '--hostname-override=node',
@@ -259,12 +285,17 @@ function spawnKubelet(dir: string, more: readonly string[]): ChildProcess {
     // The disk of the test machine may be nearly full.
     '--eviction-hard=memory.available<100Mi',
     `--client-ca-file=${dir}/ca.crt`,
-    `--container-runtime-endpoint=unix://${dir}/docker.sock`,
+    `--container-runtime-endpoint=${runtime.endpoint}`,
+    `--cni-conf-dir=${runtime.cniFolder}`,
+    `--cni-bin-dir=${dir}/plugins`,
     ...more,
   ];
   const main = new URL('../../apps/kubelet/src/main.ts', import.meta.url).pathname;
   const args = [`--net=/run/netns/${netns}`, process.execPath, main, ...flags];
-  const child = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...args], { stdio: ['ignore', 'ignore', 'pipe'] });
+  const child = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...args], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    env: { ...process.env, PATH: `${downloaded(runtime.name)}:${process.env['PATH']}` },
+  });
   let text = '';
   child.stderr.on('data', (chunk: Buffer) => {
     text = (text + chunk.toString()).slice(-20_000);
@@ -272,7 +303,7 @@ function spawnKubelet(dir: string, more: readonly string[]): ChildProcess {
   child.once('exit', (code) => {
     if (code !== null && code !== 0) process.stderr.write(`the kubelet ended with ${code}:\n${text}\n`);
   });
-  return child;
+  return { child, log: () => text };
 }
 
 async function exec(client: RestClient, name: string, command: string[]): ReturnType<KubeletNode['exec']> {

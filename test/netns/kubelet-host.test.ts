@@ -2,9 +2,11 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { events, pods, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 const servers: ChildProcess[] = [];
 
@@ -25,9 +27,8 @@ const restartsOf = (pod: Pod): number => pod.status?.containerStatuses?.[0]?.res
 
 /** Runs a Node program in the network namespace of a pod, and waits for its first output. */
 async function runInPod(name: string, program: string): Promise<string> {
-  const filters = [`label=io.kubernetes.pod.name=${name}`, 'label=io.kubernetes.container.name=app'];
-  const id = await node.docker('ps', '-q', ...filters.flatMap((filter) => ['--filter', filter]));
-  const pid = await node.docker('inspect', '-f', '{{.State.Pid}}', id);
+  const [id = ''] = await node.runtime.ids({ pod: name, container: 'app' });
+  const pid = String(await node.runtime.pidOf(id));
   const args = ['-t', pid, '-n', process.execPath, '-e', program];
   const child = spawn('nsenter', args, { stdio: ['ignore', 'pipe', 'inherit'] });
   servers.push(child);
@@ -76,7 +77,8 @@ test('many pods in the host network that are created together start without dela
   for (const name of names) await node.client.resource(pods).delete(name, { namespace, gracePeriodSeconds: 0 });
 });
 
-test('an exec probe that exceeds its time limit is killed with its child processes', async () => {
+// containerd kills only the command itself, which test/runtimes shows.
+test.runIf(isDocker)('an exec probe that exceeds its time limit is killed with its child processes', async () => {
   // The probe runs once.
   const exec = { command: ['sh', '-c', 'sleep 54321; true'] };
   const readinessProbe = { exec, periodSeconds: 3_600, timeoutSeconds: 5 };
@@ -96,7 +98,7 @@ test('a container that cannot start is in CrashLoopBackOff', async () => {
   });
   const [container] = status?.containerStatuses ?? [];
   expect(container?.state?.waiting?.message).toMatch(/^back-off \d+s restarting failed container=app/);
-  expect(container?.lastState?.terminated).toMatchObject({ reason: 'StartError', exitCode: 127 });
+  expect(container?.lastState?.terminated).toMatchObject({ reason: 'StartError', exitCode: isDocker ? 127 : 128 });
 });
 
 test('a line of 40,000 characters has one timestamp', async () => {
@@ -127,7 +129,11 @@ test('Ctrl-P and Ctrl-Q reach the program in a terminal', async () => {
 
 test('a restart of the engine restarts each container once', async () => {
   const before = await node.pod('ports', isRunning);
-  await node.restartEngine();
+  // Docker stops its containers when it ends. containerd leaves them, so they are killed as in a reboot.
+  const pids = await Promise.all((await node.runtime.ids()).map((id) => node.runtime.pidOf(id)));
+  await node.runtime.kill();
+  if (node.runtime.name !== 'docker') for (const pid of pids) process.kill(pid, 'SIGKILL');
+  await node.runtime.start();
   const after = await node.pod('ports', (pod) => isRunning(pod) && restartsOf(pod) > restartsOf(before));
   expect(restartsOf(after)).toBe(restartsOf(before) + 1);
   const { items } = await node.client.resource(pods).list({ namespace });

@@ -1,12 +1,16 @@
 import { spawn, type ChildProcess } from 'node:child_process';
-import { rm, writeFile } from 'node:fs/promises';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodes, secrets, type Pod, type PodSpec } from '@wherry/api';
+import { toLayer, writeImageArchive } from '@wherry/cri';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ok, wherry } from '../e2e/run.ts';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, netns, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const host = '127.0.0.1:5000';
 const privateHost = '127.0.0.1:5001';
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 let registries: ChildProcess[] = [];
 
@@ -51,9 +55,7 @@ test('an image that was pulled with a Secret runs only in pods with its credenti
   await node.pod('owner', isRunning);
   await node.killKubelet();
   await node.startKubelet();
-  const [id = '', digest = ''] = (await node.docker('inspect', '-f', '{{.Id}} {{index .RepoDigests 0}}', image)).split(
-    ' ',
-  );
+  const { id, digest } = await node.runtime.inspect(image);
   const strangers = {
     tag: using(image),
     never: using(image, 'Never'),
@@ -76,8 +78,16 @@ test('an image that was pulled with a Secret runs only in pods with its credenti
   await Promise.all(['tag', 'digest', 'always', 'id', 'volume'].map(remove));
 
   const archive = join(node.rootDir, 'private.tar');
-  await node.docker('save', '-o', archive, image);
-  await node.docker('load', '-i', archive);
+  if (isDocker) {
+    await node.docker('save', '-o', archive, image);
+    await node.runtime.load(archive);
+  } else {
+    // A CRI runtime does not report what other programs load. This archive has the registry's image under another name.
+    const configuration = { Env: ['PATH=/usr/bin:/bin'], Labels: { name: 'private' } };
+    const layers = [toLayer(await readFile(join(node.rootDir, 'image.tar')))];
+    await writeFile(archive, writeImageArchive([{ names: ['copy:1'], configuration, layers }]));
+    await ok(wherry, ['image', 'load', '-f', archive, `--kubeconfig=${node.kubeconfig}`]);
+  }
   await node.pod('never', isRunning);
   await Promise.all(['owner', 'puller', 'colleague', 'never'].map(remove));
 }, 180_000);
@@ -93,24 +103,24 @@ test('a pod without Secrets uses the login of its node', async () => {
 });
 
 test('a full disk costs the unused images that the kubelet pulled, and none that somebody else has', async () => {
-  await eventually('the registry answers', () => node.docker('pull', `${host}/before:1`));
+  await eventually('the registry answers', () => node.runtime.pull(`${host}/before:1`));
   await Promise.all(['before', 'after', 'tagged', 'unused', 'used'].map(run));
-  await node.docker('pull', `${host}/after:1`);
-  await node.docker('tag', `${host}/tagged:1`, 'mine:1');
+  await node.runtime.pull(`${host}/after:1`);
+  await node.runtime.tag(`${host}/tagged:1`, 'mine:1');
   await Promise.all(['before', 'after', 'tagged', 'unused'].map(remove));
   await node.killKubelet();
   // Nearly every disk is fuller than that.
   await node.startKubelet(['--eviction-hard=imagefs.available<99.9%']);
   const names = async (): Promise<string[]> =>
-    (await node.docker('images', '--format', '{{.Repository}}'))
-      .split('\n')
-      .map((name) => name.replace(`${host}/`, ''));
+    (await node.runtime.images()).map((name) => name.replace(/^.*\/|:1$/g, ''));
   const left = await eventually('the unused image is removed', async () => {
     const found = await names();
     if (found.includes('unused')) throw new Error(found.join());
     return found;
   });
-  expect(left).toEqual(expect.arrayContaining(['before', 'after', 'tagged', 'mine', 'kubelet-test']));
+  expect(left).toEqual(expect.arrayContaining(['before', 'tagged', 'mine', 'kubelet-test']));
+  // A CRI runtime does not report that another program has pulled the same tag again.
+  if (isDocker) expect(left).toContain('after');
   // Removed images do not free enough here, so the pod is evicted too.
   const { status } = await node.pod('used', (pod) => pod.status?.phase === 'Failed');
   expect(status?.message).toContain('The node was low on resource: ephemeral-storage. Threshold quantity: ');

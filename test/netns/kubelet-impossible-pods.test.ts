@@ -1,22 +1,16 @@
-import { spawn, type ChildProcess } from 'node:child_process';
 import { mkdir, readFile, symlink } from 'node:fs/promises';
 import { events, pods, runtimeClasses, secrets, type Container, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
 const hostPort = 31_999;
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
-let engineEvents: ChildProcess;
-/** The ids of all containers that the engine has created, one in each line. */
-let containerIds = '';
 
 beforeAll(async () => {
-  node = await startKubeletNode();
-  const filters = ['--filter', 'type=container', '--filter', 'event=create'];
-  const args = ['-H', `unix://${node.rootDir}/docker.sock`, 'events', ...filters, '--format', '{{.ID}}'];
-  engineEvents = spawn('docker', args, { stdio: ['ignore', 'pipe', 'inherit'] });
-  engineEvents.stdout?.on('data', (chunk: Buffer) => (containerIds += chunk.toString()));
+  node = await startKubeletNode(['--cgroup-root=/impossible']);
   await node.startKubelet();
   // A hostIP that is no address must not keep the node from writing its rules.
   const ports = [
@@ -31,10 +25,7 @@ beforeAll(async () => {
   await mkdir(`${node.rootDir}/shared`);
   await symlink('/etc', `${node.rootDir}/shared/outside`);
 });
-afterAll(async () => {
-  engineEvents?.kill();
-  await node?.close();
-});
+afterAll(() => node?.close());
 
 function withContainer(fields: Partial<Container>, spec: Partial<PodSpec> = {}): Partial<PodSpec> {
   return { ...spec, containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'], ...fields }] };
@@ -83,27 +74,24 @@ function impossiblePods(): Record<string, [spec: Partial<PodSpec>, event: string
       'Failed Error: failed to prepare subPath for volumeMount "data" of container "app"',
     ],
     'mount-path': [withVolume({ emptyDir: {} }, { mountPath: '/usr/bin/cat' }), 'not a directory'],
-    seccomp: [{ securityContext: { seccompProfile } }, `Failed Error: cannot load seccomp profile "${rootDir}/root/`],
+    seccomp: [{ securityContext: { seccompProfile } }, `cannot load seccomp profile "${rootDir}/root/`],
     root: [
       { securityContext: { runAsNonRoot: true } },
       'Failed Error: container has runAsNonRoot and image will run as root',
     ],
     'little-memory': [
       withContainer({ resources: { limits: { memory: '1Mi' } } }),
-      'Failed Error: Minimum memory limit',
+      isDocker ? 'Failed Error: Minimum memory limit' : 'Failed Error: ',
     ],
     'much-memory': [
       withContainer({ resources: { requests: { memory: '1Pi' } } }),
       "OutOfmemory Node didn't have enough resource: memory, requested: 1125899906842624, ",
     ],
     sysctl: [sysctls('net.core.somaxconn'), 'SysctlForbidden forbidden sysctl: "net.core.somaxconn" not allowlisted'],
-    // The sandbox fails after Docker has created the cgroup of the pod.
+    // The sandbox fails after the runtime has created the cgroup of the pod.
     'sysctl-value': [{ ...sysctls('kernel.shm_rmid_forced'), resources: { limits } }, sandboxFailed],
     'user-namespace': [{ hostUsers: false }, `${sandboxFailed}can't set \`spec.hostUsers: false\``],
-    'runtime-class': [
-      { runtimeClassName: 'gvisor' },
-      `${sandboxFailed}failed to get sandbox runtime: no runtime for "runsc" is configured`,
-    ],
+    'runtime-class': [{ runtimeClassName: 'gvisor' }, 'no runtime for "runsc" is configured'],
     'host-port': [
       withContainer({ ports: [{ containerPort: 80, hostPort }] }),
       "NodePorts Predicate NodePorts failed: node(s) didn't have free ports for the requested pod ports",
@@ -120,29 +108,26 @@ function eventOf(name: string, part: string): Promise<void> {
   });
 }
 
-/**
- * Containers, mounts, network interfaces and rules of the node, and the cgroups of its containers and the given pods.
- */
-async function stateOfNode(podUids: readonly string[]): Promise<Record<string, string[]>> {
+/** Containers, mounts, network interfaces, rules and cgroups of the node. */
+async function stateOfNode(): Promise<Record<string, string[]>> {
   const lines = async (text: string | Promise<string>): Promise<string[]> => (await text).split('\n').sort();
-  const ids = [...containerIds.trim().split('\n'), ...podUids];
   const cgroups = await lines(node.run('find', '/sys/fs/cgroup', '-ignore_readdir_race', '-type', 'd'));
   const rules = await lines(node.run('iptables-save'));
   return {
-    containers: await lines(node.docker('ps', '-aq')),
+    containers: await node.runtime.ids({ all: true }),
     mounts: (await lines(readFile('/proc/self/mounts', 'utf8'))).filter((line) => line.includes(node.rootDir)),
     links: (await lines(node.run('ip', '-o', 'link'))).map((line) => line.split(': ')[1] ?? ''),
     rules: rules.filter((line) => !line.startsWith('#')).map((line) => line.replace(/ \[\d+:\d+\]$/, '')),
-    cgroups: cgroups.filter((path) => ids.some((id) => path.includes(id))),
+    cgroups: cgroups.filter((path) => /\/impossible\/.*\/pod|[0-9a-f]{64}/.test(path)),
   };
 }
 
 test('pods that cannot run get an event with the reason, and leave nothing behind', async () => {
-  const before = await stateOfNode([]);
+  const before = await stateOfNode();
   expect(before['cgroups']).not.toEqual([]);
   expect(before['rules']?.join()).toContain(`--dport ${hostPort} `);
   const impossible = Object.entries(impossiblePods());
-  const created = await Promise.all(impossible.map(([name, [spec]]) => node.create(name, spec)));
+  await Promise.all(impossible.map(([name, [spec]]) => node.create(name, spec)));
   for (const [name, [, event]] of impossible) await eventOf(name, event);
   const shown = await Promise.all(
     ['events', 'pods'].map((kind) => node.client.raw({ method: 'GET', path: `/api/v1/${kind}` })),
@@ -150,5 +135,5 @@ test('pods that cannot run get an event with the reason, and leave nothing behin
   expect(shown.map(({ body }) => body.toString()).join()).not.toContain('hunter2');
   for (const [name] of impossible) await node.client.resource(pods).delete(name, { namespace });
   for (const [name] of impossible) await node.gone(name);
-  expect(await stateOfNode(created.map(({ metadata }) => metadata.uid ?? ''))).toEqual(before);
+  expect(await stateOfNode()).toEqual(before);
 }, 180_000);

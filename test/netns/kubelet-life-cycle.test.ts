@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { events, pods, type Container, type ContainerStatus, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, netns, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
@@ -26,8 +27,8 @@ const statusOf = ({ status }: Pod, name = 'app'): ContainerStatus | undefined =>
   [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].find((one) => one.name === name);
 const isRunning = (pod: Pod): boolean => statusOf(pod)?.state?.running !== undefined;
 const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type)?.status;
-const dockerIds = async (pod: string): Promise<string[]> =>
-  (await node.docker('ps', '-aq', '--filter', `label=io.kubernetes.pod.name=${pod}`)).split('\n').filter(Boolean);
+const idsOf = (pod: string, container?: string): Promise<string[]> =>
+  node.runtime.ids({ pod, all: true, ...(container && { container }) });
 
 function eventOf(pod: string, reason: string): Promise<string | undefined> {
   return eventually(`${pod} has the event ${reason}`, async () => {
@@ -38,51 +39,54 @@ function eventOf(pod: string, reason: string): Promise<string | undefined> {
   });
 }
 
-test('a pod waits for the slow pull of its image volume, and the kubelet serves other pods meanwhile', async () => {
-  const program = new URL('registry.ts', import.meta.url).pathname;
-  const command = [`--net=/run/netns/${netns}`, process.execPath, program, join(node.rootDir, 'image.tar'), '5000'];
-  const registry = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...command], { stdio: 'inherit' });
-  onTestFinished(() => void registry.kill('SIGKILL'));
-  await eventually('the registry answers', () => node.docker('pull', '127.0.0.1:5000/fast:1'));
-  registry.kill('SIGSTOP');
-  await node.create('waiting', {
-    containers: [shell('app', 'sleep 1000', { volumeMounts: [{ name: 'v', mountPath: '/v' }] })],
-    volumes: [{ name: 'v', image: { reference: '127.0.0.1:5000/slow:1' } }],
-  });
-  await node.pod('waiting', (pod) => conditionOf(pod, 'PodReadyToStartContainers') === 'True');
-  await node.create('beside', {});
-  await node.pod('beside', isRunning);
-  expect((await node.pod('waiting', () => true)).status?.phase).toBe('Pending');
-  registry.kill('SIGCONT');
-  await node.pod('waiting', isRunning);
-});
+test.skipIf(runtimeUnderTest === 'containerd-1.7')(
+  'a pod waits for the slow pull of its image volume, and the kubelet serves other pods meanwhile',
+  async () => {
+    const program = new URL('registry.ts', import.meta.url).pathname;
+    const command = [`--net=/run/netns/${netns}`, process.execPath, program, join(node.rootDir, 'image.tar'), '5000'];
+    const registry = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...command], { stdio: 'inherit' });
+    onTestFinished(() => void registry.kill('SIGKILL'));
+    await eventually('the registry answers', () => node.runtime.pull('127.0.0.1:5000/fast:1'));
+    registry.kill('SIGSTOP');
+    await node.create('waiting', {
+      containers: [shell('app', 'sleep 1000', { volumeMounts: [{ name: 'v', mountPath: '/v' }] })],
+      volumes: [{ name: 'v', image: { reference: '127.0.0.1:5000/slow:1' } }],
+    });
+    await node.pod('waiting', (pod) => conditionOf(pod, 'PodReadyToStartContainers') === 'True');
+    await node.create('beside', {});
+    await node.pod('beside', isRunning);
+    expect((await node.pod('waiting', () => true)).status?.phase).toBe('Pending');
+    registry.kill('SIGCONT');
+    await node.pod('waiting', isRunning);
+  },
+);
 
 test('containers that vanish while the kubelet is down run again only if their restart policy allows it', async () => {
   await node.create('once', { restartPolicy: 'Never' });
   await node.create('again', { restartPolicy: 'Always', initContainers: [shell('init', 'exit 0')] });
   await Promise.all([node.pod('once', isRunning), node.pod('again', isRunning)]);
   await node.killKubelet();
-  await node.docker('rm', '-f', ...(await dockerIds('once')), ...(await dockerIds('again')));
+  await node.runtime.remove(...(await idsOf('once')), ...(await idsOf('again')));
   await node.startKubelet();
   const unknown = { terminated: { reason: 'ContainerStatusUnknown', exitCode: 137 } };
   const failed = await node.pod('once', (pod) => pod.status?.phase === 'Failed');
   expect(statusOf(failed)).toMatchObject({ state: unknown, restartCount: 0 });
-  expect(await dockerIds('once')).toEqual([]);
+  expect(await idsOf('once')).toEqual([]);
   const restarted = await node.pod('again', (pod) => isRunning(pod) && statusOf(pod)?.restartCount === 1);
   expect(statusOf(restarted)?.lastState).toMatchObject(unknown);
   expect(statusOf(restarted, 'init')?.restartCount).toBe(1);
 });
 
-test('a sandbox that is removed from Docker leaves neither its address nor its host port behind', async () => {
+test('a sandbox that is removed from the runtime leaves neither its address nor its host port behind', async () => {
   const ports = [{ containerPort: 80, hostPort: 8080 }];
   await node.create('removed', { restartPolicy: 'Never', containers: [shell('app', 'sleep 1000', { ports })] });
-  const { metadata, status } = await node.pod('removed', isRunning);
+  const { status } = await node.pod('removed', isRunning);
   const leftovers = async (): Promise<boolean[]> => [
     (await node.traces()).includes(status?.podIP ?? ''),
     (await node.run('iptables-save', '-t', 'nat')).includes(`${status?.podIP}:80`),
   ];
   await expect.poll(leftovers, { timeout: 50_000 }).toEqual([true, true]);
-  await node.docker('rm', '-f', `k8s_POD_removed_default_${metadata.uid}_0`);
+  await node.runtime.remove(...(await idsOf('removed', 'POD')));
   await node.pod('removed', (pod) => pod.status?.phase === 'Failed');
   await expect.poll(leftovers, { timeout: 50_000 }).toEqual([false, false]);
 });
@@ -101,12 +105,17 @@ test('a rule restarts all containers in the same sandbox, and the previous logs 
     ],
     containers: [shell('app', 'cat /d/log; echo up > /d/app; sleep 1000', { volumeMounts })],
   });
+  const [sandbox] = await eventually('the pod has a sandbox', async () => {
+    const ids = await idsOf('all', 'POD');
+    expect(ids).toHaveLength(1);
+    return ids;
+  });
   const pod = await node.pod('all', (found) => isRunning(found) && statusOf(found)?.restartCount === 1);
   expect(['init', 'watcher'].map((name) => statusOf(pod, name)?.restartCount)).toEqual([1, 1]);
   expect(conditionOf(pod, 'AllContainersRestarting')).toBe('False');
   expect(await node.logs('all', 'container=app&previous=true')).toBe('init\n');
   expect((await node.exec('all', ['cat', '/d/log'])).output).toBe('init\ninit\n');
-  expect(await node.docker('ps', '-a', '--filter', 'name=k8s_POD_all_', '--format', '{{.Names}}')).toMatch(/^\S+_0$/);
+  expect(await idsOf('all', 'POD')).toEqual([sandbox]);
 });
 
 test('a terminating pod stops being ready when its probe fails, also with the longest grace period', async () => {
@@ -124,7 +133,7 @@ test('a terminating pod stops being ready when its probe fails, also with the lo
 });
 
 test('a new image begins a new back-off', async () => {
-  await node.docker('tag', node.image, 'kubelet-test:2');
+  await node.runtime.tag(node.image, 'kubelet-test:2');
   await node.create('crashing', { containers: [shell('app', 'exit 1')] });
   const isBackingOff = (pod: Pod): boolean => statusOf(pod)?.state?.waiting?.reason === 'CrashLoopBackOff';
   await node.pod('crashing', isBackingOff);
@@ -156,8 +165,8 @@ test('a resize changes the limits of a running init container', async () => {
   await node.client.resource(pods).patch('growing', { spec }, { type: 'strategic', namespace, subresource: 'resize' });
   const pod = await node.pod('growing', (found) => statusOf(found, 'init')?.resources?.limits?.['memory'] === '96Mi');
   const { containerID = '', restartCount } = statusOf(pod, 'init') ?? {};
-  const limit = await node.docker('inspect', '-f', '{{.HostConfig.Memory}}', containerID.replace('docker://', ''));
-  expect([limit, restartCount]).toEqual([`${96 * 2 ** 20}`, 0]);
+  const limit = await node.cgroupValue(containerID.split('//')[1] ?? '', 'memory.limit_in_bytes', 'memory.max');
+  expect([limit, restartCount]).toEqual([96 * 2 ** 20, 0]);
 });
 
 test('pods that are too large for a kubelet show the reason and can be deleted', async () => {

@@ -1,8 +1,10 @@
 import { mkdtemp, readdir, readFile, rm, symlink } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 
 beforeAll(async () => {
@@ -26,11 +28,13 @@ test('log collectors find the log of a container until its pod is deleted', asyn
   const byPod = join(node.rootDir, `logs/pods/default_talks_${metadata.uid}/app/0.log`);
   await eventually('the log has a line', async () => {
     const [line = ''] = (await readFile(byPod, 'utf8')).split('\n');
-    if ((JSON.parse(line) as { log: string }).log !== 'hello\n') throw new Error(line);
+    expect(line).toMatch(isDocker ? /^\{"log":"hello\\n"/ : /^\S+Z stdout F hello$/);
   });
   const [name = ''] = await logFiles();
   expect(name).toMatch(/^talks_default_app-[0-9a-f]{64}\.log$/);
   expect(await readFile(join(node.rootDir, 'logs/containers', name), 'utf8')).toContain('hello');
+  // With a CRI runtime, the kubelet rotates the logs, which test/runtimes shows.
+  if (!isDocker) return;
   const settings = await node.docker('inspect', '-f', '{{json .HostConfig.LogConfig.Config}}', name.slice(-68, -4));
   expect(JSON.parse(settings)).toEqual({ 'max-file': '5', 'max-size': '65536' });
 });
@@ -61,7 +65,7 @@ test('monitoring tools read containers, probes, the configuration and the summar
   await node.pod('measured', (pod) => pod.status?.containerStatuses?.[0]?.started === true);
   const cadvisor = await get('metrics/cadvisor');
   const labels =
-    'container="app",id="/[^"]+",image="[^"]+",name="k8s_app_measured_[^"]+",namespace="default",pod="measured"';
+    'container="app",id="/[^"]+",image="[^"]+",name="(k8s_app_measured_[^"]+|[0-9a-f]{64})",namespace="default",pod="measured"';
   expect(cadvisor).toMatch(new RegExp(`^container_memory_working_set_bytes{${labels}} [1-9]`, 'm'));
   expect(cadvisor).toMatch(
     /^container_network_receive_bytes_total{container="POD",.*pod="measured",interface="eth0"} /m,

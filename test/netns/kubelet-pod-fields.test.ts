@@ -1,9 +1,11 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { events, nodes, pods, runtimeClasses, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 
 beforeAll(async () => {
@@ -14,12 +16,9 @@ beforeAll(async () => {
 afterAll(() => node?.close());
 
 /** An image with a user `app` (1000) who is in the group `extra` (2000). */
-async function makeUserImage(): Promise<void> {
-  const script = 'echo app:x:1000:1000::/: > /etc/passwd; echo extra:x:2000:app > /etc/group';
-  const id = await node.docker('run', '-d', '--network=none', node.image, 'sh', '-c', script);
-  await node.docker('wait', id);
-  await node.docker('commit', '-c', 'USER app', id, 'kubelet-test:app');
-  await node.docker('rm', id);
+function makeUserImage(): Promise<void> {
+  const files = { 'etc/passwd': 'app:x:1000:1000::/:\n', 'etc/group': 'extra:x:2000:app\n' };
+  return node.buildImage('kubelet-test:app', { user: 'app', files });
 }
 
 const readText = (path: string): Promise<string> => readFile(path, 'utf8');
@@ -50,8 +49,11 @@ test('a pod also has the groups of its image, unless supplementalGroupsPolicy is
   };
   expect(await groups('merge', { runAsGroup: 3000, supplementalGroups: [5000] })).toEqual(['3000', '2000 3000 5000']);
   const strict = { supplementalGroupsPolicy: 'Strict', supplementalGroups: [5000] };
-  expect(await groups('strict', strict)).toEqual(['1000', '1000 5000']);
-  expect(await node.docker('ps', '-aq', '--filter', 'status=created')).toBe('');
+  if (runtimeUnderTest === 'containerd-1.7') {
+    await node.create('strict', { securityContext: strict });
+    expect((await node.pod('strict', ended)).status?.reason).toBe('SupplementalGroupsPolicyNotSupported');
+  } else expect(await groups('strict', strict)).toEqual(['1000', '1000 5000']);
+  if (isDocker) expect(await node.docker('ps', '-aq', '--filter', 'status=created')).toBe('');
 });
 
 test('the status of a container has its user and its groups', async () => {
@@ -74,7 +76,7 @@ test('a seccomp profile of the node is applied, and a missing one is reported in
   const { message } =
     waiting(await node.pod('unprofiled', (pod) => waiting(pod)?.reason === 'CreateContainerError')) ?? {};
   const path = `${node.rootDir}/root/seccomp/profiles/none.json`;
-  expect(message).toBe(`cannot load seccomp profile "${path}": open ${path}: no such file or directory`);
+  expect(message).toContain(`cannot load seccomp profile "${path}": open ${path}: no such file or directory`);
 });
 
 test('safe and allowed sysctls are set, and others make the pod fail', async () => {
@@ -101,16 +103,17 @@ test('a pod with a claim for devices waits, because the node has no driver for t
   );
 });
 
-test('a RuntimeClass selects a runtime of Docker', async () => {
+test('a RuntimeClass selects a handler of the runtime', async () => {
   const classes = node.client.resource(runtimeClasses);
   await classes.create({ metadata: { name: 'plain' }, handler: 'other' });
   await classes.create({ metadata: { name: 'gvisor' }, handler: 'runsc' });
   await output('plain', ['/proc/version'], { runtimeClassName: 'plain' });
-  const id = await node.docker('ps', '-aq', '--filter', 'label=io.kubernetes.pod.name=plain');
-  expect(await node.docker('inspect', '-f', '{{.HostConfig.Runtime}}', id.split('\n')[0] ?? '')).toBe('other');
+  const [id = ''] = await node.runtime.ids({ pod: 'plain', container: 'app', all: true });
+  if (isDocker) expect(await node.docker('inspect', '-f', '{{.HostConfig.Runtime}}', id)).toBe('other');
   await node.create('sandboxed', { runtimeClassName: 'gvisor' });
-  const reason = 'failed to get sandbox runtime: no runtime for "runsc" is configured';
-  expect(await eventOf('sandboxed', 'FailedCreatePodSandBox')).toBe(`Failed to create pod sandbox: ${reason}`);
+  expect(await eventOf('sandboxed', 'FailedCreatePodSandBox')).toMatch(
+    /^Failed to create pod sandbox: .*: no runtime for "runsc" is configured$/,
+  );
 });
 
 test('the limits of a pod apply to all its containers together', async () => {
@@ -203,15 +206,9 @@ test('a resize changes the limits of a running container', async () => {
       .patch('resized', { spec: { containers } }, { type: 'strategic', namespace, subresource: 'resize' });
   };
   const limits = async () => {
-    const id = await node.docker(
-      'ps',
-      '-q',
-      '--filter',
-      'label=io.kubernetes.pod.name=resized',
-      '--filter',
-      'label=io.kubernetes.container.name=app',
-    );
-    return node.docker('inspect', '-f', '{{.HostConfig.CpuQuota}} {{.HostConfig.Memory}}', id);
+    const [id = ''] = await node.runtime.ids({ pod: 'resized', container: 'app' });
+    const quota = await node.cgroupValue(id, 'cpu.cfs_quota_us', 'cpu.max');
+    return `${quota} ${await node.cgroupValue(id, 'memory.limit_in_bytes', 'memory.max')}`;
   };
   await resize('200m', '96Mi');
   const after = await node.pod(

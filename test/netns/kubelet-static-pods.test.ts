@@ -38,7 +38,7 @@ function writeManifest(version: string): Promise<void> {
 
 const history = () => readFile(join(node.rootDir, 'shared/history'), 'utf8');
 const isReady = (pod: Pod): boolean => pod.status?.containerStatuses?.[0]?.ready === true;
-const containers = () => node.docker('ps', '-q', '--filter', 'label=io.kubernetes.pod.name=web-node');
+const containers = () => node.runtime.ids({ pod: 'web-node' });
 const warnings = async (reason: string) =>
   (await node.client.resource(events).list({ fieldSelector: `reason=${reason}` })).items.map(({ message }) => message);
 
@@ -59,7 +59,7 @@ test('a deleted mirror pod comes back, and the containers stay', async () => {
   const { metadata } = await node.pod('web-node', isReady);
   await node.client.resource(pods).delete('web-node', { namespace });
   await node.pod('web-node', (pod) => pod.metadata.uid !== metadata.uid && isReady(pod));
-  expect(await containers()).toBe(before);
+  expect(await containers()).toEqual(before);
 });
 
 test('without an apiserver, a restarted kubelet replaces a changed pod after its hook', async () => {
@@ -77,7 +77,7 @@ test('when the apiserver is back, the pod keeps running and gets a new mirror po
   await node.killKubelet();
   await node.startKubelet(flags);
   await node.pod('web-node', (pod) => isReady(pod) && pod.spec.containers[0]?.command?.[2]?.includes('two') === true);
-  expect(await containers()).toBe(before);
+  expect(await containers()).toEqual(before);
 });
 
 test('a removed manifest leaves nothing', async () => {

@@ -58,8 +58,8 @@ function kubeconfig(): string {
 
 /** Starts a server on the loopback address of the pod, which only port-forward can reach. */
 async function serveInPod(name: string): Promise<ChildProcess> {
-  const [id = ''] = (await node.docker('ps', '-q', '--filter', `label=io.kubernetes.pod.name=${name}`)).split('\n');
-  const pid = await node.docker('inspect', '-f', '{{.State.Pid}}', id);
+  const [id = ''] = await node.runtime.ids({ pod: name });
+  const pid = String(await node.runtime.pidOf(id));
   const program = `require('net').createServer({allowHalfOpen: true}, (socket) => {
     socket.write(${JSON.stringify(hello)} + ': ');
     socket.pipe(socket);
@@ -255,8 +255,9 @@ describe.runIf(versions.includes('1.36'))('kubectl 1.36 only', () => {
     });
     const [container] = status?.containerStatuses ?? [];
     expect(container?.restartCount).toBe(0);
-    const id = container?.containerID?.replace('docker://', '') ?? '';
-    expect(await node.docker('inspect', '-f', '{{.HostConfig.CpuShares}}', id)).toBe('204');
+    const id = container?.containerID?.split('//')[1] ?? '';
+    // In cgroup v2, runc converts the shares to a weight, and its formula has changed.
+    expect([204, 8, 29]).toContain(await node.cgroupValue(id, 'cpu.shares', 'cpu.weight'));
   });
 
   test('debug adds a container that sees the processes of the pod, and starts a copy of the pod', async () => {

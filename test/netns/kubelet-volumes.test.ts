@@ -14,11 +14,13 @@ import {
   type Pod,
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
 const clients = process.env['WHERRY_CLIENTS'] ?? new URL('../../.clients', import.meta.url).pathname;
 const kubectl = join(clients, 'kubectl-1.36');
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 
 beforeAll(async () => {
@@ -182,31 +184,35 @@ test.runIf(existsSync(kubectl))('kubectl debug runs a container on the node', as
   expect(await node.logs(name)).toBe('/host/etc/hostname\n');
 });
 
-test('an image volume has the files of the image, read-only, and keeps the image on the node', async () => {
-  const { image } = node;
-  await node.docker('tag', image, 'tools:1');
-  // Docker reads the two outputs separately, so only the lines of one output are in order.
-  const command = ['sh', '-c', 'exec 2>&1; ls /tools/usr /programs/cat; echo > /tools/x; echo end; sleep 1000'];
-  const volumeMounts = [
-    { name: 'tools', mountPath: '/tools' },
-    { name: 'tools', mountPath: '/programs', subPath: 'usr/bin' },
-  ];
-  const missing = [{ name: 'tools', mountPath: '/tools', subPath: 'missing' }];
-  await node.create('tools', {
-    containers: [
-      { name: 'app', image, command, volumeMounts },
-      { name: 'missing', image, volumeMounts: missing },
-    ],
-    volumes: [{ name: 'tools', image: { reference: 'tools:1', pullPolicy: 'Never' } }],
-  });
-  const log = await logOf('tools', 'end\n');
-  expect(log).toContain('/programs/cat\n');
-  expect(log).toContain('Read-only file system');
-  const { status } = await node.pod('tools', (pod) => reasonOf(pod, 'missing') === 'CreateContainerError');
-  expect(status?.containerStatuses?.find(({ name }) => name === 'missing')?.state?.waiting?.message).toContain(
-    'subPath "missing" does not exist',
-  );
-});
+// test/runtimes has the cases for containerd, which lacks subPath.
+test.runIf(isDocker)(
+  'an image volume has the files of the image, read-only, and keeps the image on the node',
+  async () => {
+    const { image } = node;
+    await node.runtime.tag(image, 'tools:1');
+    // Docker reads the two outputs separately, so only the lines of one output are in order.
+    const command = ['sh', '-c', 'exec 2>&1; ls /tools/usr /programs/cat; echo > /tools/x; echo end; sleep 1000'];
+    const volumeMounts = [
+      { name: 'tools', mountPath: '/tools' },
+      { name: 'tools', mountPath: '/programs', subPath: 'usr/bin' },
+    ];
+    const missing = [{ name: 'tools', mountPath: '/tools', subPath: 'missing' }];
+    await node.create('tools', {
+      containers: [
+        { name: 'app', image, command, volumeMounts },
+        { name: 'missing', image, volumeMounts: missing },
+      ],
+      volumes: [{ name: 'tools', image: { reference: 'tools:1', pullPolicy: 'Never' } }],
+    });
+    const log = await logOf('tools', 'end\n');
+    expect(log).toContain('/programs/cat\n');
+    expect(log).toContain('Read-only file system');
+    const { status } = await node.pod('tools', (pod) => reasonOf(pod, 'missing') === 'CreateContainerError');
+    expect(status?.containerStatuses?.find(({ name }) => name === 'missing')?.state?.waiting?.message).toContain(
+      'subPath "missing" does not exist',
+    );
+  },
+);
 
 test('a container waits for the image of its volume, and its status has the reason of the failed pull', async () => {
   await node.create('no-tools', {
@@ -220,7 +226,7 @@ test('deleted pods leave no mounts and no containers', async () => {
   const { items } = await node.client.resource(pods).list({ namespace });
   for (const { metadata } of items) await node.client.resource(pods).delete(metadata.name, { namespace });
   for (const { metadata } of items) await node.gone(metadata.name);
-  expect(await node.docker('ps', '-aq')).toBe('');
+  expect(await node.runtime.ids({ all: true })).toEqual([]);
   expect(await node.traces()).toEqual([]);
 });
 

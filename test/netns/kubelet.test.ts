@@ -1,8 +1,10 @@
 import { configMaps, nodes, pods, secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runtimeUnderTest } from '../fixture/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 const namespace = 'default';
+const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 
 beforeAll(async () => {
@@ -11,22 +13,14 @@ beforeAll(async () => {
 });
 afterAll(() => node?.close());
 
-const idsOf = async (name: string): Promise<string[]> =>
-  (await node.docker('ps', '-q', '--no-trunc', '--filter', `label=io.kubernetes.pod.name=${name}`)).split('\n').sort();
-const idOf = (pod: string, container: string): Promise<string> =>
-  node.docker(
-    'ps',
-    '-q',
-    '--filter',
-    `label=io.kubernetes.pod.name=${pod}`,
-    '--filter',
-    `label=io.kubernetes.container.name=${container}`,
-  );
+const idsOf = (pod: string): Promise<string[]> => node.runtime.ids({ pod });
+const idOf = async (pod: string, container: string): Promise<string> =>
+  (await node.runtime.ids({ pod, container })).join();
 
 test('the node reports its properties and conditions', async () => {
   const { metadata, status } = await node.client.resource(nodes).get('node');
   expect(metadata.labels).toMatchObject({ 'kubernetes.io/hostname': 'node', 'kubernetes.io/os': 'linux' });
-  expect(status?.nodeInfo?.containerRuntimeVersion).toMatch(/^docker:\/\/\d/);
+  expect(status?.nodeInfo?.containerRuntimeVersion).toMatch(isDocker ? /^docker:\/\/\d/ : /^containerd:\/\/\d/);
   expect(status?.allocatable).toMatchObject({ pods: '110' });
   expect(status?.conditions?.map(({ type, status: value }) => `${type}=${value}`)).toEqual([
     'MemoryPressure=False',
@@ -97,9 +91,7 @@ test('exec returns the output and the exit code of a command', async () => {
 });
 
 test('a container with runAsGroup keeps the user of its image', async () => {
-  const container = await node.docker('create', '--network=none', node.image, 'true');
-  await node.docker('commit', '-c', 'USER 1000', container, 'kubelet-test:user');
-  await node.docker('rm', container);
+  await node.buildImage('kubelet-test:user', { user: '1000' });
   await node.create('grouped', {
     restartPolicy: 'Never',
     securityContext: { runAsNonRoot: true, runAsGroup: 3000 },
@@ -115,7 +107,7 @@ test('a killed container is started again in the same sandbox, and its previous 
   });
   const before = await node.pod('killed', (pod) => pod.status?.phase === 'Running');
   const sandbox = await idOf('killed', 'POD');
-  await node.docker('kill', await idOf('killed', 'app'));
+  await node.kill(await idOf('killed', 'app'));
   const after = await node.pod(
     'killed',
     (pod) =>
@@ -132,7 +124,7 @@ test('a pod whose sandbox is killed gets a new one', async () => {
   await node.create('rebuilt', {});
   await node.pod('rebuilt', (pod) => pod.status?.phase === 'Running');
   const sandbox = await idOf('rebuilt', 'POD');
-  await node.docker('kill', sandbox);
+  await node.kill(sandbox);
   const after = await node.pod(
     'rebuilt',
     (pod) => pod.status?.containerStatuses?.[0]?.restartCount === 1 && pod.status.containerStatuses[0].ready,
@@ -146,7 +138,8 @@ test('a killed kubelet keeps running pods at its next start, and removes deleted
   await node.create('dropped', {});
   const kept = await node.pod('kept', (pod) => pod.status?.phase === 'Running');
   await node.pod('dropped', (pod) => pod.status?.phase === 'Running');
-  const foreign = await node.docker('run', '-d', '--network=none', node.image, 'sleep', '1000');
+  // test/runtimes shows for all runtimes that the containers of another kubelet are left alone.
+  const foreign = isDocker ? await node.docker('run', '-d', '--network=none', node.image, 'sleep', '1000') : '';
   const before = await idsOf('kept');
   await node.killKubelet();
   await node.client.resource(pods).delete('dropped', { namespace, gracePeriodSeconds: 0 });
@@ -159,7 +152,8 @@ test('a killed kubelet keeps running pods at its next start, and removes deleted
   const now = await node.pod('kept', (pod) => pod.status?.phase === 'Running');
   expect(now.status?.containerStatuses?.[0]).toMatchObject({ restartCount: 0, ready: true });
   expect(now.status?.podIP).toBe(kept.status?.podIP);
-  expect(await node.docker('ps', '-q', '--no-trunc', '--filter', `id=${foreign}`)).toBe(foreign);
+  if (isDocker)
+    expect(await node.docker('rm', '-f', await node.docker('ps', '-q', '--filter', `id=${foreign}`))).not.toBe('');
 });
 
 test('an unavailable image, an invalid image name and a missing program are reported', async () => {
@@ -184,26 +178,25 @@ test('an unavailable image, an invalid image name and a missing program are repo
   await node.pod('absent', waiting('ErrImageNeverPull'));
   await node.pod('misnamed', waiting('InvalidImageName'));
   const { status } = await node.pod('nofile', (pod) => pod.status?.phase === 'Failed');
-  expect(status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({ reason: 'StartError', exitCode: 127 });
+  expect(status?.containerStatuses?.[0]?.state?.terminated).toMatchObject({
+    reason: 'StartError',
+    exitCode: isDocker ? 127 : 128,
+  });
 });
 
 test('a pod whose sandbox never started leaves no container behind', async () => {
   const securityContext = { sysctls: [{ name: 'kernel.shm_rmid_forced', value: 'nonsense' }] };
   await node.create('sandless', { securityContext });
-  const label = 'label=io.kubernetes.pod.name=sandless';
-  await eventually('the sandbox is created, but not running', async () => {
-    if ((await node.docker('ps', '-aq', '--filter', label, '--filter', 'status=created')) === '')
-      throw new Error('none');
-  });
+  await node.event('sandless', 'FailedCreatePodSandBox');
   await node.client.resource(pods).delete('sandless', { namespace, gracePeriodSeconds: 1 });
   await node.gone('sandless');
-  expect(await node.docker('ps', '-aq', '--filter', label)).toBe('');
+  expect(await node.runtime.ids({ pod: 'sandless', all: true })).toEqual([]);
 });
 
 test('deleted pods leave nothing behind', async () => {
   const { items } = await node.client.resource(pods).list({ namespace });
   for (const { metadata } of items) await node.client.resource(pods).delete(metadata.name, { namespace });
   for (const { metadata } of items) await node.gone(metadata.name);
-  expect(await node.docker('ps', '-aq', '--filter', 'label=io.kubernetes.pod.uid')).toBe('');
+  expect(await node.runtime.ids({ all: true })).toEqual([]);
   expect(await node.traces()).toEqual([]);
 });

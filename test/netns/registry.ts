@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import { gzipSync } from 'node:zlib';
 
 // A registry for tests: `registry.ts ARCHIVE PORT [USER:PASSWORD]`. Each name stands for an image of its own with the
-// files of the archive.
+// files of the archive. $REGISTRY_PEM can name a file with a key and a certificate for TLS.
 const [, , archive = '', port = '', login] = process.argv;
 const files = readFileSync(archive);
 const blobs = new Map<string, Buffer>();
@@ -37,12 +38,12 @@ function manifestOf(name: string): Buffer {
   return Buffer.from(JSON.stringify({ schemaVersion: 2, mediaType: types.manifest, config: stored, layers: [layer] }));
 }
 
-createServer((request, response) => {
+const answer: RequestListener = (request, response) => {
   if (login !== undefined && request.headers.authorization !== `Basic ${btoa(login)}`) {
     response.writeHead(401, { 'www-authenticate': 'Basic realm="test"' }).end();
     return;
   }
-  const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/(.+)$/.exec(request.url ?? '') ?? [];
+  const [, name = '', kind, reference = ''] = /^\/v2\/(.+)\/(manifests|blobs)\/([^?]+)/.exec(request.url ?? '') ?? [];
   const isManifest = kind === 'manifests';
   const content = isManifest ? manifestOf(name) : blobs.get(reference);
   const body = content ?? Buffer.from('{}');
@@ -53,4 +54,7 @@ createServer((request, response) => {
     'docker-content-digest': digestOf(body),
   });
   response.end(request.method === 'HEAD' ? undefined : body);
-}).listen(Number(port), '127.0.0.1');
+};
+
+const pem = process.env['REGISTRY_PEM'] && readFileSync(process.env['REGISTRY_PEM']);
+(pem ? createTlsServer({ key: pem, cert: pem }, answer) : createServer(answer)).listen(Number(port), '0.0.0.0');

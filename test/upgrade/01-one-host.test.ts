@@ -1,7 +1,6 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import Docker from 'dockerode';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadPeerImage } from '../cluster/cluster.ts';
 import { HttpLoad } from '../cluster/load.ts';
@@ -23,7 +22,7 @@ beforeAll(async () => {
   const { env, root } = released;
   await startWithRetries(() => ok(join(root, 'scripts/up'), ['--no-demo'], { env, timeoutMs: upTimeoutMs }));
   const kubectl = kubectlWith('/etc/wherry/admin.kubeconfig');
-  await loadPeerImage([{ engine: { docker: new Docker() } }]);
+  await loadPeerImage([{ runtimeEndpoint: 'unix:///var/run/docker.sock' }]);
   await deploy(kubectl);
   const before = await observe(kubectl);
   await kubectl(['create', 'configmap', 'made-before', '--namespace=kept']);

@@ -6,7 +6,7 @@ import { runKubelet } from './run-kubelet.ts';
 
 runDaemon({
   name: 'kubelet',
-  description: 'Runs the pods that are scheduled to this node, with Docker.',
+  description: 'Runs the pods that are scheduled to this node, with Docker or a CRI runtime such as containerd.',
   flags: kubeletFlags,
   readConfiguration: readConfigurationFile,
   checkFlags: checkKubeletFlags,

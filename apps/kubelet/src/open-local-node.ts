@@ -1,19 +1,27 @@
 import { mkdir } from 'node:fs/promises';
+import { resolve } from 'node:path';
 import { quantityValue } from '@wherry/apimachinery';
+import { findRuntimeProtocol } from '@wherry/basics';
 import type { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { nodeNameOf, lowestOomScore, findNodeAddress, readHostInfo } from './node/host-info.ts';
 import type { LocalNode } from './node/node-observer.ts';
 import type { KubeletContext } from './options.ts';
-import { type DockerOptions, openDocker } from './runtime/docker/docker-runtime.ts';
+import type { RuntimeOptions } from './runtime/container-config.ts';
 import { openFilesLimit } from './runtime/open-files.ts';
 import { readNodeMemory } from './stats/node-usage.ts';
+import { pause } from './timers.ts';
+
+type OpenRuntime = Pick<LocalNode, 'runtime' | 'imageService'>;
+
+const retryMs = 1_000;
 
 /** Connects to the container runtime, and reads the properties of this host. Only this file chooses the runtime. */
-export async function openLocalNode({ flags, signal }: KubeletContext, metrics: KubeletMetrics): Promise<LocalNode> {
+export async function openLocalNode(context: KubeletContext, metrics: KubeletMetrics): Promise<LocalNode> {
+  const { flags } = context;
   const name = nodeNameOf(flags.hostnameOverride);
   const lowestScore = await lowestOomScore();
-  const options: DockerOptions = {
-    endpoint: flags.containerRuntimeEndpoint,
+  const { runtime, imageService } = await waitForRuntime(context, {
+    endpoint: flags.containerRuntimeEndpoint.replace(/^\//, 'unix:///'),
     timeoutMs: flags.runtimeRequestTimeout,
     owner: { home: flags.home || flags.rootDir, node: name },
     sandboxImage: flags.podInfraContainerImage,
@@ -28,9 +36,33 @@ export async function openLocalNode({ flags, signal }: KubeletContext, metrics: 
       seccompDefault: flags.seccompDefault,
     },
     observe: (...result) => metrics.runtimeOperation(...result),
-  };
-  const { runtime, imageService } = await openDocker(options, signal);
+  });
   await mkdir(flags.rootDir, { recursive: true, mode: 0o750 });
   const address = await findNodeAddress(flags.nodeIp);
   return { name, address, host: await readHostInfo(runtime.info, flags.rootDir), runtime, imageService };
+}
+
+/** Tries to connect until the kubelet ends. Each new reason for a failure is logged. */
+async function waitForRuntime(context: KubeletContext, options: RuntimeOptions): Promise<OpenRuntime> {
+  const { log, signal } = context;
+  for (let logged = ''; ; await pause(retryMs, signal)) {
+    signal.throwIfAborted();
+    try {
+      return await openRuntime(context, options);
+    } catch (error) {
+      const reason = (error as Error).message;
+      if (reason !== logged) log.error({ endpoint: options.endpoint, reason }, 'waiting for the container runtime');
+      logged = reason;
+    }
+  }
+}
+
+/** Loads only the code for the runtime that answers on the socket. */
+async function openRuntime({ flags, log, signal }: KubeletContext, options: RuntimeOptions): Promise<OpenRuntime> {
+  if ((await findRuntimeProtocol(options.endpoint)) === 'docker') {
+    const { openDocker } = await import('./runtime/docker/docker-runtime.ts');
+    return openDocker(options, signal);
+  }
+  const { openCri } = await import('./runtime/cri/open-cri.ts');
+  return openCri({ ...options, podLogsDir: resolve(flags.podLogsDir), log }, signal);
 }

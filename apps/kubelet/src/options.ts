@@ -1,5 +1,6 @@
 import { cpus, totalmem } from 'node:os';
 import { quantityValue, tryParseQuantity } from '@wherry/apimachinery';
+import { usualConfigurationFolder, usualPluginFolders } from '@wherry/cni';
 import {
   booleanFlag,
   durationFlag,
@@ -39,7 +40,7 @@ export const kubeletFlags = {
     '/var/lib/wherry/kubelet',
   ),
   home: stringFlag(
-    'Value of the label io.wherry.home on the containers of this kubelet, which must be unique if several kubelets use the same Docker engine; defaults to --root-dir',
+    'Value of the label io.wherry.home on the containers of this kubelet, which must be unique if several kubelets use the same container runtime; defaults to --root-dir',
     '',
   ),
   staticPodPath: stringFlag(
@@ -75,10 +76,15 @@ export const kubeletFlags = {
   ),
   podCidr: stringFlag("CIDR range for this node's pods; defaults to spec.podCIDR of the Node object", ''),
   podNetworkBackend: stringFlag(
-    'How to reach pods on other nodes: "host-gw" (routes; all nodes must be in one network segment), "vxlan" (tunnels on UDP port 8472) or "none" (routes are managed by another program)',
+    'How to reach pods on other nodes: "host-gw" (routes; all nodes must be in one network segment), "vxlan" (tunnels on UDP port 8472), "none" (routes are managed by another program) or "cni" (the CNI plugins of an add-on replace the whole built-in network)',
     'none',
-    { choices: ['none', 'host-gw', 'vxlan'] },
+    { choices: ['none', 'host-gw', 'vxlan', 'cni'] },
   ),
+  cniConfDir: stringFlag(
+    'Directory with the CNI configuration, unless the container runtime reports its own',
+    usualConfigurationFolder,
+  ),
+  cniBinDir: listFlag('Directories with the CNI plugins; a CRI runtime has its own setting', [...usualPluginFolders]),
   networkMtu: integerFlag(
     "MTU of the pods' network interfaces, at least 576; 0 uses the MTU of the node's interface, less 50 bytes with vxlan",
     0,
@@ -88,16 +94,19 @@ export const kubeletFlags = {
     'Resolver configuration file on which the DNS configuration of pods is based',
     '/etc/resolv.conf',
   ),
-  containerRuntimeEndpoint: stringFlag('Socket of the Docker engine', 'unix:///var/run/docker.sock'),
+  containerRuntimeEndpoint: stringFlag(
+    'Socket of the Docker engine, or of a CRI runtime such as unix:///run/containerd/containerd.sock',
+    'unix:///var/run/docker.sock',
+  ),
   runtimeRequestTimeout: durationFlag(
-    'Timeout of requests to Docker, except for streams, image pulls and stopping containers',
+    'Timeout of CNI plugins and of requests to the container runtime, except for streams, image pulls and stopping containers',
     120_000,
     {
       min: 1_000,
     },
   ),
   podInfraContainerImage: stringFlag(
-    'Image for the pod sandbox; the kubelet builds the default image itself',
+    'Image for the pod sandbox with Docker; the kubelet builds the default image itself. A CRI runtime has its own setting',
     defaultPauseImage,
   ),
   imageGCHighThresholdPercent: integerFlag(
@@ -132,7 +141,7 @@ export const kubeletFlags = {
     min: -1,
   }),
   podLogsDir: stringFlag(
-    'Directory for symbolic links to container logs, sorted by pod; the directory "containers" next to it has one link for each container',
+    'Directory for container logs or symbolic links to them, sorted by pod; the directory "containers" next to it has one link for each container',
     '/var/log/pods',
   ),
   containerLogMaxSize: stringFlag('Maximum size of a container log file before it is rotated, such as 10Mi', '10Mi'),
@@ -212,7 +221,7 @@ export const kubeletFlags = {
     { min: 4 },
   ),
   relistPeriod: durationFlag(
-    'Interval at which all containers are listed, in case an event of the Docker engine was missed',
+    'Interval at which all containers are listed, in case an event of the container runtime was missed',
     30_000,
     { min: 1_000 },
   ),

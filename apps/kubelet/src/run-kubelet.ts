@@ -14,12 +14,13 @@ import { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
 import { registerVolumeMetrics } from './metrics/volume-metrics.ts';
 import { parseNetworkSettings } from './network/bridge/network-settings.ts';
+import type { NetworkOpener, PodNetworkOptions } from './network-opener.ts';
 import { NodeAgent } from './node/node-agent.ts';
 import { keepNodeLeaseRenewed } from './node/node-lease.ts';
 import { parseTaint } from './node/node-object.ts';
 import { NodeObserver } from './node/node-observer.ts';
+import { BridgeOpener } from './open-bridge-network.ts';
 import { openLocalNode } from './open-local-node.ts';
-import { PodNetworkOpener } from './open-pod-network.ts';
 import type { KubeletContext } from './options.ts';
 import { reclaimNodeResources, type NodeReclaimOptions } from './reclaim-node-resources.ts';
 import { startStaticPods } from './run-static-pods.ts';
@@ -72,7 +73,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   await using _shutdown = stopPodsAtShutdown(context, { parts, manager, observer, changed });
 
   // Pod workers need the existing containers and the sandbox image. Static pods need nothing of the apiserver.
-  const network = new PodNetworkOpener({ options, settings, client, recorder, local, observer, log, changed });
+  const network = await openNetwork({ ...shared, options, settings, log, changed, pods: () => manager.pods });
   const prepareRuntime = () => Promise.all([containerCache.relist(), runtime.prepareSandboxImage()]);
   const patience = { timeoutMs: 120_000, intervalMs: 1_000, isTemporary: isConnectionError, signal };
   const started = retry(prepareRuntime, patience).then(() =>
@@ -80,6 +81,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   );
   const relist = () => metrics.relist(() => containerCache.relist(), now);
   await Promise.all([
+    network.run(signal),
     started.then((followManifests) => followManifests()),
     started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
     runPeriodically(options.relistPeriod, relist, (error) => log.warn({ err: error }, 'containers not listed'), signal),
@@ -87,11 +89,17 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   ]);
 }
 
+async function openNetwork(input: PodNetworkOptions): Promise<NetworkOpener> {
+  if (input.options.podNetworkBackend !== 'cni') return new BridgeOpener(input);
+  const { openAddOnNetwork } = await import('./open-add-on-network.ts');
+  return openAddOnNetwork(input);
+}
+
 interface ClusterParts extends NodePods {
   readonly observer: NodeObserver;
   readonly agent: NodeAgent;
   readonly serviceInformer: Informer<Service>;
-  readonly network: PodNetworkOpener;
+  readonly network: NetworkOpener;
   /** Resolved when pod workers can start. */
   readonly started: Promise<unknown>;
   readonly renewCertificates: () => Promise<unknown>;
@@ -119,18 +127,13 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
     cluster.renewCertificates(),
   ];
 
-  const network = await cluster.network.open(ownNode, signal);
+  const maintainNetwork = await cluster.network.open(ownNode, signal);
   await Promise.all([cluster.started, serviceInformer.waitForSync(signal)]);
   const podInformer = createPodInformer(client, nodeName, cluster);
-  const notRepaired = (error: unknown): void => log.warn({ err: error }, 'pod network not checked');
-  running.push(
-    podInformer.run(signal),
-    runPeriodically(flags.relistPeriod, () => network.bridge.ensure(), notRepaired, signal),
-    network.followNodes(signal),
-  );
+  running.push(podInformer.run(signal));
   await podInformer.waitForSync(signal);
   await manager.synced();
-  running.push(mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
+  running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   health.addCheck('syncloop', () => true);
   await Promise.all(running);
 }

@@ -91,6 +91,12 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./maintenance/move-command.ts')).moveCommand,
   },
   {
+    name: 'registries',
+    group,
+    summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
+    load: async () => (await import('./runtimes/registries-command.ts')).registriesCommand,
+  },
+  {
     name: 'maintain',
     group,
     summary: 'Renew the certificates of this host that are due, and follow a new address',

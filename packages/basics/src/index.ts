@@ -8,6 +8,7 @@ export * from './poll.ts';
 export { checkOnlyRootCanWrite, WritableByOthersError } from './root-only.ts';
 export * from './remove-cgroup.ts';
 export * from './run-program.ts';
+export * from './runtime-socket.ts';
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
 export { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 export * from './varint.ts';

@@ -78,7 +78,7 @@ export type {
 } from './rest/request.ts';
 export { RestClient, type RestClientOptions } from './rest/rest-client.ts';
 export { ConnectionError } from './transport/transport.ts';
-export type { Upgraded } from './transport/upgrade.ts';
+export { openUpgrade, type Upgraded } from './transport/upgrade.ts';
 export {
   runWorkers,
   WorkQueue,

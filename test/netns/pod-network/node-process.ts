@@ -80,7 +80,7 @@ async function follow({ op, uid: podUid, pid }: NodeOrder): Promise<unknown> {
   const sandbox = { podUid, attempt: 0 };
   switch (op) {
     case 'setUp':
-      await bridge.setUp(sandbox, pid);
+      await bridge.setUp(sandbox, { pid });
       return bridge.address(podUid, 0);
     case 'tearDown':
       await bridge.tearDown(sandbox);

@@ -1,3 +1,4 @@
+import type { Pod } from '@wherry/api';
 import type { HostPort } from '../pod/settings/host-ports.ts';
 
 /**
@@ -9,32 +10,51 @@ export interface SandboxKey {
   readonly attempt: number;
 }
 
+export interface RunningSandbox {
+  readonly id: string;
+  /** A process in the network namespace of the sandbox. */
+  readonly pid: number;
+  readonly pod: Pod;
+}
+
 /**
  * Connects the sandboxes of this node to the pod network.
  *
  * - Addresses and interfaces stay when the kubelet restarts. Host ports must be exposed again.
  * - Every call can be repeated.
- * - An address is known before its sandbox exists, so that the pod's files can be written in the meantime.
+ * - A CRI runtime connects its sandboxes itself, and reports their addresses. The network then knows no addresses.
  *
  * @example
- * const ip = await network.reserve(key);
- * await network.setUp(key, sandbox.pid);
- * await network.expose(key, hostPorts(pod));
+ * await network.reserve(key);
+ * await network.setUp(key, { id, pid, pod });
+ * await network.expose(key, network.address(key.podUid, key.attempt), hostPorts(pod));
  */
 export interface PodNetwork {
+  /** The reason why no sandbox can be connected now; undefined if the network is ready. */
+  readonly problem: string | undefined;
   /**
-   * Reserves an IP address for a sandbox, or returns the one that it has.
+   * Reserves an IP address for a sandbox, so that the pod's files can be written while the sandbox starts. Returns
+   * undefined if a CNI plugin chooses the address later.
    * @throws {Error} if no address is free
    */
-  reserve(sandbox: SandboxKey): Promise<string>;
-  /** Adds a network interface with the reserved address to the network namespace of the process `pid`. */
-  setUp(sandbox: SandboxKey, pid: number): Promise<void>;
+  reserve(sandbox: SandboxKey): Promise<string | undefined>;
+  /** Adds a network interface with an address to the network namespace of a sandbox. */
+  setUp(key: SandboxKey, sandbox: RunningSandbox): Promise<void>;
   /** Forwards host ports to the sandbox until tearDown(). Further calls for the same sandbox have no effect. */
-  expose(sandbox: SandboxKey, ports: readonly HostPort[]): Promise<void>;
+  expose(sandbox: SandboxKey, address: string, ports: readonly HostPort[]): Promise<void>;
   /** Removes the network interface and releases the address, if the sandbox has them. */
   tearDown(sandbox: SandboxKey): Promise<void>;
   /** Returns the address of a sandbox, or undefined if it has no network interface. The call does no I/O. */
   address(podUid: string, attempt: number): string | undefined;
-  /** Returns the sandboxes that have an address. */
+  /** Returns the sandboxes that need tearDown(). */
   holders(): SandboxKey[];
+}
+
+export function sandboxKeyText({ podUid, attempt }: SandboxKey): string {
+  return `${podUid}_${attempt}`;
+}
+
+/** Returns upstream's text for a problem of the network, for the condition Ready and for events. */
+export function networkNotReadyMessage(problem = 'the node has no podCIDR yet'): string {
+  return `container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:${problem}`;
 }

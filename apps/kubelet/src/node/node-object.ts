@@ -90,7 +90,7 @@ export function computeNodeStatus(input: NodeStatusInput, old: NodeStatus | unde
     conditions: conditions(input, old, now),
     daemonEndpoints: { kubeletEndpoint: { Port: input.port } },
     declaredFeatures: [...declaredNodeFeatures],
-    features: { supplementalGroupsPolicy: true },
+    features: { supplementalGroupsPolicy: input.runtime?.strictGroups ?? true },
     runtimeHandlers: runtimeHandlers(input.runtime),
     nodeInfo: host.info,
     images: [...input.images],
@@ -117,8 +117,10 @@ function extendedResources(old: NodeStatus | undefined): Record<string, string> 
 /** Returns the runtime handlers that pods can select with a RuntimeClass. The default one has an empty name. */
 function runtimeHandlers(runtime: RuntimeInfo | undefined): NodeStatus['runtimeHandlers'] {
   if (runtime === undefined) return undefined;
-  const features = { recursiveReadOnlyMounts: runtime.recursiveReadOnly, userNamespaces: runtime.mapsUsers };
-  return ['', ...runtime.handlers].map((name) => ({ name, features }));
+  return [{ ...runtime, name: '' }, ...runtime.handlers].map(({ name, recursiveReadOnly, mapsUsers }) => ({
+    name,
+    features: { recursiveReadOnlyMounts: recursiveReadOnly, userNamespaces: mapsUsers },
+  }));
 }
 
 type Finding = Omit<NodeCondition, 'lastHeartbeatTime' | 'lastTransitionTime'>;

@@ -4,7 +4,7 @@ import type { EvictionManager } from '../eviction/eviction-manager.ts';
 import type { PressureCondition } from '../eviction/signals.ts';
 import { parseThresholds, absoluteAmount, type EvictionThreshold } from '../eviction/thresholds.ts';
 import type { NodeNetwork } from '../network/bridge/between-nodes/node-network.ts';
-import type { PodNetwork } from '../network/network.ts';
+import { networkNotReadyMessage, type PodNetwork } from '../network/network.ts';
 import type { KubeletOptions } from '../options.ts';
 import type { ContainerRuntime } from '../runtime/container-runtime.ts';
 import type { ImageService } from '../runtime/image-service.ts';
@@ -12,9 +12,6 @@ import type { RuntimeAvailability } from '../runtime/runtime-availability.ts';
 import type { HostInfo } from './host-info.ts';
 import { nodeImages } from './node-images.ts';
 import type { NodeStatusInput } from './node-object.ts';
-
-const networkNotReady =
-  'container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:the node has no podCIDR yet';
 
 /** This host and its container runtime, which are known without the apiserver. */
 export interface LocalNode {
@@ -59,6 +56,8 @@ export class NodeObserver {
   async observe(): Promise<NodeStatusInput> {
     const { name, address, host, runtime, imageService } = this.#local;
     const { maxPods, port, podNetworkBackend } = this.#options;
+    const hasRoutes = this.nodeNetwork !== undefined || podNetworkBackend === 'cni';
+    const isNetworkReady = this.network !== undefined && this.network.problem === undefined && hasRoutes;
     if (this.#availability.isUp) this.#images = await nodeImages(imageService);
     return {
       name,
@@ -72,10 +71,10 @@ export class NodeObserver {
       reserved: this.#reserved,
       notReady: [
         ...(this.#availability.isDown ? ['container runtime is down'] : []),
-        ...(this.network === undefined || this.nodeNetwork === undefined ? [networkNotReady] : []),
+        ...(isNetworkReady ? [] : [networkNotReadyMessage(this.network?.problem)]),
         ...(this.isShuttingDown ? ['node is shutting down'] : []),
       ],
-      network: podNetworkBackend === 'none' ? 'none' : this.nodeNetwork?.condition,
+      network: podNetworkBackend === 'none' || podNetworkBackend === 'cni' ? 'none' : this.nodeNetwork?.condition,
     };
   }
 }

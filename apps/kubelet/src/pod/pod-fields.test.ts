@@ -82,7 +82,7 @@ const podSpec: Record<keyof PodSpec, Fate> = {
   resourceClaims: refused('FailedPrepareDynamicResources', `${onDocker}: a pod with a claim for devices`),
   resources: applied(`${onDocker}: the limits of a pod apply to all its containers together`),
   restartPolicy: applied(`${conformance}: restarts containers always with Always, after failures with OnFailure`),
-  runtimeClassName: applied(`${onDocker}: a RuntimeClass selects a runtime of Docker`),
+  runtimeClassName: applied(`${onDocker}: a RuntimeClass selects a handler of the runtime`),
   schedulerName: scheduler,
   schedulingGates: scheduler,
   schedulingGroup: scheduler,

@@ -79,8 +79,8 @@ export class ContainerCache {
   }
 
   #withNetwork(podUid: string, sandbox: SandboxStatus): ObservedSandbox {
-    const { hostNetwork, ...rest } = sandbox;
-    const address = hostNetwork ? '' : this.#addresses.address(podUid, sandbox.attempt);
+    const { hostNetwork, ip, ...rest } = sandbox;
+    const address = hostNetwork ? '' : (ip ?? this.#addresses.address(podUid, sandbox.attempt));
     return { ...rest, ip: address ?? '', networkReady: sandbox.running && address !== undefined };
   }
 
@@ -93,7 +93,7 @@ export class ContainerCache {
     // Sandboxes are inspected first. If the kubelet learnt about an exited container first, it would restart the
     // container in a sandbox that has ended too.
     for (const one of listed.toSorted((a, b) => Number(b.isSandbox) - Number(a.isSandbox))) {
-      if (listedState(this.#byId.get(one.id)) !== one.state) await this.refresh(one.id);
+      if (!isListedAs(this.#byId.get(one.id), one.state)) await this.refresh(one.id);
     }
   }
 
@@ -153,9 +153,9 @@ function withKnownUser(found: RuntimeStatus, known: RuntimeStatus | undefined): 
   return { ...found, container: { ...found.container, user: known.container.user } };
 }
 
-/** Returns the state with which the runtime lists a container that has not changed since it was cached. */
-function listedState(known: RuntimeStatus | undefined): ListedContainer['state'] | undefined {
-  if (known === undefined) return undefined;
-  if (known.kind === 'container') return known.container.startError === '' ? known.container.state : 'created';
-  return known.sandbox.running ? 'running' : 'exited';
+/** Reports whether a runtime can list a container with this state if it has not changed since it was cached. */
+function isListedAs(known: RuntimeStatus | undefined, state: ListedContainer['state']): boolean {
+  if (known === undefined) return false;
+  if (known.kind === 'sandbox') return state === (known.sandbox.running ? 'running' : 'exited');
+  return state === known.container.state || (state === 'created' && known.container.startError !== '');
 }

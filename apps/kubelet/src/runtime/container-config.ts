@@ -23,6 +23,7 @@ export interface ContainerConfig {
   /** Number of times that a rule has restarted all containers of the pod. */
   readonly round?: number | undefined;
   readonly sandboxId: string;
+  readonly hostname: string;
   /** Id of the container whose process namespace this container joins. */
   readonly targetId?: string | undefined;
   readonly imageId: string;
@@ -65,6 +66,28 @@ export interface NodeContainerSettings {
   /** Whether containers without a seccomp profile get the runtime's default profile. */
   readonly seccompDefault: boolean;
 }
+
+/** The settings with which the kubelet opens any runtime. */
+export interface RuntimeOptions {
+  readonly endpoint: string;
+  readonly timeoutMs: number;
+  readonly owner: ContainerOwner;
+  readonly sandboxImage: string;
+  readonly limits: NodeContainerSettings;
+  readonly observe: OperationObserver;
+}
+
+/**
+ * Identifies the containers of this kubelet. The kubelet lists, stops and removes only containers with both labels,
+ * io.wherry.home and io.wherry.node.
+ */
+export interface ContainerOwner {
+  readonly home: string;
+  readonly node: string;
+}
+
+/** Called after each request to the runtime, with upstream's name of the operation. */
+export type OperationObserver = (operation: string, seconds: number, hasFailed: boolean) => void;
 
 /** Name of the default image for the pod sandbox, which the kubelet builds itself. */
 export const defaultPauseImage = 'wherry/pause:1';

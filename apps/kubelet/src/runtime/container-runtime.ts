@@ -12,6 +12,7 @@ import type { SandboxConfig, ContainerConfig } from './container-config.ts';
  * - The runtime lists and changes only the containers of this kubelet, and keeps them when the kubelet restarts.
  * - Creating replaces a leftover with the same pod, name and attempt. Stopping and removing succeed if already done.
  * - Containers can be created while their sandbox starts. They are started only after its network is set up.
+ * - A sandbox may already run when it has been created. The exited containers of a sandbox stay when it is removed.
  * - A refused call throws a RuntimeError. After any other error, the outcome is unknown.
  * - Events can be lost. ContainerCache combines them with lists, and the rest of the kubelet reads that cache.
  *
@@ -22,6 +23,8 @@ import type { SandboxConfig, ContainerConfig } from './container-config.ts';
  */
 export interface ContainerRuntime {
   readonly info: RuntimeInfo;
+  /** Defined if the runtime itself connects sandboxes to the pod network, with CNI plugins. */
+  readonly cni?: RuntimeCni | undefined;
   /** Reads `info` again, because the runtime may have been restarted with another configuration. */
   refreshInfo(): Promise<void>;
   /** Makes sure that the image for sandboxes exists. */
@@ -51,13 +54,16 @@ export interface ContainerRuntime {
   /** Reports changes until the signal is aborted. Reconnects after a failure. */
   followEvents(handler: RuntimeEventHandler, signal: AbortSignal): Promise<void>;
 
-  /** Runs a command without input. After the timeout, the command and its child processes are killed. */
+  /** Runs a command without input. After the timeout, the command is killed. */
   execSync(id: string, command: readonly string[], timeoutMs: number): Promise<ExecResult | 'timeout'>;
   /** Runs a command with the streams of a client. Returns its exit code. */
   exec(id: string, command: readonly string[], options: StreamOptions, streams: ClientStreams): Promise<number>;
   /** Connects a client to the first process of a container. `options.tty` must match the container's spec. */
   attach(id: string, options: StreamOptions, streams: ClientStreams): Promise<void>;
-  /** Connects to a port on the localhost of a running sandbox. */
+  /**
+   * Connects to a port on the localhost of a running sandbox. If nothing listens there, the call is rejected, or the
+   * stream fails with a RuntimeError.
+   */
   portForward(sandbox: SandboxStatus, port: number): Promise<Duplex>;
   /** Reads the log of a container. With `follow`, the log ends when the container exits. */
   readLogs(id: string, tty: boolean, options: LogOptions, signal: AbortSignal): AsyncGenerator<Buffer>;
@@ -71,19 +77,34 @@ export interface ContainerRuntime {
 }
 
 /** The identity and the features of a runtime. The features determine which fields of a pod are supported. */
-export interface RuntimeInfo {
+export interface RuntimeInfo extends HandlerFeatures {
   readonly name: string;
   readonly version: string;
   /** The possible handlers of a RuntimeClass. */
-  readonly handlers: readonly string[];
-  /** Whether containers run in a user namespace. */
-  readonly mapsUsers: boolean;
+  readonly handlers: readonly (HandlerFeatures & { readonly name: string })[];
   readonly appArmor: boolean;
-  readonly recursiveReadOnly: boolean;
+  /** Whether supplementalGroupsPolicy Strict is supported. */
+  readonly strictGroups: boolean;
   readonly cgroupDriver: CgroupDriver;
   readonly sandboxImage: string;
   /** Directory with images and containers. It does not exist on this host if the runtime is in a virtual machine. */
   readonly imageFsPath: string;
+}
+
+/** The features of a handler. In RuntimeInfo, they are those of the default one. */
+export interface HandlerFeatures {
+  /** Whether a pod with `hostUsers: false` runs in a user namespace. */
+  readonly mapsUsers: boolean;
+  readonly recursiveReadOnly: boolean;
+}
+
+export interface RuntimeCni {
+  /** Returns the folder from which the runtime reads its network configuration, if it reports one. */
+  configFolder(): string | undefined;
+  /** Returns the reason why the runtime cannot connect sandboxes now, or undefined if it can. */
+  findProblem(): Promise<string | undefined>;
+  /** Passes on the node's pod CIDR range, from which some runtimes generate their configuration. */
+  setPodCidr(podCidr: string): Promise<void>;
 }
 
 export interface ListedContainer {
@@ -105,11 +126,14 @@ export interface PodIdentity {
   readonly graceSeconds: number;
 }
 
-/** The state of a sandbox without its address, which the PodNetwork knows. */
-export type SandboxStatus = Omit<ObservedSandbox, 'ip' | 'networkReady'> & { readonly hostNetwork: boolean };
+/** The state of a sandbox. It has `ip` only if the runtime has connected it. Otherwise, the PodNetwork knows it. */
+export type SandboxStatus = Omit<ObservedSandbox, 'ip' | 'networkReady'> & {
+  readonly hostNetwork: boolean;
+  readonly ip?: string | undefined;
+};
 
 export interface RuntimeEventHandler {
-  /** Called after each connection to the runtime. Earlier events may have been missed. */
+  /** Called if events may have been missed: after each connection, and often if the runtime has no events. */
   opened(): void;
   /** Called when a sandbox or container has started, exited or been removed. */
   changed(id: string): void;
@@ -152,3 +176,12 @@ export interface LogOptions {
   readonly sinceMs: number | undefined;
   readonly stream: 'All' | 'Stdout' | 'Stderr';
 }
+
+export const wholeLog: LogOptions = {
+  follow: false,
+  timestamps: false,
+  tailLines: undefined,
+  limitBytes: undefined,
+  sinceMs: undefined,
+  stream: 'All',
+};

@@ -19,7 +19,7 @@ export interface ImageService {
   pull(name: string, login: RegistryLogin | undefined): Promise<void>;
   /** Throws unless the registry accepts the login for an image. A pull by digest may not contact the registry. */
   verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void>;
-  /** Removes a name, and the image with its last name. Fails if a container uses the image. */
+  /** Removes a name, and the image with its last name, or with any name. Fails if a container uses the image. */
   remove(name: string): Promise<void>;
   /** Returns the ids of the images that any container uses, also one of another program. */
   listUsed(): Promise<Set<string>>;
@@ -27,7 +27,10 @@ export interface ImageService {
   load(archive: Readable, signal: AbortSignal): Promise<void>;
   /** Reports whether an archive for load() may lack layers that this node already has. */
   reusesLayers(): Promise<boolean>;
-  /** Reports how any program adds images, until the signal is aborted. Reconnects after a failure. */
+  /**
+   * Reports how images are added, until the signal is aborted. Reconnects after a failure. CRI has no such events, so
+   * its runtimes report only the pulls and loads of this kubelet.
+   */
   followEvents(handler: ImageEventHandler, signal: AbortSignal): Promise<void>;
 }
 

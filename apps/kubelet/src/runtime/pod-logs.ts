@@ -29,19 +29,18 @@ export class PodLogLinks {
   }
 
   /** Creates the links of a container unless they exist. */
-  add(
-    { namespace, name: pod, uid }: PodIdentity,
-    { id, name: container, attempt, logPath = '' }: LoggedContainer,
-  ): void {
+  add(identity: PodIdentity, { id, name: container, attempt, logPath = '' }: LoggedContainer): void {
+    const { namespace, name: pod } = identity;
     // The runtime may run in a virtual machine, so that this host has no access to its log files.
     if (logPath === '' || this.#links.has(id) || !existsSync(logPath)) return;
-    const podDir = join(this.#podsDir, `${namespace}_${pod}_${uid}`, container);
+    const podDir = join(podLogFolder(this.#podsDir, identity), container);
     const inPods = join(podDir, `${attempt}.log`);
     const inContainers = join(this.#containersDir, `${pod}_${namespace}_${container}-${id}.log`);
     this.#attempt(() => {
       mkdirSync(podDir, { recursive: true, mode: 0o755 });
       mkdirSync(this.#containersDir, { recursive: true, mode: 0o755 });
-      replaceLink(logPath, inPods);
+      // A CRI runtime writes the log to that path itself.
+      if (logPath !== inPods) replaceLink(logPath, inPods);
       replaceLink(inPods, inContainers);
       this.#links.set(id, [inPods, inContainers]);
     });
@@ -89,6 +88,10 @@ export class PodLogLinks {
   }
 }
 
+export function podLogFolder(podsDir: string, pod: Omit<PodIdentity, 'graceSeconds'>): string {
+  return join(podsDir, `${pod.namespace}_${pod.name}_${pod.uid}`);
+}
+
 function replaceLink(target: string, path: string): void {
   rmSync(path, { force: true });
   symlinkSync(target, path);
@@ -110,7 +113,7 @@ function entriesOf(dir: string): string[] {
     .map(({ name }) => name);
 }
 
-function removeIfEmpty(dir: string): void {
+export function removeIfEmpty(dir: string): void {
   try {
     rmdirSync(dir);
   } catch (error) {

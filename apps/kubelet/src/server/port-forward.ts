@@ -7,6 +7,7 @@ import {
   type SpdyStream,
 } from '@wherry/streaming';
 import { HttpError } from './http-error.ts';
+import { RuntimeError } from '../runtime/runtime-error.ts';
 
 /** Connects to a port on localhost of the pod. */
 export type DialPod = (port: number) => Promise<Duplex>;
@@ -143,7 +144,7 @@ async function forwardPort(
  * because kubectl would close all other connections too after an error.
  */
 function connectStreams(socket: Duplex, input: Readable, output: Writable): Promise<void> {
-  return new Promise((resolve) => {
+  return new Promise((resolve, reject) => {
     // The connection to the pod ends when the client disconnects.
     for (const stream of new Set<Readable | Writable>([input, output])) {
       stream.on('error', () => socket.destroy());
@@ -152,7 +153,7 @@ function connectStreams(socket: Duplex, input: Readable, output: Writable): Prom
       });
     }
     // The socket closes after an error.
-    socket.on('error', () => undefined);
+    socket.on('error', (error) => error instanceof RuntimeError && reject(error));
     socket.once('close', () => resolve());
     if (input.destroyed) socket.destroy();
     input.pipe(socket);

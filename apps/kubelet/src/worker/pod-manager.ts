@@ -136,7 +136,7 @@ export class PodManager {
     if (this.#parts.isShuttingDown()) {
       return { reason: nodeShutdownReasons.rejected, message: 'Pod was rejected as the node is shutting down.' };
     }
-    const { appArmor } = this.#parts.runtime.info;
+    const { appArmor, strictGroups } = this.#parts.runtime.info;
     const pressure = this.#parts.pressure();
     // A static pod must start without the Node object, and whichever pods of the API have started before it.
     const isStatic = isStaticPod(pod);
@@ -145,6 +145,7 @@ export class PodManager {
       others: isStatic ? [] : this.#othersOf(pod),
       node,
       appArmor,
+      strictGroups,
       allowedSysctls: this.#allowedSysctls,
       pressure,
     });

@@ -273,7 +273,9 @@ export class PodWorker implements PodHandle {
   async #exposeHostPorts(observed: ObservedPod): Promise<void> {
     const sandbox = readySandbox(observed);
     if (sandbox === undefined || isHostNetwork(this.#pod) || this.#removed || this.history.released) return;
-    await this.parts.network()?.expose({ podUid: this.uid, attempt: sandbox.attempt }, hostPorts(this.#pod));
+    await this.parts
+      .network()
+      ?.expose({ podUid: this.uid, attempt: sandbox.attempt }, sandbox.ip, hostPorts(this.#pod));
   }
 
   /** Starts and stops probes. A container that is being stopped keeps its readiness probe, so that it can drain. */

@@ -28,8 +28,10 @@ async function handlerOf({ parts }: PodHandle, name: string): Promise<string> {
  */
 export async function checkSandboxSupport(worker: PodHandle, pod: Pod): Promise<void> {
   if (pod.spec.resourceClaims?.length) await rejectResourceClaims(worker, pod);
-  if (pod.spec.hostUsers !== false || worker.parts.runtime.info.mapsUsers) return;
+  if (pod.spec.hostUsers !== false) return;
   const handler = await runtimeHandlerOf(worker, pod);
+  const { info } = worker.parts.runtime;
+  if ((info.handlers.find(({ name }) => name === handler) ?? info).mapsUsers) return;
   const subject = handler === undefined ? 'runtime' : `RuntimeClass handler "${handler}"`;
   throw new Error(`can't set \`spec.hostUsers: false\`, ${subject} does not support user namespaces`);
 }

@@ -1,6 +1,7 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
 import { recordPodEvent } from '../events.ts';
+import { networkNotReadyMessage } from '../network/network.ts';
 import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-files.ts';
 import { createPodResolvConf } from '../network/resolv-conf.ts';
 import { podNames } from '../pod/settings/hostname.ts';
@@ -48,14 +49,15 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
   }
   const cgroupParent = worker.parts.cgroups.parentOf(pod);
   worker.history.hasCgroupSettings = false;
-  const ip = reserveAddress(worker, pod, attempt);
-  // The files are written while the runtime creates the sandbox. Containers that mount them wait for both.
+  const reserved = reserveAddress(worker, pod, attempt);
+  const created = reserved.then(() => createContainer(worker, pod, attempt, cgroupParent));
+  const started = created.then((sandboxId) => startSandbox(worker, pod, attempt, sandboxId, cgroupParent));
+  // With a reserved address, the files are written while the runtime creates the sandbox.
+  const ip = reserved.then((address) => address ?? started);
   const files = ip.then((address) => writeFiles(worker, pod, address));
-  const created = ip.then(() => createContainer(worker, pod, attempt, cgroupParent));
   const id = Promise.all([created, files]).then(([sandboxId]) => sandboxId);
-  const ready = Promise.all([ip, id]).then(([, sandboxId]) =>
-    startSandbox(worker, pod, attempt, sandboxId, cgroupParent),
-  );
+  // The next sync must not begin while the sandbox still starts, even if the files could not be written.
+  const ready = Promise.allSettled([started, id]).then(async () => void (await Promise.all([started, id])));
   ready.then(
     () => {
       worker.history.sandboxHold = undefined;
@@ -65,11 +67,14 @@ export function createSandbox(worker: PodHandle, pod: Pod, attempt: number, chan
   return { ip, id, ready, cgroupParent };
 }
 
-/** Removes the network of earlier sandboxes, and reserves an IP address for the new one. */
-async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Promise<string> {
+class NetworkNotReadyError extends Error {}
+
+/** Removes the network of earlier sandboxes, and reserves an IP address for the new one if the network can. */
+async function reserveAddress(worker: PodHandle, pod: Pod, attempt: number): Promise<string | undefined> {
   if (isHostNetwork(pod)) return '';
   const network = worker.parts.network();
-  if (network === undefined) throw new Error('network is not ready: the node has no podCIDR yet');
+  if (network === undefined || network.problem !== undefined)
+    throw new NetworkNotReadyError(networkNotReadyMessage(network?.problem));
   await releaseAddresses(worker);
   return network.reserve({ podUid: worker.uid, attempt });
 }
@@ -87,28 +92,32 @@ async function createContainer(
   return runtime.createSandbox({ pod, attempt, hostname, placement });
 }
 
+/** Returns the address of the sandbox. */
 async function startSandbox(
   worker: PodHandle,
   pod: Pod,
   attempt: number,
   id: string,
   cgroupParent: string | undefined,
-): Promise<void> {
+): Promise<string> {
   const { runtime, containerCache } = worker.parts;
   await runtime.startSandbox(id);
   // The limits are set only now, because a low CPU limit would slow down the start of the sandbox.
   const steps = [
     setPodCgroup(worker, pod, cgroupParent),
-    isHostNetwork(pod) ? Promise.resolve() : connect(worker, attempt, id),
+    isHostNetwork(pod) ? Promise.resolve() : connect(worker, pod, attempt, id),
   ];
   for (const step of await Promise.allSettled(steps)) if (step.status === 'rejected') throw step.reason;
   await containerCache.refresh(id);
+  const sandbox = containerCache.pod(worker.uid).sandboxes.find((one) => one.id === id);
+  if (sandbox?.networkReady !== true) throw new Error(`sandbox ${id} has ended or has no IP address`);
+  return sandbox.ip;
 }
 
-async function connect({ parts, uid }: PodHandle, attempt: number, id: string): Promise<void> {
+async function connect({ parts, uid }: PodHandle, pod: Pod, attempt: number, id: string): Promise<void> {
   const status = await parts.runtime.status(id);
   if (status?.kind !== 'sandbox') throw new Error(`sandbox ${id} was removed`);
-  await parts.network()?.setUp({ podUid: uid, attempt }, status.sandbox.pid);
+  await parts.network()?.setUp({ podUid: uid, attempt }, { id, pid: status.sandbox.pid, pod });
 }
 
 async function writeFiles(worker: PodHandle, pod: Pod, address: string): Promise<void> {
@@ -129,12 +138,15 @@ function reportFailure(worker: PodHandle, pod: Pod, error: unknown): void {
   const now = worker.parts.now();
   const message = (error as Error).message;
   const before = worker.history.sandboxHold;
-  const delayMs = before === undefined ? retryMs : Math.min((before.untilMs - before.sinceMs) * 2, 60_000);
+  const longestMs = error instanceof NetworkNotReadyError ? 2 * retryMs : 60_000;
+  const delayMs = before === undefined ? retryMs : Math.min((before.untilMs - before.sinceMs) * 2, longestMs);
   worker.history.sandboxHold = { reason: 'FailedCreatePodSandBox', message, sinceMs: now, untilMs: now + delayMs };
   const [reason, text] =
     error instanceof DynamicResourcesError
       ? ['FailedPrepareDynamicResources', 'Failed to prepare dynamic resources']
-      : ['FailedCreatePodSandBox', 'Failed to create pod sandbox'];
+      : error instanceof NetworkNotReadyError
+        ? ['NetworkNotReady', 'network is not ready']
+        : ['FailedCreatePodSandBox', 'Failed to create pod sandbox'];
   recordPodEvent(worker.parts, pod, 'Warning', reason, `${text}: ${message}`);
   worker.wake();
 }

@@ -8,6 +8,7 @@ import { serviceEnv } from '../env/service-env.ts';
 import { recordContainerEvent, recordPodEvent } from '../events.ts';
 import type { PodAction } from '../pod/plan/action.ts';
 import { determineContainerUser } from '../pod/settings/container-user.ts';
+import { podNames } from '../pod/settings/hostname.ts';
 import { localSeccompProfile } from '../pod/settings/security-profiles.ts';
 import { nextBackOff } from '../pod/state/back-off.ts';
 import { findLastRuns } from '../pod/state/lost-containers.ts';
@@ -177,6 +178,7 @@ async function createAndStart(
     attempt: action.attempt,
     round: action.round,
     sandboxId,
+    hostname: podNames(pod, worker.parts.dns.clusterDomain).kernelHostname,
     targetId: targetOf(worker, pod, container),
     imageId,
     ...users,

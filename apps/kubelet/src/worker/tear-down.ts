@@ -1,5 +1,6 @@
 import { pods, type Pod } from '@wherry/api';
 import { isConflict, isNotFound } from '@wherry/apimachinery';
+import { recordPodEvent } from '../events.ts';
 import type { ObservedPod } from '../pod/state/observed-pod.ts';
 import { isStaticPod } from '../pod/state/pod-properties.ts';
 import type { PodHandle } from './pod-handle.ts';
@@ -41,8 +42,19 @@ export async function tearDownPod(worker: PodHandle, pod: Pod): Promise<void> {
 
 async function removeSandbox(worker: PodHandle, id: string, attempt: number): Promise<void> {
   const { containerCache, network } = worker.parts;
-  await network()?.tearDown({ podUid: worker.uid, attempt });
-  await containerCache.remove(id);
+  try {
+    await network()?.tearDown({ podUid: worker.uid, attempt });
+    await containerCache.remove(id);
+  } catch (error) {
+    recordPodEvent(
+      worker.parts,
+      worker.pod,
+      'Warning',
+      'FailedKillPod',
+      `error killing pod: ${(error as Error).message}`,
+    );
+    throw error;
+  }
 }
 
 function removeCgroup({ parts }: PodHandle, pod: Pod, { sandboxes }: ObservedPod): Promise<void> {

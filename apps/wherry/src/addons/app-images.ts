@@ -1,4 +1,3 @@
-import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -10,6 +9,8 @@ import { daemonEnvironment } from '../daemons/processes.ts';
 import { isBundle, programPath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { runInBackground } from '../host/progress.ts';
+import type { HostRuntime } from '../runtimes/host-runtime.ts';
+import { requireHostRuntime } from '../runtimes/open-runtime.ts';
 import { ensureBaseImage, ensureNodeImage, licenseFolder } from './node-image.ts';
 
 /** Tag of images in the manifests of deploy/addons. */
@@ -21,8 +22,8 @@ const sharedTag = '1';
 const imageLayout = 'with licenses';
 
 export interface AppImages {
-  /** Waits for the base image, which contains only Node.js. */
-  base(): Promise<string>;
+  /** Waits for the base image, which contains only Node.js. Returns the runtime that has it. */
+  base(): Promise<HostRuntime>;
   /** Waits for the image of an app, such as `cluster-dns`. Returns its name. */
   of(app: string): Promise<string>;
   /** Waits for all images. Returns the errors of those that could not be built. */
@@ -34,11 +35,16 @@ export interface AppImages {
  * @param tag `content` for a tag that changes with the app, so that its pods are replaced; `shared` for the tag in the
  *   manifests, which is the same on all hosts of a cluster
  */
-export function buildAppImages(docker: Docker, paths: ClusterPaths, tag: 'content' | 'shared'): AppImages {
-  const base = runInBackground(ensureBaseImage(docker));
+export function buildAppImages(endpoint: string, paths: ClusterPaths, tag: 'content' | 'shared'): AppImages {
+  const base = runInBackground(
+    requireHostRuntime(endpoint).then(async (runtime) => {
+      await ensureBaseImage(runtime);
+      return runtime;
+    }),
+  );
   const programs = runInBackground(loadPrograms());
   const images = new Map(
-    podPrograms.map((app) => [app, runInBackground(buildAppImage(docker, { app, paths, tag, base, programs }))]),
+    podPrograms.map((app) => [app, runInBackground(buildAppImage({ app, paths, tag, base, programs }))]),
   );
   return {
     base,
@@ -60,12 +66,12 @@ interface AppImage {
   app: string;
   paths: ClusterPaths;
   tag: 'content' | 'shared';
-  base(): Promise<string>;
+  base(): Promise<HostRuntime>;
   programs(): Promise<ReadonlyMap<string, BundledProgram>>;
 }
 
 /** Builds an image with Node.js, the bundled app, and the licenses of the code in it. */
-async function buildAppImage(docker: Docker, { app, paths, tag, base, programs }: AppImage): Promise<string> {
+async function buildAppImage({ app, paths, tag, base, programs }: AppImage): Promise<string> {
   const { program, notices } = (await programs()).get(app)!;
   // The notices of a bundle are those of all programs. A change of another program must not replace this app's pods.
   const hash = createHash('sha256').update(imageLayout).update(program).update(process.version);
@@ -77,8 +83,10 @@ async function buildAppImage(docker: Docker, { app, paths, tag, base, programs }
   writeFileSync(noticesSource, notices);
   const license = ownLicense();
   const repo = `wherry/${app}`;
-  const built = await ensureNodeImage(docker, {
+  const built = await ensureNodeImage(await base(), {
     name: `${repo}:${content}`,
+    // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
+    alias: `${repo}:${sharedTag}`,
     content,
     script: { source, target: `/srv/${app}.mjs` },
     files: [
@@ -86,11 +94,9 @@ async function buildAppImage(docker: Docker, { app, paths, tag, base, programs }
       ...(license === undefined ? [] : [{ source: license, target: `${licenseFolder}/LICENSE` }]),
     ],
     programs: [],
-    changes: Object.entries(daemonEnvironment([])).map(([name, value]) => `ENV ${name}="${value}"`),
-    baseImage: await base(),
+    env: daemonEnvironment([]),
+    hasBase: true,
   });
-  // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
-  await docker.getImage(built).tag({ repo, tag: sharedTag });
   return tag === 'content' ? built : `${repo}:${sharedTag}`;
 }
 

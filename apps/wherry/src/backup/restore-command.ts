@@ -2,10 +2,9 @@ import { resolve } from 'node:path';
 import { type CommandSpec, defineCommand, list, string } from '@wherry/command-line';
 import { requireArguments } from '../etcd/members.ts';
 import { requireRoot } from '../host/host-defaults.ts';
-import { liveRestoreFlag } from '../host/live-restore.ts';
-import { defaultDockerEndpoint } from '../host/paths.ts';
+import { liveRestoreFlag } from '../runtimes/live-restore.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { toSocketUrl } from '../init/init-options.ts';
+import { givenRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
 import { restore } from './restore.ts';
 
 export const restoreCommand: CommandSpec = defineCommand({
@@ -24,7 +23,7 @@ wherry restore ~/wherry.backup`,
     'node-ip': string(
       'IP address at which other hosts reach this one (default: the address of the interface with the default route)',
     ),
-    'container-runtime-endpoint': string('Socket of the Docker engine', defaultDockerEndpoint),
+    ...runtimeFlags,
     ...liveRestoreFlag,
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
@@ -37,7 +36,7 @@ wherry restore ~/wherry.backup`,
       file: resolve(io.cwd, file),
       home: flags.home || undefined,
       nodeIp: flags['node-ip'] || undefined,
-      dockerEndpoint: toSocketUrl(flags['container-runtime-endpoint']),
+      runtimeEndpoint: givenRuntime(flags),
       ignorePreflightErrors: flags['ignore-preflight-errors'],
       liveRestore: flags['docker-live-restore'],
     };

@@ -8,13 +8,15 @@ import { generateBootstrapToken } from '../bootstrap/token.ts';
 import { apiserverDataFolder, type ControlPlane, controlPlaneAt } from '../daemons/control-plane.ts';
 import { hostAddress, hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, readHost, writeHost } from '../host/host.ts';
-import { enableLiveRestore } from '../host/live-restore.ts';
+import { defaultRuntime, writeUpRuntime } from '../runtimes/choose-runtime.ts';
+import { chooseUpRuntime } from '../runtimes/ensure-runtime.ts';
+import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { rangeConflicts } from '../init/cluster-configuration.ts';
 import { failOnProblems, newAddressProblems } from '../init/host-checks.ts';
 import { firstControlPlane, startFirstControlPlane } from '../init/init.ts';
-import { checkHost } from '../life-cycle/check-host.ts';
+import { checkHost, checkPodNetworkPlugins } from '../life-cycle/check-host.ts';
 import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
 import { up } from '../up/up.ts';
@@ -32,7 +34,8 @@ export interface RestoreOptions {
   home: string | undefined;
   /** The address of this host. By default it is that of the interface with the default route. */
   nodeIp: string | undefined;
-  dockerEndpoint: string;
+  /** By default it is the runtime that answers. */
+  runtimeEndpoint: string | undefined;
   ignorePreflightErrors: readonly string[];
   liveRestore: boolean;
 }
@@ -43,7 +46,7 @@ export interface RestoreOptions {
  * @returns a message for the user
  */
 export async function restore(options: RestoreOptions): Promise<string> {
-  const { file, dockerEndpoint } = options;
+  const { file } = options;
   const paths = clusterPaths(options.home);
   const manifest = await verifyWholeBackup(file);
   const plan = planRestore(manifest, await readBackupFiles(file), paths);
@@ -63,16 +66,19 @@ export async function restore(options: RestoreOptions): Promise<string> {
       });
     });
   if (manifest.setup === 'up') {
+    writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
     await unpack(controlPlaneAt(0, hostname().toLowerCase()));
     await up({ home: options.home, demo: false, controlPlanes: undefined });
     return done;
   }
+  const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
   const address = { nodeIp: options.nodeIp ?? hostAddress(), followsAddress: options.nodeIp === undefined };
-  const host = firstControlPlane({ ...plan.settings, ...address, nodeName: manifest.nodeName, dockerEndpoint });
+  const host = firstControlPlane({ ...plan.settings, ...address, nodeName: manifest.nodeName, runtimeEndpoint });
   failOnProblems(newAddressProblems(host.cluster, host.nodeIp));
   failOnProblems(rangeConflicts(host.cluster, hostNetworks(), 'use another network on this host'));
   for (const warning of await checkHost('init', { ...options, ...host, paths })) progress.warn(warning);
-  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(dockerEndpoint));
+  await checkPodNetworkPlugins(host, options.ignorePreflightErrors, progress);
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   writeHost(paths, host);
   await unpack(hostControlPlane(host));
   const description = "The bootstrap token of the kubelet that 'wherry restore' started.";

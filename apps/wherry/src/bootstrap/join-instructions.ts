@@ -45,10 +45,16 @@ export interface InitResult {
   /** Key that decrypts the uploaded certificates; undefined if `init` did not upload them. */
   certificateKey: string | undefined;
   adminKubeconfig: string;
+  /** Whether the cluster has no built-in pod network. */
+  needsNetwork?: boolean;
 }
 
 /** Returns the final output of `wherry init`: how to use the cluster, and the commands with which other hosts join. */
-export function initInstructions({ endpoint, token, hash, certificateKey, adminKubeconfig }: InitResult): string {
+export function initInstructions(result: InitResult): string {
+  const { endpoint, token, hash, certificateKey, adminKubeconfig } = result;
+  const network = result.needsNetwork
+    ? 'Nodes are not ready until you install a network add-on, such as Flannel or Calico:\n\n  kubectl apply -f ADD-ON.yaml\n\n'
+    : '';
   const join = `  wherry join ${endpoint} --token ${token} \\\n\t--discovery-token-ca-cert-hash ${hash}`;
   const controlPlane =
     certificateKey === undefined
@@ -61,7 +67,7 @@ To use the cluster, run:
 
   export KUBECONFIG=${adminKubeconfig}
 
-${controlPlane}
+${network}${controlPlane}
 To join workers, run this command as root on each:
 
 ${join}

@@ -32,8 +32,8 @@ export async function runNode(flags: readonly string[], signal: AbortSignal): Pr
   const docker = new Docker({ socketPath: socket });
   await waitForEngine(docker, signal);
   // Each node builds the images itself, because no registry is available, and before the kubelet starts pods.
-  const images = buildAppImages(docker, clusterPaths(), 'shared');
-  await buildDemoImage(docker, await images.base());
+  const images = buildAppImages(`unix://${socket}`, clusterPaths(), 'shared');
+  await buildDemoImage(await images.base());
   for (const problem of await images.all()) process.stderr.write(`${problem}\n`);
   const daemons = [kubeletProgram(address, flags), kubeProxyProgram()].map((daemon) =>
     runWithRestarts(daemon, signal, graceMs),

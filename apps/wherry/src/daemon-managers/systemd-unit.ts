@@ -20,7 +20,10 @@ export function renderUnit(template: string, facts: UnitFacts): string {
   const paths = [...folders, ...command.map((arg) => arg.replace(/^--[^=]+=/, ''))];
   const usesHome = paths.some((path) => homeFolders.test(path));
   const usesTemporary = paths.some((path) => temporaryFolders.test(path));
+  const endpoint = command.find((arg) => arg.startsWith('--container-runtime-endpoint=')) ?? '';
+  const runtime = /\/(containerd|crio)\.sock$/.exec(endpoint)?.[1] ?? 'docker';
   const values: Readonly<Record<string, string>> = {
+    RUNTIME_UNIT: `${runtime}.service`,
     HOME: escapeSpecifiers(home),
     FOLDERS: commandLine([state, ...outputFolders]),
     WRITABLE: [state, ...outputFolders.map((folder) => `-${folder}`)].map(quote).join(' '),

@@ -10,8 +10,8 @@ interface ClusterSettings {
   nodeIp: string;
   podCidr: string;
   serviceCidr: string;
-  /** URL of the Docker engine's socket, with the scheme unix://. */
-  dockerEndpoint: string;
+  /** URL of the socket of the container runtime, with the scheme unix://. */
+  runtimeEndpoint: string;
   /** Resolver configuration for pods, if /etc/resolv.conf is not suitable. */
   resolvConf?: string | undefined;
 }
@@ -136,7 +136,7 @@ function replica(app: string, index: number, firstPort: number, args: string[]):
 }
 
 export interface KubeletSettings
-  extends Pick<ClusterSettings, 'nodeName' | 'nodeIp' | 'podCidr' | 'dockerEndpoint' | 'resolvConf'> {
+  extends Pick<ClusterSettings, 'nodeName' | 'nodeIp' | 'podCidr' | 'runtimeEndpoint' | 'resolvConf'> {
   clusterDns: string;
 }
 
@@ -158,7 +158,7 @@ export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings,
       `--cluster-cidr=${settings.podCidr}`,
       `--cluster-dns=${settings.clusterDns}`,
       ...(settings.resolvConf === undefined ? [] : [`--resolv-conf=${settings.resolvConf}`]),
-      `--container-runtime-endpoint=${settings.dockerEndpoint}`,
+      `--container-runtime-endpoint=${settings.runtimeEndpoint}`,
     ],
     health: { url: 'http://127.0.0.1:10248', path: '/healthz' },
   };

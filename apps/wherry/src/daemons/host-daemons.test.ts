@@ -17,7 +17,7 @@ const worker: Host = {
   role: 'worker',
   nodeName: 'b',
   nodeIp: '192.0.2.2',
-  dockerEndpoint: 'unix:///x.sock',
+  runtimeEndpoint: 'unix:///x.sock',
   cluster,
   complete: true,
 };

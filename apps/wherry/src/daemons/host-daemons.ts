@@ -71,12 +71,14 @@ function kubeletFlags(paths: ClusterPaths, host: Host): string[] {
   // A single host is usually a developer's machine with a nearly full disk, so pods are evicted only for lack of memory.
   if (isSingleHost(host))
     return [...servingFlags(paths, 'kubelet'), ...rotation, '--eviction-hard=memory.available<100Mi'];
+  const { backend } = host.cluster.podNetwork;
   return [
     `--bootstrap-kubeconfig=${bootstrapKubeconfigPath(paths)}`,
     `--cert-dir=${join(paths.state, 'kubelet', 'pki')}`,
     ...rotation,
     clientCaFlag(paths.pki),
-    `--pod-network-backend=${host.cluster.podNetwork.backend}`,
+    // For the kubelet, `none` means its own bridge without routes to other nodes.
+    `--pod-network-backend=${backend === 'none' ? 'cni' : backend}`,
     // Ordinary pods get 60 seconds of this time. As a default, it yields to the user's configuration file.
     '--default=shutdown-grace-period=90s',
     // The kubelet registers with the taint, so that no pod is scheduled here before the label is set. Kubelets may not

@@ -39,7 +39,8 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
           effect: 'logs, exec and metrics of their pods fail',
           remedy: `allow ${kubeletPort}/tcp from control planes to these hosts, and run "wherry doctor" there`,
         }),
-    source === undefined || !hasAddress(source)
+    // The network of an add-on need not have an address of the node in its range.
+    source === undefined || !hasAddress(source) || host.cluster.podNetwork.backend === 'none'
       ? undefined
       : tryNodes('pod traffic', others, (node) => tryPort(gatewayOf(node), node, source), {
           effect: 'pods of this host cannot reach their pods',

@@ -23,14 +23,16 @@ export async function gatherRoutes(): Promise<Route[]> {
  * Compares the routes of a host with the ranges of pods and Services. The networks of the host's addresses are among
  * its routes. A route inside a range takes traffic from the cluster; one around it only loses some addresses to it.
  */
-export function checkRanges({ networking }: ClusterConfiguration, routes: readonly Route[]): Finding[] {
+export function checkRanges({ networking, podNetwork }: ClusterConfiguration, routes: readonly Route[]): Finding[] {
   const check = 'ranges';
   const foreign = routes.filter(({ dev = '', protocol }) => protocol !== routeProtocol && !dev.startsWith('wherry'));
   const ranges = [
     ['pods', networking.podSubnet],
     ['Services', networking.serviceSubnet],
   ] as const;
-  const problems = ranges.flatMap(([owners, text]) =>
+  // The routes of a network add-on cannot be told from foreign ones.
+  const checked = podNetwork.backend === 'none' ? ranges.slice(1) : ranges;
+  const problems = checked.flatMap(([owners, text]) =>
     foreign.flatMap(({ dst, dev = 'no device' }): Finding[] => {
       const [range, target] = [mustParseCidr(text), parseCidr(dst.includes('/') ? dst : `${dst}/32`)];
       // VPNs replace the default route by two routes with the prefix /1.

@@ -5,9 +5,10 @@ import { outputFlags, printTable } from '../etcd/output.ts';
 import { hostDefaults } from '../host/host-defaults.ts';
 import { type Host, requiredPorts, readHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
-import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { type ClusterPaths, clusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 import { findCompleteHost, readUpSettings } from '../host/single-host.ts';
-import { toSocketUrl } from '../init/init-options.ts';
+import { answeringRuntime, givenRuntime, readUpRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
+import { checkCniPlugins } from './check-cri.ts';
 import { checkBackups } from '../status/check-backups.ts';
 import { checkMembership } from './check-membership.ts';
 import { checkResolver } from './check-resolver.ts';
@@ -36,7 +37,7 @@ each host.`,
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
     'node-name': string("Name of the node (default: the host's name)"),
     'node-ip': string('IP address of the node (default: the address of the interface with the default route)'),
-    'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
+    ...runtimeFlags,
   },
   run: async (invocation) => {
     const { flags, args } = invocation;
@@ -50,7 +51,7 @@ each host.`,
       paths,
       nodeName: flags['node-name'] || defaults.nodeName,
       nodeIp: defaults.nodeIp,
-      dockerEndpoint: toSocketUrl(flags['container-runtime-endpoint'] || defaults.dockerEndpoint),
+      runtimeEndpoint: givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await runtimeWithoutRecord(paths)),
       ports: requiredPorts(role),
       evictsForDisk: host !== undefined || countControlPlanes(paths) === 0,
     });
@@ -58,6 +59,7 @@ each host.`,
     const findings = [
       ...recordFindings,
       ...evaluateHost(facts, role),
+      ...checkCniPlugins(facts.engine, host?.cluster.podNetwork.backend ?? 'vxlan'),
       ...(firewall === undefined ? [] : [evaluateFirewall(firewall, role)]),
       ...(await checkKubeletResolver(paths, host, defaults.nodeIp)),
       ...(await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])).flat(),
@@ -67,6 +69,12 @@ each host.`,
     if (findings.some(({ ok, fatal }) => !ok && fatal)) throw new SilentExit(1);
   },
 });
+
+/** A runtime that hangs is reported by its own check. */
+async function runtimeWithoutRecord(paths: ClusterPaths): Promise<string> {
+  const recorded = process.getuid?.() === 0 ? readUpRuntime(paths) : undefined;
+  return recorded ?? (await answeringRuntime().catch(() => undefined)) ?? defaultDockerEndpoint;
+}
 
 function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings: Finding[] } {
   try {
@@ -81,7 +89,7 @@ function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings:
 }
 
 /** Returns the host's record or default values, even if the host has no IP address, so that other checks run. */
-function hostOrDefaults(host: Host | undefined, nodeIp: string): Pick<Host, 'nodeName' | 'nodeIp' | 'dockerEndpoint'> {
+function hostOrDefaults(host: Host | undefined, nodeIp: string): Pick<Host, 'nodeName' | 'nodeIp'> {
   if (host !== undefined) return nodeIp === '' ? host : { ...host, nodeIp };
   try {
     const { nodeName, ...others } = hostDefaults(nodeIp || undefined);

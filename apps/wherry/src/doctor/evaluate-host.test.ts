@@ -20,7 +20,7 @@ const healthyHost: HostFacts = {
     apiVersion: '1.49',
     cgroupDriver: 'systemd',
     storageDriver: 'overlay2',
-    dockerRoot: '/var/lib/docker',
+    imageRoot: '/var/lib/docker',
     swapLimit: true,
     liveRestore: true,
   },

@@ -1,5 +1,6 @@
-import { liveRestoreRemedy } from '../host/live-restore.ts';
+import { liveRestoreRemedy } from '../runtimes/live-restore.ts';
 import { type HostProgram, installHint } from '../host/packages.ts';
+import { checkCri } from './check-cri.ts';
 import type { ClockDifference, Finding, HostFacts, UnknownClock } from './host-facts.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
@@ -91,14 +92,25 @@ function checkCgroups({ cgroup }: HostFacts): Finding {
   });
 }
 
-function checkEngine({ engine: found, root: isRoot, packageManager }: HostFacts): Finding {
+function checkEngine(facts: HostFacts): Finding {
+  const { engine: found, root: isRoot, packageManager, capabilities } = facts;
+  if ('cri' in found) return checkCri(found.cri, facts, ((capabilities >> capability.SYS_RESOURCE) & 1n) === 1n);
   const install = installHint('dockerd', packageManager);
+  if (!found.answers && /containerd|crio|Container Runtime Interface/.test(`${found.endpoint} ${found.problem}`)) {
+    return finding('container runtime', false, {
+      fatal: true,
+      problem: `no CRI runtime answers on ${found.endpoint}: ${found.problem}`,
+      remedy: isRoot
+        ? `install containerd (${installHint('containerd', packageManager)}) or start it (systemctl start containerd)`
+        : 'run it as root',
+    });
+  }
   if (!found.answers) {
     return finding('Docker', false, {
       fatal: true,
       problem: `no Docker engine answers on ${found.endpoint}: ${found.problem}`,
       remedy: isRoot
-        ? `install Docker (${install}) or start it (systemctl start docker); if its socket has another path, use --container-runtime-endpoint unix:///path/to/docker.sock`
+        ? `install Docker (${install}) or start it (systemctl start docker); for another runtime or socket, use --container-runtime`
         : 'run it as root',
     });
   }
@@ -123,7 +135,7 @@ function checkEngine({ engine: found, root: isRoot, packageManager }: HostFacts)
 }
 
 function checkLiveRestore({ engine }: HostFacts): Finding[] {
-  if (!engine.answers || engine.unusable !== undefined) return [];
+  if (!engine.answers || 'cri' in engine || engine.unusable !== undefined) return [];
   const problem = 'live-restore is off: each restart or upgrade of Docker ends all pods of this host';
   return [finding('live-restore', engine.liveRestore, { found: 'on', problem, remedy: liveRestoreRemedy })];
 }

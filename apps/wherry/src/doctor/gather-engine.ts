@@ -1,9 +1,21 @@
-import { findImageStore } from '@wherry/basics';
+import { findImageStore, findRuntimeProtocol } from '@wherry/basics';
 import Docker from 'dockerode';
-import type { DockerEngineFacts, UnusableEngine } from './host-facts.ts';
+import type { DockerEngineFacts, RuntimeFacts, UnusableEngine } from './host-facts.ts';
 
-/** Time limit for the Docker engine, which can be slow on a busy host. */
+/** Time limit for the runtime, which can be slow on a busy host. */
 const defaultTimeoutMs = 10_000;
+
+export async function gatherRuntime(endpoint: string): Promise<RuntimeFacts> {
+  try {
+    if ((await findRuntimeProtocol(endpoint, defaultTimeoutMs)) === 'docker') return await gatherDockerEngine(endpoint);
+    const { connectCri, readCriProperties } = await import('@wherry/cri');
+    using connection = connectCri(endpoint, defaultTimeoutMs);
+    const cri = await readCriProperties(connection);
+    return { answers: true, version: cri.version, imageRoot: cri.imageFsPath, cri };
+  } catch (error) {
+    return { answers: false, endpoint, problem: (error as Error).message };
+  }
+}
 
 export async function gatherDockerEngine(endpoint: string, timeoutMs = defaultTimeoutMs): Promise<DockerEngineFacts> {
   const engine = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs });
@@ -15,7 +27,7 @@ export async function gatherDockerEngine(endpoint: string, timeoutMs = defaultTi
       apiVersion: version.ApiVersion,
       cgroupDriver: info.CgroupDriver,
       storageDriver: info.Driver,
-      dockerRoot: findImageStore(info),
+      imageRoot: findImageStore(info),
       swapLimit: info.SwapLimit,
       liveRestore: info.LiveRestoreEnabled,
       unusable: whyUnusable(info),

@@ -43,12 +43,12 @@ test('reports why no Docker engine responds', async () => {
 test('gathers the facts of this host without leaving any files on it', async () => {
   const home = mkdtempSync(join(tmpdir(), 'wherry-gather-'));
   rmSync(home, { recursive: true });
-  const dockerEndpoint = 'unix:///nonexistent/docker.sock';
+  const runtimeEndpoint = 'unix:///nonexistent/docker.sock';
   const facts = await gatherHost({
     paths: clusterPaths(home),
     nodeName: 'n',
     nodeIp: '127.0.0.1',
-    dockerEndpoint,
+    runtimeEndpoint,
     ports: [],
     evictsForDisk: true,
   });

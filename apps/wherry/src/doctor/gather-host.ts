@@ -5,12 +5,12 @@ import { dirname } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { findPackageManager, isOnPath } from '../host/packages.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { effectiveCapabilities, readFileIfExists } from '../host/proc.ts';
 import { requiredPrograms } from './evaluate-host.ts';
-import { gatherDockerEngine } from './gather-engine.ts';
+import { gatherRuntime } from './gather-engine.ts';
 import { gatherIptables, gatherKernelModules } from './gather-kernel.ts';
 import { findPortsInUse } from './gather-ports.ts';
-import type { DiskFacts, DockerEngineFacts, HostFacts } from './host-facts.ts';
+import type { DiskFacts, HostFacts, RuntimeFacts } from './host-facts.ts';
 
 const sysctls = ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables'];
 const lookupTimeoutMs = 3_000;
@@ -20,7 +20,7 @@ export interface HostQuery {
   paths: ClusterPaths;
   nodeName: string;
   nodeIp: string;
-  dockerEndpoint: string;
+  runtimeEndpoint: string;
   ports: readonly number[];
   /** Whether the host has, or will have, a kubelet with upstream's eviction thresholds. */
   evictsForDisk: boolean;
@@ -28,21 +28,21 @@ export interface HostQuery {
 
 /** Reads the facts about this host, as seen from the network namespace of this process. */
 export async function gatherHost(question: HostQuery): Promise<HostFacts> {
-  const { paths, ports, dockerEndpoint } = question;
+  const { paths, ports, runtimeEndpoint } = question;
   const [engine, iptables, modules, addresses] = await Promise.all([
-    gatherDockerEngine(dockerEndpoint),
+    gatherRuntime(runtimeEndpoint),
     gatherIptables(),
     gatherKernelModules(),
     addressesOf(hostname()),
   ]);
   return {
     root: process.getuid?.() === 0,
-    capabilities: BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1] ?? '0'}`),
+    capabilities: effectiveCapabilities(),
     kernel: release(),
     sysctls: Object.fromEntries(sysctls.flatMap(sysctl)),
     modules,
     engine,
-    programs: Object.fromEntries(requiredPrograms.map((name) => [name, isOnPath(name)])),
+    programs: Object.fromEntries([...requiredPrograms, 'ctr'].map((name) => [name, isOnPath(name)])),
     packageManager: findPackageManager(),
     iptables,
     portsTaken: findPortsInUse(ports, paths),
@@ -92,12 +92,12 @@ function swapBytes(): number {
 }
 
 /**
- * Returns the free space of the file systems with the cluster's data and with that of the Docker engine. For a missing
+ * Returns the free space of the file systems with the cluster's data and with that of the runtime. For a missing
  * folder it uses the nearest parent that exists.
  */
-export function gatherDisks(paths: Pick<ClusterPaths, 'state'>, engine: DockerEngineFacts): DiskFacts[] {
+export function gatherDisks(paths: Pick<ClusterPaths, 'state'>, engine: RuntimeFacts): DiskFacts[] {
   const found = new Map<string, DiskFacts>();
-  for (const folder of [paths.state, ...(engine.answers ? [engine.dockerRoot] : [])]) {
+  for (const folder of [paths.state, ...(engine.answers ? [engine.imageRoot] : [])]) {
     let path = folder;
     while (!existsSync(path) && dirname(path) !== path) path = dirname(path);
     const { bavail, blocks, bsize, type, files } = statfsSync(path);

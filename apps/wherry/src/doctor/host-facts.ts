@@ -1,3 +1,4 @@
+import type { CriProperties } from '@wherry/cri';
 import type { PackageManager } from '../host/packages.ts';
 
 /** Facts about a host that can be read without changing it. */
@@ -11,7 +12,7 @@ export interface HostFacts {
   sysctls: Readonly<Record<string, { value: string; writable: boolean }>>;
   /** Whether the kernel has these modules or can load them; undefined if this is unknown. */
   modules: Readonly<Record<'br_netfilter' | 'vxlan' | 'overlay', boolean | undefined>>;
-  engine: DockerEngineFacts;
+  engine: RuntimeFacts;
   /** Whether the programs that the daemons need are on PATH. */
   programs: Readonly<Record<string, boolean>>;
   packageManager: PackageManager | undefined;
@@ -32,6 +33,15 @@ export interface HostFacts {
   now: Date;
 }
 
+export type RuntimeFacts = DockerEngineFacts | CriFacts;
+
+export interface CriFacts {
+  answers: true;
+  version: string;
+  imageRoot: string;
+  cri: CriProperties;
+}
+
 export type DockerEngineFacts =
   | {
       answers: true;
@@ -40,7 +50,7 @@ export type DockerEngineFacts =
       cgroupDriver: string;
       storageDriver: string;
       /** The folder with the images, which can be that of containerd. */
-      dockerRoot: string;
+      imageRoot: string;
       swapLimit: boolean;
       /** Whether containers keep running while the engine restarts. */
       liveRestore: boolean;
@@ -73,7 +83,7 @@ export interface DiskFacts {
   path: string;
   freeBytes: number;
   totalBytes: number;
-  /** Whether the disk has the images and containers of the Docker engine. */
+  /** Whether the disk has the images and containers of the runtime. */
   hasImages: boolean;
 }
 

@@ -5,7 +5,7 @@ import type { HostNetwork } from '../init/cluster-configuration.ts';
 import { readFileIfExists } from './proc.ts';
 
 /** Network interfaces of containers and clusters, which do not identify the host. */
-const virtualInterfaces = /^(lo$|lo:|docker|br-|veth|wherry|wh|flannel|cni|kube-)/;
+const virtualInterfaces = /^(lo$|lo:|docker|br-|veth|wherry|wh|flannel|cni|cali|tunl|vxlan\.calico|kube-)/;
 /** kube-proxy labels the addresses of load balancers as `eth0:lb`, unless the name of the interface is too long. */
 const poolLabel = ':lb';
 const maxLabelLength = 15;

@@ -6,9 +6,9 @@ import type { HostDefaults } from '../init/init-options.ts';
 import { hostAddress } from './host-address.ts';
 import { defaultDockerEndpoint } from './paths.ts';
 
-/** Returns the default name, address and Docker socket of a node. */
+/** Returns the default name, address and runtime of a node. */
 export function hostDefaults(nodeIp: string | undefined): HostDefaults {
-  return { nodeName: hostname(), nodeIp: nodeIp ?? hostAddress(), dockerEndpoint: defaultDockerEndpoint };
+  return { nodeName: hostname(), nodeIp: nodeIp ?? hostAddress(), runtimeEndpoint: defaultDockerEndpoint };
 }
 
 /**

@@ -19,8 +19,8 @@ export interface Host {
   followsAddress?: boolean | undefined;
   /** The earlier address of the host, until its move to `nodeIp` is complete. */
   movedFrom?: string | undefined;
-  /** URL of the Docker engine's socket, with the scheme unix://. */
-  dockerEndpoint: string;
+  /** URL of the socket of the container runtime, with the scheme unix://. */
+  runtimeEndpoint: string;
   cluster: ClusterConfiguration;
   /** Additional flags of this host's kubelet. Those of the other daemons are in `cluster`. */
   kubeletExtraArgs?: ExtraArg[] | undefined;
@@ -31,6 +31,9 @@ export interface Host {
   /** Whether `init` or `join` has finished. If not, the command can be run again. */
   complete: boolean;
 }
+
+/** In host.json, the socket of every runtime has the name that the first version of the format gave it. */
+type StoredHost = Omit<Host, 'runtimeEndpoint'> & { dockerEndpoint: string };
 
 /** Port of the store's etcd v3 API. */
 export const storeClientPort = 2379;
@@ -78,7 +81,8 @@ export function knownStoreEndpoints(host: Pick<Host, 'nodeIp' | 'store'>): strin
 
 export function readHost(paths: ClusterPaths): Host | undefined {
   try {
-    return JSON.parse(readFileSync(hostRecordPath(paths), 'utf8')) as Host;
+    const { dockerEndpoint, ...host } = JSON.parse(readFileSync(hostRecordPath(paths), 'utf8')) as StoredHost;
+    return { ...host, runtimeEndpoint: dockerEndpoint };
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw new Error(`${hostRecordPath(paths)} cannot be read (${(error as Error).message}); run "wherry reset"`, {
@@ -87,7 +91,8 @@ export function readHost(paths: ClusterPaths): Host | undefined {
   }
 }
 
-export function writeHost(paths: ClusterPaths, host: Host): void {
+export function writeHost(paths: ClusterPaths, { runtimeEndpoint, ...rest }: Host): void {
+  const host: StoredHost = { ...rest, dockerEndpoint: runtimeEndpoint };
   mkdirSync(paths.config, { recursive: true });
   writeFileAtomicallySync(hostRecordPath(paths), `${JSON.stringify(host, null, 2)}\n`);
 }

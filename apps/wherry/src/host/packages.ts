@@ -3,6 +3,12 @@ import { existsSync } from 'node:fs';
 /** The package of each program that a node needs, for the package managers of Debian and Ubuntu, Fedora, and Arch. */
 const packageNames = {
   dockerd: { 'apt-get': 'docker.io', dnf: 'moby-engine', pacman: 'docker' },
+  containerd: { 'apt-get': 'containerd', dnf: 'containerd', pacman: 'containerd' },
+  'CNI plugins': {
+    'apt-get': 'containernetworking-plugins',
+    dnf: 'containernetworking-plugins',
+    pacman: 'cni-plugins',
+  },
   'iptables-restore': { 'apt-get': 'iptables', dnf: 'iptables-nft', pacman: 'iptables' },
   ip: { 'apt-get': 'iproute2', dnf: 'iproute', pacman: 'iproute2' },
   nsenter: { 'apt-get': 'util-linux', dnf: 'util-linux', pacman: 'util-linux' },
@@ -13,7 +19,8 @@ const packageNames = {
 export type HostProgram = keyof typeof packageNames;
 export type PackageManager = keyof (typeof packageNames)[HostProgram];
 
-export const hostPrograms = Object.keys(packageNames) as readonly HostProgram[];
+/** The programs that a node needs with every container runtime. */
+export const hostPrograms: readonly HostProgram[] = ['iptables-restore', 'ip', 'nsenter', 'mount', 'conntrack'];
 
 export function findPackageManager(): PackageManager | undefined {
   return (['apt-get', 'dnf', 'pacman'] as const).find(isOnPath);
@@ -43,6 +50,10 @@ export function installCalls(manager: PackageManager, packages: readonly string[
 }
 
 export function isOnPath(program: string): boolean {
-  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':');
-  return folders.some((folder) => folder !== '' && existsSync(`${folder}/${program}`));
+  return findOnPath(program) !== undefined;
+}
+
+export function findOnPath(program: string): string | undefined {
+  const folders = `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin`.split(':').filter((folder) => folder !== '');
+  return folders.map((folder) => `${folder}/${program}`).find((path) => existsSync(path));
 }

@@ -16,6 +16,7 @@ export interface ClusterPaths {
 }
 
 export const defaultDockerEndpoint = 'unix:///var/run/docker.sock';
+export const defaultContainerdEndpoint = 'unix:///run/containerd/containerd.sock';
 const defaultHome = '/var/lib/wherry';
 
 /** Returns the paths of the default cluster, or those below `folder`. */

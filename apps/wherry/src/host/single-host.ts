@@ -5,14 +5,20 @@ import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
+import { readUpRuntime } from '../runtimes/choose-runtime.ts';
 import type { Settings } from '../settings/settings.ts';
 import { hostAddress } from './host-address.ts';
 import { type Host, readHost } from './host.ts';
 import { defaultDockerEndpoint, type ClusterPaths } from './paths.ts';
 
 /** Describes this host as the only one of a cluster of `wherry up`. */
-export function singleHost(localControlPlanes: number, settings: Settings, nodeIp: string = hostAddress()): Host {
-  const node = { nodeName: hostname().toLowerCase(), nodeIp, dockerEndpoint: defaultDockerEndpoint };
+export function singleHost(
+  localControlPlanes: number,
+  settings: Settings,
+  nodeIp: string = hostAddress(),
+  runtimeEndpoint: string = defaultDockerEndpoint,
+): Host {
+  const node = { nodeName: hostname().toLowerCase(), nodeIp, runtimeEndpoint };
   return { ...settings, ...node, role: 'control-plane', localControlPlanes, complete: true };
 }
 
@@ -21,7 +27,8 @@ export function requireHost(paths: ClusterPaths): Host {
   const host = readHost(paths);
   if (host?.complete === true) return host;
   const controlPlanes = countControlPlanes(paths);
-  if (host === undefined && controlPlanes > 0) return singleHost(controlPlanes, readUpSettings(paths));
+  if (host === undefined && controlPlanes > 0)
+    return singleHost(controlPlanes, readUpSettings(paths), hostAddress(), readUpRuntime(paths));
   throw new CliError('this host does not belong to a cluster; run "wherry up", "wherry init" or "wherry join" first');
 }
 
@@ -33,7 +40,7 @@ export function findCompleteHost(paths: ClusterPaths): Host | undefined {
   const host = readHost(paths);
   if (host !== undefined) return host.complete ? host : undefined;
   const controlPlanes = countControlPlanes(paths);
-  return controlPlanes === 0 ? undefined : singleHost(controlPlanes, readUpSettings(paths), '');
+  return controlPlanes === 0 ? undefined : singleHost(controlPlanes, readUpSettings(paths), '', readUpRuntime(paths));
 }
 
 /** Returns the settings that the last `up --config` or `settings` command stored on this host. */

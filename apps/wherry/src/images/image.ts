@@ -50,7 +50,7 @@ export function areImagesLoaded(images: readonly Image[], node: NodeImages): boo
 }
 
 function findNamed(name: string, node: NodeImages): Image | undefined {
-  return node.images.find(({ names }) => names.includes(name));
+  return node.images.find(({ names }) => names.map(familiarName).includes(name));
 }
 
 /** Returns a name as Docker's engine lists it: without the registry and organization of Docker Hub. */

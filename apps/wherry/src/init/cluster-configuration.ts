@@ -25,10 +25,11 @@ interface DaemonConfiguration {
   extraArgs?: ExtraArg[] | undefined;
 }
 
-export type PodNetworkBackend = 'vxlan' | 'host-gw';
+/** With `none`, an add-on such as Flannel provides the pod network. */
+export type PodNetworkBackend = 'vxlan' | 'host-gw' | 'none';
 
 export const configurationVersion = 'wherry.io/v1';
-export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw'];
+export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw', 'none'];
 export const apiPort = 6443;
 
 export function defaultClusterConfiguration(): ClusterConfiguration {

@@ -7,7 +7,7 @@ const host: Host = {
   role: 'worker',
   nodeName: 'a',
   nodeIp: '192.0.2.1',
-  dockerEndpoint: 'unix:///x',
+  runtimeEndpoint: 'unix:///x',
   cluster: defaultClusterConfiguration(),
   complete: true,
 };

@@ -1,6 +1,7 @@
 import { bool, type CommandSpec, defineCommand, duration, int, list, string, UsageError } from '@wherry/command-line';
 import { hostDefaults, readConfigurationFile, requireRoot } from '../host/host-defaults.ts';
-import { liveRestoreFlag } from '../host/live-restore.ts';
+import { defaultRuntime, givenRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
+import { liveRestoreFlag } from '../runtimes/live-restore.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { initOptions, initProblems } from './init-options.ts';
 import { init } from './init.ts';
@@ -31,11 +32,10 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
     'pod-network-cidr': string('CIDR range for the IP addresses of pods (default 10.244.0.0/16)'),
     'service-cidr': string('CIDR range for the cluster IPs of Services (default 10.96.0.0/16)'),
     'pod-network-backend': string(
-      'How to connect pods on different nodes: vxlan (tunnels) or host-gw (routes; all nodes must be in one network segment) (default vxlan)',
+      'How to connect pods on different nodes: vxlan (tunnels), host-gw (routes; all nodes must be in one network segment) or none (you install a network add-on) (default vxlan)',
     ),
     'node-name': string("Name of the node (default: the host's name)"),
-    'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
-    'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
+    ...runtimeFlags,
     ...liveRestoreFlag,
     'upload-certs': bool(
       'Upload the certificates that control planes share, encrypted, to a Secret that expires after two hours',
@@ -59,6 +59,7 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
     const given = (name: keyof typeof flags): string | undefined =>
       changed(name) ? (flags[name] as string) : undefined;
     const nodeIp = given('apiserver-advertise-address') ?? given('node-ip');
+    const paths = clusterPaths(flags.home || undefined);
     const options = initOptions(
       {
         controlPlaneEndpoint: given('control-plane-endpoint'),
@@ -68,7 +69,7 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
         serviceCidr: given('service-cidr'),
         backend: given('pod-network-backend'),
         nodeName: given('node-name'),
-        dockerEndpoint: given('container-runtime-endpoint') ?? given('cri-socket'),
+        runtimeEndpoint: givenRuntime(flags),
         certificateKey: given('certificate-key'),
         token: given('token'),
         tokenTtlMs: changed('token-ttl') ? flags['token-ttl'] : undefined,
@@ -76,10 +77,9 @@ wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs`,
         backupRetention: changed('backup-retention') ? flags['backup-retention'] : undefined,
       },
       readConfigurationFile(flags.config, 'init'),
-      hostDefaults(nodeIp),
+      { ...hostDefaults(nodeIp), runtimeEndpoint: givenRuntime(flags) ?? (await defaultRuntime(paths)) },
     );
     failOnProblems(initProblems(options));
-    const paths = clusterPaths(flags.home || undefined);
     const more = { uploadCerts: flags['upload-certs'], ignorePreflightErrors: flags['ignore-preflight-errors'] };
     out(await withPlainErrors(() => init({ ...options, ...more, paths, liveRestore: flags['docker-live-restore'] })));
   },

@@ -3,7 +3,7 @@ import { type JoinFlags, joinOptions, joinProblems } from '../join/join-options.
 import { defaultClusterConfiguration } from './cluster-configuration.ts';
 import { type InitFlags, initOptions, initProblems } from './init-options.ts';
 
-const defaults = { nodeName: 'Host', nodeIp: '192.0.2.1', dockerEndpoint: 'unix:///var/run/docker.sock' };
+const defaults = { nodeName: 'Host', nodeIp: '192.0.2.1', runtimeEndpoint: 'unix:///var/run/docker.sock' };
 const init = (flags: InitFlags = {}, file = {}) => initOptions(flags, file, defaults);
 const cluster = defaultClusterConfiguration();
 
@@ -13,7 +13,7 @@ test('works without any flags', () => {
     nodeName: 'host',
     nodeIp: '192.0.2.1',
     followsAddress: true,
-    dockerEndpoint: 'unix:///var/run/docker.sock',
+    runtimeEndpoint: 'unix:///var/run/docker.sock',
     cluster,
     certificateKey: undefined,
     token: undefined,
@@ -29,7 +29,7 @@ test('prefers flags to the file, and the file to the default values', () => {
   };
   expect(init({}, file)).toMatchObject({
     nodeName: 'a',
-    dockerEndpoint: 'unix:///run/x.sock',
+    runtimeEndpoint: 'unix:///run/x.sock',
     tokenTtlMs: 3_600_000,
     cluster: { podNetwork: { backend: 'host-gw' } },
   });
@@ -53,7 +53,7 @@ test.each([
   [{ nodeName: '' }, '--node-name: ""'],
   [{ nodeIp: '192.0.2.256' }, '--node-ip: "192.0.2.256" is not an IPv4 address'],
   [{ nodeIp: '10.244.1.1' }, 'the address 10.244.1.1 of this host is in the CIDR range of pods or Services'],
-  [{ dockerEndpoint: 'tcp://x:1' }, 'must be of the form unix:///'],
+  [{ runtimeEndpoint: 'tcp://x:1' }, 'a socket of the form unix:///'],
   [{ token: 'abc' }, '--token: the bootstrap token was not of the form'],
   [{ tokenTtlMs: -1 }, '--token-ttl'],
   [{ certificateKey: 'abcd' }, '--certificate-key: the key must have 64 hexadecimal digits'],

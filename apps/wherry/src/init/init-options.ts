@@ -1,6 +1,7 @@
 import { parseDuration, parseIp } from '@wherry/basics';
 import { bootstrapTokenPattern } from '../bootstrap/token.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { runtimeProblems, toSocketUrl } from '../runtimes/choose-runtime.ts';
 import { type ExtraArg, extraArgsProblems } from '../settings/extra-args.ts';
 import { removeEmptyFields } from '../settings/without-empty.ts';
 import {
@@ -19,8 +20,8 @@ export interface InitOptions {
   nodeIp: string;
   /** Whether neither a flag nor the configuration file gave the address. */
   followsAddress: boolean;
-  /** URL of the Docker engine's socket, with the scheme unix://. */
-  dockerEndpoint: string;
+  /** URL of the socket of the container runtime, with the scheme unix://. */
+  runtimeEndpoint: string;
   cluster: ClusterConfiguration;
   kubeletExtraArgs?: ExtraArg[] | undefined;
   uploadCerts: boolean;
@@ -42,7 +43,7 @@ export interface InitFlags {
   serviceCidr?: string | undefined;
   backend?: string | undefined;
   nodeName?: string | undefined;
-  dockerEndpoint?: string | undefined;
+  runtimeEndpoint?: string | undefined;
   certificateKey?: string | undefined;
   token?: string | undefined;
   tokenTtlMs?: number | undefined;
@@ -53,7 +54,7 @@ export interface InitFlags {
 export interface HostDefaults {
   nodeName: string;
   nodeIp: string;
-  dockerEndpoint: string;
+  runtimeEndpoint: string;
 }
 
 const defaultTtlMs = 24 * 3_600_000;
@@ -72,7 +73,7 @@ export function initOptions(
     nodeName: (flags.nodeName ?? init.nodeRegistration?.name ?? defaults.nodeName).toLowerCase(),
     nodeIp,
     followsAddress: givenIp === undefined,
-    dockerEndpoint: toSocketUrl(flags.dockerEndpoint ?? init.nodeRegistration?.criSocket ?? defaults.dockerEndpoint),
+    runtimeEndpoint: toSocketUrl(flags.runtimeEndpoint ?? init.nodeRegistration?.criSocket ?? defaults.runtimeEndpoint),
     cluster: clusterFromFlags(flags, file.cluster ?? defaultClusterConfiguration(), nodeIp),
     kubeletExtraArgs: init.nodeRegistration?.kubeletExtraArgs,
     certificateKey: flags.certificateKey ?? init.certificateKey,
@@ -105,7 +106,7 @@ export function initProblems(options: ReturnType<typeof initOptions>): string[] 
   ];
 }
 
-export function hostProblems({ nodeName, nodeIp, dockerEndpoint }: HostDefaults): string[] {
+export function hostProblems({ nodeName, nodeIp, runtimeEndpoint }: HostDefaults): string[] {
   return [
     ...(/^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$/.test(nodeName) && nodeName.length <= 253
       ? []
@@ -115,11 +116,7 @@ export function hostProblems({ nodeName, nodeIp, dockerEndpoint }: HostDefaults)
     ...(parseIp(nodeIp)?.family !== 4 || nodeIp.startsWith('0.')
       ? [`--node-ip: ${JSON.stringify(nodeIp)} is not an IPv4 address`]
       : []),
-    ...(dockerEndpoint.startsWith('unix:///')
-      ? []
-      : [
-          `--container-runtime-endpoint: ${JSON.stringify(dockerEndpoint)} must be of the form unix:///path/to/docker.sock`,
-        ]),
+    ...runtimeProblems(runtimeEndpoint),
   ];
 }
 
@@ -154,11 +151,6 @@ function clusterFromFlags(flags: InitFlags, given: ClusterConfiguration, nodeIp:
 function isOwnEndpoint(endpoint: string, nodeIp: string): boolean {
   const parsed = parseEndpoint(endpoint);
   return parsed?.host === nodeIp && parsed.port === 6443;
-}
-
-/** Converts a path to the URL of a socket, because upstream's tools accept both. */
-export function toSocketUrl(text: string): string {
-  return text.startsWith('/') ? `unix://${text}` : text;
 }
 
 /** Parses the lifetime of a token. The result is NaN if the format is invalid. */

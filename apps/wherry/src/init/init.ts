@@ -12,10 +12,11 @@ import {
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, writeHost } from '../host/host.ts';
-import { enableLiveRestore } from '../host/live-restore.ts';
+import { applyRegistries } from '../runtimes/apply-registries.ts';
+import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
-import { checkHost } from '../life-cycle/check-host.ts';
+import { checkHost, checkPodNetworkPlugins } from '../life-cycle/check-host.ts';
 import {
   hostAdminClient,
   readCaCertificate,
@@ -39,8 +40,9 @@ export async function init(options: InitOptions): Promise<string> {
   const warnings = await checkHost('init', { ...options, role: host.role });
   failOnProblems(rangeConflicts(cluster, hostNetworks()));
   for (const warning of warnings) progress.warn(warning);
+  await checkPodNetworkPlugins(host, options.ignorePreflightErrors, progress);
   await checkHostFlags(paths, host);
-  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(host.dockerEndpoint));
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(host.runtimeEndpoint));
   writeHost(paths, host);
   const token = options.token ?? generateBootstrapToken();
   const certificateKey = options.uploadCerts ? (options.certificateKey ?? generateCertificateKey()) : undefined;
@@ -52,17 +54,18 @@ export async function init(options: InitOptions): Promise<string> {
     token,
     hash: caCertHash(readCaCertificate(paths)),
     certificateKey,
+    needsNetwork: cluster.podNetwork.backend === 'none',
     adminKubeconfig: paths.adminKubeconfig,
   });
 }
 
 /** Describes a host that is the only member of its store. */
 export function firstControlPlane(
-  options: Pick<Host, 'nodeName' | 'nodeIp' | 'followsAddress' | 'dockerEndpoint' | 'kubeletExtraArgs' | 'cluster'>,
+  options: Pick<Host, 'nodeName' | 'nodeIp' | 'followsAddress' | 'runtimeEndpoint' | 'kubeletExtraArgs' | 'cluster'>,
 ): Host {
-  const { nodeName, nodeIp, followsAddress, dockerEndpoint, kubeletExtraArgs, cluster } = options;
+  const { nodeName, nodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs, cluster } = options;
   const store = { initialCluster: [`${nodeName}=${hostControlPlane(options).peerUrl}`], state: 'new' as const };
-  const node = { nodeName, nodeIp, followsAddress, dockerEndpoint, kubeletExtraArgs };
+  const node = { nodeName, nodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs };
   return { role: 'control-plane', ...node, cluster, store, complete: false };
 }
 
@@ -81,6 +84,7 @@ interface FirstStart {
 export async function startFirstControlPlane(paths: ClusterPaths, host: Host, start: FirstStart): Promise<void> {
   const { token, ttlMs, description, certificateKey, configuration } = start;
   const progress = new Progress();
+  await applyRegistries(progress, paths, host.runtimeEndpoint);
   const context = beginSetup(paths, host, progress);
   const apiservers = [`${host.nodeIp}:6443`];
   await prepareControlPlane(context, apiservers);

@@ -2,7 +2,8 @@ import { bool, type CommandSpec, defineCommand, list, string, UsageError } from 
 import { addressToward } from '../host/host-address.ts';
 import { hostDefaults, readConfigurationFile, requireRoot } from '../host/host-defaults.ts';
 import { readHost } from '../host/host.ts';
-import { liveRestoreFlag } from '../host/live-restore.ts';
+import { defaultRuntime, givenRuntime, runtimeChangeProblems, runtimeFlags } from '../runtimes/choose-runtime.ts';
+import { liveRestoreFlag } from '../runtimes/live-restore.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { parseEndpoint } from '../init/cluster-configuration.ts';
 import { withPlainErrors, failOnProblems } from '../init/host-checks.ts';
@@ -49,8 +50,7 @@ wherry join 192.0.2.20:6443`,
       'IP address at which other hosts reach this one (default: the address from which it reaches HOST)',
     ),
     'apiserver-advertise-address': string('Alias of --node-ip'),
-    'container-runtime-endpoint': string('Socket of the Docker engine (default unix:///var/run/docker.sock)'),
-    'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
+    ...runtimeFlags,
     ...liveRestoreFlag,
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
     config: string('YAML file with a JoinConfiguration; flags take precedence over the file'),
@@ -77,12 +77,13 @@ wherry join 192.0.2.20:6443`,
         certificateKey: given('certificate-key'),
         nodeName: given('node-name'),
         nodeIp,
-        dockerEndpoint: given('container-runtime-endpoint') ?? given('cri-socket'),
+        runtimeEndpoint: givenRuntime(flags),
       },
       readConfigurationFile(flags.config, 'join').join,
-      member ?? hostDefaults(nodeIp),
+      member ?? { ...hostDefaults(nodeIp), runtimeEndpoint: givenRuntime(flags) ?? (await defaultRuntime(paths)) },
     );
     failOnProblems(joinProblems(parsed, member !== undefined));
+    failOnProblems(runtimeChangeProblems(parsed.runtimeEndpoint, member?.runtimeEndpoint, 'reset'));
     const source = parsed.followsAddress ? await addressToward(parseEndpoint(parsed.endpoint)!.host) : undefined;
     const more = { ignorePreflightErrors: flags['ignore-preflight-errors'], liveRestore: flags['docker-live-restore'] };
     const options = { ...parsed, ...more, paths, nodeIp: source ?? parsed.nodeIp };

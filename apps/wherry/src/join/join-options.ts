@@ -5,7 +5,8 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { parseEndpoint } from '../init/cluster-configuration.ts';
 import type { JoinConfiguration } from '../init/configuration-file.ts';
 import { type ExtraArg, extraArgsProblems } from '../settings/extra-args.ts';
-import { toSocketUrl, type HostDefaults, hostProblems, certificateKeyProblems } from '../init/init-options.ts';
+import { toSocketUrl } from '../runtimes/choose-runtime.ts';
+import { type HostDefaults, hostProblems, certificateKeyProblems } from '../init/init-options.ts';
 
 export interface JoinOptions {
   paths: ClusterPaths;
@@ -19,8 +20,8 @@ export interface JoinOptions {
   nodeIp: string;
   /** Whether neither a flag nor the configuration file gave the address. */
   followsAddress: boolean;
-  /** URL of the Docker engine's socket, with the scheme unix://. */
-  dockerEndpoint: string;
+  /** URL of the socket of the container runtime, with the scheme unix://. */
+  runtimeEndpoint: string;
   certificateKey: string | undefined;
   kubeletExtraArgs?: ExtraArg[] | undefined;
   ignorePreflightErrors: readonly string[];
@@ -38,7 +39,7 @@ export interface JoinFlags {
   certificateKey?: string | undefined;
   nodeName?: string | undefined;
   nodeIp?: string | undefined;
-  dockerEndpoint?: string | undefined;
+  runtimeEndpoint?: string | undefined;
 }
 
 /** Combines the options. Flags take precedence over the configuration file, and the file over the defaults. */
@@ -59,7 +60,7 @@ export function joinOptions(
     nodeName: (flags.nodeName ?? file.nodeRegistration?.name ?? defaults.nodeName).toLowerCase(),
     nodeIp: givenIp ?? defaults.nodeIp,
     followsAddress: givenIp === undefined,
-    dockerEndpoint: toSocketUrl(flags.dockerEndpoint ?? file.nodeRegistration?.criSocket ?? defaults.dockerEndpoint),
+    runtimeEndpoint: toSocketUrl(flags.runtimeEndpoint ?? file.nodeRegistration?.criSocket ?? defaults.runtimeEndpoint),
     certificateKey: flags.certificateKey ?? file.controlPlane?.certificateKey,
     kubeletExtraArgs: file.nodeRegistration?.kubeletExtraArgs,
   };

@@ -4,11 +4,12 @@ import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, readHost, writeHost } from '../host/host.ts';
-import { enableLiveRestore } from '../host/live-restore.ts';
+import { applyRegistries } from '../runtimes/apply-registries.ts';
+import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import { Progress } from '../host/progress.ts';
 import { rangeConflicts, isClusterAddress } from '../init/cluster-configuration.ts';
 import { failOnProblems } from '../init/host-checks.ts';
-import { checkHost } from '../life-cycle/check-host.ts';
+import { checkHost, checkPodNetworkPlugins } from '../life-cycle/check-host.ts';
 import { beginSetup } from '../life-cycle/start-daemons.ts';
 import { findNode, isNodeReady, startNode } from '../life-cycle/start-node.ts';
 import { registerControlPlane, checkSharedFiles, joinControlPlane, fetchSharedFiles } from './join-control-plane.ts';
@@ -19,7 +20,7 @@ const rangeConflictFix = 'use another network on this host, or create the cluste
 
 /** Joins this host to a cluster. It is safe to run it again if it was interrupted. */
 export async function join(options: JoinOptions): Promise<string> {
-  const { paths, role, nodeName, nodeIp, dockerEndpoint, kubeletExtraArgs, token } = options;
+  const { paths, role, nodeName, nodeIp, runtimeEndpoint, kubeletExtraArgs, token } = options;
   const progress = new Progress();
   const printWarnings = (lines: readonly string[]): void => lines.forEach((line) => progress.warn(line));
   const hostWarnings = await checkHost('join', options);
@@ -43,15 +44,17 @@ export async function join(options: JoinOptions): Promise<string> {
       `the address ${nodeIp} of this host is in the CIDR range of the cluster's pods or Services; ${rangeConflictFix}`,
     ]);
 
-  const node = { role, nodeName, nodeIp, followsAddress: options.followsAddress, dockerEndpoint, kubeletExtraArgs };
+  const node = { role, nodeName, nodeIp, followsAddress: options.followsAddress, runtimeEndpoint, kubeletExtraArgs };
   const host: Host = { ...node, cluster, store: readHost(paths)?.store, complete: false };
+  await checkPodNetworkPlugins(host, options.ignorePreflightErrors, progress);
   await checkHostFlags(paths, host);
   if (role === 'control-plane')
     await progress.step('certificates of control planes', () =>
       fetchSharedFiles(bootstrap, paths.pki, options.certificateKey),
     );
-  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(dockerEndpoint));
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   writeHost(paths, host);
+  await applyRegistries(progress, paths, runtimeEndpoint);
   const context = beginSetup(paths, host, progress);
   await writePublicFile(joinPath(paths.pki, 'ca.crt'), caPem);
   const isControlPlane = role === 'control-plane';

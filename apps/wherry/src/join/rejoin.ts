@@ -22,7 +22,7 @@ import { hasAddress } from '../host/host-address.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, writeHost } from '../host/host.ts';
 import { certificateUser, changeServers, writeKubeconfig } from '../host/kubeconfigs.ts';
-import { enableLiveRestore } from '../host/live-restore.ts';
+import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { requireHost } from '../host/single-host.ts';
@@ -65,7 +65,7 @@ export async function rejoin(options: JoinOptions): Promise<string> {
       pairs = await requestCertificates({ servers, ca: caPem, token }, nodeName);
     });
   }
-  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(host.dockerEndpoint));
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(host.runtimeEndpoint));
   using _lock = await lockHost(paths);
   if (pairs !== undefined) await saveCredentials(paths, caPem, servers, pairs);
   changeServers(paths, () => servers);

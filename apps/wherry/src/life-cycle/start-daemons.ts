@@ -9,7 +9,6 @@ import { type DaemonManager, alreadyRunning } from '../daemon-managers/daemon-ma
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Component } from '../daemons/components.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { dockerClient } from '../host/docker-engine.ts';
 import { type Host, isSingleHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -37,7 +36,7 @@ export interface SetupContext extends DaemonContext {
 export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): SetupContext {
   for (const folder of [paths.state, paths.config, paths.run, paths.log]) mkdirSync(folder, { recursive: true });
   saveSysctls(paths);
-  const images = buildAppImages(dockerClient(host.dockerEndpoint), paths, isSingleHost(host) ? 'content' : 'shared');
+  const images = buildAppImages(host.runtimeEndpoint, paths, isSingleHost(host) ? 'content' : 'shared');
   return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
 }
 

@@ -48,11 +48,19 @@ export function waitForNode(
   client: RestClient,
   sinceMs = 0,
 ): Promise<void> {
+  let state = 'Ready';
   const findProblem = async (): Promise<string | undefined> => {
     try {
       const node = await findNode(client, host.nodeName);
       if (node !== undefined && isNodeReadySince(node, sinceMs)) return undefined;
       const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+      if (
+        host.cluster.podNetwork.backend === 'none' &&
+        /^container runtime network not ready/.test(ready?.message ?? '')
+      ) {
+        state = 'registered; it needs a network add-on';
+        return undefined;
+      }
       return ready?.message ?? 'the kubelet has not registered the node';
     } catch (error) {
       if (!isTemporaryFailure(error)) throw error;
@@ -62,7 +70,7 @@ export function waitForNode(
   return progress.step(`node ${host.nodeName}`, async () => {
     const limits = { idleTimeoutMs: 120_000, maxRestarts: Infinity };
     const failure = await waitForDaemon(daemons, 'kubelet', findProblem, limits);
-    if (failure === undefined) return 'Ready';
+    if (failure === undefined) return state;
     throw new Error(`node ${host.nodeName} is not Ready after ${failure.seconds} s: ${failure.problem}`);
   });
 }

@@ -1,18 +1,14 @@
 import { rmSync } from 'node:fs';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { stopRunningDaemons } from '../daemons/processes.ts';
-import { dockerClient, isEngineRunning } from '../host/docker-engine.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import {
-  removeContainers,
-  removeImages,
-  removeIptablesRules,
-  removePodNetworkInterfaces,
-} from '../reset/clean-host.ts';
+import { removeContainers, removeIptablesRules, removePodNetworkInterfaces } from '../reset/clean-host.ts';
 import { unmountPods } from '../reset/mounts.ts';
 import { removePodCgroups } from '../reset/remove-cgroups.ts';
 import { type RemovalOptions, removeFiles } from '../reset/remove-files.ts';
 import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
+import { undoRegistries } from '../runtimes/apply-registries.ts';
+import { openHostRuntime } from '../runtimes/open-runtime.ts';
 import { restoreSysctls } from './sysctls.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
@@ -36,20 +32,21 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
 
 /**
  * Removes the containers, images, rules, links and mounts of a stopped cluster, and restores the kernel settings.
- * @returns false if containers may remain, because the Docker engine does not answer
+ * @returns false if containers may remain, because the runtime does not answer
  */
-export async function undoHostChanges(step: Step, paths: ClusterPaths, dockerEndpoint: string): Promise<boolean> {
-  const hasEngine = await isEngineRunning(dockerEndpoint);
-  if (hasEngine) {
-    await step('containers', () => removeContainers(dockerClient(dockerEndpoint), paths));
-    await step('images', () => removeImages(dockerClient(dockerEndpoint)));
+export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEndpoint: string): Promise<boolean> {
+  const runtime = await openHostRuntime(runtimeEndpoint);
+  if (runtime !== undefined) {
+    await step('containers', () => removeContainers(runtime, paths));
+    await step('images', () => runtime.removeImages());
   }
+  await undoRegistries(step, paths, runtimeEndpoint);
   await step('cgroups', () => removePodCgroups(paths));
   await step('iptables rules', removeIptablesRules);
   await step('pod network', removePodNetworkInterfaces);
   await step('mounts', () => unmountPods(paths));
   await step('kernel settings', async () => restoreSysctls(paths));
-  return hasEngine;
+  return runtime !== undefined;
 }
 
 /** Removes the files of a stopped cluster, and lists those that are kept. */

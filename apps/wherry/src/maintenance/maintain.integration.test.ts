@@ -27,7 +27,7 @@ let ca: KeyPair;
 
 beforeEach(async () => {
   paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-maintain-')));
-  const node = { nodeName: 'a', nodeIp: '192.0.2.1', dockerEndpoint: '', cluster: defaultClusterConfiguration() };
+  const node = { nodeName: 'a', nodeIp: '192.0.2.1', runtimeEndpoint: '', cluster: defaultClusterConfiguration() };
   const host = { ...firstControlPlane(node), complete: true };
   writeHost(paths, host);
   ({ ca } = await ensureControlPlaneCertificates(paths, host, made));

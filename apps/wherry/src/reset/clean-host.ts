@@ -1,97 +1,42 @@
-import type Docker from 'dockerode';
-import { existsSync, rmSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { retry, runProgram } from '@wherry/basics';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { runProgram } from '@wherry/basics';
+import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
 import { diff, Iptables } from '@wherry/node-iptables';
-import { buildContainer, buildContainerPrefix } from '../addons/node-image.ts';
 import { programPath } from '../daemons/program-path.ts';
 import { routeProtocol } from '../doctor/check-ranges.ts';
 import { isOnPath } from '../host/packages.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import type { HostRuntime } from '../runtimes/host-runtime.ts';
+import { logFolders } from '../runtimes/pod-logs.ts';
 import { mountPoints } from './mounts.ts';
 import { removeIfEmpty } from './remove-folder.ts';
 
-const wherryLabel = 'io.wherry=true';
 const bridge = 'wherry0';
 /** Name of the VXLAN interface to the pods of other nodes. */
 const tunnel = 'wherry.1';
-const removalTimeoutMs = 30_000;
+const pluginTimeoutMs = 30_000;
 
-/** Removes the containers of this cluster's kubelet. Containers of other clusters on the same host are kept. */
-export async function removeContainers(engine: Docker, paths: ClusterPaths): Promise<string> {
-  const label = [wherryLabel, `io.wherry.home=${join(paths.state, 'kubelet')}`];
-  const containers = await engine.listContainers({ all: true, filters: { label } });
-  for (const { Id, Labels } of containers) {
-    await removeContainer(engine.getContainer(Id));
-    removeLogLinks(paths.podLogs, Id, Labels);
-  }
-  await removeAbandonedBuilds(engine);
+export async function removeContainers(runtime: HostRuntime, paths: ClusterPaths): Promise<string> {
+  const warnings = await deleteAttachments(paths);
+  const count = await runtime.removeContainers(paths);
   // Other programs may have files there, and the folders may be mount points.
   const mounts = mountPoints();
   for (const folder of logFolders(paths.podLogs)) if (existsSync(folder)) removeIfEmpty(folder, mounts);
-  return `${containers.length} removed`;
+  return [`${count} removed`, ...warnings].join('; ');
 }
 
-/** Removes the containers in which a process was building an image when it was killed. */
-async function removeAbandonedBuilds(engine: Docker): Promise<void> {
-  const containers = await engine.listContainers({ all: true, filters: { name: [buildContainer] } });
-  for (const { Id, Names = [] } of containers) {
-    const name = Names.map((each) => each.replace(/^\//, '')).find((each) => each.startsWith(buildContainer));
-    const pid = Number.parseInt(name?.slice(buildContainer.length) ?? '', 10);
-    if (name !== undefined && !name.startsWith(buildContainerPrefix(pid)))
-      await removeContainer(engine.getContainer(Id));
-  }
-}
-
-/** Removes a container, or waits until it is gone if a kubelet that was stopped has already begun to remove it. */
-async function removeContainer(container: Docker.Container): Promise<void> {
-  const statusOf = (error: unknown): number | undefined => (error as { statusCode?: number }).statusCode;
-  const isTemporary = (error: unknown): boolean =>
-    statusOf(error) === 409 && (error as Error).message.includes('already in progress');
-  try {
-    await retry(() => container.remove({ force: true, v: true }), { timeoutMs: removalTimeoutMs, isTemporary });
-  } catch (error) {
-    if (statusOf(error) !== 404) throw error;
-  }
-}
-
-/** Removes the links to the log of a container that the kubelet created for log collectors. */
-function removeLogLinks(podLogs: string, id: string, labels: Readonly<Record<string, string>>): void {
-  const label = (name: string): string => labels[`io.kubernetes.${name}`] ?? '';
-  const [namespace, pod, container] = [label('pod.namespace'), label('pod.name'), label('container.name')];
-  const [, byContainer] = logFolders(podLogs);
-  rmSync(join(byContainer, `${pod}_${namespace}_${container}-${id}.log`), { force: true });
-  rmSync(join(podLogs, `${namespace}_${pod}_${label('pod.uid')}`), { recursive: true, force: true });
-}
-
-function logFolders(podLogs: string): [byPod: string, byContainer: string] {
-  return [podLogs, join(dirname(podLogs), 'containers')];
-}
-
-/** Removes the images that Wherry built, unless another cluster on this host has containers. */
-export async function removeImages(engine: Docker): Promise<string> {
-  const others = await engine.listContainers({ all: true, filters: { label: [wherryLabel] } });
-  if (others.length > 0)
-    return `kept, because ${others.length} containers of another Wherry cluster on this host may use them`;
-  const images = await engine.listImages({ all: true, filters: { label: [wherryLabel] } });
-  for (const { Id } of childrenFirst(images)) {
-    await engine
-      .getImage(Id)
-      .remove({ force: true })
-      .catch((error: unknown) => {
-        // Another command, such as a second "wherry down", has already removed it.
-        if ((error as { statusCode?: number }).statusCode !== 404) throw error;
-      });
-  }
-  return `${images.length} removed`;
-}
-
-/** Sorts images so that each one precedes its base image, which Docker does not remove while it is in use. */
-function childrenFirst(images: readonly Docker.ImageInfo[]): Docker.ImageInfo[] {
-  const parents = new Set(images.map(({ ParentId }) => ParentId));
-  const children = images.filter(({ Id }) => !parents.has(Id));
-  if (children.length === 0) return [...images];
-  return [...children, ...childrenFirst(images.filter(({ Id }) => parents.has(Id)))];
+/**
+ * Makes the CNI plugins release the addresses and host ports of Docker's sandboxes. Returns warnings, because a plugin
+ * that needs the stopped cluster must not prevent a reset.
+ */
+async function deleteAttachments(paths: ClusterPaths): Promise<string[]> {
+  const files = new AttachmentFiles(join(paths.state, 'kubelet'));
+  const warnings = new Set<string>();
+  const warn = (error: Error): void => void warnings.add(`the network of a pod may remain: ${error.message}`);
+  for (const attachment of await files.readAll((_, error) => warn(error)))
+    await deleteAttachment(attachment, pluginTimeoutMs).catch(warn);
+  return [...warnings];
 }
 
 /** Removes the iptables rules of kube-proxy and those of the kubelet, which have the prefix WHERRY-. */

@@ -16,6 +16,7 @@ import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { dockerHost } from '../runtimes/docker-host.ts';
 import { removeContainers } from './clean-host.ts';
 import { formatLeftovers } from './volume-data.ts';
 import { mountPoints, unmountPods } from './mounts.ts';
@@ -188,7 +189,7 @@ describe.runIf(process.getuid?.() === 0)('with mounted file systems', () => {
   test('keeps folders for the logs of pods that are mount points', async () => {
     const disks = ['log/pods', 'log/containers'].map(mount);
     const engine = { listContainers: async () => [] } as unknown as Docker;
-    expect(await removeContainers(engine, paths)).toBe('0 removed');
+    expect(await removeContainers(dockerHost(engine), paths)).toBe('0 removed');
     expect(mountPoints()).toEqual(expect.arrayContaining(disks));
   });
 

@@ -7,6 +7,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { findRunningDaemons } from '../host/running-daemons.ts';
 import { upSettingsFile } from '../host/single-host.ts';
 import { isKubeconfigRecord } from '../host/user-kubeconfig.ts';
+import { upRuntimePath } from '../runtimes/choose-runtime.ts';
 import { realPathOf } from './mounts.ts';
 import { removeFolder } from './remove-folder.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
@@ -33,6 +34,7 @@ export function removeFiles({ paths, customHome, deleteVolumes }: RemovalOptions
   for (const name of ['pulled-images.json', 'image-pull-records.json']) removeFolder(join(kubelet, name));
   for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
     for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));
+  removeFolder(upRuntimePath(paths));
   removeFolder(paths.pki);
   if (!customHome) removeFolder(paths.config);
   else if (existsSync(paths.config)) {

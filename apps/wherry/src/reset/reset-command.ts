@@ -1,9 +1,9 @@
 import { createInterface } from 'node:readline/promises';
 import { bool, CliError, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
 import { requireRoot } from '../host/host-defaults.ts';
-import { clusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
+import { clusterPaths } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
-import { toSocketUrl } from '../init/init-options.ts';
+import { givenRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
 import { reset } from './reset.ts';
 
 export const resetCommand: CommandSpec = defineCommand({
@@ -16,25 +16,23 @@ A control plane first removes its member from the store. Then the daemons, conta
 kernel settings, certificates and files are removed. The data of PersistentVolumes is kept; the command lists the
 directories with this data, and the claims that they belong to.
 
+--container-runtime is only used if the record of this host is missing or damaged.
+
 The Node object stays in the cluster. Delete it with "kubectl delete node NAME".`,
   flags: {
     force: bool('Reset the host without prompting for confirmation', false, { short: 'f' }),
     yes: bool('Do not ask for confirmation (same as --force)', false, { short: 'y' }),
     'delete-volumes': bool('Delete the data of PersistentVolumes as well'),
-    'container-runtime-endpoint': string(
-      'Socket of the Docker engine; only used if the record of this host is missing or damaged',
-      defaultDockerEndpoint,
-    ),
-    'cri-socket': string('Alias of --container-runtime-endpoint', '', { hidden: true }),
+    ...runtimeFlags,
     home: string('Directory of the cluster, if "init" or "join" was run with --home'),
   },
   run: async ({ flags, io }) => {
     requireRoot('wherry reset');
     const paths = clusterPaths(flags.home || undefined);
     if (!flags.force && !flags.yes) await confirm(io, paths.home, flags['delete-volumes']);
-    const dockerEndpoint = toSocketUrl(flags['cri-socket'] || flags['container-runtime-endpoint']);
+    const runtimeEndpoint = givenRuntime(flags);
     await withPlainErrors(() =>
-      reset({ paths, customHome: flags.home !== '', dockerEndpoint, deleteVolumes: flags['delete-volumes'] }),
+      reset({ paths, customHome: flags.home !== '', runtimeEndpoint, deleteVolumes: flags['delete-volumes'] }),
     );
   },
 });

@@ -2,19 +2,20 @@ import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { lockHost } from '../host/host-lock.ts';
 import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
+import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
+import { answeringRuntime, readUpRuntime } from '../runtimes/choose-runtime.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from './leave-store.ts';
 import type { RemovalOptions } from './remove-files.ts';
 
 const storeTimeoutMs = 10_000;
 
 export interface ResetOptions extends RemovalOptions {
-  /** URL of the Docker engine's socket, used if the host's record does not contain it. */
-  dockerEndpoint: string;
+  /** URL of the socket of the container runtime, used if the host's record does not contain it. */
+  runtimeEndpoint: string | undefined;
 }
 
 /**
@@ -22,7 +23,7 @@ export interface ResetOptions extends RemovalOptions {
  * failed step does not stop the others, so that it also works without a connection to the cluster.
  */
 export async function reset(options: ResetOptions): Promise<void> {
-  const { paths, dockerEndpoint: defaultDockerEndpoint } = options;
+  const { paths } = options;
   using _lock = await lockHost(paths);
   const host = readHostRecord(paths);
   const failures: string[] = [];
@@ -53,9 +54,16 @@ export async function reset(options: ResetOptions): Promise<void> {
       () => removeFromClusterInfo(paths, host, others),
       'the ConfigMap cluster-info lists this host until another control plane joins or leaves',
     );
-  const dockerEndpoint = host?.dockerEndpoint ?? defaultDockerEndpoint;
-  if (!(await undoHostChanges(step, paths, dockerEndpoint)) && host !== undefined)
-    failures.push(`containers: no Docker engine answers on ${dockerEndpoint}; start it and run "wherry reset" again`);
+  const runtimeEndpoint =
+    host?.runtimeEndpoint ??
+    options.runtimeEndpoint ??
+    readUpRuntime(paths) ??
+    (await answeringRuntime()) ??
+    defaultDockerEndpoint;
+  if (!(await undoHostChanges(step, paths, runtimeEndpoint)) && host !== undefined)
+    failures.push(
+      `containers: no container runtime answers on ${runtimeEndpoint}; start it and run "wherry reset" again`,
+    );
   if (failures.length === 0) await removeClusterFiles(step, 'reset', options);
   if (failures.length > 0)
     throw new CliError(

@@ -1,10 +1,10 @@
-import type Docker from 'dockerode';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { retry } from '@wherry/basics';
 import { ensureNodeImage } from '../addons/node-image.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import type { HostRuntime } from '../runtimes/host-runtime.ts';
 import { runWherry } from './run-wherry.ts';
 
 export const demoImage = 'wherry/demo:1';
@@ -13,16 +13,16 @@ const server = deployFilePath('demo/server.mjs');
 const programs = ['sh', 'cat', 'echo', 'env', 'hostname', 'id', 'ls', 'ps', 'sleep'];
 const curlTimeoutMs = 30_000;
 
-/** Builds the demo image from programs of this host. It shares the Node.js binary of `baseImage`, if given. */
-export async function buildDemoImage(docker: Docker, baseImage?: string): Promise<string> {
+/** Builds the demo image from programs of this host. The runtime must have the base image. */
+export async function buildDemoImage(runtime: HostRuntime): Promise<string> {
   const content = createHash('sha256').update(readFileSync(server)).update(process.version).digest('hex').slice(0, 16);
-  return ensureNodeImage(docker, {
+  return ensureNodeImage(runtime, {
     name: demoImage,
     content,
     script: { source: server, target: '/srv/server.mjs' },
-    programs: programs,
-    changes: ['WORKDIR /srv'],
-    baseImage,
+    programs,
+    workingDir: '/srv',
+    hasBase: true,
   });
 }
 

@@ -1,4 +1,3 @@
-import { stopEngine } from '../host/docker-engine.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
 import { defaultDockerEndpoint, clusterPaths } from '../host/paths.ts';
@@ -7,6 +6,8 @@ import { removeFromUserKubeconfig } from '../host/user-kubeconfig.ts';
 import { failOnProblems, multiHostConflict } from '../init/host-checks.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
 import { removeRunFiles } from '../reset/remove-files.ts';
+import { readUpRuntime } from '../runtimes/choose-runtime.ts';
+import { runtimeTitle, stopRuntime } from '../runtimes/ensure-runtime.ts';
 import { requireRootOnLinux } from './requirements.ts';
 
 export interface DownOptions {
@@ -25,8 +26,9 @@ export async function down(options: DownOptions): Promise<void> {
   const progress = new Progress();
   const step = progress.step.bind(progress);
   await stopDaemons(step, paths);
-  await undoHostChanges(step, paths, defaultDockerEndpoint);
-  await step('Docker engine', () => stopEngine(paths));
+  const runtime = readUpRuntime(paths) ?? defaultDockerEndpoint;
+  await undoHostChanges(step, paths, runtime);
+  await step(runtimeTitle(runtime), () => stopRuntime(paths, runtime));
   await step('kubeconfig', async () => removeFromUserKubeconfig(paths));
   if (options.keepData) return await step('logs and sockets (data kept)', async () => removeRunFiles(paths));
   await removeClusterFiles(step, 'down', { ...options, paths, customHome: options.home !== undefined });

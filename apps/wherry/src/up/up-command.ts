@@ -1,4 +1,5 @@
 import { bool, type CommandSpec, defineCommand, int, string } from '@wherry/command-line';
+import { givenRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
 import { readUpConfiguration } from './read-up-configuration.ts';
 import { up } from './up.ts';
 
@@ -12,6 +13,7 @@ It is safe to run the command again at any time: it starts daemons that have sto
 have changed.`,
   flags: {
     home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
+    ...runtimeFlags,
     'no-demo': bool('Do not deploy the demo application'),
     'control-planes': int(
       'Number of apiservers to run, each with its own member of the store (default 1, or the current number)',
@@ -25,6 +27,7 @@ have changed.`,
     up({
       settings: flags.config === '' ? undefined : readUpConfiguration(flags.config),
       home: flags.home || undefined,
+      runtimeEndpoint: givenRuntime(flags),
       demo: !flags['no-demo'],
       controlPlanes: changed('control-planes') ? flags['control-planes'] : undefined,
     }),

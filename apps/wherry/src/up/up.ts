@@ -7,7 +7,6 @@ import type { Component } from '../daemons/components.ts';
 import { countControlPlanes, desiredControlPlanes } from '../daemons/control-plane.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
 import { isBundle, userFacingCommand } from '../daemons/program-path.ts';
-import { dockerClient, ensureEngine, ensurePrograms } from '../host/docker-engine.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
@@ -15,10 +14,14 @@ import { Progress } from '../host/progress.ts';
 import { readUpSettings, writeUpSettings, singleHost } from '../host/single-host.ts';
 import { mergeIntoUserKubeconfig } from '../host/user-kubeconfig.ts';
 import { failOnProblems, multiHostConflict } from '../init/host-checks.ts';
+import { checkPodNetworkPlugins } from '../life-cycle/check-host.ts';
 import { describeStoreStatus } from '../life-cycle/join-store.ts';
 import { hostAdminClient, prepareControlPlane, startControlPlane } from '../life-cycle/start-control-plane.ts';
 import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
+import { applyRegistries } from '../runtimes/apply-registries.ts';
+import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../runtimes/choose-runtime.ts';
+import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../runtimes/ensure-runtime.ts';
 import type { Settings } from '../settings/settings.ts';
 import { startWatchdog } from '../supervisor/watchdog.ts';
 import { buildDemoImage, curlDemo, deployDemo } from './demo.ts';
@@ -37,6 +40,8 @@ export interface UpOptions {
   controlPlanes: number | undefined;
   /** Settings from --config; by default those of the last run. */
   settings?: Settings | undefined;
+  /** Socket of the container runtime; by default that of the last run, or the one that answers. */
+  runtimeEndpoint?: string | undefined;
   /** Whether to restart daemons that already run with the right flags. */
   renew?: boolean | undefined;
 }
@@ -48,16 +53,22 @@ export async function up(options: UpOptions): Promise<void> {
   failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
   const existingCount = countControlPlanes(paths);
   const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
-  const host = singleHost(controlPlanes, options.settings ?? readUpSettings(paths));
+  const recorded = readUpRuntime(paths);
+  const runtime = options.runtimeEndpoint ?? recorded ?? (await chooseUpRuntime());
+  failOnProblems([...runtimeProblems(runtime), ...runtimeChangeProblems(runtime, recorded, 'down')]);
+  const host = singleHost(controlPlanes, options.settings ?? readUpSettings(paths), undefined, runtime);
   await checkHostFlags(paths, host);
   using _lock = await lockHost(paths);
   const progress = new Progress();
   try {
-    await progress.step('programs', ensurePrograms);
-    await progress.step('Docker engine', () => ensureEngine(paths));
+    await progress.step('programs', () => ensurePrograms(runtime));
+    await progress.step(runtimeTitle(runtime), () => ensureRuntime(paths, runtime));
   } catch (error) {
     throw new Error(`${(error as Error).message}\n${playHint()}`);
   }
+  writeUpRuntime(paths, runtime);
+  await checkPodNetworkPlugins(host, [], progress);
+  await applyRegistries(progress, paths, runtime);
   // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
   const isExpanding = existingCount > 0 && controlPlanes > existingCount;
   const mustRestart = ({ app }: Component): boolean => options.renew === true || (isExpanding && app !== 'apiserver');
@@ -84,8 +95,8 @@ export async function up(options: UpOptions): Promise<void> {
 }
 
 async function runDemo({ paths, host, images, progress }: SetupContext): Promise<void> {
-  const baseImage = await images.base();
-  await progress.step('demo image', () => buildDemoImage(dockerClient(), baseImage));
+  const runtime = await images.base();
+  await progress.step('demo image', () => buildDemoImage(runtime));
   await progress.step('demo', () => deployDemo(paths));
   await progress.step('demo answers', async () => {
     const { clusterUrl, nodeUrl, answer } = await curlDemo(paths, host.nodeIp);

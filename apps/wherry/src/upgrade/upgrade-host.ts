@@ -3,14 +3,12 @@ import { poll } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
 import { statusOf } from '@wherry/command-line';
-import { contentHashOfImage } from '../addons/node-image.ts';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostDaemon } from '../daemons/host-daemons.ts';
-import { gatherDockerEngine } from '../doctor/gather-engine.ts';
+import { gatherRuntime } from '../doctor/gather-engine.ts';
 import { gatherDisks } from '../doctor/gather-host.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
-import { dockerClient } from '../host/docker-engine.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -56,7 +54,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   using _lock = await lockHost(paths);
   const progress = new Progress();
   await progress.step('disk space', async () => {
-    const disks = gatherDisks(paths, await gatherDockerEngine(host.dockerEndpoint));
+    const disks = gatherDisks(paths, await gatherRuntime(host.runtimeEndpoint));
     const { announcement, problems } = forecastEvictions(hostDaemon(paths, host, 'kubelet'), disks);
     if (!force) failOnProblems(problems);
     return announcement;
@@ -87,8 +85,8 @@ async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext
   let problems: string[] = [];
   await progress.step('pods of add-ons', async () => {
     const missing = await images.all();
-    const docker = dockerClient(host.dockerEndpoint);
-    const result = await replaceOutdatedPods(client, host, (image) => contentHashOfImage(docker, image));
+    const runtime = await images.base();
+    const result = await replaceOutdatedPods(client, host, (image) => runtime.contentOf(image));
     problems = [...missing, ...result.problems];
     return result.replaced.length > 0 ? `replaced ${result.replaced.join(', ')}` : 'current';
   });

@@ -269,7 +269,11 @@ const podFields: readonly Unsupported<PodTemplateSpec>[] = [
     ({ spec }) => hasItems(spec.resourceClaims),
   ],
   ...['ingress', 'egress'].map((direction) =>
-    metadataKey('annotations', `kubernetes.io/${direction}-bandwidth`, 'Wherry does not limit the bandwidth of pods'),
+    metadataKey(
+      'annotations',
+      `kubernetes.io/${direction}-bandwidth`,
+      'Wherry limits the bandwidth of pods only with a network add-on that has the CNI plugin bandwidth',
+    ),
   ),
 ];
 

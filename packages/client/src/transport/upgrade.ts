@@ -24,7 +24,7 @@ export function openUpgrade(
   url: URL,
   protocol: string,
   options: {
-    tls: TlsIdentity;
+    tls?: TlsIdentity;
     method?: string | undefined;
     headers: Readonly<Record<string, string | string[]>>;
     signal?: AbortSignal | undefined;

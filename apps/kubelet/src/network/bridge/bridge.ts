@@ -1,16 +1,17 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cidr, runProgram } from '@wherry/basics';
 import type { Iptables } from '@wherry/node-iptables';
 import type { Logger } from '../../logger.ts';
 import type { HostPort } from '../../pod/settings/host-ports.ts';
-import type { PodNetwork, SandboxKey } from '../network.ts';
+import { type PodNetwork, type RunningSandbox, type SandboxKey, sandboxKeyText } from '../network.ts';
 import { AddressAllocator } from './address-allocator.ts';
+import { writeCniConfiguration } from './cni-configuration.ts';
 import { runIpBatch } from './ip-commands.ts';
 import { mustParsePodRange, gatewayOf, macFromIp } from './pod-range.ts';
 import { bridgeName, podNetworkRules, syncRules, type NodeNetworkBackend, type PortMapping } from './rules.ts';
-import { setSysctl } from './sysctl.ts';
+import { enableForwarding, setSysctl } from './sysctl.ts';
 
 export interface BridgeOptions {
   /** Directory for the records of the pods' addresses. */
@@ -21,6 +22,8 @@ export interface BridgeOptions {
   readonly mtu: () => number;
   /** How pods on other nodes are reached. */
   readonly nodeNetwork: NodeNetworkBackend;
+  /** Defined if the runtime connects the sandboxes. The network then writes a CNI configuration for the bridge. */
+  readonly runtimeCni?: { configFolder(): string; problem(): string | undefined } | undefined;
   readonly iptables: Iptables;
   readonly log: Logger;
 }
@@ -34,7 +37,7 @@ export class BridgeNetwork implements PodNetwork {
   readonly #cidr: Cidr;
   readonly #addresses: AddressAllocator;
   /** Host ports by sandbox. */
-  readonly #ports = new Map<string, readonly PortMapping[]>();
+  readonly #ports = new Map<string, { readonly sandbox: SandboxKey; readonly mappings: readonly PortMapping[] }>();
   #syncing: Promise<void> = Promise.resolve();
   /** Sandboxes with a network interface. After a reboot, sandboxes have recorded addresses but no interfaces. */
   readonly #connected = new Set<string>();
@@ -46,7 +49,8 @@ export class BridgeNetwork implements PodNetwork {
     this.#options = options;
     this.#cidr = mustParsePodRange(options.podCidr);
     this.#addresses = addresses;
-    for (const key of addresses.holders()) if (linkExists(hostInterfaceName(key))) this.#connected.add(keyText(key));
+    for (const key of addresses.holders())
+      if (linkExists(hostInterfaceName(key))) this.#connected.add(sandboxKeyText(key));
   }
 
   /** Reads the recorded addresses, and creates missing parts of the network. */
@@ -68,6 +72,10 @@ export class BridgeNetwork implements PodNetwork {
     return this.#options.podCidr;
   }
 
+  get problem(): string | undefined {
+    return this.#options.runtimeCni?.problem();
+  }
+
   /** Removes the bridge's address, because the node has got another range. */
   async abandonRange(): Promise<void> {
     if (linkExists(bridgeName)) await runIpBatch([`addr flush dev ${bridgeName} scope global`]);
@@ -75,18 +83,17 @@ export class BridgeNetwork implements PodNetwork {
 
   /** Creates the bridge, and sets its sysctls and iptables rules, if anything is missing. */
   async ensure(): Promise<void> {
-    const { mtu, log } = this.#options;
+    const { mtu, log, runtimeCni, podCidr, dir } = this.#options;
     const gateway = gatewayOf(this.#cidr);
     // The bridge gets a fixed MAC address. Otherwise it would use the address of one of its interfaces, and change it
     // when that pod ends.
     const lines = linkExists(bridgeName) ? [] : [`link add ${bridgeName} address ${macFromIp(gateway)} type bridge`];
     const address = `addr replace ${gateway}/${this.#cidr.prefix} dev ${bridgeName}`;
     await runIpBatch([...lines, address, `link set ${bridgeName} mtu ${mtu()} up`]);
-    await setSysctl('net/ipv4/ip_forward', '1', log);
+    await enableForwarding(log);
     // route_localnet makes host ports available on 127.0.0.1.
     await setSysctl(`net/ipv4/conf/${bridgeName}/route_localnet`, '1', log);
-    if (!existsSync('/proc/sys/net/bridge')) await runProgram('modprobe', ['br_netfilter']);
-    await setSysctl('net/bridge/bridge-nf-call-iptables', '1', log);
+    if (runtimeCni) await writeCniConfiguration(runtimeCni.configFolder(), { podCidr, mtu: mtu(), dir });
     this.#hasInheritedRules = false;
     await this.#syncRules();
   }
@@ -95,29 +102,30 @@ export class BridgeNetwork implements PodNetwork {
   #syncRules(): Promise<void> {
     if (this.#hasInheritedRules) return Promise.resolve();
     const { iptables, podCidr, clusterCidr, nodeNetwork } = this.#options;
-    const sync = (): Promise<void> =>
-      syncRules(iptables, podNetworkRules(podCidr, clusterCidr, nodeNetwork, [...this.#ports.values()].flat()));
+    const ports = () => [...this.#ports.values()].flatMap(({ mappings }) => mappings);
+    const sync = (): Promise<void> => syncRules(iptables, podNetworkRules(podCidr, clusterCidr, nodeNetwork, ports()));
     this.#syncing = this.#syncing.then(sync, sync);
     return this.#syncing;
   }
 
-  async expose(sandbox: SandboxKey, ports: readonly HostPort[]): Promise<void> {
-    const key = keyText(sandbox);
-    const address = this.#addresses.find(sandbox.podUid, sandbox.attempt);
-    if (ports.length === 0 || address === undefined || this.#ports.has(key)) return;
-    this.#ports.set(
-      key,
-      ports.map((port) => ({ ...port, address })),
-    );
+  async expose(sandbox: SandboxKey, address: string, ports: readonly HostPort[]): Promise<void> {
+    const key = sandboxKeyText(sandbox);
+    if (ports.length === 0 || this.#ports.has(key)) return;
+    this.#ports.set(key, { sandbox, mappings: ports.map((port) => ({ ...port, address })) });
     await this.#syncRules();
   }
 
-  reserve(sandbox: SandboxKey): Promise<string> {
-    return this.#addresses.reserve(sandbox, this.#cidr);
+  async reserve(sandbox: SandboxKey): Promise<string | undefined> {
+    return this.#options.runtimeCni ? undefined : this.#addresses.reserve(sandbox, this.#cidr);
   }
 
-  async setUp(sandbox: SandboxKey, pid: number): Promise<void> {
+  async setUp(sandbox: SandboxKey, { pid }: Pick<RunningSandbox, 'pid'>): Promise<void> {
     const address = await this.reserve(sandbox);
+    if (address !== undefined) await this.#connect(sandbox, address, pid);
+    this.#hasInheritedRules = false;
+  }
+
+  async #connect(sandbox: SandboxKey, address: string, pid: number): Promise<void> {
     const link = hostInterfaceName(sandbox);
     const mtu = this.#options.mtu();
     // The MAC address is derived from the IP address, so neighbour caches stay correct when the IP address is reused.
@@ -135,39 +143,34 @@ export class BridgeNetwork implements PodNetwork {
       `route add default via ${gatewayOf(this.#cidr)}`,
     ];
     await runIpBatch(inside, pid);
-    this.#connected.add(keyText(sandbox));
-    this.#hasInheritedRules = false;
+    this.#connected.add(sandboxKeyText(sandbox));
   }
 
   async tearDown(sandbox: SandboxKey): Promise<void> {
     const link = hostInterfaceName(sandbox);
-    this.#connected.delete(keyText(sandbox));
+    this.#connected.delete(sandboxKeyText(sandbox));
     // The kernel deletes the interface together with the pod's network namespace, possibly at the same time.
     if (linkExists(link)) {
       await runProgram('ip', ['link', 'del', link]).catch((error: unknown) => {
         if (linkExists(link)) throw error;
       });
     }
-    if (this.#ports.delete(keyText(sandbox))) await this.#syncRules();
+    if (this.#ports.delete(sandboxKeyText(sandbox))) await this.#syncRules();
     await this.#addresses.release(sandbox);
   }
 
   address(podUid: string, attempt: number): string | undefined {
-    return this.#connected.has(keyText({ podUid, attempt })) ? this.#addresses.find(podUid, attempt) : undefined;
+    return this.#connected.has(sandboxKeyText({ podUid, attempt })) ? this.#addresses.find(podUid, attempt) : undefined;
   }
 
   holders(): SandboxKey[] {
-    return this.#addresses.holders();
+    return [...this.#addresses.holders(), ...[...this.#ports.values()].map(({ sandbox }) => sandbox)];
   }
 }
 
 /** Returns the name of a sandbox's network interface on the host, which can have at most 15 characters. */
 export function hostInterfaceName(sandbox: SandboxKey): string {
-  return `wh${createHash('sha256').update(keyText(sandbox)).digest('hex').slice(0, 12)}`;
-}
-
-function keyText({ podUid, attempt }: SandboxKey): string {
-  return `${podUid}_${attempt}`;
+  return `wh${createHash('sha256').update(sandboxKeyText(sandbox)).digest('hex').slice(0, 12)}`;
 }
 
 /** Reports whether a network interface exists. It reads /proc, because /sys may belong to another network namespace. */

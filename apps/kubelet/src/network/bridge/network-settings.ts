@@ -3,6 +3,7 @@ import { parsePodRange } from './pod-range.ts';
 import type { NodeNetworkBackend } from './rules.ts';
 
 export interface NetworkSettings {
+  /** `none` with a network add-on. */
   readonly backend: NodeNetworkBackend;
   readonly clusterCidr: string;
   /** MTU in bytes; 0 uses the MTU of the node's network device. */
@@ -28,7 +29,7 @@ export function parseNetworkSettings({ podNetworkBackend, clusterCidr, networkMt
   }
   // The flag parser accepts only the values of this type.
   return {
-    backend: podNetworkBackend as NodeNetworkBackend,
+    backend: podNetworkBackend === 'cni' ? 'none' : (podNetworkBackend as NodeNetworkBackend),
     clusterCidr: firstIPv4Range(clusterCidr),
     mtu: networkMtu,
   };

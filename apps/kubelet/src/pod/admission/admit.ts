@@ -13,6 +13,8 @@ export interface AdmissionInput {
   readonly others: readonly Pod[];
   readonly node: Node;
   readonly appArmor: boolean;
+  /** Whether the runtime supports supplementalGroupsPolicy Strict. The default is true. */
+  readonly strictGroups?: boolean;
   /** Names and prefixes in --allowed-unsafe-sysctls. */
   readonly allowedSysctls: readonly string[];
   /** Pressure conditions of the node that are True. */
@@ -41,6 +43,10 @@ export function admitPod(input: AdmissionInput): AdmissionRejection | undefined 
   }
   if ((pod.spec.os?.name ?? os) !== os) {
     return { reason: 'PodOSNotSupported', message: "Failed to admit pod as the OS field doesn't match node OS" };
+  }
+  if (input.strictGroups === false && pod.spec.securityContext?.supplementalGroupsPolicy === 'Strict') {
+    const message = 'SupplementalGroupsPolicy=Strict is not supported in this node';
+    return { reason: 'SupplementalGroupsPolicyNotSupported', message };
   }
   const shortage = findResourceShortage(pod, others, node.status?.allocatable ?? {});
   if (shortage !== undefined) return { reason: `OutOf${shortage.resource}`, message: shortageMessage(shortage) };

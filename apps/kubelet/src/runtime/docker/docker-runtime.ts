@@ -3,7 +3,7 @@ import type { Pod } from '@wherry/api';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { ResourceSettings, ObservedContainer } from '../../pod/state/observed-pod.ts';
-import type { NodeContainerSettings, SandboxConfig, ContainerConfig } from '../container-config.ts';
+import type { RuntimeOptions, SandboxConfig, ContainerConfig } from '../container-config.ts';
 import type {
   ContainerRuntime,
   RuntimeInfo,
@@ -18,37 +18,28 @@ import type {
   LogOptions,
 } from '../container-runtime.ts';
 import type { ImageService } from '../image-service.ts';
+import { containerLabels, podLabels } from '../labels.ts';
 import { RuntimeError } from '../runtime-error.ts';
 import { DockerImages, overlayLayers } from './docker-images.ts';
 import { createDockerClient, negotiateApiVersion, type DockerClients } from './engine/docker-client.ts';
 import { engineStatusCode, ignoreIfGone, ignoreNotFound } from './engine/engine-error.ts';
 import { parseEngineFeatures, type EngineInfo } from './engine/engine-features.ts';
-import type { OperationObserver } from './engine/engine-operations.ts';
 import { followEngineEvents } from './engine/events.ts';
 import { readImageAccounts } from './image-accounts.ts';
 import { inspectContainer } from './inspected-container.ts';
 import { ensurePauseImage } from './pause-image.ts';
 import { createSandboxConfig, createContainerConfig, resourceConfig } from './settings/container-config.ts';
 import { type ImageAccounts, needsImageAccounts, determineContainerGroups } from './settings/container-groups.ts';
-import { type ContainerOwner, dockerName, podLabels, ownerFilter, containerLabels } from './settings/labels.ts';
+import { dockerName, ownerFilter } from './settings/names.ts';
 import { checkAppArmorProfile, readSeccompProfile } from './settings/security-options.ts';
 import { execInContainer } from './streams/exec-sync.ts';
 import { execWithStreams, attach } from './streams/exec.ts';
 import { readLogs, logBytes } from './streams/logs.ts';
 import { PodDialer } from './streams/pod-dialer.ts';
 
-export interface DockerOptions {
-  readonly endpoint: string;
-  readonly timeoutMs: number;
-  readonly owner: ContainerOwner;
-  readonly sandboxImage: string;
-  readonly limits: NodeContainerSettings;
-  readonly observe: OperationObserver;
-}
-
 /** Connects to a Docker engine. The helper processes of port-forward end when the signal is aborted. */
 export async function openDocker(
-  options: DockerOptions,
+  options: RuntimeOptions,
   signal: AbortSignal,
 ): Promise<{ readonly runtime: ContainerRuntime; readonly imageService: ImageService }> {
   const { endpoint, timeoutMs, observe } = options;
@@ -69,12 +60,12 @@ class DockerRuntime implements ContainerRuntime {
   info: RuntimeInfo;
   readonly #clients: DockerClients;
   readonly #docker: Docker;
-  readonly #options: DockerOptions;
+  readonly #options: RuntimeOptions;
   readonly #dialer = new PodDialer();
   /** /etc/passwd and /etc/group by image id. The files never change. */
   readonly #accounts = new Map<string, Promise<ImageAccounts>>();
 
-  constructor(clients: DockerClients, options: DockerOptions, info: RuntimeInfo, signal: AbortSignal) {
+  constructor(clients: DockerClients, options: RuntimeOptions, info: RuntimeInfo, signal: AbortSignal) {
     this.#clients = clients;
     this.#docker = clients.docker;
     this.#options = options;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { isImageName, pullPolicyOf, withDefaultTag } from '../image-name.ts';
-import { createPauseProgram } from './pause-elf.ts';
+import { createPauseProgram } from '../pause-elf.ts';
 import { splitLogFrames, LogFrameSplitter } from './streams/log-frames.ts';
-import { readTarEntry, createTar } from './tar.ts';
+import { readTarEntry, createTar } from '../tar.ts';
 
 function frame(stream: number, text: string): Buffer {
   const header = Buffer.alloc(8);

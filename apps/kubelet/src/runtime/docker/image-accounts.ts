@@ -4,7 +4,7 @@ import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 import { ignoreIfGone, ignoreNotFound } from './engine/engine-error.ts';
 import type { ImageAccounts } from './settings/container-groups.ts';
-import { readTarEntry } from './tar.ts';
+import { readTarEntry } from '../tar.ts';
 
 const maxLinks = 5;
 /** The author of an image decides the size of its files, and the kubelet keeps them in memory. */

@@ -2,16 +2,20 @@ import type { LinuxContainerUser } from '@wherry/api';
 import type { ContainerInspectInfo } from 'dockerode';
 import type Docker from 'dockerode';
 import type { ObservedContainer, ResourceSettings } from '../../pod/state/observed-pod.ts';
-import type { RuntimeStatus } from '../container-runtime.ts';
+import { startErrorMessage } from '../container-process.ts';
+import { type RuntimeStatus, wholeLog } from '../container-runtime.ts';
+import { containerLabels, podIdentityOf } from '../labels.ts';
+import { terminationMessage } from '../termination-message.ts';
 import { readProcessUser } from './process-user.ts';
-import { containerLabels } from './settings/labels.ts';
-import { startErrorMessage } from './settings/start-error-message.ts';
-import { terminationMessage } from './termination-message.ts';
+import { readLogs } from './streams/logs.ts';
 
 export async function inspectContainer(docker: Docker, id: string): Promise<RuntimeStatus | undefined> {
   const info = await docker.getContainer(id).inspect();
   const { Running: isRunning, StartedAt: startedAt, Pid: pid } = info.State;
-  const message = !isRunning && timeMs(startedAt) > 0 ? await terminationMessage(docker, info) : '';
+  const readLog = (tailLines: number) =>
+    readLogs(docker, id, info.Config.Tty, { ...wholeLog, tailLines }, new AbortController().signal);
+  const hasRun = !isRunning && timeMs(startedAt) > 0;
+  const message = hasRun ? await terminationMessage(info.Config.Labels ?? {}, info.State.ExitCode, readLog) : '';
   const hasUser = isRunning && info.Config.Labels[containerLabels.type] !== 'podsandbox';
   return parseInspection(info, message, hasUser ? await readProcessUser(pid) : undefined);
 }
@@ -27,10 +31,8 @@ export function parseInspection(
   user: LinuxContainerUser | undefined,
 ): RuntimeStatus | undefined {
   const found = info.Config.Labels ?? {};
-  const uid = found[containerLabels.podUid];
-  if (uid === undefined) return undefined;
-  const [name = '', namespace = ''] = [found[containerLabels.podName], found[containerLabels.podNamespace]];
-  const pod = { uid, name, namespace, graceSeconds: Number(found[containerLabels.grace] ?? 30) };
+  const pod = podIdentityOf(found);
+  if (pod === undefined) return undefined;
   const ids = { id: info.Id, runtimeName: info.Name.slice(1) };
   const attempt = Number(found[containerLabels.restartCount] ?? 0);
   const { State: state } = info;
@@ -42,7 +44,7 @@ export function parseInspection(
     const sandbox = { ...ids, attempt, running, pid: state.Pid, createdAtMs, hostNetwork, cgroupParent };
     return { kind: 'sandbox', pod, sandbox };
   }
-  const startError = startErrorMessage(info);
+  const startError = startErrorMessage(state.Error ?? '', found, Boolean(info.Config.Entrypoint?.length));
   const startedAtMs = timeMs(state.StartedAt);
   const neverStarted = startedAtMs === 0 && startError === '';
   const container: ObservedContainer = {

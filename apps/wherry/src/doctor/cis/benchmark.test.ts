@@ -21,7 +21,7 @@ import { parseDaemonFlags } from './gather-cis.ts';
 
 const paths = clusterPaths();
 const cluster = defaultClusterConfiguration();
-const host = { nodeName: 'n1', nodeIp: '192.0.2.1', dockerEndpoint: 'unix:///x.sock', cluster, complete: true };
+const host = { nodeName: 'n1', nodeIp: '192.0.2.1', runtimeEndpoint: 'unix:///x.sock', cluster, complete: true };
 const ofUp = hostDaemons(paths, { ...host, role: 'control-plane', localControlPlanes: 1 });
 const ofInit = hostDaemons(paths, { ...host, role: 'control-plane' });
 const ofJoin = hostDaemons(paths, { ...host, role: 'worker' });

@@ -1,7 +1,8 @@
 import type { Readable } from 'node:stream';
 import { inspect } from 'node:util';
 import Docker from 'dockerode';
-import { type OperationObserver, interceptRequests } from './engine-operations.ts';
+import type { OperationObserver } from '../../container-config.ts';
+import { interceptRequests } from './engine-operations.ts';
 
 /** The newest version of Docker's API that the kubelet is tested with (Docker 28). */
 const newestTested = '1.51';

@@ -14,14 +14,20 @@ export function parseEngineFeatures(info: EngineInfo, sandboxImage: string): Run
   const options = new Set(
     (info.SecurityOptions ?? []).flatMap((option) => /^(?:name=)?([^,]+)/.exec(option)?.slice(1) ?? []),
   );
+  const features = {
+    mapsUsers: options.has('userns') || options.has('rootless'),
+    // ReadOnlyForceRecursive needs Docker 25, and the system call mount_setattr(2) of Linux 5.12.
+    recursiveReadOnly: isAtLeast(info.ServerVersion, 25, 0) && isAtLeast(info.KernelVersion, 5, 12),
+  };
   return {
     name: 'docker',
     version: info.ServerVersion ?? '',
-    handlers: Object.keys(info.Runtimes ?? {}).sort(),
-    mapsUsers: options.has('userns') || options.has('rootless'),
+    handlers: Object.keys(info.Runtimes ?? {})
+      .sort()
+      .map((name) => ({ name, ...features })),
+    ...features,
     appArmor: options.has('apparmor'),
-    // ReadOnlyForceRecursive needs Docker 25, and the system call mount_setattr(2) of Linux 5.12.
-    recursiveReadOnly: isAtLeast(info.ServerVersion, 25, 0) && isAtLeast(info.KernelVersion, 5, 12),
+    strictGroups: true,
     cgroupDriver: info.CgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs',
     sandboxImage,
     imageFsPath: findImageStore(info),

@@ -1,4 +1,5 @@
 import type Docker from 'dockerode';
+import type { OperationObserver } from '../../container-config.ts';
 import { engineStatusCode, toEngineError } from './engine-error.ts';
 
 /** Requests of Docker's API, and the operation of the Container Runtime Interface (CRI) that each corresponds to. */
@@ -27,9 +28,6 @@ const operations: readonly (readonly [method: string, path: RegExp, operation: s
 export function criOperation(method: string, path: string): string | undefined {
   return operations.find(([wanted, pattern]) => wanted === method && pattern.test(path))?.[2];
 }
-
-/** Called after each request that corresponds to an operation. */
-export type OperationObserver = (operation: string, seconds: number, hasFailed: boolean) => void;
 
 /** Makes a client report its requests to `observe`, and fail with a RuntimeError after an error response. */
 export function interceptRequests(client: Docker, observe?: OperationObserver): void {

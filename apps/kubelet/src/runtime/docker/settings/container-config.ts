@@ -1,7 +1,5 @@
 import type { Pod } from '@wherry/api';
 import type { ContainerCreateOptions, HostConfig } from 'dockerode';
-import { EnvError } from '../../../env/container-env.ts';
-import { expandVariables, processBudget } from '../../../env/expand.ts';
 import { sysctlName } from '../../../pod/admission/sysctls.ts';
 import {
   oomScore,
@@ -10,20 +8,21 @@ import {
   sandboxOomScore,
 } from '../../../pod/settings/resource-settings.ts';
 import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
-import { specHash } from '../../../pod/state/pod-properties.ts';
 import type {
   ContainerConfig,
+  ContainerOwner,
   NodeContainerSettings,
   SandboxConfig,
   SandboxPlacement,
 } from '../../container-config.ts';
+import { expandProcess, stateLabels } from '../../container-process.ts';
 import type { RuntimeInfo } from '../../container-runtime.ts';
-import { dockerName, containerLabels, podLabels, type ContainerOwner } from './labels.ts';
+import { containerLabels, podLabels } from '../../labels.ts';
 import { createMountSettings } from './mount-settings.ts';
+import { dockerName } from './names.ts';
 import { securityOptions } from './security-options.ts';
-import { programLabels } from './start-error-message.ts';
 
-export interface ContainerInput extends Omit<ContainerConfig, 'imageUser' | 'seccompFile'> {
+export interface ContainerInput extends Omit<ContainerConfig, 'imageUser' | 'seccompFile' | 'hostname'> {
   readonly owner: ContainerOwner;
   /** Groups in addition to the supplementalGroups in the pod's security context. */
   readonly groups: readonly string[];
@@ -68,35 +67,23 @@ export function createSandboxConfig(
 
 /** Creates the Docker settings of a container. */
 export function createContainerConfig(input: ContainerInput): ContainerCreateOptions {
-  const { owner, pod, container, attempt, sandboxId, env } = input;
-  const budget = processBudget('the command and arguments');
-  const expandAll = (list: readonly string[] | undefined) => list?.map((text) => expandVariables(text, env, budget));
+  const { owner, pod, container, attempt, env } = input;
+  const { command, args } = expandProcess(container, env);
   return {
     name: dockerName(pod, container.name, attempt),
     Image: input.imageId,
-    ...optional('Entrypoint', expandAll(container.command)),
-    ...optional('Cmd', expandAll(container.args)),
+    ...optional('Entrypoint', command),
+    ...optional('Cmd', args),
     ...optional('WorkingDir', container.workingDir),
     ...optional('User', input.user),
-    Env: [...env].map(formatVariable),
+    Env: [...env].map(([name, value]) => `${name}=${value}`),
     Tty: container.tty ?? false,
     OpenStdin: container.stdin ?? false,
     StdinOnce: container.stdinOnce ?? false,
     ...optional('StopSignal', container.lifecycle?.stopSignal),
     // Health checks of the image are disabled, because Kubernetes uses only the probes in the pod's spec.
     Healthcheck: { Test: ['NONE'] },
-    Labels: {
-      ...podLabels(owner, pod, 'container'),
-      [containerLabels.containerName]: container.name,
-      [containerLabels.sandboxId]: sandboxId,
-      [containerLabels.restartCount]: String(attempt),
-      ...optional(containerLabels.round, input.round?.toString()),
-      [containerLabels.hash]: specHash(container),
-      [containerLabels.image]: container.image ?? '',
-      ...programLabels(container, env),
-      [containerLabels.messageFile]: input.messageFile,
-      [containerLabels.messagePolicy]: container.terminationMessagePolicy ?? 'File',
-    },
+    Labels: { ...podLabels(owner, pod, 'container'), ...stateLabels(input) },
     HostConfig: hostConfig(input),
   };
 }
@@ -145,12 +132,6 @@ export function resourceConfig({ cpuShares, cpuQuotaUs, memoryBytes }: ResourceS
     ...(cpuQuotaUs === undefined ? {} : { CpuPeriod: cpuPeriodUs, CpuQuota: cpuQuotaUs }),
     ...(memoryBytes === undefined ? {} : { Memory: memoryBytes, MemorySwap: memoryBytes }),
   };
-}
-
-/** @throws {EnvError} for a value that the runtime would refuse with a message that quotes it */
-function formatVariable([name, value]: readonly [string, string]): string {
-  if (value.includes('\0')) throw new EnvError(`invalid environment variable "${name}": the value contains a nul byte`);
-  return `${name}=${value}`;
 }
 
 function placementSettings({ handler, cgroupParent }: SandboxPlacement): HostConfig {

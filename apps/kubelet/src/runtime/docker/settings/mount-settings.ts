@@ -2,7 +2,7 @@ import type { Container, VolumeMount } from '@wherry/api';
 import type { MountSettings } from 'dockerode';
 import type { ContainerMount } from '../../container-config.ts';
 import type { RuntimeInfo } from '../../container-runtime.ts';
-import { MountError } from '../../runtime-error.ts';
+import { isRecursiveReadOnly } from '../../recursive-read-only.ts';
 
 /** Creates Docker's settings for a mount of a container. */
 export function createMountSettings(mount: ContainerMount, container: Container, engine: RuntimeInfo): MountSettings {
@@ -34,21 +34,4 @@ function recursiveReadOnlyOptions(mount: VolumeMount | undefined, engine: Runtim
     return { ReadOnlyForceRecursive: true, Propagation: 'rprivate' };
   }
   return engine.recursiveReadOnly ? { ReadOnlyNonRecursive: true } : {};
-}
-
-/**
- * Reports whether mounts below this mount are read-only too.
- * @throws {MountError} if recursiveReadOnly is Enabled and the engine does not support it
- */
-export function isRecursiveReadOnly(
-  { name, readOnly, recursiveReadOnly: mode }: VolumeMount,
-  engine: Pick<RuntimeInfo, 'recursiveReadOnly'>,
-): boolean {
-  if (readOnly !== true || mode === undefined || mode === 'Disabled') return false;
-  if (mode === 'Enabled' && !engine.recursiveReadOnly) {
-    throw new MountError(
-      `failed to resolve recursive read-only mode: volume "${name}" requested recursive read-only mode, but it is not supported by the runtime`,
-    );
-  }
-  return engine.recursiveReadOnly;
 }

@@ -1,6 +1,7 @@
-import type { Duplex, Writable } from 'node:stream';
+import type { Duplex } from 'node:stream';
 import type Docker from 'dockerode';
 import type { StreamOptions, ClientStreams } from '../../container-runtime.ts';
+import { writeToClient } from '../../write-to-client.ts';
 import { openStream } from '../engine/docker-client.ts';
 import { LogFrameSplitter } from './log-frames.ts';
 
@@ -73,21 +74,7 @@ async function connectStreams(
 async function forward(stream: Duplex, tty: boolean, client: ClientStreams): Promise<void> {
   const splitter = new LogFrameSplitter();
   for await (const chunk of stream as AsyncIterable<Buffer>) {
-    if (tty) await write(client.stdout, chunk);
-    else for (const { stream: to, data } of splitter.push(chunk)) await write(client[to], data);
+    if (tty) await writeToClient(client.stdout, chunk);
+    else for (const { stream: to, data } of splitter.push(chunk)) await writeToClient(client[to], data);
   }
-}
-
-/** Writes data. Resolves when the stream accepts more data or is closed. */
-async function write(to: Writable | undefined, data: Buffer): Promise<void> {
-  if (to === undefined || to.destroyed || to.write(data)) return;
-  await new Promise<void>((resolve) => {
-    const done = (): void => {
-      to.off('drain', done);
-      to.off('close', done);
-      resolve();
-    };
-    to.once('drain', done);
-    to.once('close', done);
-  });
 }

@@ -1,47 +1,32 @@
 import type { Node } from '@wherry/api';
-import type { EventRecorder, Informer, RestClient } from '@wherry/client';
+import type { Informer } from '@wherry/client';
 import { Iptables } from '@wherry/node-iptables';
 import { nodeReference } from './events.ts';
-import type { Logger } from './logger.ts';
 import { followNodes } from './network/bridge/between-nodes/follow-nodes.ts';
 import { BridgeNetwork, type BridgeOptions } from './network/bridge/bridge.ts';
-import type { NetworkSettings } from './network/bridge/network-settings.ts';
 import { readRecordedRange, recordRange, type RecordedRange } from './network/bridge/recorded-range.ts';
-import type { NodeObserver, LocalNode } from './node/node-observer.ts';
-import type { KubeletOptions } from './options.ts';
+import { NetworkReadiness } from './network/cni/network-readiness.ts';
+import { cniConfigFolder, type NetworkOpener, type PodNetworkOptions, waitForPodCidr } from './network-opener.ts';
+import { runPeriodically } from './timers.ts';
 
-export interface PodNetworkOptions {
-  readonly options: KubeletOptions;
-  readonly settings: NetworkSettings;
-  readonly client: RestClient;
-  readonly recorder: EventRecorder;
-  readonly local: LocalNode;
-  /**
-   * Collects the data for the node's status. Its fields `network` and `nodeNetwork` are set as soon as these parts of
-   * the pod network are ready.
-   */
-  readonly observer: NodeObserver;
-  readonly log: Logger;
-  /** Called when the node's status must be computed again. */
-  changed(): void;
-}
-
-export interface OpenPodNetwork {
-  readonly bridge: BridgeNetwork;
-  /** Updates the routes to the pods of other nodes, until the signal is aborted. */
-  followNodes(signal: AbortSignal): Promise<void>;
-}
-
-/** Opens the pod network of this node: with the recorded range if static pods need it early, and then completely. */
-export class PodNetworkOpener {
+/** Opens the built-in pod network: with the recorded range if static pods need it early, and then completely. */
+export class BridgeOpener implements NetworkOpener {
   readonly #input: PodNetworkOptions;
   readonly #dir: string;
+  /** Defined if the runtime connects the sandboxes, which it can do after it has read the kubelet's configuration. */
+  readonly #readiness: NetworkReadiness | undefined;
   /** The last attempt to open the bridge. Only one bridge may assign addresses, so attempts follow each other. */
   #bridge: Promise<BridgeNetwork | undefined> | undefined;
 
   constructor(input: PodNetworkOptions) {
     this.#input = input;
     this.#dir = `${input.options.rootDir}/network`;
+    const { cni } = input.local.runtime;
+    this.#readiness = cni && new NetworkReadiness(() => cni.findProblem(), input.changed, input.log);
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    await this.#readiness?.run(signal);
   }
 
   /** Opens the bridge with the range that the node had last. After a failure, static pods wait for the apiserver. */
@@ -57,7 +42,7 @@ export class PodNetworkOpener {
    * Waits until the node has a pod CIDR range. Then creates the routes to the pods of other nodes, and the bridge for
    * the pods of this node.
    */
-  async open(ownNode: Informer<Node>, signal: AbortSignal): Promise<OpenPodNetwork> {
+  async open(ownNode: Informer<Node>, signal: AbortSignal): Promise<() => Promise<unknown>> {
     const { options, settings, client, recorder, local, observer, log, changed } = this.#input;
     const { backend, clusterCidr, mtu } = settings;
     const podCidr = options.podCidr || (await waitForPodCidr(ownNode, signal));
@@ -82,7 +67,9 @@ export class PodNetworkOpener {
     changed();
     log.info({ podCidr }, 'pod network ready');
     await recordRange(this.#dir, range).catch((error: unknown) => log.warn({ err: error }, 'pod range not recorded'));
-    return { bridge, followNodes: (until) => others.run(until) };
+    const notRepaired = (error: unknown): void => log.warn({ err: error }, 'pod network not checked');
+    const repair = () => runPeriodically(options.relistPeriod, () => bridge.ensure(), notRepaired, signal);
+    return () => Promise.all([others.run(signal), repair()]);
   }
 
   async #resume(): Promise<BridgeNetwork | undefined> {
@@ -110,7 +97,9 @@ export class PodNetworkOpener {
 
   async #bridgeOptions({ podCidr, mtu }: RecordedRange): Promise<BridgeOptions> {
     const { settings, observer, log } = this.#input;
+    const readiness = this.#readiness;
     return {
+      runtimeCni: readiness && { configFolder: () => cniConfigFolder(this.#input), problem: () => readiness.problem },
       iptables: await Iptables.open(),
       dir: this.#dir,
       podCidr,
@@ -120,15 +109,4 @@ export class PodNetworkOpener {
       log,
     };
   }
-}
-
-/** Waits until the controller-manager has assigned a podCIDR to the node. */
-async function waitForPodCidr(informer: Informer<Node>, signal: AbortSignal): Promise<string> {
-  const found = Promise.withResolvers<string>();
-  const resolveIfAssigned = (node: Node): void => {
-    if (node.spec.podCIDR) found.resolve(node.spec.podCIDR);
-  };
-  informer.addHandler({ onAdd: resolveIfAssigned, onUpdate: (_, node) => resolveIfAssigned(node) });
-  signal.addEventListener('abort', () => found.reject(signal.reason as Error), { once: true });
-  return found.promise;
 }

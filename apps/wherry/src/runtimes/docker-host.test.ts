@@ -3,9 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
-import { clusterPaths } from '../host/paths.ts';
-import { buildContainerPrefix } from '../addons/node-image.ts';
-import { removeContainers, removeImages } from './clean-host.ts';
+import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { removeContainers as removeWith } from '../reset/clean-host.ts';
+import { buildContainerPrefix, dockerHost } from './docker-host.ts';
+
+const removeContainers = (engine: Docker, paths: ClusterPaths) => removeWith(dockerHost(engine), paths);
+const removeImages = (engine: Docker) => dockerHost(engine).removeImages();
 
 const containers = [
   { Id: 'ours', labels: ['io.wherry=true', 'io.wherry.home=/srv/one/state/kubelet'] },
@@ -103,4 +106,19 @@ test('an image is removed before its base image', async () => {
   } as unknown as Docker;
   expect(await removeImages(engine)).toBe('4 removed');
   expect(removed).toEqual(['other', 'top', 'middle', 'base']);
+});
+
+/** Docker engine with one image. */
+function engineWithImage(name: string, labels: Record<string, string> | null): Docker {
+  const inspect = (found: string) => () =>
+    found === name
+      ? Promise.resolve({ Config: { Labels: labels } })
+      : Promise.reject(Object.assign(new Error(`No such image: ${found}`), { statusCode: 404 }));
+  return { getImage: (found: string) => ({ inspect: inspect(found) }) } as unknown as Docker;
+}
+
+test('reads the content of an image from its label, if it was built here and exists', async () => {
+  expect(await dockerHost(engineWithImage('a:1', { 'io.wherry.content': 'abc' })).contentOf('a:1')).toBe('abc');
+  expect(await dockerHost(engineWithImage('a:1', null)).contentOf('a:1')).toBeUndefined();
+  expect(await dockerHost(engineWithImage('a:1', null)).contentOf('a:2')).toBeUndefined();
 });

@@ -1,3 +1,12 @@
+import { createTar } from './tar.ts';
+
+/** Creates the only layer of the default image for sandboxes. It has the program /pause. */
+export function createPauseLayer(): Buffer {
+  const { arch } = process;
+  if (arch !== 'x64' && arch !== 'arm64') throw new Error(`no pause program for the architecture ${arch}`);
+  return createTar('pause', 0o755, createPauseProgram(arch));
+}
+
 /**
  * Creates the program that runs in the pod sandbox. It is a static ELF file that is written byte by byte, so that the
  * kubelet needs neither a compiler nor a registry. The program blocks SIGINT, SIGTERM and SIGCHLD, and waits for them

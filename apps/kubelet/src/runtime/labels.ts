@@ -1,8 +1,10 @@
 import type { Pod } from '@wherry/api';
+import type { ContainerOwner } from './container-config.ts';
+import type { PodIdentity } from './container-runtime.ts';
 
 /**
  * Labels of the containers that the kubelet creates. Those that begin with io.wherry exist only in Wherry. All others
- * have the names that upstream uses for the same purpose.
+ * have the names that upstream uses for the same purpose. A CRI runtime stores most of them as annotations.
  */
 export const containerLabels = {
   ours: 'io.wherry',
@@ -22,19 +24,15 @@ export const containerLabels = {
   firstOfCommand: 'io.wherry.container.first-of-command',
   firstOfArgs: 'io.wherry.container.first-of-args',
   messageFile: 'io.wherry.container.termination-file',
+  runtime: 'io.wherry.runtime',
+  cgroupParent: 'io.wherry.pod.cgroup-parent',
+  firstHostId: 'io.wherry.pod.first-host-id',
+  volumeImages: 'io.wherry.container.volume-images',
+  stopSignal: 'io.wherry.container.stop-signal',
   messagePolicy: 'annotation.io.kubernetes.container.terminationMessagePolicy',
 } as const;
 
-/**
- * Identifies the containers of this kubelet. The kubelet lists, stops and removes only containers with both labels,
- * io.wherry.home and io.wherry.node.
- */
-export interface ContainerOwner {
-  readonly home: string;
-  readonly node: string;
-}
-
-function ownerLabels(owner: ContainerOwner): Record<string, string> {
+export function ownerLabels(owner: ContainerOwner): Record<string, string> {
   return { [containerLabels.ours]: 'true', [containerLabels.home]: owner.home, [containerLabels.node]: owner.node };
 }
 
@@ -53,13 +51,9 @@ export function podLabels(
   };
 }
 
-/** Creates the label filter for Docker's API that selects the containers of this kubelet. */
-export function ownerFilter(owner: ContainerOwner): string[] {
-  return Object.entries(ownerLabels(owner)).map(([name, value]) => `${name}=${value}`);
-}
-
-/** Returns the Docker name of a pod's container: k8s_<container>_<pod>_<namespace>_<uid>_<attempt>. */
-export function dockerName(pod: Pod, container: string, attempt: number): string {
-  const { name, namespace, uid } = pod.metadata;
-  return `k8s_${container}_${name}_${namespace}_${uid}_${attempt}`;
+/** Reads the labels that podLabels() has written. Returns undefined if they are not those of a pod. */
+export function podIdentityOf(labels: Readonly<Record<string, string>>): PodIdentity | undefined {
+  const uid = labels[containerLabels.podUid];
+  const [name = '', namespace = ''] = [labels[containerLabels.podName], labels[containerLabels.podNamespace]];
+  return uid === undefined ? uid : { uid, name, namespace, graceSeconds: Number(labels[containerLabels.grace] ?? 30) };
 }

@@ -3,12 +3,10 @@ import { existsSync } from 'node:fs';
 import { poll, runProgram } from '@wherry/basics';
 import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
 import { gatherDockerEngine } from '../doctor/gather-engine.ts';
-import { installError } from '../up/requirements.ts';
-import { findPackageManager, hostPrograms, installCalls, installHint, isOnPath, packagesOf } from './packages.ts';
-import { type ClusterPaths, defaultDockerEndpoint } from './paths.ts';
+import { findPackageManager, installHint } from '../host/packages.ts';
+import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 
 const readyTimeoutMs = 60_000;
-const installTimeoutMs = 600_000;
 
 /**
  * Flags of the Docker engine that Wherry starts. It has no bridge and no iptables rules, because the kubelet provides
@@ -18,27 +16,6 @@ const dockerdFlags = ['--bridge=none', '--iptables=false', '--ip6tables=false', 
 
 export function dockerClient(endpoint = defaultDockerEndpoint): Docker {
   return new Docker({ socketPath: endpoint.replace(/^unix:\/\//, '') });
-}
-
-/** Installs missing programs that the daemons need, with the package manager of the host. */
-export async function ensurePrograms(): Promise<string> {
-  const missing = hostPrograms.filter((program) => !isOnPath(program));
-  // A Docker engine can be available without dockerd on PATH.
-  const programs = (await isEngineRunning()) ? missing.filter((program) => program !== 'dockerd') : missing;
-  if (programs.length === 0) return 'nothing missing';
-  const manager = findPackageManager();
-  if (manager === undefined)
-    throw new Error(
-      `missing programs: ${programs.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has none of apt-get, dnf and pacman)`,
-    );
-  const needed = packagesOf(programs, manager);
-  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: installTimeoutMs };
-  try {
-    for (const args of installCalls(manager, needed)) await runProgram(manager, args, options);
-  } catch (error) {
-    throw installError(manager, needed, error);
-  }
-  return `installed ${needed.join(', ')}`;
 }
 
 /** Starts dockerd if no Docker engine is running. */
@@ -77,9 +54,9 @@ export async function stopEngine(paths: ClusterPaths): Promise<string> {
   return 'stopped';
 }
 
-export async function isEngineRunning(endpoint = defaultDockerEndpoint): Promise<boolean> {
+async function isEngineRunning(): Promise<boolean> {
   try {
-    await dockerClient(endpoint).ping();
+    await dockerClient().ping();
     return true;
   } catch (error) {
     if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;

@@ -1,0 +1,48 @@
+import type { Node, Pod } from '@wherry/api';
+import type { EventRecorder, Informer, RestClient } from '@wherry/client';
+import type { Logger } from './logger.ts';
+import type { NetworkSettings } from './network/bridge/network-settings.ts';
+import type { NodeObserver, LocalNode } from './node/node-observer.ts';
+import type { KubeletOptions } from './options.ts';
+
+export interface PodNetworkOptions {
+  readonly options: KubeletOptions;
+  readonly settings: NetworkSettings;
+  readonly client: RestClient;
+  readonly recorder: EventRecorder;
+  readonly local: LocalNode;
+  /**
+   * Collects the data for the node's status. Its fields `network` and `nodeNetwork` are set as soon as these parts of
+   * the pod network are ready.
+   */
+  readonly observer: NodeObserver;
+  readonly log: Logger;
+  pods(): readonly Pod[];
+  /** Called when the node's status must be computed again. */
+  changed(): void;
+}
+
+/** Puts the parts of a pod network together: the built-in one, or that of an add-on. */
+export interface NetworkOpener {
+  /** Runs the parts that need no apiserver, until the signal is aborted. */
+  run(signal: AbortSignal): Promise<void>;
+  /** Opens the network for static pods, as far as this is possible without an apiserver. */
+  openRecorded(): Promise<void>;
+  /** Opens the network completely. Returns a function that keeps it up to date until the signal is aborted. */
+  open(ownNode: Informer<Node>, signal: AbortSignal): Promise<() => Promise<unknown>>;
+}
+
+export function cniConfigFolder({ local, options }: PodNetworkOptions): string {
+  return local.runtime.cni?.configFolder() ?? options.cniConfDir;
+}
+
+/** Waits until the controller-manager has assigned a podCIDR to the node. */
+export async function waitForPodCidr(informer: Informer<Node>, signal: AbortSignal): Promise<string> {
+  const found = Promise.withResolvers<string>();
+  const resolveIfAssigned = (node: Node): void => {
+    if (node.spec.podCIDR) found.resolve(node.spec.podCIDR);
+  };
+  informer.addHandler({ onAdd: resolveIfAssigned, onUpdate: (_, node) => resolveIfAssigned(node) });
+  signal.addEventListener('abort', () => found.reject(signal.reason as Error), { once: true });
+  return found.promise;
+}

@@ -1,0 +1,62 @@
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { builtInConfigurationFile } from '@wherry/cni';
+import { recordPodEvent } from './events.ts';
+import { enableForwarding } from './network/bridge/sysctl.ts';
+import { CniNetwork } from './network/cni/cni-network.ts';
+import { NetworkReadiness } from './network/cni/network-readiness.ts';
+import { runtimeNetwork } from './network/cni/runtime-network.ts';
+import { cniConfigFolder, type NetworkOpener, type PodNetworkOptions, waitForPodCidr } from './network-opener.ts';
+import { pause } from './timers.ts';
+
+const maintenancePeriodMs = 3_600_000;
+
+/** Opens the network of an add-on. It needs no podCIDR, because some add-ons assign addresses themselves. */
+export async function openAddOnNetwork(input: PodNetworkOptions): Promise<NetworkOpener> {
+  const { options, local, observer, log, changed } = input;
+  await enableForwarding(log);
+  // The file of the built-in network would take precedence over that of the add-on.
+  await rm(join(cniConfigFolder(input), builtInConfigurationFile), { force: true });
+  const { cni } = local.runtime;
+  if (cni === undefined) return openForDocker(input);
+  const readiness = new NetworkReadiness(() => cni.findProblem(), changed, log);
+  observer.network = runtimeNetwork(readiness);
+  return {
+    run: (signal) => readiness.run(signal),
+    openRecorded: () => readiness.check(),
+    open: async (ownNode, signal) => async () => {
+      const podCidr = options.podCidr || (await waitForPodCidr(ownNode, signal));
+      await cni
+        .setPodCidr(podCidr)
+        .catch((error: unknown) => log.warn({ err: error }, 'pod range not sent to the runtime'));
+    },
+  };
+}
+
+async function openForDocker(input: PodNetworkOptions): Promise<NetworkOpener> {
+  const { options, observer, log, changed } = input;
+  const network = await CniNetwork.open({
+    rootDir: options.rootDir,
+    configFolder: options.cniConfDir,
+    pluginFolders: options.cniBinDir,
+    timeoutMs: options.runtimeRequestTimeout,
+    podCidr: () => options.podCidr || observer.node?.spec.podCIDR,
+    log,
+    changed,
+  });
+  observer.network = network;
+  const checkFailed = (uid: string, message: string): void => {
+    const pod = input.pods().find(({ metadata }) => metadata.uid === uid);
+    if (pod !== undefined) recordPodEvent(input, pod, 'Warning', 'FailedCheckPodNetwork', message);
+  };
+  return {
+    run: (signal) => network.readiness.run(signal),
+    openRecorded: () => network.readiness.check(),
+    open: async (_, signal) => async () => {
+      for (await network.readiness.check(); !signal.aborted; await pause(maintenancePeriodMs, signal))
+        await network
+          .maintain(checkFailed)
+          .catch((error: unknown) => log.warn({ err: error }, 'pod network not checked'));
+    },
+  };
+}

@@ -1,0 +1,32 @@
+import { open } from 'node:fs/promises';
+import { ignoreMissing } from '../files.ts';
+import { containerLabels } from './labels.ts';
+
+const maxMessageBytes = 4096;
+const maxLogBytes = 2048;
+const maxLogLines = 80;
+
+/**
+ * Reads the termination message of a container from its file. If the file is empty, the container failed and its
+ * terminationMessagePolicy is FallbackToLogsOnError, returns the end of the log.
+ */
+export async function terminationMessage(
+  labels: Readonly<Record<string, string>>,
+  exitCode: number,
+  readLog: (lastLines: number) => AsyncIterable<Buffer>,
+): Promise<string> {
+  const file = labels[containerLabels.messageFile];
+  const message = file === undefined ? '' : await readStart(file, maxMessageBytes);
+  if (message !== '' || labels[containerLabels.messagePolicy] !== 'FallbackToLogsOnError' || exitCode === 0)
+    return message;
+  let end = Buffer.alloc(0);
+  for await (const piece of readLog(maxLogLines)) end = Buffer.concat([end, piece]).subarray(-maxLogBytes);
+  return end.toString();
+}
+
+async function readStart(path: string, bytes: number): Promise<string> {
+  // The file does not exist if the pod's directory was removed.
+  await using file = await open(path, 'r').catch(ignoreMissing);
+  const read = await file?.read(Buffer.alloc(bytes), 0, bytes, 0);
+  return read?.buffer.toString('utf8', 0, read.bytesRead) ?? '';
+}

@@ -1,0 +1,90 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { findRuntimeProtocol, type RuntimeProtocol, writeFileAtomicallySync } from '@wherry/basics';
+import { string } from '@wherry/command-line';
+import { countControlPlanes } from '../daemons/control-plane.ts';
+import { readHost } from '../host/host.ts';
+import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
+import { readFileIfExists } from '../host/proc.ts';
+
+export const runtimeFlags = {
+  'container-runtime': string(
+    'Container runtime: docker, containerd, or the socket of Docker or of a CRI runtime (default: Docker if it answers, otherwise containerd)',
+  ),
+  'container-runtime-endpoint': string('Alias of --container-runtime'),
+  'cri-socket': string('Alias of --container-runtime', '', { hidden: true }),
+};
+
+const named = new Map([
+  ['docker', defaultDockerEndpoint],
+  ['containerd', defaultContainerdEndpoint],
+]);
+
+/** Returns the socket that one of `runtimeFlags` names. */
+export function givenRuntime(flags: Readonly<Record<keyof typeof runtimeFlags, string>>): string | undefined {
+  const given = flags['container-runtime'] || flags['container-runtime-endpoint'] || flags['cri-socket'];
+  return given === '' ? undefined : toSocketUrl(given);
+}
+
+/** Converts the name of a runtime or a path to the URL of a socket. Upstream's tools accept paths too. */
+export function toSocketUrl(text: string): string {
+  return named.get(text) ?? (text.startsWith('/') ? `unix://${text}` : text);
+}
+
+export function runtimeProblems(endpoint: string): string[] {
+  const forms = 'docker, containerd, or a socket of the form unix:///path/to/runtime.sock';
+  return endpoint.startsWith('unix:///') ? [] : [`--container-runtime: ${JSON.stringify(endpoint)} must be ${forms}`];
+}
+
+/** Returns an error if a flag names another runtime than the one that has the pods of this host. */
+export function runtimeChangeProblems(given: string | undefined, recorded: string | undefined, verb: string): string[] {
+  if (given === undefined || recorded === undefined || given === recorded) return [];
+  return [`this host runs its pods with ${recorded}; to change the runtime, run "wherry ${verb}" first`];
+}
+
+/** Returns the runtime that this host has recorded, or else the one that answers. Docker is preferred. */
+export async function defaultRuntime(paths: ClusterPaths): Promise<string> {
+  return (
+    readHost(paths)?.runtimeEndpoint ?? readUpRuntime(paths) ?? (await answeringRuntime()) ?? defaultDockerEndpoint
+  );
+}
+
+export async function answeringRuntime(): Promise<string | undefined> {
+  for (const endpoint of named.values()) if ((await protocolAt(endpoint)) !== undefined) return endpoint;
+  return undefined;
+}
+
+/**
+ * Returns undefined if nothing listens on the socket.
+ * @throws {Error} if a runtime accepts the connection and does not answer
+ */
+export async function protocolAt(endpoint: string): Promise<RuntimeProtocol | undefined> {
+  try {
+    // systemd may only now start the runtime behind the socket.
+    return await findRuntimeProtocol(endpoint, 60_000);
+  } catch (error) {
+    if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    throw new Error(`the container runtime on ${endpoint} does not answer: ${(error as Error).message}`, {
+      cause: error,
+    });
+  }
+}
+
+/** Returns the runtime of a cluster of `wherry up`. A cluster without a record is older than this choice, and has Docker. */
+export function readUpRuntime(paths: ClusterPaths): string | undefined {
+  const text = readFileIfExists(upRuntimePath(paths));
+  if (text === undefined) return countControlPlanes(paths) > 0 ? defaultDockerEndpoint : undefined;
+  const { version, endpoint } = JSON.parse(text) as { version: unknown; endpoint: string };
+  if (version !== 1) throw new Error(`${upRuntimePath(paths)} has the unknown version ${JSON.stringify(version)}`);
+  return endpoint;
+}
+
+export function writeUpRuntime(paths: ClusterPaths, endpoint: string): void {
+  mkdirSync(paths.state, { recursive: true });
+  writeFileAtomicallySync(upRuntimePath(paths), `${JSON.stringify({ version: 1, endpoint })}\n`, { mode: 0o644 });
+}
+
+/** The file is not among the settings, because a backup may be restored on a host with another runtime. */
+export function upRuntimePath(paths: ClusterPaths): string {
+  return join(paths.state, 'runtime.json');
+}

@@ -1,0 +1,73 @@
+import { runProgram } from '@wherry/basics';
+import {
+  findPackageManager,
+  type HostProgram,
+  hostPrograms,
+  installCalls,
+  isOnPath,
+  packagesOf,
+} from '../host/packages.ts';
+import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
+import { installError } from '../up/requirements.ts';
+import { answeringRuntime, protocolAt } from './choose-runtime.ts';
+import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
+import { ensureEngine, stopEngine } from './docker-engine.ts';
+
+const installTimeoutMs = 600_000;
+
+/** Chooses the runtime of a new cluster of `wherry up`. If none runs, it is Docker, unless only containerd is installed. */
+export async function chooseUpRuntime(): Promise<string> {
+  const installed = isOnPath('containerd') && !isOnPath('dockerd') ? defaultContainerdEndpoint : defaultDockerEndpoint;
+  return (await answeringRuntime()) ?? installed;
+}
+
+/** Returns the title of the steps that start and stop a runtime. */
+export function runtimeTitle(endpoint: string): string {
+  if (endpoint === defaultDockerEndpoint) return 'Docker engine';
+  return endpoint === defaultContainerdEndpoint ? 'containerd' : 'container runtime';
+}
+
+/** Installs missing programs that the daemons need, with the package manager of the host. */
+export async function ensurePrograms(endpoint: string): Promise<string> {
+  const programs = [...(await missingRuntimePrograms(endpoint)), ...hostPrograms.filter((name) => !isOnPath(name))];
+  if (programs.length === 0) return 'nothing missing';
+  const manager = findPackageManager();
+  if (manager === undefined)
+    throw new Error(
+      `missing programs: ${programs.join(', ')}. Install them and run the command again (they cannot be installed automatically, because this host has none of apt-get, dnf and pacman)`,
+    );
+  const needed = packagesOf(programs, manager);
+  const options = { env: { DEBIAN_FRONTEND: 'noninteractive' }, timeoutMs: installTimeoutMs };
+  try {
+    for (const args of installCalls(manager, needed)) await runProgram(manager, args, options);
+  } catch (error) {
+    throw installError(manager, needed, error);
+  }
+  return `installed ${needed.join(', ')}`;
+}
+
+/** Starts Docker or containerd if it does not run. A runtime on another socket must run already. */
+export async function ensureRuntime(paths: ClusterPaths, endpoint: string): Promise<string> {
+  if (endpoint === defaultDockerEndpoint) return ensureEngine(paths);
+  if (endpoint === defaultContainerdEndpoint) return ensureContainerd(paths);
+  if ((await protocolAt(endpoint)) === undefined) throw new Error(`no container runtime answers on ${endpoint}`);
+  return `answers on ${endpoint}`;
+}
+
+/** Stops the runtime if Wherry started it and no other containers use it. */
+export async function stopRuntime(paths: ClusterPaths, endpoint: string): Promise<string> {
+  if (endpoint === defaultDockerEndpoint) return stopEngine(paths);
+  return endpoint === defaultContainerdEndpoint
+    ? stopContainerd(paths)
+    : 'left running, because Wherry did not start it';
+}
+
+async function missingRuntimePrograms(endpoint: string): Promise<HostProgram[]> {
+  // A runtime can be available without its program on PATH.
+  const isMissing = async (program: string): Promise<boolean> =>
+    !isOnPath(program) && (await protocolAt(endpoint)) === undefined;
+  if (endpoint === defaultDockerEndpoint) return (await isMissing('dockerd')) ? ['dockerd'] : [];
+  if (endpoint !== defaultContainerdEndpoint) return [];
+  const plugins: HostProgram[] = findCniPlugins() === undefined ? ['CNI plugins'] : [];
+  return (await isMissing('containerd')) ? ['containerd', ...plugins] : plugins;
+}

@@ -1,0 +1,123 @@
+import { Client, credentials, type ServiceError } from '@grpc/grpc-js';
+import { decode, encode } from './codec.ts';
+import type { Decoded, Input, Method, Methods, Service } from './schema.ts';
+
+/** Go's names of gRPC's status codes, by number. */
+const codeNames = [
+  'OK',
+  'Canceled',
+  'Unknown',
+  'InvalidArgument',
+  'DeadlineExceeded',
+  'NotFound',
+  'AlreadyExists',
+  'PermissionDenied',
+  'ResourceExhausted',
+  'FailedPrecondition',
+  'Aborted',
+  'OutOfRange',
+  'Unimplemented',
+  'Internal',
+  'Unavailable',
+  'DataLoss',
+  'Unauthenticated',
+] as const;
+
+/** A call that has failed. The message has the format of Go's library, which users know from upstream's events. */
+export class GrpcError extends Error {
+  readonly status: (typeof codeNames)[number];
+  /** The message without the status. */
+  readonly detail: string;
+
+  constructor({ code, details }: Pick<ServiceError, 'code' | 'details'>) {
+    const status = codeNames[code] ?? 'Unknown';
+    const detail = details.replace(/\.? Resolution note: *$/, '');
+    super(`rpc error: code = ${status} desc = ${detail}`);
+    this.status = status;
+    this.detail = detail;
+  }
+}
+
+/** Called after each call that is no stream. */
+export type CallObserver = (method: string, seconds: number, error: GrpcError | undefined) => void;
+
+const channelOptions = {
+  'grpc.default_authority': 'localhost',
+  'grpc.max_receive_message_length': 32 << 20,
+  'grpc.initial_reconnect_backoff_ms': 100,
+  'grpc.max_reconnect_backoff_ms': 1_000,
+  // Otherwise, a new client would share the failed connection of an earlier one, and wait for its next attempt.
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_http_proxy': 0,
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
+};
+
+/**
+ * Calls one service on a Unix socket. It connects when needed, also after the server has restarted.
+ *
+ * @example
+ * using runtime = new GrpcClient('unix:///run/containerd/containerd.sock', runtimeService, 10_000);
+ * const { runtimeName } = await runtime.call('Version', {});
+ */
+export class GrpcClient<M extends Methods> implements Disposable {
+  readonly #client: Client;
+  readonly #service: Service<M>;
+  readonly #timeoutMs: number;
+  readonly #observe: CallObserver | undefined;
+
+  /** @param timeoutMs the default deadline of calls */
+  constructor(endpoint: string, service: Service<M>, timeoutMs: number, observe?: CallObserver) {
+    this.#client = new Client(endpoint, credentials.createInsecure(), channelOptions);
+    this.#service = service;
+    this.#timeoutMs = timeoutMs;
+    this.#observe = observe;
+  }
+
+  /** @throws {GrpcError} */
+  call<K extends keyof M & string>(
+    name: K,
+    request: Input<M[K]['request']>,
+    timeoutMs: number = this.#timeoutMs,
+  ): Promise<Decoded<M[K]['response']>> {
+    const beganMs = performance.now();
+    const options = { deadline: Date.now() + timeoutMs };
+    return new Promise((resolve, reject) => {
+      this.#client.makeUnaryRequest(...this.#describe(name), request, options, (failure, response) => {
+        const error = failure ? new GrpcError(failure) : undefined;
+        this.#observe?.(name, (performance.now() - beganMs) / 1000, error);
+        if (error === undefined) resolve(response);
+        else reject(error);
+      });
+    });
+  }
+
+  /**
+   * Opens a stream of responses. Resolves when the server ends it, or when the signal is aborted.
+   * @throws {GrpcError}
+   */
+  follow<K extends keyof M & string>(
+    name: K,
+    request: Input<M[K]['request']>,
+    received: (response: Decoded<M[K]['response']>) => void,
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (signal.aborted) return Promise.resolve();
+    const stream = this.#client.makeServerStreamRequest(...this.#describe(name), request);
+    const cancel = (): void => stream.cancel();
+    signal.addEventListener('abort', cancel, { once: true });
+    return new Promise<void>((resolve, reject) => {
+      stream.on('data', received).once('end', resolve);
+      stream.once('error', (error: ServiceError) => (signal.aborted ? resolve() : reject(new GrpcError(error))));
+    }).finally(() => signal.removeEventListener('abort', cancel));
+  }
+
+  [Symbol.dispose](): void {
+    this.#client.close();
+  }
+
+  #describe(name: string): [path: string, encode: (value: unknown) => Buffer, decode: (data: Buffer) => unknown] {
+    const { request, response } = this.#service.methods[name] as Method;
+    return [`/${this.#service.name}/${name}`, (value) => encode(request, value), (data) => decode(response, data)];
+  }
+}

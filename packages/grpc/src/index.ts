@@ -1,0 +1,2 @@
+export { GrpcClient, GrpcError, type CallObserver } from './client.ts';
+export * from './schema.ts';

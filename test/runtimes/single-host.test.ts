@@ -1,0 +1,101 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { hostAddress } from '../../apps/wherry/src/host/host-address.ts';
+import { eventually, kubectl, ok, run, wherry } from '../e2e/run.ts';
+import { downloaded } from '../fixture/containerd.ts';
+import { writeImageFiles, writeTestImage } from '../netns/test-images.ts';
+import { newFolder } from './support.ts';
+
+describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
+  const [runtime = ''] = name.split('-');
+  const other = runtime === 'docker' ? 'containerd' : 'docker';
+  const env =
+    runtime === 'docker'
+      ? {}
+      : { PATH: `${downloaded(name)}:${process.env['PATH']}`, CNI_PATH: downloaded('cni-plugins') };
+  const options = { env, timeoutMs: 280_000 };
+  let dir: string;
+  const runs = (pod: string, image: string): Promise<unknown> =>
+    ok(kubectl, ['run', pod, `--image=${image}`, '--restart=Never', '--command', '--', 'cat', '/etc/hosts']).then(() =>
+      ok(kubectl, ['wait', `pod/${pod}`, '--for=jsonpath={.status.phase}=Succeeded', '--timeout=110s']),
+    );
+
+  beforeAll(async () => {
+    dir = newFolder();
+    await writeImageFiles(dir);
+  });
+  afterAll(() => run(wherry, ['down'], options));
+
+  test('the demo answers, and the choice of the runtime stays', async () => {
+    expect((await run(wherry, ['up', '--container-runtime=rkt'], options)).stderr).toContain(
+      '"rkt" must be docker, containerd, or a socket',
+    );
+    await ok(wherry, ['up', `--container-runtime=${runtime}`], options);
+    expect(existsSync('/var/run/docker.sock')).toBe(runtime === 'docker');
+    const refused = await run(wherry, ['up', `--container-runtime=${other}`], options);
+    expect([refused.code, refused.stderr]).toEqual([
+      1,
+      expect.stringContaining('to change the runtime, run "wherry down" first'),
+    ]);
+    await ok(wherry, ['down', '--keep-data'], options);
+    await ok(wherry, ['up', '--no-demo'], options);
+    expect(await ok(kubectl, ['get', 'nodes', '-o', 'wide'])).toContain(`${runtime}://`);
+    expect((await run(wherry, ['doctor'], options)).stdout).toMatch(
+      runtime === 'docker' ? /^Docker +ok/m : /^containerd +ok[^]*^CNI plugins +ok/m,
+    );
+  }, 600_000);
+
+  test('an archive is loaded once, and its image runs', async () => {
+    const load = ['image', 'load', '-f', await writeTestImage(dir, 'shop/web:1')];
+    expect(await ok(wherry, load)).toContain('shop/web:1 loaded');
+    expect(await ok(wherry, load)).toContain('is already present');
+    expect(await ok(wherry, ['image', 'list'])).toContain('shop/web:1');
+    await runs('loaded', 'shop/web:1');
+  });
+
+  test('registries.yaml adds a mirror and an authority, and a mistake changes nothing', async () => {
+    const [address, pem] = [hostAddress(), join(dir, 'registry.pem')];
+    const subject = ['-subj', '/CN=registry', '-addext', `subjectAltName=IP:${address}`];
+    await ok('openssl', ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-keyout', pem, '-out', pem, ...subject]);
+    const program = new URL('../netns/registry.ts', import.meta.url).pathname;
+    const registry = spawn(process.execPath, [program, join(dir, 'image.tar'), '5443'], {
+      env: { REGISTRY_PEM: pem },
+      stdio: 'inherit',
+    });
+    onTestFinished(async () => void (registry.kill() && (await once(registry, 'exit'))));
+    await eventually('the registry listens', () => ok('bash', ['-c', `: < /dev/tcp/${address}/5443`]));
+    const [file, host] = ['/etc/wherry/registries.yaml', `${address}:5443`];
+    const text = `mirrors:\n  docker.io:\n    endpoint: [https://${host}]\nconfigs:\n  "${host}":\n    tls: {ca_file: ${pem}}\n`;
+    writeFileSync(file, text.replace('endpoint', 'endpoints'));
+    expect((await run(wherry, ['registries'], options)).stderr).toBe(
+      `error: ${file}: unknown field "mirrors[docker.io].endpoints"\n`,
+    );
+    writeFileSync(file, text);
+    const folder = `/etc/${runtime}/certs.d`;
+    mkdirSync(join(folder, 'own.example.com'), { recursive: true });
+    await ok(wherry, ['registries'], options);
+    expect(readFileSync(join(folder, host, 'wherry-ca.crt'), 'utf8')).not.toContain('PRIVATE');
+    await Promise.all([runs('mirrored', 'team/from-hub:1'), runs('trusted', `${host}/direct:1`)]);
+  });
+
+  test('down removes all that up has made, and stops the runtime', async () => {
+    expect((await run(wherry, ['down'], options)).stderr).toMatch(/(containerd|Docker engine): stopped/);
+    const left = await ok('find', [
+      '/etc',
+      '/var/lib',
+      '/var/log',
+      '/run',
+      '-iname',
+      '*wherry*',
+      '-o',
+      '-name',
+      'hosts.toml',
+    ]);
+    expect([left, existsSync(`/etc/${runtime}/certs.d/own.example.com`)]).toEqual(['', true]);
+    if (runtime === 'docker') expect(readFileSync('/etc/docker/daemon.json', 'utf8')).not.toContain('5443');
+    rmSync('/etc/docker/daemon.json', { force: true });
+  });
+});

@@ -71,6 +71,11 @@ export async function openWindow(browser: Browser, address: string, options: Bro
   return { page, errors };
 }
 
+/** Waits until the page has rendered its current state. */
+export async function nextFrame(page: Page): Promise<void> {
+  await page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))');
+}
+
 export interface DashboardProcess extends AsyncDisposable {
   /** Returns the address of a view, with a token that the program has printed. Open it before you ask for another. */
   addressOf(path: string): Promise<string>;

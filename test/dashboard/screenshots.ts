@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { shootFaults } from './fault-screenshots.ts';
-import { runDashboard, startBrowser } from './open-page.ts';
+import { nextFrame, runDashboard, startBrowser } from './open-page.ts';
 import { startCluster } from '../fixture/simulated-cluster.ts';
 
 const folder = fileURLToPath(new URL('../../docs/pictures/', import.meta.url));
@@ -23,20 +23,32 @@ interface Shot {
 
 type Kubectl = (...args: string[]) => Promise<unknown>;
 
-/** Shows a rollout while its pods are being assigned. Slow motion finds the moment on a busy machine, too. */
+/**
+ * Shows a rollout at the moment when its second pod reaches a node. On a busy machine, a replay in slow motion needs
+ * minutes to get there, so a binary search with the time slider finds the moment.
+ */
 const rollout =
   (name: string): Shot['prepare'] =>
   async (page, kubectl) => {
-    const click = (text: string) => page.getByRole('button', { name: text, exact: true }).click();
     const pods = page.locator(`.picture-node [aria-label^="Pod ${name}-"]`);
+    const slider = page.getByRole('slider');
     await kubectl('create', 'deployment', name, '--image=wherry/demo:1', '--replicas=5');
     await page.locator(`.picture-node .ready[aria-label^="Pod ${name}-"]`).nth(4).waitFor();
-    await click('⅒');
-    await click('Replay');
-    await pods.first().waitFor({ state: 'detached' });
-    await pods.nth(1).waitFor();
-    await click('Pause');
-    await click('1×');
+    await page.getByRole('button', { name: 'Pause' }).click();
+    const seek = async (timeMs: number): Promise<void> => {
+      await slider.fill(String(timeMs));
+      await nextFrame(page);
+    };
+    const stepMs = Number(await slider.getAttribute('step'));
+    let [beforeMs, afterMs] = [Number(await slider.getAttribute('min')), Number(await slider.inputValue())];
+    while (afterMs - beforeMs > stepMs) {
+      const middleMs = beforeMs + Math.floor((afterMs - beforeMs) / stepMs / 2) * stepMs;
+      await seek(middleMs);
+      if ((await pods.count()) < 2) beforeMs = middleMs;
+      else afterMs = middleMs;
+    }
+    // The messages about that pod are then halfway to their receivers.
+    await seek(afterMs + 8 * stepMs);
   };
 
 const shots: readonly Shot[] = [

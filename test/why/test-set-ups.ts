@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand, type CommandResult } from '../../apps/wherry/src/testing/run-command.ts';
 import { ok } from '../e2e/run.ts';
 import { claim, deployment, job, object, serves, service, shell, withClaim, type Manifest } from './objects.ts';
-import { setUps, type SetUp } from './set-ups.ts';
+import { setUps } from './set-ups/index.ts';
+import type { SetUp } from './set-ups/set-up.ts';
 
 export interface Target {
   readonly kubeconfig: string;

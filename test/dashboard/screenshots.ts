@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
-import { shootFaults } from './fault-screenshots.ts';
+import { shootFaults, shootManifest } from './fault-screenshots.ts';
 import { nextFrame, runDashboard, startBrowser } from './open-page.ts';
 import { startCluster } from '../fixture/simulated-cluster.ts';
 
@@ -81,10 +81,19 @@ async function shoot(browser: Browser, address: string, shot: Shot, kubectl: Kub
   return image.length;
 }
 
-const options = { kubeconfig: { type: 'string' }, faults: { type: 'string' } } as const;
+const options = {
+  kubeconfig: { type: 'string' },
+  faults: { type: 'string' },
+  manifest: { type: 'string' },
+  causes: { type: 'string' },
+} as const;
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
 if (values.faults !== undefined) {
-  await shootFaults(values.faults, positionals);
+  const { faults, kubeconfig, manifest, causes } = values;
+  if ((kubeconfig ?? manifest ?? causes) === undefined) await shootFaults(faults, positionals);
+  else if (kubeconfig !== undefined && manifest !== undefined && Number(causes) > 0)
+    await shootManifest(faults, positionals, { kubeconfig, manifest, causes: Number(causes) });
+  else throw new Error('with --faults, specify all of --kubeconfig, --manifest and --causes, or none of them');
   process.exit(0);
 }
 await using resources = new AsyncDisposableStack();

@@ -50,6 +50,20 @@ test('the Overview has one row for each cause, and the details have the same', a
   expect(await rows.count()).toBe(1);
 });
 
+test('a list shows that its diagnosis is not done, and names a pod that is not ready', async () => {
+  await using dashboard = await runDashboard(play.kubeconfig);
+  const { page } = await openPage(play.browser, dashboard, '/none', { viewport: sizes[2] });
+  const { promise: isReleased, resolve: release } = Promise.withResolvers<void>();
+  await page.route(/\/endpointslices/, (route) => isReleased.then(() => route.continue()));
+  await show(page, '/objects/core/v1/services');
+  await page.getByText('Checking …').waitFor();
+  release();
+  await page.getByText('SelectorMatchesNothing').waitFor();
+  expect(await page.getByText('Checking …').count()).toBe(0);
+  await show(page, '/objects/core/v1/pods');
+  await page.getByRole('row', { name: 'radio Not ready' }).waitFor();
+});
+
 test('the picture shows pods with faults in red, and the old pods of a rollout', async () => {
   const { page, shell } = play;
   await show(page, '/picture');

@@ -3,7 +3,8 @@ import { html } from 'htm/preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { ActionMenu } from '../actions/index.ts';
 import type { KubeObject, ObjectRef } from '../client/resource.ts';
-import { ObjectFindings } from '../diagnosis/findings.ts';
+import { DiagnosisProgress, ObjectFindings } from '../diagnosis/findings.ts';
+import { useDiagnosis } from '../diagnosis/use-diagnosis.ts';
 import { titleOfKind } from '../objects/kind-title.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
 import { findKind, useKinds } from '../state/discovery.ts';
@@ -53,13 +54,17 @@ interface HeadProps {
 function Head({ target, object, isDeleted }: HeadProps): VNode {
   const title = titleOfKind(findKind(useKinds().kinds, target), target);
   const { namespace, creationTimestamp } = object.metadata;
+  const diagnosis = useDiagnosis(target.namespace, !isDeleted);
   return html`<header class="view-head">
     <div>
       <p class="breadcrumb">
         <a href=${linkTo(pathOfKind(target))}>${title}</a>${namespace !== undefined && html`<span>${namespace}</span>`}
       </p>
       <h1>${target.name}</h1>
-      <p class="view-facts"><${StateOfObject} object=${object} /><span class="muted">created <${Age} time=${creationTimestamp} /> ago</span></p>
+      <p class="view-facts">
+        <${StateOfObject} object=${object} /><span class="muted">created <${Age} time=${creationTimestamp} /> ago</span>
+        ${!isDeleted && html`<${DiagnosisProgress} diagnosis=${diagnosis} />`}
+      </p>
     </div>
     ${!isDeleted && html`<${ActionMenu} ...${target} />`}
   </header>`;

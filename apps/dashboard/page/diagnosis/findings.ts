@@ -5,7 +5,7 @@ import { linkTo } from '../state/address.ts';
 import { useKinds } from '../state/discovery.ts';
 import { pathOfObject } from '../state/links.ts';
 import { State } from '../ui/badge.ts';
-import { useDiagnosis } from './use-diagnosis.ts';
+import { useDiagnosis, type Diagnosis } from './use-diagnosis.ts';
 
 /** Maximum number of causes above the details of an object. */
 const maxAboutObject = 3;
@@ -21,6 +21,14 @@ export function ObjectFindings({
   const findings = findingsAbout(useDiagnosis(object.namespace).findings, object);
   if (findings.length === 0) return null;
   return html`<${Findings} findings=${findings} max=${maxAboutObject} isOpen=${isOpen} />`;
+}
+
+/** Shows that a diagnosis has no result yet. Without this note, a broken object would look healthy until then. */
+export function DiagnosisProgress({ diagnosis }: { readonly diagnosis: Diagnosis }): VNode | null {
+  const { isLoaded, error } = diagnosis;
+  if (isLoaded) return null;
+  if (error !== undefined) return html`<span class="tone-warning" title=${error.message}>The diagnosis failed</span>`;
+  return html`<span class="muted" aria-busy="true">Checking …</span>`;
 }
 
 interface FindingsProps {

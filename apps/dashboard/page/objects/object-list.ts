@@ -3,6 +3,7 @@ import { html } from 'htm/preact';
 import { useMemo } from 'preact/hooks';
 import type { ResourceRef } from '../client/resource.ts';
 import type { Cell, TableColumn, TableRow } from '../client/table.ts';
+import { DiagnosisProgress } from '../diagnosis/findings.ts';
 import { reasonsOf, type ReasonOf } from '../diagnosis/reasons.ts';
 import { useDiagnosis } from '../diagnosis/use-diagnosis.ts';
 import { linkTo, setQuery, useAddress } from '../state/address.ts';
@@ -13,7 +14,7 @@ import { State } from '../ui/badge.ts';
 import { EmptyState, ErrorNotice, Loading } from '../ui/notice.ts';
 import { Age } from '../ui/time.ts';
 import { useTitle } from '../ui/title.ts';
-import { toneOfCount, toneOfStatus } from '../ui/tone.ts';
+import { textOfStatus, toneOfCount, toneOfStatus, unready } from '../ui/tone.ts';
 import { VirtualTable, type Column } from '../ui/virtual-table.ts';
 import type { Params } from '../view.ts';
 import { searchRows, sortRows, widthOf } from './columns.ts';
@@ -29,7 +30,9 @@ export function ObjectList({ params }: { readonly params: Params }): VNode {
   const namespace = kind?.namespaced === false ? undefined : query['namespace'];
   const { columns, items, isLoaded, error } = useTable(resource, { namespace, labelSelector: query['labels'] });
   // The diagnosis reads many objects, and must not delay the first rows.
-  const { findings } = useDiagnosis(namespace, isLoaded && items.length > 0);
+  const hasRows = isLoaded && items.length > 0;
+  const diagnosis = useDiagnosis(namespace, hasRows);
+  const { findings } = diagnosis;
   const reasonOf = useMemo(() => reasonsOf(findings, kind?.kind), [findings, kind]);
   const sort = readSort(query['sort']);
   const rows = useMemo(
@@ -41,6 +44,7 @@ export function ObjectList({ params }: { readonly params: Params }): VNode {
   return html`<header class="view-head">
       <h1>${title}</h1>
       ${isLoaded && html`<span class="count">${rows.length === items.length ? items.length : `${rows.length} of ${items.length}`}</span>`}
+      ${hasRows && html`<${DiagnosisProgress} diagnosis=${diagnosis} />`}
     </header>
     <${ListFilters} />
     ${error !== undefined && !isLoaded && html`<${ErrorNotice} error=${error} />`}
@@ -104,8 +108,7 @@ function tableColumns(list: List, rows: readonly TableRow[], hasNamespace: boole
     return [
       {
         title: column.name,
-        // A state has a dot before its text.
-        width: widthOf(column.name, index, rows) + (isState(column) ? 3 : 0),
+        width: isState(column) ? widthOfStates(columns, index, rows) : widthOf(column.name, index, rows),
         isNumber: column.type === 'integer' || column.type === 'number',
         render: (row) => renderCell(list, column, row, row.cells[index]),
         rank: rankOf(column),
@@ -134,6 +137,16 @@ function isState({ name }: TableColumn): boolean {
   return name === 'Status' || name === 'Phase';
 }
 
+function widthOfStates(columns: readonly TableColumn[], index: number, rows: readonly TableRow[]): number {
+  const hasUnready = rows.some(({ cells }) => textOfStatus(String(cells[index]), readyOf(columns, cells)) === unready);
+  // A state has a dot before its text.
+  return Math.max(widthOf(columns[index]!.name, index, rows), hasUnready ? unready.length : 0) + 3;
+}
+
+function readyOf(columns: readonly TableColumn[], cells: readonly Cell[]): string | undefined {
+  return cells[columns.findIndex(({ name }) => name === 'Ready')]?.toString();
+}
+
 function isEmpty(value: Cell): boolean {
   return value === undefined || value === null || value === '' || value === '<none>';
 }
@@ -159,9 +172,9 @@ function renderCell(
   if (isEmpty(value)) return html`<span class="muted">–</span>`;
   const text = String(value);
   if (isState(column)) {
-    const ready = cells[columns.findIndex((one) => one.name === 'Ready')]?.toString();
+    const ready = readyOf(columns, cells);
     const reason = reasonOf(object);
-    return html`<span title=${reason}><${State} text=${text} tone=${reason === undefined ? toneOfStatus(text, ready) : 'bad'} /></span>`;
+    return html`<span title=${reason}><${State} text=${textOfStatus(text, ready)} tone=${reason === undefined ? toneOfStatus(text, ready) : 'bad'} /></span>`;
   }
   if (column.name === 'Ready' && text.includes('/'))
     return html`<span class=${`tone-${toneOfCount(text)}`}>${text}</span>`;

@@ -24,3 +24,10 @@ export function toneOfCount(text: string): Tone {
 export function toneOfStatus(state: string, ready = ''): Tone {
   return state === 'Running' && toneOfCount(ready) === 'warning' ? 'warning' : toneOf(state);
 }
+
+export const unready = 'Not ready';
+
+/** Returns a status for a list. A narrow list omits the count of ready containers, and a colour alone is not enough. */
+export function textOfStatus(state: string, ready = ''): string {
+  return state === 'Running' && toneOfCount(ready) === 'warning' ? unready : state;
+}

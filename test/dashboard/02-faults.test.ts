@@ -15,7 +15,7 @@ afterAll(() => play[Symbol.asyncDispose]());
 
 /** Returns the texts of ages, states and pods that their boxes cut off, and the excess width of the page. */
 const findCut = `[
-  ...[...document.querySelectorAll('.table-row > div:has(time), .table .state, .picture-pod, .picture-card')]
+  ...[...document.querySelectorAll('.table-row > div:has(time), .table .state, .picture-pod, .picture-card, .kubectl-hint code, .cm-scroller')]
     .filter((box) => box.scrollWidth > box.clientWidth + 1 || box.scrollHeight > box.clientHeight + 4)
     .map((box) => box.textContent),
   ...(document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : []),

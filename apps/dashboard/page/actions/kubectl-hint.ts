@@ -10,7 +10,7 @@ export function KubectlHint({ command }: { readonly command: string }): VNode {
     setCopied(command);
   };
   return html`<div class="kubectl-hint">
-    <code tabindex="0">${command}</code>
+    <code>${command}</code>
     <button type="button" class="button" aria-label="Copy the command" onClick=${copy}>
       ${copied === command ? 'Copied' : 'Copy'}
     </button>

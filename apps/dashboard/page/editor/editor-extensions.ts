@@ -55,6 +55,7 @@ const theme = EditorView.theme({
 export function viewerExtensions(): Extension[] {
   return [
     EditorView.cspNonce.of(styleNonce()),
+    EditorView.lineWrapping,
     theme,
     yaml(),
     syntaxHighlighting(highlightStyle),

@@ -39,6 +39,13 @@ test('an exercise goes on after a visit to other views, and leaves nothing behin
   await expect.poll(() => shell('kubectl get namespaces,persistentvolumes'), waiting).not.toMatch(/exercise-|pvc-/);
 });
 
+test('the tour runs on a cluster that has only control planes, as after wherry init', async () => {
+  await play.shell('kubectl taint nodes --all node-role.kubernetes.io/control-plane:NoSchedule');
+  expect(await takeTour(play.page)).toContain('The pod is ready');
+  await play.shell('kubectl taint nodes --all node-role.kubernetes.io/control-plane-');
+  await show(play.page, '/');
+});
+
 test('the tour stops if its pod cannot start, and names the cause', async () => {
   const { page, shell } = play;
   await shell('kubectl taint nodes --all example.com/closed:NoSchedule');

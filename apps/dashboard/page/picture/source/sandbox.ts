@@ -19,6 +19,19 @@ export const lessonImage = 'wherry/dashboard:1';
 const port = 8080;
 const webServer = `http.createServer((request, response) => response.end('Hello')).listen(${port}, () => console.log('listening on ${port}'))`;
 
+const controlPlane = 'node-role.kubernetes.io/control-plane';
+/** After `wherry init`, the only node is a control plane with a taint. Lessons may use it, but prefer workers. */
+const placement = {
+  tolerations: [{ key: controlPlane, operator: 'Exists', effect: 'NoSchedule' }],
+  affinity: {
+    nodeAffinity: {
+      preferredDuringSchedulingIgnoredDuringExecution: [
+        { weight: 100, preference: { matchExpressions: [{ key: controlPlane, operator: 'DoesNotExist' }] } },
+      ],
+    },
+  },
+};
+
 /** Creates a namespace with a unique name for a lesson. @returns the name */
 export async function openSandbox(lesson: string): Promise<string> {
   const metadata = { name: '', generateName: `${lesson}-`, labels: { [label]: lesson } };
@@ -82,7 +95,7 @@ export function deployment(namespace: string, app: App): KubeObject {
   };
   const securityContext = { runAsNonRoot: true, runAsUser: 65_534, seccompProfile: { type: 'RuntimeDefault' } };
   // Lessons should not wait for pods that ignore the request to stop.
-  const spec = { terminationGracePeriodSeconds: 1, securityContext, containers: [web], ...pod };
+  const spec = { terminationGracePeriodSeconds: 1, securityContext, containers: [web], ...placement, ...pod };
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',

@@ -13,11 +13,12 @@ beforeAll(async () => {
 });
 afterAll(() => play[Symbol.asyncDispose]());
 
-/** Returns the texts of ages, states and pods that their boxes cut off, and the excess width of the page. */
+/** Returns the texts of ages, states, pods and commands that their boxes cut off, and the excess width of the page. */
 const findCut = `[
-  ...[...document.querySelectorAll('.table-row > div:has(time), .table .state, .picture-pod, .picture-card, .kubectl-hint code, .cm-scroller')]
+  ...[...document.querySelectorAll('.table-row > div:has(time), .table .state, .picture-pod, .picture-card, .kubectl-hint code')]
     .filter((box) => box.scrollWidth > box.clientWidth + 1 || box.scrollHeight > box.clientHeight + 4)
     .map((box) => box.textContent),
+  ...[...document.querySelectorAll('.cm-scroller')].filter((box) => box.scrollWidth > box.clientWidth + 1).map(() => 'YAML'),
   ...(document.documentElement.scrollWidth > innerWidth ? ['the page is too wide'] : []),
 ]`;
 

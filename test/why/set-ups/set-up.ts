@@ -1,4 +1,4 @@
-import { deployment, object, serves, type Manifest } from '../objects.ts';
+import { deployment, serves, type Manifest } from '../objects.ts';
 
 /** Something broken, in a namespace with the name of the set-up. */
 export interface SetUp {

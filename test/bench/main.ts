@@ -20,6 +20,7 @@ import { playAndWhy } from './cluster/play.ts';
 import { standalone, standaloneLoad } from './cluster/standalone.ts';
 import { markdownOf, withHeadlines, withMeasurement } from './document.ts';
 import { addOnMemory } from './node/add-on-memory.ts';
+import { criKubelet } from './node/cri-kubelet.ts';
 import { dns } from './node/dns.ts';
 import { manyPods } from './node/many-pods.ts';
 import { memory } from './node/memory.ts';
@@ -47,6 +48,7 @@ const parts: Record<string, Part> = {
   'server-side-apply': serverSideApply,
   'pod-start': podStart,
   'many-pods': manyPods,
+  'cri-kubelet': criKubelet,
   'pod-network': podNetwork,
   'proxy-sync': proxySync,
   memory,
@@ -61,8 +63,8 @@ const parts: Record<string, Part> = {
   compose,
   failover,
 };
-/** These parts use the cluster of scripts/up, so they run in a sandbox. */
-const withCluster = ['pod-start', 'many-pods', 'memory'];
+/** These parts start containers, so they run in a sandbox. */
+const withCluster = ['pod-start', 'many-pods', 'cri-kubelet', 'memory'];
 
 const { values, positionals } = parseArgs({
   options: { write: { type: 'boolean', default: false } },

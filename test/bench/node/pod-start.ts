@@ -16,7 +16,7 @@ export async function podStart(): Promise<Table> {
   const sandboxImage = await sandboxImageOf(client);
   const [podMs, bareMs]: [number[], number[]] = [[], []];
   for (let i = 0; i < sampleCount; i++) {
-    podMs.push(await timePod(client, `bench-${i}`));
+    podMs.push(await timePod(client, podOf(`bench-${i}`)));
     bareMs.push(await timeBare(sandboxImage));
   }
   const cells = (share: number): Row => compareCost(quantile(podMs, share), quantile(bareMs, share));
@@ -29,7 +29,9 @@ export async function podStart(): Promise<Table> {
   };
 }
 
-async function timePod(client: RestClient, name: string): Promise<number> {
+/** Creates a pod, and deletes it when it runs. Returns the time until it ran. */
+export async function timePod(client: RestClient, pod: Pod): Promise<number> {
+  const { name } = pod.metadata;
   const resource = client.resource(pods);
   const list = await resource.list({ namespace, fieldSelector: `metadata.name=${name}` });
   const stop = new AbortController();
@@ -44,7 +46,7 @@ async function timePod(client: RestClient, name: string): Promise<number> {
     throw new Error(`the watch of ${name} ended`);
   })();
   const started = performance.now();
-  await resource.create(podOf(name));
+  await resource.create(pod);
   const elapsed = (await running) - started;
   stop.abort();
   await resource.delete(name, { namespace, gracePeriodSeconds: 0 });
@@ -70,7 +72,7 @@ export async function runBare(sandboxImage: string, options: readonly string[] =
 
 /** Returns the image that the kubelet uses for sandboxes. */
 export async function sandboxImageOf(client: RestClient): Promise<string> {
-  await timePod(client, 'bench-warm-up');
+  await timePod(client, podOf('bench-warm-up'));
   const filter = 'label=io.kubernetes.docker.type=podsandbox';
   const [image] = (await docker('ps', '-a', '--filter', filter, '--format', '{{.Image}}')).split('\n');
   if (!image) throw new Error('found no sandbox to take the image from');

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { formatDialError } from './http-probe.ts';
 import { runProbe } from './run-probe.ts';
 
 let server: Server;
@@ -70,4 +71,10 @@ test('with an empty host, the address of the pod is used', async () => {
     ip: '127.0.0.1',
   };
   expect(await runProbe(target, { tcpSocket: { host: '', port }, timeoutSeconds: 30 })).toMatchObject({ ok: true });
+});
+
+test('if all addresses of a host refuse the connection, the message names the first', () => {
+  const errors = ['127.0.0.1', '::1'].map((address) => ({ code: 'ECONNREFUSED', address, port: 81 }));
+  const error = Object.assign(new AggregateError(errors), { code: 'ECONNREFUSED' });
+  expect(formatDialError(error)).toBe('dial tcp 127.0.0.1:81: connect: connection refused');
 });

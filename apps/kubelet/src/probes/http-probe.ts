@@ -107,6 +107,8 @@ function readBody(response: IncomingMessage): Promise<string> {
 
 /** Returns the error message that Go would print for a failed connection, because upstream's events contain it. */
 export function formatDialError(error: unknown): string {
+  // A host with several addresses gives one error for each.
+  if (error instanceof AggregateError) return formatDialError(error.errors[0]);
   const { code, address, port, message } = error as NodeJS.ErrnoException & { address?: string; port?: number };
   const target = `dial tcp ${address}:${port}`;
   if (code === 'ECONNREFUSED') return `${target}: connect: connection refused`;

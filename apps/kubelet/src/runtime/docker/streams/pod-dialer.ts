@@ -28,10 +28,12 @@ export class PodDialer {
     return new Promise((resolve, reject) => {
       const socket = new Socket({ allowHalfOpen: true });
       socket.setTimeout(connectTimeoutMs, () => socket.destroy(new Error(`connect to port ${port}: timed out`)));
-      socket.once('error', reject);
+      // If localhost has several addresses, the error has no message, and contains one error for each.
+      const failed = (error: Error): void => reject(error instanceof AggregateError ? error.errors[0] : error);
+      socket.once('error', failed);
       socket.connect(port, 'localhost', () => {
         socket.setTimeout(0);
-        socket.off('error', reject);
+        socket.off('error', failed);
         resolve(socket);
       });
     });

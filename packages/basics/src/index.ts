@@ -1,5 +1,6 @@
 export * from './atomic-write.ts';
 export * from './cgroup-record.ts';
+export * from './concurrency-limit.ts';
 export * from './docker-image-store.ts';
 export * from './duration.ts';
 export * from './ip.ts';

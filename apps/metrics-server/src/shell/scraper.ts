@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '@wherry/api';
+import { ConcurrencyLimit } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import { parseSamples } from '../core/parse-samples.ts';
 import { scrapeDelayMs, type ScrapeHistory } from '../core/scrape-delay.ts';
@@ -30,8 +31,7 @@ export const maxConcurrentScrapes = 50;
 export class Scraper {
   readonly #options: ScraperOptions;
   readonly #followed = new Map<string, AbortController>();
-  readonly #waiting: (() => void)[] = [];
-  #running = 0;
+  readonly #scrapes = new ConcurrencyLimit(maxConcurrentScrapes);
 
   constructor(options: ScraperOptions) {
     this.#options = options;
@@ -59,12 +59,7 @@ export class Scraper {
   async #run(name: string, signal: AbortSignal): Promise<void> {
     let history: ScrapeHistory = { successes: 0, failures: 0 };
     while (!signal.aborted) {
-      await this.#acquire();
-      try {
-        if (!signal.aborted) history = await this.#scrape(name, history, signal);
-      } finally {
-        this.#release();
-      }
+      history = await this.#scrapes.run(() => this.#scrape(name, history, signal));
       const delayMs = scrapeDelayMs(history, this.#options.resolutionMs);
       // The sleep only fails when the signal aborts, which ends the loop.
       await sleep(delayMs, undefined, { signal }).catch(() => undefined);
@@ -74,7 +69,7 @@ export class Scraper {
   async #scrape(name: string, history: ScrapeHistory, signal: AbortSignal): Promise<ScrapeHistory> {
     const { usage, metrics, log, read } = this.#options;
     const node = this.#options.node(name);
-    if (node === undefined) return history;
+    if (node === undefined || signal.aborted) return history;
     const startMs = performance.now();
     try {
       const samples = parseSamples(await read(node, signal), Date.now());
@@ -91,20 +86,5 @@ export class Scraper {
       log[failures === 1 ? 'warn' : 'debug']({ node: name, failures, err: error }, 'metrics of node not read');
       return { successes: 0, failures };
     }
-  }
-
-  async #acquire(): Promise<void> {
-    if (this.#running < maxConcurrentScrapes) {
-      this.#running++;
-      return;
-    }
-    await new Promise<void>((resolve) => this.#waiting.push(resolve));
-  }
-
-  /** Ends a scrape. Starts the next one for the node that has waited longest. */
-  #release(): void {
-    const next = this.#waiting.shift();
-    if (next === undefined) this.#running--;
-    else next();
   }
 }

@@ -2,7 +2,7 @@ import { cpSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildInfo } from '@wherry/build-info';
-import { build, type BuildOptions } from 'esbuild';
+import { build, type BuildOptions, stop } from 'esbuild';
 import { podPrograms } from '../daemons/pod-programs.ts';
 import { deployFilePath, programPath } from '../daemons/program-path.ts';
 import { bundleDashboard } from './bundle-dashboard.ts';
@@ -109,7 +109,7 @@ export interface BundledProgram {
 
 /**
  * Bundles all apps that run in pods, each into a single ES module. One build makes all of them, so it reads the
- * packages only once.
+ * packages only once. No other build may run in this process at the same time.
  */
 export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> {
   // `outdir` is required, although nothing is written to it.
@@ -122,6 +122,8 @@ export async function bundlePodPrograms(): Promise<Map<string, BundledProgram>> 
     metafile: true,
   });
   const page = await bundleDashboard();
+  // The process of esbuild would keep 300 MiB, which a small host needs for the daemons.
+  await stop();
   const programs = new Map<string, BundledProgram>();
   for (const [path, output] of Object.entries(metafile.outputs)) {
     const file = outputFiles.find((one) => basename(one.path) === basename(path));

@@ -1,3 +1,4 @@
+import { parseRoundedJson, stringifyRoundedJson } from '@wherry/apimachinery';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { shareEqualParts } from './share-equal-parts.ts';
@@ -9,6 +10,12 @@ test('equal parts are shared, and the others are kept', () => {
   expect(second).toEqual(podNamed('b'));
   expect(second.spec).toBe(first.spec);
   expect(second.metadata.labels).toBe(first.metadata.labels);
+});
+
+test('large integers that are rounded to the same number keep their exact values', () => {
+  const text = '{"spec":{"limit":9007199254740993}}';
+  const similar = parseRoundedJson('{"spec":{"limit":9007199254740992}}');
+  expect(stringifyRoundedJson(shareEqualParts(parseRoundedJson(text), similar))).toBe(text);
 });
 
 test('no value changes', () => {

@@ -16,11 +16,16 @@ export function shareEqualParts<T>(value: T, similar: unknown): T {
   for (const key of keys) {
     if (!Object.hasOwn(similar, key)) continue;
     const part = shareEqualParts(parts[key], similar[key]);
-    if (part !== similar[key]) continue;
+    if (part !== similar[key] || mayBeRounded(part)) continue;
     parts[key] = part;
     equal++;
   }
   return equal === keys.length && equal === Object.keys(similar).length ? (similar as T) : value;
+}
+
+/** The object that contains such a number also stores its exact value, so that object cannot be shared. */
+function mayBeRounded(value: unknown): boolean {
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER;
 }
 
 function hasParts(value: unknown): value is Parts {

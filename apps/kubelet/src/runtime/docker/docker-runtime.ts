@@ -1,5 +1,6 @@
 import type { Duplex } from 'node:stream';
 import type { Pod } from '@wherry/api';
+import { ConcurrencyLimit } from '@wherry/basics';
 import type Docker from 'dockerode';
 import type { ContainerCreateOptions } from 'dockerode';
 import type { ResourceSettings, ObservedContainer } from '../../pod/state/observed-pod.ts';
@@ -59,6 +60,12 @@ export async function openDocker(
 const containerEvents = ['start', 'oom', 'die', 'destroy'];
 const listedStates = ['created', 'running', 'exited'] as const;
 const maxKnownImages = 1_000;
+/**
+ * A host starts one container at a time for this much of its memory. Docker's helper processes need about 30 MiB during
+ * each start, so many starts at once would cause evictions on a small host.
+ */
+const memoryBytesPerStart = 256 * 2 ** 20;
+const slowStartMs = 10_000;
 
 /** Runs pods with Docker. A sandbox is a container that only keeps the pod's namespaces open. */
 class DockerRuntime implements ContainerRuntime {
@@ -67,6 +74,7 @@ class DockerRuntime implements ContainerRuntime {
   readonly #docker: Docker;
   readonly #options: RuntimeOptions;
   readonly #dialer = new PodDialer();
+  readonly #starts: ConcurrencyLimit;
   /** /etc/passwd and /etc/group by image id. The files never change. */
   readonly #accounts = new Map<string, Promise<ImageAccounts>>();
 
@@ -74,6 +82,7 @@ class DockerRuntime implements ContainerRuntime {
     this.#clients = clients;
     this.#docker = clients.docker;
     this.#options = options;
+    this.#starts = new ConcurrencyLimit(Math.ceil(options.limits.memoryBytes / memoryBytesPerStart), slowStartMs);
     this.info = info;
     signal.addEventListener('abort', () => this.#dialer.close(), { once: true });
   }
@@ -127,7 +136,7 @@ class DockerRuntime implements ContainerRuntime {
   }
 
   async startContainer(id: string): Promise<void> {
-    await this.#docker.getContainer(id).start();
+    await this.#starts.run(() => this.#docker.getContainer(id).start());
   }
 
   stopContainer(id: string, graceSeconds: number): Promise<void> {

@@ -38,6 +38,8 @@ export interface ServiceShape {
   readonly endpoints: readonly EndpointShape[];
 }
 
+const zoneLabels = (name: NodeName) => ({ 'topology.kubernetes.io/zone': `zone-of-${name}` });
+
 /** An apiserver, and a kube-proxy process on each of two nodes. There are no controllers: tests write the slices. */
 export class PacketCluster implements AsyncDisposable {
   readonly mode: Mode;
@@ -85,6 +87,11 @@ export class PacketCluster implements AsyncDisposable {
       this.startProxy(name);
     }
     await this.#create('marker', { spec: { ipFamilyPolicy: 'PreferDualStack' }, endpoints: ['pod13'] });
+    await this.settle();
+    if (!this.isUpstream) return;
+    // Upstream's kube-proxy 1.34 can miss a zone that its node already has at its start.
+    for (const name of nodeNames)
+      await this.resource(nodes).patch(name, { metadata: { labels: zoneLabels(name) } }, { type: 'merge' });
     await this.settle();
   }
 
@@ -221,7 +228,7 @@ export class PacketCluster implements AsyncDisposable {
   async #register(name: NodeName): Promise<void> {
     const podCIDRs = this.plans.map((plan) => podCidr(plan, numberOf(name)));
     await this.resource(nodes).create({
-      metadata: { name, labels: { 'topology.kubernetes.io/zone': `zone-of-${name}` } },
+      metadata: { name, labels: this.isUpstream ? {} : zoneLabels(name) },
       spec: { podCIDR: podCIDRs[0], podCIDRs },
       status: { addresses: this.plans.map((plan) => ({ type: 'InternalIP', address: addressOf(name, plan) })) },
     });

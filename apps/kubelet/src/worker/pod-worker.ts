@@ -21,7 +21,6 @@ import {
   runningContainers,
 } from '../pod/state/pod-properties.ts';
 import type { ObservedPod } from '../pod/state/observed-pod.ts';
-import { hostPorts } from '../pod/settings/host-ports.ts';
 import type { PodOperation } from '../metrics/kubelet-metrics.ts';
 import { planPod } from '../pod/plan/plan.ts';
 import { withOthersConditions } from '../pod/status/conditions.ts';
@@ -33,6 +32,7 @@ import { executeActions } from './execute-actions.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { PodTrace } from './pod-trace.ts';
 import { recordContainerEvent, recordPodEvent } from '../events.ts';
+import { exposeHostPorts } from './sandbox.ts';
 import { setUpVolumes } from './start-container.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { SyncLoop } from './sync-loop.ts';
@@ -243,7 +243,7 @@ export class PodWorker implements PodHandle {
     const plan = planPod(pod, observed, history, nowMs, this.#removed);
     this.report();
     if (plan.wakeAtMs !== undefined) this.wakeIn(plan.wakeAtMs - nowMs);
-    await this.#exposeHostPorts(observed);
+    await this.#restoreHostPorts(observed);
     await executeActions(this, pod, observed, plan.actions);
     if (this.#volumesStale) await this.#refreshContent(pod, observed);
   }
@@ -272,16 +272,11 @@ export class PodWorker implements PodHandle {
     return withOthersConditions(this.#reported, stored);
   }
 
-  /**
-   * Opens the pod's host ports. This is done in each sync, because the records of open ports are lost when the kubelet
-   * restarts.
-   */
-  async #exposeHostPorts(observed: ObservedPod): Promise<void> {
+  /** The records of open host ports are lost when the kubelet restarts. */
+  async #restoreHostPorts(observed: ObservedPod): Promise<void> {
     const sandbox = readySandbox(observed);
-    if (sandbox === undefined || isHostNetwork(this.#pod) || this.#removed || this.history.released) return;
-    await this.parts
-      .network()
-      ?.expose({ podUid: this.uid, attempt: sandbox.attempt }, sandbox.ips, hostPorts(this.#pod));
+    if (sandbox === undefined || this.#removed || this.history.released) return;
+    await exposeHostPorts(this, this.#pod, sandbox);
   }
 
   /** Starts and stops probes. A container that is being stopped keeps its readiness probe, so that it can drain. */

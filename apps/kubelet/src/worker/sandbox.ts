@@ -5,6 +5,7 @@ import { recordPodEvent } from '../events.ts';
 import { networkNotReadyMessage } from '../network/network.ts';
 import { createHostNetworkHostsFile, createHostsFile } from '../network/pod-files.ts';
 import { createPodResolvConf } from '../network/resolv-conf.ts';
+import { hostPorts } from '../pod/settings/host-ports.ts';
 import { podNames } from '../pod/settings/hostname.ts';
 import type { ObservedSandbox } from '../pod/state/observed-pod.ts';
 import { sortPodIps } from '../pod/state/pod-addresses.ts';
@@ -116,7 +117,13 @@ async function startSandbox(
   await containerCache.refresh(id);
   const sandbox = containerCache.pod(worker.uid).sandboxes.find((one) => one.id === id);
   if (sandbox?.networkReady !== true) throw new Error(`sandbox ${id} has ended or has no IP address`);
+  await exposeHostPorts(worker, pod, sandbox);
   return sandbox.ips;
+}
+
+/** Opens the host ports of a pod, unless they are open already. */
+export async function exposeHostPorts(worker: PodHandle, pod: Pod, { attempt, ips }: ObservedSandbox): Promise<void> {
+  if (!isHostNetwork(pod)) await worker.parts.network()?.expose({ podUid: worker.uid, attempt }, ips, hostPorts(pod));
 }
 
 async function connect({ parts, uid }: PodHandle, pod: Pod, attempt: number, id: string): Promise<void> {

@@ -5,12 +5,11 @@ import { createGzip } from 'node:zlib';
 import { joinBodyPieces, type BodyPiece } from '../cache/body-piece.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { encodeAnswer, type EncodableAnswer } from '../encoding/encode-answer.ts';
-import { waitForDrain, isResponseClosed } from '../request/connection.ts';
+import { chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, Response } from '../request/context.ts';
 
 /** Number of pieces of a body after which other requests may get a turn on the event loop. */
 const stepPieces = 16;
-const flushBytes = 128 * 1024;
 /** Responses above this size are compressed, with a low level, as in upstream: a LAN is too fast for higher levels. */
 const gzipBytes = 128 * 1024;
 const gzipLevel = 1;
@@ -68,8 +67,7 @@ async function write(
   }
   const chunks = chunksOf(body);
   const first = await chunks.next();
-  const whole = first.done === true || first.value.length < flushBytes;
-  if ((length === undefined ? !whole : length > gzipBytes) && acceptsGzip(request)) {
+  if ((length ?? first.value?.length ?? 0) > gzipBytes && acceptsGzip(request)) {
     await writeGzip(response, status, headers, resume(first, chunks));
     return;
   }
@@ -101,7 +99,7 @@ async function writeGzip(
   announceGzip(headers);
   response.writeHead(status, headers);
   try {
-    await pipeline(Readable.from(chunks), createGzip({ level: gzipLevel }), response);
+    await pipeline(Readable.from(chunks), createGzip({ level: gzipLevel, chunkSize: gzipBytes }), response);
   } catch (error) {
     // A client that disconnects is no error.
     if (!isResponseClosed(response)) throw error;
@@ -119,7 +117,7 @@ async function* chunksOf(pieces: Iterable<BodyPiece>): AsyncGenerator<Buffer, un
   for (const piece of pieces) {
     pending.push(piece);
     size += piece.byteLength;
-    if (size >= flushBytes) {
+    if (size >= chunkBytes) {
       yield joinBodyPieces(pending);
       pending = [];
       size = 0;

@@ -1,5 +1,11 @@
 import type { Response } from './context.ts';
 
+/**
+ * Long responses are written in chunks of this size. Each needs about two iterations of the event loop, and those of a
+ * busy server take tens of milliseconds. With small chunks, a large list would then take minutes.
+ */
+export const chunkBytes = 1024 * 1024;
+
 /** Whether the client has disconnected or the response has ended. */
 export function isResponseClosed(response: Response): boolean {
   return response.writableEnded || response.destroyed;

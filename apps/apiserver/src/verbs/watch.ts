@@ -9,7 +9,7 @@ import type { ObjectView } from '../encoding/views/json-view.ts';
 import { selectReadView } from '../encoding/views/select-view.ts';
 import type { Registry } from '../registry/registry.ts';
 import type { Served } from '../registry/served.ts';
-import { abortResponse, waitForDrain, isResponseClosed } from '../request/connection.ts';
+import { abortResponse, chunkBytes, waitForDrain, isResponseClosed } from '../request/connection.ts';
 import type { Answer, RequestContext, Response } from '../request/context.ts';
 import { errorToStatus } from '../request/error-status.ts';
 import type { WatchFaults } from '../request/faults.ts';
@@ -26,7 +26,6 @@ const bookmarkMs = 60_000;
 /** Time between the last bookmark and the timeout. As in upstream, clients can continue from this bookmark. */
 const lastBookmarkMs = 2_000;
 const stepEntries = 16;
-const writeBytes = 64 * 1024;
 const defaultTimeoutSeconds = 1_800;
 const maxTimeoutSeconds = 24 * 3_600;
 
@@ -267,7 +266,7 @@ async function writeAll(response: Response, entries: readonly Entry[], view: Obj
     pending.push(frame);
     size += frame.length;
     const late = ++count % stepEntries === 0 && isTimeSliceOver();
-    if (size < writeBytes && !late) continue;
+    if (size < chunkBytes && !late) continue;
     if (isResponseClosed(response)) return;
     const more = response.write(Buffer.concat(pending, size));
     pending = [];

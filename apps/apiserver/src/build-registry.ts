@@ -91,7 +91,11 @@ interface RegistryOptions {
 
 /** Events of the groups core and events.k8s.io are all stored as core/v1. */
 const eventStorage = { name: 'events', kind: 'Event', apiVersion: 'v1' };
-const podsByNode: CacheIndex = { field: 'spec.nodeName', of: (object) => (object as Pod).spec.nodeName ?? '' };
+/** Kubelets select pods by their node, and schedulers by their phase. */
+const podsByNode: CacheIndex = {
+  field: 'spec.nodeName',
+  fieldsOf: ({ spec, status }: Pod) => ({ 'spec.nodeName': spec.nodeName ?? '', 'status.phase': status?.phase ?? '' }),
+};
 
 /** Conversions of the kinds that are stored in another group or version, by `group/version/kind`. */
 const conversions: Readonly<Record<string, Conversion>> = {

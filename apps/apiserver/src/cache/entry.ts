@@ -62,8 +62,8 @@ export class Entry implements ReleasableObject, CopyableBytes {
   readonly #ascii: boolean;
   /** True if the parsed object was used since the last search for unused objects. */
   used = false;
-  /** The value of the field that the cache indexes. Undefined until it is first needed. */
-  indexed: string | undefined;
+  /** The values of the fields that the cache keeps (see CacheIndex). Undefined until they are first needed. */
+  fields: Readonly<Record<string, string>> | undefined;
   #kept = false;
   #object: KubeObject | undefined;
   #metadataEnd = 0;
@@ -163,6 +163,11 @@ export class Entry implements ReleasableObject, CopyableBytes {
   #text(bytes: string): string {
     return this.#ascii ? bytes : Buffer.from(bytes, 'latin1').toString();
   }
+}
+
+/** Orders entries with different keys. */
+export function byKey(a: Entry, b: Entry): number {
+  return a.key < b.key ? -1 : 1;
 }
 
 /** An object in the storage format, without a resourceVersion, and its bytes. */

@@ -7,7 +7,7 @@ import { indexBucket, keyBucket, namespaceBucket, WatchCache } from './watch-cac
 import { CacheWatcher } from './watcher.ts';
 
 const encoding = createStorageEncoding('configmaps', 'ConfigMap', 'v1');
-const byLabel = { field: 'l', of: (object: KubeObject) => object.metadata.labels?.['l'] ?? '' };
+const byLabel = { field: 'l', fieldsOf: (object: KubeObject) => ({ l: object.metadata.labels?.['l'] ?? '' }) };
 
 function value(name: string, labels?: Record<string, string>, data?: Record<string, string>): Uint8Array {
   const object: ConfigMap = { metadata: { name, namespace: 'a', labels }, data };

@@ -1,6 +1,7 @@
-import type { KubeObject } from '@wherry/apimachinery';
+import { getOwn, type KubeObject } from '@wherry/apimachinery';
 import { KeyIndex } from '@wherry/store/key-index';
 import {
+  byKey,
   entryFromStorage,
   UnreadableObjectError,
   objectOfPendingWrite,
@@ -10,9 +11,11 @@ import {
 import { LabelIndexes } from './label-index.ts';
 import type { CacheEvent, CacheWatcher } from './watcher.ts';
 
-/** Maximum number of recent events to keep for watches that resume. Older events are read from the store. */
+/** Recent events are kept for watches that resume, and for later pages of lists. Older ones are read from the store. */
 const ringEvents = 2_000;
 const ringBytes = 2 * 1024 * 1024;
+/** A list of a large cache takes longer, so such a cache keeps events up to this share of its size. */
+const ringShare = 1 / 16;
 /** Maximum time for sending events before other tasks get a turn. */
 const sliceMs = 8;
 const sliceWatchers = 16;
@@ -23,7 +26,8 @@ export const maxKeptFactor = 12;
 
 export interface CacheIndex {
   readonly field: string;
-  of(object: KubeObject): string;
+  /** Returns the values of `field` and of other fields that many selectors use. They are kept with each entry. */
+  fieldsOf(object: KubeObject): Readonly<Record<string, string>>;
 }
 
 /**
@@ -61,6 +65,8 @@ export class WatchCache {
   /** `#ring` contains all events after this revision. */
   #ringFloor = 0;
   #lastChange = 0;
+  /** The last revision that has replaced an unreadable object. Its event has no previous entry. */
+  #lastRepair = 0;
   readonly #watchers = new Map<string, Set<CacheWatcher>>();
   readonly #observers: CacheObserver[] = [];
   readonly #labels = new LabelIndexes();
@@ -146,7 +152,7 @@ export class WatchCache {
   listByIndex(value: string): Entry[] {
     this.#throwIfUnreadable(() => true);
     const found = this.#byIndex.get(value);
-    return found ? [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1)) : [];
+    return found ? [...found.values()].sort(byKey) : [];
   }
 
   /**
@@ -155,7 +161,12 @@ export class WatchCache {
    */
   listByLabel(label: string, values: readonly string[]): Entry[] | undefined {
     const found = this.#labels.find(label, values, () => this.#entries.range('', undefined, Infinity).items, this.size);
-    return found?.sort((a, b) => (a.key < b.key ? -1 : 1));
+    return found?.sort(byKey);
+  }
+
+  /** Returns the value of a field if the index keeps it, so that the object need not be parsed again. */
+  keptField(entry: Entry, field: string): string | undefined {
+    return getOwn((entry.fields ??= this.index?.fieldsOf(entry.object)), field);
   }
 
   /** Returns the events after `revision`, oldest first. `revision` must not be less than `ringFloor`. */
@@ -168,6 +179,18 @@ export class WatchCache {
       else high = middle;
     }
     return this.#ring.slice(low);
+  }
+
+  /** Whether the cache can tell which objects existed at a revision. It must have reached that revision. */
+  remembers(revision: number): boolean {
+    return revision >= this.#ringFloor && revision >= this.#lastRepair;
+  }
+
+  /** Returns the entries of a remembered revision that have been changed or deleted since, in any order. */
+  replacedSince(revision: number): Entry[] {
+    return this.eventsAfter(revision).flatMap(({ previous }) =>
+      previous !== undefined && previous.revision <= revision ? [previous] : [],
+    );
   }
 
   /** Returns true if an event must be offered to the watchers of a bucket (see CacheWatcher.bucket). */
@@ -208,7 +231,7 @@ export class WatchCache {
   apply(key: string, revision: number, value: Uint8Array | undefined): void {
     const previous = this.#entries.get(key);
     this.#lastChange = revision;
-    this.#unreadable.delete(key);
+    if (this.#unreadable.delete(key)) this.#lastRepair = revision;
     if (value === undefined) {
       if (previous === undefined) return;
       this.#remove(key, previous);
@@ -304,7 +327,8 @@ export class WatchCache {
   #publish(event: CacheEvent): void {
     this.#ring.push(event);
     this.#ringBytes += event.entry.byteLength;
-    if (this.#ring.length > ringEvents || this.#ringBytes > ringBytes) this.#trim();
+    const isTooLong = this.#ring.length > Math.max(ringEvents, this.size * ringShare);
+    if (isTooLong || this.#ringBytes > Math.max(ringBytes, this.#entryBytes * ringShare)) this.#trim();
     if (this.#watchers.size === 0) return;
     const frames = new Map<string, Buffer>();
     for (const bucket of this.#bucketsOf(event)) {
@@ -347,9 +371,8 @@ export class WatchCache {
     else this.#byIndex.set(after, new Map([[key, entry]]));
   }
 
-  /** Returns the value of the indexed field. It is stored in the entry, so that the object need not be parsed again. */
   #indexed(entry: Entry): string {
-    return (entry.indexed ??= this.index?.of(entry.object) ?? '');
+    return this.keptField(entry, this.index?.field ?? '') ?? '';
   }
 }
 

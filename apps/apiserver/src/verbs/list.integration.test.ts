@@ -1,6 +1,6 @@
 import { configMaps, namespaces, pods } from '@wherry/api';
 import { isExpired, type ListMeta } from '@wherry/apimachinery';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
 import { configMap, pod, refusal } from '../testing/objects.ts';
 
@@ -51,10 +51,19 @@ test('all pages of a list have the same revision, even if objects change between
   await client.create(configMap('d', {}, { half: 'second' }));
 });
 
-test('a continue token with a compacted revision returns 410 and a new token', async () => {
+test('a later page comes from the cache, then from the store, and after a compaction is 410 with a new token', async () => {
   const client = cluster.client.resource(configMaps);
   const first = await client.list({ ...inDefault, limit: 2 });
+  const readRest = async () => names(await client.list({ ...inDefault, continue: first.metadata.continue }));
   await client.create(configMap('zz'));
+  using storeList = vi.spyOn(cluster.storage, 'list');
+  const storeReads = () => storeList.mock.calls.filter(([prefix]) => prefix === '/registry/configmaps/default/');
+  expect(await readRest()).toEqual(['c', 'd', 'e']);
+  expect(storeReads()).toHaveLength(0);
+  // The cache forgets older events when these have filled its memory for them.
+  for (const letter of 'abcde') await client.update(configMap('zz', { value: letter.repeat(1_000_000) }));
+  expect(await readRest()).toEqual(['c', 'd', 'e']);
+  expect(storeReads()).toHaveLength(1);
   await cluster.storage.compact(await cluster.storage.currentRevision());
   const error = await refusal(client.list({ ...inDefault, continue: first.metadata.continue }));
   expect(isExpired(error)).toBe(true);

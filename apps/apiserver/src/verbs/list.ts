@@ -75,9 +75,10 @@ async function readPage(
   if (match !== 'Exact') return fromCache(served, selection, limit, { revision: hub.revision, startKey: '' });
   const first = { revision: requested!, startKey: '', listedAt: hub.revision };
   await checkReadable(context, registry, first);
-  // If nothing has changed since that revision, the cache has the same objects.
+  // If nothing has changed since that revision, the cache has the same objects. Otherwise the store decides whether the
+  // revision is too old.
   if (served.cache.lastChange <= first.revision) return fromCache(served, selection, limit, first);
-  return atRevision(registry, served, selection, limit, first);
+  return fromStore(registry, served, selection, limit, first);
 }
 
 /** Throws 410 if the user may not read that revision. Tokens are checked too, because a client can make them up. */
@@ -85,10 +86,7 @@ async function checkReadable(context: RequestContext, registry: ServerRegistry, 
   if (token.revision < (await oldestReadable(context, registry, token.revision))) throw expiredList(token);
 }
 
-/**
- * Returns the next page: from the cache if nothing has changed since the first page, otherwise from the store's
- * history.
- */
+/** Returns the next page of a list. Another apiserver may have returned the first one, at a newer revision. */
 async function continued(
   registry: ServerRegistry,
   served: Served,
@@ -97,20 +95,17 @@ async function continued(
   token: Continue,
 ): Promise<Page> {
   const { hub } = registry;
-  const { cache } = served;
-  if (token.revision >= 0 && cache.lastChange > token.revision)
-    return atRevision(registry, served, selection, limit, token);
-  await hub.sync();
-  if (token.revision >= 0 && cache.lastChange > token.revision)
-    return atRevision(registry, served, selection, limit, token);
+  if (token.revision < 0 || token.revision > hub.revision) await hub.sync();
   const revision = token.revision < 0 ? hub.revision : token.revision;
-  return fromCache(served, selection, limit, { ...token, revision });
+  return served.cache.remembers(revision)
+    ? fromCache(served, selection, limit, { ...token, revision })
+    : fromStore(registry, served, selection, limit, token);
 }
 
-/** Reads a page from the cache, which must have the objects of the token's revision. */
+/** Reads a page from the cache, which must remember the token's revision. */
 async function fromCache(served: Served, selection: Selection, limit: number, token: Continue): Promise<Page> {
-  const { revision, startKey } = token;
-  const { items, count } = await selectPage(served, selection, startKey, limit === 0 ? Infinity : limit + 1);
+  const { revision } = token;
+  const { items, count } = await selectPage(served, selection, token, limit === 0 ? Infinity : limit + 1);
   let length = 0;
   for (let bytes = 0; length < items.length && !isPageFull(limit, length, bytes); length++)
     bytes += items[length]!.byteLength;
@@ -133,7 +128,7 @@ function isPageFull(limit: number, entries: number, bytes: number): boolean {
 const storePage = 500;
 const storePageBytes = 8 * 1024 * 1024;
 
-async function atRevision(
+async function fromStore(
   registry: ServerRegistry,
   served: Served,
   selection: Selection,

@@ -5,10 +5,9 @@ import {
   parseFieldSelector,
   parseLabelSelector,
   type FieldRequirement,
-  type KubeObject,
   type LabelRequirement,
 } from '@wherry/apimachinery';
-import type { Entry } from '../cache/entry.ts';
+import { byKey, type Entry } from '../cache/entry.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import { indexBucket, keyBucket, namespaceBucket } from '../cache/watch-cache.ts';
 import { cacheKey, servedObject, type Served } from '../registry/served.ts';
@@ -79,20 +78,23 @@ export function selectEntries(served: Served, selection: Selection): Promise<Ent
 
 /**
  * Like selectEntries, but returns at most `limit` entries, from `startKey` on. Entries after them are not filtered, so
- * `count` includes them only if there are no selectors.
+ * `count` includes them only if there are no selectors. The cache must remember the revision.
  */
 export async function selectPage(
   served: Served,
   selection: Selection,
-  startKey: string,
+  { revision, startKey }: { readonly revision: number; readonly startKey: string },
   limit: number,
 ): Promise<{ items: Entry[]; count: number }> {
+  const past = served.cache.lastChange > revision ? pastCandidates(served, selection, startKey, revision) : undefined;
   if (selection.matches) {
-    const items = await filter(served, selection, candidates(served, selection, startKey), limit);
+    const items = await filter(served, selection, past ?? candidates(served, selection, startKey), limit);
     return { items, count: items.length };
   }
-  const { items, count } = served.cache.page(selection.namespace, startKey, limit);
-  return { items: served.converter ? [...(await served.converter.convertEntries(items))] : items, count };
+  const { items, count } = past
+    ? { items: past.slice(0, limit), count: past.length }
+    : served.cache.page(selection.namespace, startKey, limit);
+  return { items: await filter(served, selection, items, limit), count };
 }
 
 async function filter({ converter }: Served, { matches }: Selection, found: Entry[], limit: number): Promise<Entry[]> {
@@ -111,6 +113,14 @@ async function filter({ converter }: Served, { matches }: Selection, found: Entr
 function candidates(served: Served, selection: Selection, startKey: string): Entry[] {
   const indexed = fromIndex(served, selection)?.filter(({ key }) => key >= startKey);
   return indexed ?? served.cache.page(selection.namespace, startKey, Infinity).items;
+}
+
+/** Like candidates, but returns the entries of an earlier revision. */
+function pastCandidates(served: Served, selection: Selection, startKey: string, revision: number): Entry[] {
+  const prefix = selection.namespace === undefined ? '' : `${selection.namespace}/`;
+  const replaced = served.cache.replacedSince(revision).filter(({ key }) => key >= startKey && key.startsWith(prefix));
+  const unchanged = candidates(served, selection, startKey).filter((entry) => entry.revision <= revision);
+  return unchanged.concat(replaced).sort(byKey);
 }
 
 /** Returns fewer entries than all, if an index excludes the others. */
@@ -140,26 +150,22 @@ function matcher(
   namespace: string | undefined,
 ): Selection['matches'] {
   if (labels.length === 0 && fields.length === 0) return undefined;
-  const { selectableFields } = served.resource;
   const prefix = namespace === undefined ? '' : `${namespace}/`;
   return (entry) => {
     // An index can return entries of other namespaces.
     if (!entry.key.startsWith(prefix)) return false;
     if (labels.length > 0 && !matchesLabelRequirements(labels, entry.labels)) return false;
-    if (fields.length === 0) return true;
-    const object = servedObject(served, entry);
-    return matchesFields(fields, (field) => valueOf(selectableFields, object, field));
+    return matchesFields(fields, (field) => valueOf(served, entry, field));
   };
 }
 
-function valueOf(
-  selectable: Served['resource']['selectableFields'],
-  object: KubeObject,
-  field: string,
-): string | undefined {
-  if (field === 'metadata.name') return object.metadata.name;
-  if (field === 'metadata.namespace') return object.metadata.namespace;
-  return selectable[field]?.(object);
+/** Returns the value of a field. Parsing all objects of a large cache takes seconds, so the usual fields avoid it. */
+function valueOf(served: Served, entry: Entry, field: string): string | undefined {
+  const { key } = entry;
+  const nameStart = served.resource.namespaced ? key.indexOf('/') + 1 : 0;
+  if (field === 'metadata.name') return key.slice(nameStart);
+  if (field === 'metadata.namespace') return key.slice(0, nameStart - 1);
+  return served.cache.keptField(entry, field) ?? served.resource.selectableFields[field]?.(servedObject(served, entry));
 }
 
 /**

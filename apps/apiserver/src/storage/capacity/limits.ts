@@ -3,7 +3,7 @@ import { defaultLimits } from '@wherry/store';
 const mib = 1024 * 1024;
 /** Memory of an apiserver with an empty store. */
 const baseBytes = 48 * mib;
-/** Share of the memory for stored objects. The rest is for requests and for the garbage collector. */
+/** Share of the memory for stored objects. The rest is for requests, recent events and the garbage collector. */
 const objectsShare = 0.75;
 /** The default quota as a share of the memory. Small objects need about twice their size on disk. */
 const quotaShare = 1 / 3;

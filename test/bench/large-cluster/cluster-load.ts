@@ -16,8 +16,11 @@ interface Figures extends Latencies {
   readonly shareAtRest: number;
   readonly memoryBytes: Record<DaemonName, number>;
   readonly restartMs: Record<DaemonName, number>;
+  /** The time from the start of a stopped apiserver until a new Deployment is available. */
+  readonly recoveryMs: number;
   readonly lostNodes: number;
   readonly lostLeases: number;
+  readonly lostLeasesOfRestart: number;
 }
 
 type Cost = readonly [name: string, of: (figures: Figures) => number, format: (value: number) => string];
@@ -38,7 +41,14 @@ const costs: readonly Cost[] = [
   ['Lists of all pods (30 s)', (one) => one.clusterListMs, duration],
   ['From creating a pod until it runs (5 s)', (one) => one.podStartMs, duration],
   ...daemonNames.map((name): Cost => [`Restart of the ${name}`, (one) => one.restartMs[name], duration]),
+  ["From the apiserver's restart until a new Deployment runs", (one) => one.recoveryMs, duration],
 ];
+
+const losses = [
+  ['Nodes that were not ready, also during the restarts', 'lostNodes'],
+  ['Leases that daemons lost while the apiserver ran', 'lostLeases'],
+  ['Leases that ran out during its restart', 'lostLeasesOfRestart'],
+] as const;
 
 /** Measures Wherry's control plane and then upstream's, at a size that two cores carry for both. */
 export async function clusterLoad(): Promise<Table> {
@@ -50,7 +60,7 @@ export async function clusterLoad(): Promise<Table> {
     rows: [
       ['New pods', ...compareRate(ours.podsPerSecond, theirs?.podsPerSecond)],
       ...costs.map(([name, of, format]) => [name, ...compareCost(of(ours), theirs && of(theirs), format)]),
-      lossesOf(ours, theirs),
+      ...lossesOf(ours, theirs),
     ],
   };
 }
@@ -64,7 +74,7 @@ export async function clusterLimit(): Promise<Table> {
     header: ['A growing cluster', sizeOf(small), sizeOf(large), 'growth'],
     rows: [
       ...rows.map(([name, of, format]) => [name, format(of(small)), format(of(large)), ratio(of(large) / of(small))]),
-      lossesOf(small, large),
+      ...lossesOf(small, large),
     ],
   };
 }
@@ -73,9 +83,8 @@ function sizeOf({ nodes, pods }: Figures): string {
   return `${count(nodes)} nodes, ${count(pods)} pods`;
 }
 
-function lossesOf(...all: (Figures | undefined)[]): Row {
-  const cells = all.map((one) => (one === undefined ? '' : `${count(one.lostNodes)}, ${one.lostLeases}`));
-  return ['Nodes that were not ready, and lost leases of daemons', ...cells, ''];
+function lossesOf(...all: (Figures | undefined)[]): Row[] {
+  return losses.map(([name, field]) => [name, ...all.map((one) => (one ? count(one[field]) : '')), '']);
 }
 
 async function measureSizes(isUpstream: boolean, nodeCounts: readonly number[]): Promise<Figures[]> {
@@ -87,7 +96,7 @@ async function measureSizes(isUpstream: boolean, nodeCounts: readonly number[]):
 
 /** The rate and the CPU time of new pods are those of the last steps, whose caches are warm. */
 async function growAndMeasure(cluster: LargeCluster, nodes: number): Promise<Figures> {
-  const leaderChanges = await cluster.leaderChanges();
+  const lostBefore = cluster.lostLeases();
   const measuredSteps = Math.min(3, Math.ceil(nodes / nodesOfStep / 2));
   await growTo(cluster, nodes - measuredSteps * nodesOfStep);
   const growth = await usageDuring(cluster, () => growTo(cluster, nodes));
@@ -97,8 +106,8 @@ async function growAndMeasure(cluster: LargeCluster, nodes: number): Promise<Fig
   const latencies = await measureLatencies(cluster);
   const memoryBytes = await ofEachDaemon((name) => total(cluster.pidsOf(name), residentBytes));
   cluster.checkProcesses();
-  const lostLeases = (await cluster.leaderChanges()) - leaderChanges;
-  const restartMs = await ofEachDaemon((name) => restart(cluster, name));
+  const { readyMs, recoveryMs, lostLeasesOfRestart } = await restartApiserver(cluster);
+  const restartMs = await ofEachDaemon(async (name) => (name === 'apiserver' ? readyMs : await restart(cluster, name)));
   // A controller-manager marks nodes as not ready only after a grace period from its start.
   await sleep(60_000);
   cluster.checkProcesses();
@@ -112,8 +121,10 @@ async function growAndMeasure(cluster: LargeCluster, nodes: number): Promise<Fig
     shareAtRest,
     memoryBytes,
     restartMs,
+    recoveryMs,
     lostNodes: cluster.lostNodes.size,
-    lostLeases,
+    lostLeases: cluster.lostLeases() - lostBefore - lostLeasesOfRestart,
+    lostLeasesOfRestart,
   };
 }
 
@@ -136,17 +147,18 @@ async function usageDuring(
   return { elapsedMs, cpuMs: ((await total(pids, cpuSeconds)) - before) * 1_000 };
 }
 
+async function restartApiserver(cluster: LargeCluster) {
+  const lostBefore = cluster.lostLeases();
+  const readyMs = await cluster.plane.apiserver.restart();
+  const recoveryMs = readyMs + (await timed(() => rollOut(cluster, 'after-apiserver')));
+  await sleep(settleMs);
+  cluster.checkProcesses();
+  return { readyMs, recoveryMs, lostLeasesOfRestart: cluster.lostLeases() - lostBefore };
+}
+
 /** Returns the time from the start of a stopped daemon until it has done its job once. */
-async function restart(cluster: LargeCluster, name: DaemonName): Promise<number> {
-  const { apiserver, controllerManager, scheduler } = cluster.plane;
-  if (name === 'apiserver') {
-    const readyMs = await apiserver.restart();
-    // A daemon that cannot renew its lease for ten seconds exits, and systemd would start it again.
-    await sleep(settleMs);
-    for (const daemon of [controllerManager, scheduler]) daemon.start();
-    await rollOut(cluster, 'after-apiserver');
-    return readyMs;
-  }
+async function restart(cluster: LargeCluster, name: Exclude<DaemonName, 'apiserver'>): Promise<number> {
+  const { controllerManager, scheduler } = cluster.plane;
   const daemon = name === 'scheduler' ? scheduler : controllerManager;
   await using starts = await PodStarts.watch(cluster.client);
   await daemon.kill('SIGTERM');

@@ -1,8 +1,9 @@
 import { type ChildProcess, fork } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { deployments, leases, namespaces, nodes, serviceAccounts, services, type Node } from '@wherry/api';
+import { deployments, namespaces, nodes, serviceAccounts, services, type Node } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { Informer, type RestClient } from '@wherry/client';
 import { type ControlPlane, startControlPlane } from '../../plugins/cluster/control-plane.ts';
@@ -16,6 +17,8 @@ export const nodesOfStep = 100;
 export const podsOfStep = workloadSizes.reduce((sum, size) => sum + size, 0);
 /** Workloads are created while fewer pods than this are starting, so that the daemons are busy but not far behind. */
 const maxStartingPods = 500;
+/** The quota of the store follows from this limit. The default is too small for 150,000 pods and their history. */
+const maxMemoryMib = Math.min(12_288, Math.floor(totalmem() / 2 ** 21));
 export const patience = { timeoutMs: 600_000, intervalMs: 20 };
 
 /** A control plane in its usual processes, with leader election, and simulated nodes in one more process. */
@@ -50,7 +53,9 @@ export class LargeCluster implements AsyncDisposable {
     // Upstream's daemons send only 20 or 50 requests a second by default. Wherry's have no such limit.
     const flags = ['--leader-elect=true', ...(isUpstream ? ['--kube-api-qps=5000', '--kube-api-burst=5000'] : [])];
     const place = { isUpstream, folder, address: '127.0.0.1', clusterCidr: '10.0.0.0/8' };
-    const plane = await startControlPlane({ ...place, controllerManagerFlags: flags, schedulerFlags: flags }, parts);
+    const apiserverFlags = [`--max-memory-mib=${maxMemoryMib}`];
+    const options = { ...place, apiserverFlags, controllerManagerFlags: flags, schedulerFlags: flags };
+    const plane = await startControlPlane(options, parts);
     return new LargeCluster(plane, await plane.kubeconfigFor('simulated-nodes', ['system:masters']), parts.move());
   }
 
@@ -102,18 +107,26 @@ export class LargeCluster implements AsyncDisposable {
     if (!(await poll(check, patience))) throw new Error(`timed out waiting until ${what}`);
   }
 
-  /** Returns how often the controller-manager and the scheduler have lost their leases, or have been restarted. */
-  async leaderChanges(): Promise<number> {
-    const { items } = await this.client.resource(leases).list({ namespace: 'kube-system' });
-    const elections = items.filter(({ metadata }) => metadata.name.startsWith('kube-'));
-    return elections.reduce((sum, { spec }) => sum + (spec?.leaseTransitions ?? 0), 0);
+  /**
+   * Returns how often the controller-manager and the scheduler have lost their leases. A Lease does not show this if
+   * the same daemon has acquired it again.
+   */
+  lostLeases(): number {
+    const logs = this.plane.controllerManager.log() + this.plane.scheduler.log();
+    return logs.match(/leadership lost|leaderelection lost/gi)?.length ?? 0;
   }
 
-  /** @throws {Error} if a process has ended */
+  /**
+   * Upstream's daemons exit when they lose their leases. They are started again, as systemd would do.
+   * @throws {Error} if a process has ended for another reason
+   */
   checkProcesses(): void {
-    for (const daemon of [this.plane.controllerManager, this.plane.scheduler])
-      if (!daemon.isRunning)
-        throw new Error(`a daemon ended with ${this.podCount} pods:\n${daemon.log().slice(-3000)}`);
+    for (const daemon of [this.plane.controllerManager, this.plane.scheduler]) {
+      if (daemon.isRunning) continue;
+      const lastLines = daemon.log().slice(-3000);
+      if (/leaderelection lost/i.test(lastLines)) daemon.start();
+      else throw new Error(`a daemon ended with ${this.podCount} pods:\n${lastLines}`);
+    }
     if (!this.#nodes.connected) throw new Error('the simulated nodes have ended');
   }
 

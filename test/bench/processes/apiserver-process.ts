@@ -9,7 +9,6 @@ import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts
 import { freePort } from '../../fixture/free-port.ts';
 
 const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
-const daemonVariables = daemonEnvironment([process.execPath, main]);
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 const startTimeoutMs = 300_000;
 
@@ -70,7 +69,7 @@ export class ApiserverProcess implements AsyncDisposable {
   async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = []): Promise<number> {
     const args = [main, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
     const started = performance.now();
-    const env = { ...process.env, ...daemonVariables, ...environment };
+    const env = { ...process.env, ...daemonEnvironment([process.execPath, ...args]), ...environment };
     this.#child = await startServer(process.execPath, args, this.identity, env);
     return performance.now() - started;
   }

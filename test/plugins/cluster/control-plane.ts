@@ -35,6 +35,8 @@ export interface ControlPlaneOptions {
   /** The address at which the nodes reach the apiserver. */
   readonly address: string;
   readonly clusterCidr?: string;
+  /** Flags that only Wherry's apiserver gets. */
+  readonly apiserverFlags?: readonly string[];
   readonly controllerManagerFlags: readonly string[];
   readonly schedulerFlags?: readonly string[];
 }
@@ -56,7 +58,7 @@ export async function startControlPlane(
   const { isUpstream, folder, address, controllerManagerFlags } = options;
   const { clusterCidr = '10.244.0.0/16', schedulerFlags = [] } = options;
   const files = parts.use(await ApiserverProcess.prepare());
-  const apiserver = await startApiserver(files, isUpstream, address, parts);
+  const apiserver = await startApiserver(files, options, parts);
   const { port } = apiserver;
   const pki = join(files.folder, 'pki');
   const ca = (await readKeyPair(pki, 'ca'))!;
@@ -96,15 +98,15 @@ function upstreamFolder(): string {
 /** Resolves when the apiserver is ready. */
 async function startApiserver(
   files: ApiserverProcess,
-  isUpstream: boolean,
-  address: string,
+  { isUpstream, address, apiserverFlags = [] }: ControlPlaneOptions,
   parts: AsyncDisposableStack,
 ): Promise<Apiserver> {
   const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
   const flags = [`--bind-address=${bindAddress}`, '--enable-admission-plugins=NodeRestriction'];
   if (!isUpstream) {
-    await files.start({}, flags);
-    const restart = () => files.stop().then(() => files.start({}, flags));
+    const start = () => files.start({}, [...flags, ...apiserverFlags]);
+    await start();
+    const restart = () => files.stop().then(start);
     return { port: files.identity.port, pids: () => [files.pid!], restart };
   }
   upstreamFolder();

@@ -12,8 +12,13 @@ const maxBusy = 0.1;
 const minGrowth = 1.2;
 /** Maximum size of the heap. Freeing the memory of a larger heap would block the daemon for more than 100 ms. */
 const maxHeapBytes = 100 * 2 ** 20;
-/** V8 collects a larger heap when it has grown by this much. By default, it lets a heap grow by up to 300 %. */
-const growthPercent = 40;
+/** V8's options for a larger heap. */
+const largeHeapFlags = [
+  // By default, a heap may grow by up to 300 % between two collections.
+  '--heap-growing-percent=40',
+  // By default, V8 also marks the whole heap after each 64 MiB of buffers, which takes seconds with 150,000 pods.
+  '--external-memory-accounted-in-global-limit',
+];
 
 /**
  * Frees unused memory when the daemon is idle, for example after its start. This needs Node's option --expose-gc.
@@ -23,14 +28,18 @@ export function freeMemoryWhenIdle(readHeapBytes = readOldHeapBytes): void {
   setTimeout(flushCompileCache, checkMs).unref();
   if (globalThis.gc === undefined) return;
   let freedHeapBytes = 0;
+  let hasFlags = false;
   let before = performance.eventLoopUtilization();
   setInterval(() => {
     const now = performance.eventLoopUtilization();
     const { utilization: busy } = performance.eventLoopUtilization(now, before);
     before = now;
     const heapBytes = readHeapBytes();
-    // NODE_OPTIONS does not accept this flag. Setting it before all modules are loaded would void their compile cache.
-    if (heapBytes > maxHeapBytes) setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
+    if (heapBytes > maxHeapBytes && !hasFlags) {
+      // NODE_OPTIONS does not accept them. Setting them before all modules are loaded would void their compile cache.
+      for (const flag of largeHeapFlags) setFlagsFromString(flag);
+      hasFlags = true;
+    }
     if (busy > maxBusy || heapBytes > maxHeapBytes || heapBytes < freedHeapBytes * minGrowth) return;
     globalThis.gc!({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     freedHeapBytes = readHeapBytes();

@@ -3,7 +3,7 @@ import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from './plugin
 
 /** Runs the mutating plugins, before the object is validated. */
 export async function mutate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
-  const plugins = pluginsFor(registry, request);
+  const plugins = pluginsFor(registry, request, 'mutate');
   await pauseIfBlocking();
   for (const plugin of plugins) await plugin.mutate?.(request, registry);
   // As in upstream, all mutating plugins run a second time if a policy or webhook has changed the object.
@@ -14,7 +14,7 @@ export async function mutate(registry: ServerRegistry, request: AdmissionRequest
 /** Runs the validating plugins, after the object was validated. */
 export async function validate(registry: ServerRegistry, request: AdmissionRequest): Promise<void> {
   await pauseIfBlocking();
-  for (const plugin of pluginsFor(registry, request)) await plugin.validate?.(request, registry);
+  for (const plugin of pluginsFor(registry, request, 'validate')) await plugin.validate?.(request, registry);
 }
 
 /** Runs the plugins for a CONNECT request: exec, attach, port-forward or a request to a proxy subresource. */
@@ -25,7 +25,14 @@ export async function runConnectPlugins(registry: ServerRegistry, request: Admis
   for (const plugin of plugins) await plugin.validate?.(request, registry);
 }
 
-function pluginsFor({ admission }: ServerRegistry, { served: { resource } }: AdmissionRequest): AdmissionPlugin[] {
-  const name = `${resource.group}/${resource.plural}`;
-  return admission.filter(({ concerns }) => concerns?.includes(name) ?? true);
+function pluginsFor(
+  registry: ServerRegistry,
+  request: AdmissionRequest,
+  phase: 'mutate' | 'validate',
+): AdmissionPlugin[] {
+  const { group, plural } = request.served.resource;
+  const name = `${group}/${plural}`;
+  return registry.admission.filter(
+    (plugin) => plugin[phase] !== undefined && (plugin.concerns?.includes(name) ?? true),
+  );
 }

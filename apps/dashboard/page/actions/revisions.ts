@@ -29,12 +29,16 @@ const deploymentAnnotations = new Set([
   'deprecated.deployment.rollback.to',
 ]);
 
+export function revisionNumber(stored: ReplicaSet | ControllerRevision): number {
+  return Number('revision' in stored ? stored.revision : (stored.metadata.annotations?.[revisionAnnotation] ?? 0));
+}
+
 /** Returns the revisions of a Deployment, newest first. Its ReplicaSets store them. */
 export function deploymentRevisions(deployment: Deployment, replicaSets: readonly ReplicaSet[]): Revision[] {
   const revisions = replicaSets
     .filter((replicaSet) => isControlledBy(replicaSet, deployment))
     .map((replicaSet) => ({
-      number: Number(replicaSet.metadata.annotations?.[revisionAnnotation] ?? 0),
+      number: revisionNumber(replicaSet),
       template: templateOf(replicaSet),
       source: replicaSet,
       rollback: {
@@ -53,7 +57,7 @@ export function storedRevisions(owner: Workload, controllerRevisions: readonly C
   const revisions = controllerRevisions
     .filter((revision) => isControlledBy(revision, owner))
     .map((revision) => ({
-      number: Number(revision.revision),
+      number: revisionNumber(revision),
       template: (revision.data as { spec?: { template?: PodTemplateSpec } } | undefined)?.spec?.template,
       source: revision,
       rollback: { contentType: 'application/strategic-merge-patch+json', body: revision.data },

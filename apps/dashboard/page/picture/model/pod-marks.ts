@@ -1,4 +1,5 @@
-import type { Pod } from '@wherry/api';
+import type { ControllerRevision, Pod, ReplicaSet } from '@wherry/api';
+import { revisionNumber } from '../../actions/revisions.ts';
 
 /** Properties of a pod that the apiserver's trace does not contain. */
 export interface PodMark {
@@ -12,16 +13,24 @@ export interface PodMark {
 const maxStartMs = 30_000;
 const normalWaits = new Set(['ContainerCreating', 'PodInitializing']);
 
-/** Returns the marks of pods, by UID. */
-export function markPods(pods: readonly Pod[], nowMs: number): ReadonlyMap<string, PodMark> {
-  const newest = new Map<string, Pod>();
-  for (const pod of pods) {
-    const other = newest.get(workloadOf(pod));
-    if (other === undefined || createdAt(pod) > createdAt(other)) newest.set(workloadOf(pod), pod);
-  }
+/**
+ * Returns the marks of pods, by UID. The age of a pod does not tell its version: an old ReplicaSet also replaces its
+ * pods, and times have only whole seconds.
+ */
+export function markPods(
+  pods: readonly Pod[],
+  revisions: readonly (ReplicaSet | ControllerRevision)[],
+  nowMs: number,
+): ReadonlyMap<string, PodMark> {
+  const numbers = new Map(
+    revisions.map((one) => [`${one.metadata.namespace}/${one.metadata.name}`, revisionNumber(one)]),
+  );
+  const numberOf = (pod: Pod): number | undefined => numbers.get(`${pod.metadata.namespace}/${revisionNameOf(pod)}`);
+  const newest = new Map<string, number>();
+  for (const pod of pods) newest.set(workloadOf(pod), Math.max(newest.get(workloadOf(pod)) ?? 0, numberOf(pod) ?? 0));
   return new Map(
     pods.map((pod) => {
-      const isOld = versionOf(pod) !== versionOf(newest.get(workloadOf(pod)) ?? pod);
+      const isOld = (numberOf(pod) ?? Infinity) < newest.get(workloadOf(pod))!;
       return [pod.metadata.uid ?? '', { fault: faultOf(pod, nowMs), isOld }];
     }),
   );
@@ -46,8 +55,10 @@ function faultOf({ metadata, spec, status = {} }: Pod, nowMs: number): string | 
   return spec.nodeName === undefined ? 'NotScheduled' : phase === 'Running' ? 'NotReady' : 'NotStarted';
 }
 
-function versionOf({ metadata: { labels = {} } }: Pod): string {
-  return labels['pod-template-hash'] ?? labels['controller-revision-hash'] ?? '';
+/** Returns the name of the ReplicaSet or ControllerRevision that has the pod's template. */
+function revisionNameOf({ metadata: { labels = {}, ownerReferences: [owner] = [] } }: Pod): string | undefined {
+  const hash = labels['controller-revision-hash'];
+  return owner?.kind === 'DaemonSet' ? `${owner.name}-${hash}` : (hash ?? owner?.name);
 }
 
 /** Returns a key that the pods of all versions of a workload share. A ReplicaSet's name ends with the version. */
@@ -56,8 +67,4 @@ function workloadOf({ metadata }: Pod): string {
   return owner === undefined
     ? uid
     : `${namespace}/${owner.kind}/${owner.name.replace(`-${labels['pod-template-hash']}`, '')}`;
-}
-
-function createdAt({ metadata }: Pod): string {
-  return metadata.creationTimestamp ?? '';
 }

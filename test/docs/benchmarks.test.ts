@@ -43,9 +43,11 @@ test('a ratio above 1 means a higher rate or a lower cost', () => {
   expect(compareCost(500, undefined)).toEqual(['500 ms', '', '']);
 });
 
-test('the five figures of the README are rows of docs/benchmarks.md', () => {
+test('the five figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
   const [section = ''] = /^## Figures\n[^#]*/m.exec(read('README.md')) ?? [];
   const rows = section.match(/^\|.*/gm)?.slice(2) ?? [];
   expect(rows).toHaveLength(5);
-  expect(read('docs/benchmarks.md').split('\n')).toEqual(expect.arrayContaining(rows));
+  const lines = read('docs/benchmarks.md').split('\n');
+  const nameOf = (line: string) => line.split('|')[1];
+  for (const row of rows) expect(lines.filter((line) => nameOf(line) === nameOf(row))).toEqual([row]);
 });

@@ -28,7 +28,7 @@ export async function readiness(): Promise<Table> {
     header: ['Time until /readyz succeeds', 'Wherry', 'upstream', 'ratio'],
     rows: [
       ['First start of the apiserver', ...compareCost(first, upstream && firstOfUpstream)],
-      ['Restart of the apiserver', ...compareCost(median(later), upstream && median(laterOfUpstream))],
+      ['Restart of an empty apiserver', ...compareCost(median(later), upstream && median(laterOfUpstream))],
     ],
   };
 }

@@ -37,8 +37,8 @@ export async function nodeAtRest(): Promise<Table> {
     header: ['A whole node at rest', 'Wherry', 'upstream 1.34', 'ratio'],
     rows: [
       row('From the start of a new host to a ready pod', ({ startMs }) => startMs),
-      row('Memory (PSS) without pods', ({ empty }) => sum(empty), mebibytes),
-      row(`Memory (PSS) with ${podCount} pods`, ({ withPods }) => sum(withPods), mebibytes),
+      row('Memory (PSS) of a node without pods', ({ empty }) => sum(empty), mebibytes),
+      row(`Memory (PSS) of a node with ${podCount} pods`, ({ withPods }) => sum(withPods), mebibytes),
       ...daemonNames.map((name, index) => row(`Of this, ${name}`, ({ withPods }) => withPods.bytes[index]!, mebibytes)),
       row('Share of a core without pods', ({ empty }) => empty.share, percent),
       row(`Share of a core with ${podCount} pods`, ({ withPods }) => withPods.share, percent),

@@ -45,7 +45,8 @@ export class Follower<T extends KubeObject> implements AsyncDisposable {
     this.#client = new RestClient(config);
     const request = this.#client.request.bind(this.#client);
     this.#client.request = (asked) => {
-      this.lists++;
+      // The later pages of a list continue the first one.
+      if (asked.query?.['continue'] === undefined) this.lists++;
       return request(asked);
     };
     this.informer = new Informer<T>(this.#client, resource, { namespace });

@@ -204,7 +204,12 @@ export class Announcer {
     // The address is removed first, because other nodes take it as soon as the Lease is free. The command fails if the
     // address has already expired.
     if (this.#seen.get(address)?.holder === this.#options.node && device !== undefined)
-      await runIp([`address del ${hostCidr(address)} dev ${device}`]).catch(() => undefined);
+      await runIp([`address del ${hostCidr(address)} dev ${device}`]).catch((error: unknown) =>
+        this.#options.log.info(
+          { err: error, address, device },
+          'could not remove a load balancer address, which has expired or soon will',
+        ),
+      );
     const resource = this.#options.client.resource(leases);
     const current = this.#current(address);
     if (current === undefined) return void this.#seen.delete(address);

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { decode, type Decoded } from './decode.ts';
 import { decodeFailureMessage, strictFailureMessage } from './decode-errors.ts';
-import { ObjectMeta } from '../meta.ts';
+import { LabelSelector, ObjectMeta } from '../meta.ts';
 import {
   any,
   boolean,
@@ -29,6 +29,7 @@ const Spec = object('io.test.v1.Spec', {
   port: optional(intOrString),
   on: optional(boolean),
   items: optional(list(Item)),
+  selectors: optional(list(LabelSelector)),
   resources: optional(map(quantity)),
   raw: optional(any),
   data: optional(map(bytes)),
@@ -67,6 +68,11 @@ describe('decoding', () => {
       errors: [],
       strict: [],
     });
+  });
+
+  test('null in a list of objects becomes an empty object, also for selectors', () => {
+    const { spec } = decodeThing('{"spec":{"items":[null],"selectors":[null]}}').object;
+    expect(spec).toEqual({ items: [{ name: '' }], selectors: [{}] });
   });
 
   test.each([

@@ -31,6 +31,7 @@ export function isOmitted({ presence, pointer, schema, isAlwaysWritten }: Field,
 
 /** Returns the value that replaces null in a list or map. */
 export function zeroValueOfItem(schema: Schema): unknown {
+  if (schema.type === 'object') return emptyObjectOf(schema);
   return zeroValueOf({ presence: 'required', schema })?.() ?? (schema.type === 'quantity' ? '0' : undefined);
 }
 

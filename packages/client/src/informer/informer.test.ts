@@ -119,6 +119,21 @@ test('reports an unreachable server and keeps retrying', async () => {
   await running;
 });
 
+test('reports an error for a watch that the server closes at once', async () => {
+  await using server = await startFakeServer((request, response) =>
+    request.url?.includes('watch=true') ? void response.end() : sendJson(response, 200, list(5, [])),
+  );
+  await using client = new RestClient(server.config);
+  const errors: unknown[] = [];
+  const informer = new Informer(client, configMaps, { onError: (error) => void errors.push(error) });
+  const controller = new AbortController();
+  const running = informer.run(controller.signal);
+  await waitUntil(() => errors.length > 0);
+  controller.abort();
+  await running;
+  expect(errors[0]).toEqual(new Error('the server closed the watch too early'));
+});
+
 test('does not hide an exception in a handler', async () => {
   await using server = await startFakeServer(
     scripted([list(5, [])], [(r) => void r.write(frame('ADDED', configMap('a', 6)))]),

@@ -192,7 +192,11 @@ export class Informer<T extends KubeObject> {
       for (;;) {
         const next = await batches.next().catch((error: unknown) => this.#classify(error));
         if (typeof next === 'string') return { type: 'watchEnded', failure: next };
-        if (next.done === true) return { type: 'watchEnded' };
+        if (next.done === true) {
+          // This is reported only if the watch was short and had no events.
+          this.#lastError = new Error('the server closed the watch too early');
+          return { type: 'watchEnded' };
+        }
         silenceLimit.refresh();
         // Outside the catch above, because an exception in a handler is a bug and must not cause a retry.
         this.#apply(next.value);

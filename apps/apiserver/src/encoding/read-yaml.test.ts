@@ -75,18 +75,15 @@ test('own keys and earlier sources take precedence in a merge', async () => {
 test('large documents, which are read in parts, equal the data that they were written from', async () => {
   const sizes = fc.constantFrom(0, 999, 1_000, 1_001, 2_000);
   const styles = fc.constantFrom('block' as const, 'flow' as const);
-  const property = fc.asyncProperty(
-    sizes,
-    styles,
-    fc.jsonValue({ maxDepth: 1 }),
-    async (size, collectionStyle, inner) => {
-      const list = Array.from({ length: size }, (_, i) => (i % 400 === 0 ? [inner] : i));
-      const data: unknown = JSON.parse(
-        JSON.stringify([{ list, map: Object.fromEntries(list.map((item, i) => [`k${i}`, item])) }, 1]),
-      );
-      const text = stringify(data, { ...yamlOptions, collectionStyle, defaultStringType: 'QUOTE_DOUBLE' });
-      expect(await readYaml(text)).toEqual({ value: data, duplicates: [] });
-    },
-  );
+  // Integers with 16 or more digits can be read as bigints, which JSON.parse does not return.
+  const values = fc.jsonValue({ maxDepth: 1 }).filter((value) => !/(?<![.\d])\d{16}/.test(JSON.stringify(value)));
+  const property = fc.asyncProperty(sizes, styles, values, async (size, collectionStyle, inner) => {
+    const list = Array.from({ length: size }, (_, i) => (i % 400 === 0 ? [inner] : i));
+    const data: unknown = JSON.parse(
+      JSON.stringify([{ list, map: Object.fromEntries(list.map((item, i) => [`k${i}`, item])) }, 1]),
+    );
+    const text = stringify(data, { ...yamlOptions, collectionStyle, defaultStringType: 'QUOTE_DOUBLE' });
+    expect(await readYaml(text)).toEqual({ value: data, duplicates: [] });
+  });
   await fc.assert(property, { numRuns: cases(100), seed: 1 });
 });

@@ -9,6 +9,7 @@ import { retry } from '@wherry/basics';
 import { events, nodes, pods, type Pod, type PodSpec } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
 import { cgroupFolder, isCgroupV2 } from '../../apps/kubelet/src/cgroups/cgroupfs.ts';
+import { daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../fixture/cluster-fixture.ts';
 import { downloaded, type RuntimeName, runtimeUnderTest } from '../fixture/containerd.ts';
 import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';
@@ -294,7 +295,11 @@ function spawnKubelet(
   const args = [`--net=/run/netns/${netns}`, process.execPath, main, ...flags];
   const child = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...args], {
     stdio: ['ignore', 'ignore', 'pipe'],
-    env: { ...process.env, PATH: `${downloaded(runtime.name)}:${process.env['PATH']}` },
+    env: {
+      ...process.env,
+      ...daemonEnvironment([process.execPath, main]),
+      PATH: `${downloaded(runtime.name)}:${process.env['PATH']}`,
+    },
   });
   let text = '';
   child.stderr.on('data', (chunk: Buffer) => {

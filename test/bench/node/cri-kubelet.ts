@@ -7,6 +7,7 @@ import { nodes, pods } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { hideKernelParameters, upstreamKubeletSettings } from '../../fixture/upstream-kubelet.ts';
 import { eventually, type KubeletNode, netns, startKubeletNode } from '../../netns/kubelet-fixture.ts';
+import { fillCompileCache } from '../processes/compile-cache.ts';
 import { cpuSeconds, residentBytes } from '../processes/usage.ts';
 import { compareCost, mebibytes, median, percent, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
@@ -26,6 +27,7 @@ interface Figures {
 /** Runs Wherry's kubelet and then upstream's, with the same apiserver, containerd 2.1 and CNI plugins. */
 export async function criKubelet(): Promise<Table> {
   const folder = process.env['WHERRY_UPSTREAM'];
+  await fillCompileCache(['kubelet']);
   const node = await startKubeletNode(['--pod-network-backend=cni'], 'containerd-2.1');
   try {
     const ipam = { type: 'host-local', ranges: [[{ subnet: '10.244.9.0/24' }]], dataDir: join(node.rootDir, 'ipam') };

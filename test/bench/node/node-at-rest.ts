@@ -3,6 +3,7 @@ import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts
 import { type Cluster, startCluster } from '../../plugins/cluster/cluster.ts';
 import { daemonCommand } from '../../plugins/cluster/control-plane.ts';
 import type { Daemon } from '../../plugins/cluster/daemon.ts';
+import { fillCompileCache } from '../processes/compile-cache.ts';
 import { cpuSeconds, proportionalBytes, total } from '../processes/usage.ts';
 import { compareCost, mebibytes, percent, type Row, type Table } from '../report.ts';
 
@@ -26,6 +27,7 @@ interface Figures {
 
 /** Runs all daemons of a cluster with one node on containerd 2.1: first Wherry's, and then upstream's. */
 export async function nodeAtRest(): Promise<Table> {
+  await fillCompileCache(['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy']);
   const ours = await measure(false);
   const theirs = process.env['WHERRY_UPSTREAM'] === undefined ? undefined : await measure(true);
   const row = (name: string, of: (figures: Figures) => number, format?: (value: number) => string): Row => [

@@ -20,7 +20,7 @@ const manifests: Readonly<Record<string, string>> = {
     'apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\nmetadata: {name: x}\nspec: {podSelector: {matchLabels: {a: b}}, policyTypes: [Ingress, Egress], ingress: [{from: [{podSelector: {matchLabels: {c: d}}}, {ipBlock: {cidr: 10.0.0.0/8, except: [10.1.0.0/16]}}, {namespaceSelector: {matchLabels: {e: f}}, podSelector: {}}], ports: [{port: 80, protocol: TCP}, {port: http}]}], egress: [{}]}\n',
   'quota/x': 'apiVersion: v1\nkind: ResourceQuota\nmetadata: {name: x}\nspec: {hard: {pods: "9", requests.cpu: "2"}}\n',
   'limits/x':
-    'apiVersion: v1\nkind: LimitRange\nmetadata: {name: x}\nspec: {limits: [{type: Container, max: {cpu: "2"}, min: {cpu: 10m}, default: {cpu: "1"}, defaultRequest: {cpu: 100m}}, {type: Pod, max: {memory: 1Gi}}]}\n',
+    'apiVersion: v1\nkind: LimitRange\nmetadata: {name: x}\nspec: {limits: [{type: Container, max: {cpu: "2"}, min: {cpu: 100m}, default: {cpu: "1"}, defaultRequest: {cpu: 200m}}, {type: Pod, max: {memory: 1Gi}}]}\n',
   'role/x':
     'apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: x}\nrules: [{apiGroups: [""], resources: [pods, services], verbs: [get, list]}, {apiGroups: [apps], resources: [deployments], resourceNames: [y], verbs: ["*"]}]\n',
   'rolebinding/x':

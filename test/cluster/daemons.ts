@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { readLogTail } from '../../apps/wherry/src/daemons/processes.ts';
+import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { eventually } from '../e2e/run.ts';
 import type { Host } from './host.ts';
 
@@ -25,7 +27,13 @@ export async function restart(daemon: Daemon): Promise<void> {
 }
 
 export async function healthy(daemon: Daemon): Promise<void> {
-  await eventually(`${daemon.name} on ${daemon.host.name} is well`, () => isWell(daemon));
+  const { host, name } = daemon;
+  await eventually(`${name} on ${host.name} is well`, () => isWell(daemon)).catch((cause: unknown) => {
+    throw new Error(
+      `${name} on ${host.name} is not well. Its log ends:\n${readLogTail(clusterPaths(host.home), name)}`,
+      { cause },
+    );
+  });
 }
 
 async function isWell({ host, name }: Daemon): Promise<boolean> {

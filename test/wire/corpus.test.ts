@@ -84,8 +84,8 @@ async function walk(client: string, path: string, file: CorpusFile): Promise<voi
   // This is so in upstream too.
   const force = ['apply', '--server-side', '--force-conflicts'];
   step('server-side apply', await kubectl(force, text), 'serverside-applied');
-  // The apiserver writes the status of new policies, which changes their resourceVersion.
-  await vi.waitUntil(async () => (await kubectl(['get', '-o', policyPath], text)).every(isReported), {
+  // The apiserver writes the status of new policies and FlowSchemas, which changes their resourceVersion.
+  await vi.waitUntil(async () => (await kubectl(['get', '-o', statusPath], text)).every(isReported), {
     timeout: 30_000,
   });
   const before = await versions();
@@ -109,12 +109,14 @@ async function walk(client: string, path: string, file: CorpusFile): Promise<voi
   expect(steps).toEqual([]);
 }
 
-const policyPath =
-  'jsonpath={range .items[?(@.kind=="ValidatingAdmissionPolicy")]}{.metadata.generation}{"="}{.status.observedGeneration}{"\\n"}{end}';
+/** Prints a line WANTED=FOUND for each object whose status the apiserver writes. The condition is Dangling. */
+const statusPath =
+  'jsonpath={range .items[?(@.kind=="ValidatingAdmissionPolicy")]}{.metadata.generation}{"="}{.status.observedGeneration}{"\\n"}{end}' +
+  '{range .items[?(@.kind=="FlowSchema")]}{"False="}{.status.conditions[*].status}{"\\n"}{end}';
 
 function isReported(line: string): boolean {
-  const [generation, observed] = line.split('=');
-  return generation === '' || generation === observed;
+  const [wanted, found] = line.split('=');
+  return wanted === '' || wanted === found;
 }
 
 const versionPath = 'jsonpath={range .items[*]}{.metadata.name}{" "}{.metadata.resourceVersion}{"\\n"}{end}';

@@ -109,7 +109,10 @@ async function walk(client: string, path: string, file: CorpusFile): Promise<voi
   expect(steps).toEqual([]);
 }
 
-/** Prints a line WANTED=FOUND for each object whose status the apiserver writes. The condition is Dangling. */
+/**
+ * Prints a line WANTED=FOUND for each object whose status the apiserver writes: the generation of a policy, or the
+ * condition Dangling of a FlowSchema, which is False once its priority level has been found.
+ */
 const statusPath =
   'jsonpath={range .items[?(@.kind=="ValidatingAdmissionPolicy")]}{.metadata.generation}{"="}{.status.observedGeneration}{"\\n"}{end}' +
   '{range .items[?(@.kind=="FlowSchema")]}{"False="}{.status.conditions[*].status}{"\\n"}{end}';

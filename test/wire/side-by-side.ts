@@ -97,8 +97,8 @@ function hideDifferences(text: string, { letter }: Side, namespace: string): str
 }
 
 /**
- * Replaces ages, because they change between two commands. The spaces after them may change too. From 100m on, the text
- * is kept, because it is an amount of CPU.
+ * Replaces ages, because they change between two commands. The spaces after them may change too. Ages in minutes
+ * look like amounts of CPU, so scenarios must use amounts of at least 100m, which are kept.
  */
 export function hideAges(text: string): string {
   return text.replaceAll(/(?<=^|\s)(\d+m?\d*s|\d{1,2}m)(?=\s|$)/g, 'AGE').replaceAll(/\bAGE {2,}/g, 'AGE  ');

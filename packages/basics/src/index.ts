@@ -12,6 +12,7 @@ export * from './remove-cgroup.ts';
 export * from './run-program.ts';
 export * from './runtime-socket.ts';
 export * from './shared-mount.ts';
+export * from './shell-word.ts';
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
 export * from './tracing-hook.ts';
 export { trustAnchors, type TrustAnchors } from './trust-anchors.ts';

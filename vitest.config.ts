@@ -9,6 +9,7 @@ class ByName extends BaseSequencer {
 }
 
 const integration = '{apps/*/src,packages/*/src,test/docs,test/cost,test/why}/**/*.integration.test.ts';
+const setupFiles = ['test/fixture/seed.ts'];
 
 /**
  * `fast` has the tests without servers, processes and files; `integration` has those with them, beside the sources too.
@@ -18,6 +19,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'fast',
+      setupFiles,
       include: ['{apps,packages}/*/src/**/*.test.ts', 'apps/dashboard/page/**/*.test.ts', 'test/docs/*.test.ts'],
       exclude: [integration],
       isolate: false,
@@ -27,6 +29,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'integration',
+      setupFiles,
       include: [integration, 'docs/**/*.test.ts'],
       isolate: false,
       testTimeout: 60_000,
@@ -36,6 +39,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'sim',
+      setupFiles,
       include: ['test/sim/**/*.test.ts'],
       testTimeout: 300_000,
     },
@@ -92,6 +96,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'wire',
+      setupFiles,
       include: ['test/wire/**/*.test.ts'],
       testTimeout: 180_000,
       hookTimeout: 180_000,

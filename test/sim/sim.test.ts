@@ -5,9 +5,9 @@ import { mutations } from './mutations/index.ts';
 import { regressions } from './regressions.ts';
 import { type Outcome, runSeed, scenarios } from './run.ts';
 
-/** The same seeds in every run, and some new ones. */
+/** The same seeds in every run, and further ones, which are new in each soak. */
 const fixedSeeds = 40;
-const freshSeeds = 15;
+const furtherSeeds = 15;
 const traceLines = 40;
 
 describe.each(Object.keys(scenarios))('%s', (scenario) => {
@@ -15,10 +15,10 @@ describe.each(Object.keys(scenarios))('%s', (scenario) => {
     for (let seed = 1; seed <= fixedSeeds; seed++) await pass(scenario, seed);
   });
 
-  test('fresh seeds pass', async () => {
-    const first = Math.floor(Math.random() * 1e9);
-    console.log(`${scenario}: fresh seeds ${first} to ${first + freshSeeds - 1}`);
-    for (let seed = first; seed < first + freshSeeds; seed++) await pass(scenario, seed);
+  test('further seeds pass', async () => {
+    const first = fixedSeeds + Number(process.env['FUZZ_SEED']);
+    console.log(`${scenario}: further seeds ${first} to ${first + furtherSeeds - 1}`);
+    for (let seed = first; seed < first + furtherSeeds; seed++) await pass(scenario, seed);
   });
 
   test('a seed has the same result twice', async () => {

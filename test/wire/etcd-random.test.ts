@@ -15,7 +15,7 @@ import { RandomRequests, type RandomRequest } from './etcd-random.ts';
 import { clientOf, makePki, type Pki, type Side, startOurs, startTheirs, untilReady } from './etcd-sides.ts';
 
 const requests = 400;
-const seeds = [1, 2, 3, Number(process.env['ETCD_SEED'] ?? Date.now() % 1_000_000)];
+const seeds = [0, 1, 2, 3].map((offset) => Number(process.env['FUZZ_SEED']) + offset);
 
 const dir = mkdtempSync(join(tmpdir(), 'wherry-etcd-random-'));
 const sides: Side[] = [];

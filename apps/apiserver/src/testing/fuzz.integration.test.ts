@@ -342,7 +342,7 @@ async function outside(): Promise<string[]> {
 
 test('random requests cause no server error or long computation, and change nothing outside the namespace', async () => {
   const before = await outside();
-  const seed = Number(process.env['FUZZ_SEED'] ?? (isSoak ? Date.now() % 2 ** 31 : 1));
+  const seed = Number(process.env['FUZZ_SEED']);
   console.log(`fuzz: ${runs} requests, FUZZ_SEED=${seed}`);
   const statuses = new Map<number, number>();
   await fc.assert(

@@ -14,7 +14,7 @@ import { strangeRequest, type Sample, type StrangeRequest } from './strange-requ
  * another type, strange texts and numbers, damaged bodies. FUZZ_SEED repeats a run, FUZZ_RUNS changes its length.
  */
 const isSoak = process.env['WHERRY_SOAK'] !== undefined;
-const seed = Number(process.env['FUZZ_SEED'] ?? (isSoak ? Date.now() % 2 ** 31 : 1));
+const seed = Number(process.env['FUZZ_SEED']);
 const runs = Number(process.env['FUZZ_RUNS'] ?? (isSoak ? 20_000 : 300));
 const rounds = isSoak ? 10 : 2;
 const maxCpuMs = 1_000;

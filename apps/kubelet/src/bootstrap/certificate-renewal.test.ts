@@ -73,7 +73,7 @@ test('a missing certificate is requested at once, and the end of the kubelet can
       current: undefined,
       log,
       now: Date.now,
-      random: Math.random,
+      random: () => 0.5,
       obtain: (_, signal) => {
         requested++;
         return new Promise((_resolve, reject) => signal.addEventListener('abort', () => reject(new Error('aborted'))));

@@ -16,7 +16,7 @@ describe('a store whose process is killed with -9', () => {
   afterAll(() => rmSync(path, { recursive: true }));
 
   test('has every acknowledged write afterwards, and no partial one', async () => {
-    const seed = Date.now() % 1000;
+    const seed = Number(process.env['FUZZ_SEED']) % 1000;
     for (let life = 1; life <= 6; life++) {
       const acknowledged = await writeUntilKilled(life, 20 + ((seed * life * 7919) % 900));
       await using store = await openStore({ path });

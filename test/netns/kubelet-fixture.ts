@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { retry } from '@wherry/basics';
 import { events, nodes, pods, type Pod, type PodSpec } from '@wherry/api';
-import type { RestClient } from '@wherry/client';
+import type { ApiserverOptions } from '@wherry/apiserver';
+import { RestClient } from '@wherry/client';
+import { openMemoryStore } from '@wherry/store';
 import { cgroupFolder, isCgroupV2 } from '../../apps/kubelet/src/cgroups/cgroupfs.ts';
 import { daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../fixture/cluster-fixture.ts';
@@ -59,6 +61,8 @@ export interface KubeletNode {
   event(pod: string, reason: string, text?: string): Promise<string>;
   /** Kills the kubelet. Resolves when the process has ended. */
   killKubelet(): Promise<void>;
+  /** Stops the apiserver, and serves an empty cluster with the same authority at its address while `work` runs. */
+  withEmptyCluster(work: () => Promise<void>): Promise<void>;
   create(name: string, spec: Partial<PodSpec>, metadata?: object): Promise<Pod>;
   /** Resolves with the pod when `until` returns true for it. Rejects with its last status. */
   pod(name: string, until: (pod: Pod) => boolean): Promise<Pod>;
@@ -87,9 +91,10 @@ export async function startKubeletNode(
   await writeImageFiles(dir);
   const image = testImage;
   await loadTestImage(runtime, dir, image);
-  const api = await startApi();
+  const storage = begun.use(await openMemoryStore());
+  let api = await startApi({ storage });
   begun.defer(() => api.close());
-  const { client } = api;
+  const client = begun.use(new RestClient(api.config));
   await writeKubeconfig(api, dir);
   // Repeated, because the kubelet may be removing containers at the same time.
   begun.defer(() =>
@@ -148,6 +153,17 @@ export async function startKubeletNode(
       }),
     async killKubelet() {
       if (kubelet !== undefined) await ended(kubelet.child, 'SIGKILL');
+    },
+    async withEmptyCluster(work) {
+      const securePort = api.server.port;
+      await api.close();
+      api = await startApi({ securePort });
+      try {
+        await work();
+      } finally {
+        await api.close();
+        api = await startApi({ securePort, storage });
+      }
     },
     create: (name, spec, metadata = {}) =>
       client.resource(pods).create({
@@ -235,13 +251,13 @@ async function makeNamespace(): Promise<void> {
   for (const command of commands) await run('ip', command.split(' '));
 }
 
-async function startApi(): Promise<TestApiserver> {
+async function startApi(options: Partial<ApiserverOptions>): Promise<TestApiserver> {
   // The CA key is not accessible, but a running server shows its client certificate. The certificate of the kubelet is
   // not verified here.
   const first = await startTestApiserver();
   const { cert = '', key = '' } = first.config;
   await first.close();
-  return startTestApiserver({ bindAddress: '0.0.0.0', kubelet: { cert, key } });
+  return startTestApiserver({ bindAddress: '0.0.0.0', kubelet: { cert, key }, ...options });
 }
 
 async function writeKubeconfig({ config, server }: TestApiserver, dir: string): Promise<void> {

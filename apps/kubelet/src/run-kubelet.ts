@@ -15,11 +15,12 @@ import { registerRunningPodMetrics } from './metrics/node-metrics.ts';
 import { registerVolumeMetrics } from './metrics/volume-metrics.ts';
 import { checkNodeAddresses, parseNetworkSettings } from './network/bridge/network-settings.ts';
 import type { NetworkOpener, PodNetworkOptions } from './network-opener.ts';
+import { ClusterIdentity } from './node/cluster-identity.ts';
 import { findNodeAddresses } from './node/node-addresses.ts';
 import { NodeAgent } from './node/node-agent.ts';
 import { keepNodeLeaseRenewed } from './node/node-lease.ts';
 import { parseTaint } from './node/node-object.ts';
-import { NodeObserver } from './node/node-observer.ts';
+import { NodeObserver, type LocalNode } from './node/node-observer.ts';
 import { BridgeOpener } from './open-bridge-network.ts';
 import { acceptDevicePlugins, devicePluginHandlers } from './open-devices.ts';
 import { openLocalNode } from './open-local-node.ts';
@@ -57,7 +58,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
 
   const certDir = options.certDir || `${options.rootDir}/pki`;
   const credentials = await openCredentials(context, nodeName, certDir);
-  await using client = new RestClient(credentials.config, { observe: requestMetrics(context.metrics) });
+  await using client = await openClient(context, credentials, local);
   void followServers(client, { kubeconfig: options.kubeconfig, signal, log });
   const recorder = new EventRecorder(client, 'kubelet', {
     host: nodeName,
@@ -223,6 +224,22 @@ function openCredentials(
     { kubeconfig, bootstrapKubeconfig, rotate, files, nodeName, log, now: Date.now },
     signal,
   );
+}
+
+/** Creates the client for the apiserver. It treats the servers of other clusters as unreachable. */
+async function openClient(
+  { flags: { rootDir }, log, health, metrics }: KubeletContext,
+  { config }: ClientCredentials,
+  { name: nodeName, runtime }: LocalNode,
+): Promise<RestClient> {
+  const hasSeveralServers = config.servers.length > 1;
+  const identity = await ClusterIdentity.open({ rootDir, nodeName, runtime, hasSeveralServers, log });
+  // A restart would not bring the cluster back.
+  health.addCheck('cluster', () => identity.problem ?? true, { live: false });
+  return new RestClient(config, {
+    observe: requestMetrics(metrics),
+    verifyServer: (get, server) => identity.verify(get, server),
+  });
 }
 
 /** Creates the agent that registers the node and keeps its status up to date. */

@@ -76,7 +76,8 @@ export type {
   StreamResponse,
   UpgradeOptions,
 } from './rest/request.ts';
-export { RestClient, type RestClientOptions } from './rest/rest-client.ts';
+export { readClusterUid, readMetadata } from './rest/cluster-uid.ts';
+export { RestClient, type RestClientOptions, type ServerReader } from './rest/rest-client.ts';
 export { ConnectionError } from './transport/transport.ts';
 export { openUpgrade, type Upgraded } from './transport/upgrade.ts';
 export {

@@ -18,6 +18,7 @@ import { sizeConntrackTable } from './conntrack-size.ts';
 import { FamilyProxies } from './family-proxies.ts';
 import { ProxyMetrics } from './metrics.ts';
 import { findMode } from './modes.ts';
+import { requireSameCluster } from './same-cluster.ts';
 import { serveMetrics, serveProxyHealth } from './servers.ts';
 import { checkIpv6IsOn, ensureSysctl, requiredSysctls } from './sysctls.ts';
 
@@ -34,7 +35,8 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   const { healthListen, metricsListen } = listenAddresses(flags);
   const { config: clientConfig } = loadKubeconfig({ path: flags.kubeconfig });
   const userAgent = `kube-proxy/${context.version.gitVersion}`;
-  await using client = new RestClient({ ...clientConfig, userAgent }, { observe: requestMetrics(context.metrics) });
+  const hooks = { observe: requestMetrics(context.metrics), verifyServer: requireSameCluster(nodeNameOf(flags)) };
+  await using client = new RestClient({ ...clientConfig, userAgent }, hooks);
   void followServers(client, { kubeconfig: flags.kubeconfig, signal, log });
 
   const metrics = new ProxyMetrics(context.metrics);

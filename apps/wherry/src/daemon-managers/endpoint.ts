@@ -1,16 +1,24 @@
 import http from 'node:http';
 import https from 'node:https';
 
+const maxTextLength = 8_192;
+
 /**
  * Requests a local health endpoint without verifying its certificate.
  * @param onConnect called when the connection is open
  * @returns the status code, or the reason why there is no response
  */
-export function requestEndpoint(
+export async function requestEndpoint(url: string, timeoutMs: number, onConnect?: () => void): Promise<number | Error> {
+  const result = await readEndpoint(url, timeoutMs, onConnect);
+  return result instanceof Error ? result : result.status;
+}
+
+/** Like `requestEndpoint`, but also returns the start of the body. */
+export function readEndpoint(
   url: string,
   timeoutMs: number,
   onConnect: () => void = () => undefined,
-): Promise<number | Error> {
+): Promise<{ status: number; text: string } | Error> {
   const options = {
     headers: { 'user-agent': 'wherry' },
     timeout: timeoutMs,
@@ -19,8 +27,12 @@ export function requestEndpoint(
   };
   return new Promise((resolve) => {
     const request = (url.startsWith('https:') ? https : http).get(url, options, (response) => {
-      response.resume();
-      resolve(response.statusCode ?? 0);
+      let text = '';
+      response.setEncoding('utf8').on('data', (chunk: string) => {
+        text += chunk;
+        if (text.length > maxTextLength) response.destroy();
+      });
+      response.once('close', () => resolve({ status: response.statusCode ?? 0, text: text.slice(0, maxTextLength) }));
     });
     request.on('socket', (socket) => socket.once('connect', onConnect));
     request.on('timeout', () => request.destroy(new Error(`no answer within ${timeoutMs / 1000} s`)));

@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Health, serveHealth } from '@wherry/daemon';
 import { expect, onTestFinished, test } from 'vitest';
 import type { DaemonManager } from './daemon-manager.ts';
-import { type HealthLimits, waitUntilHealthy } from './health.ts';
+import { type HealthLimits, healthProblem, waitUntilHealthy } from './health.ts';
 
 const idleTimeoutMs = 50;
 
@@ -38,4 +39,13 @@ test('the wait for an idle daemon ends with its problem and its log', async () =
 
 test('the wait for a daemon that stays busy has a limit too', async () => {
   await expect(waitFor('while :; do :; done', Infinity, { timeoutMs: 100 })).rejects.toThrow('is not healthy after');
+});
+
+test('the problem of a daemon has the reason of the failed check', async () => {
+  const health = new Health();
+  health.addCheck('cluster', () => 'it is another cluster');
+  await using server = await serveHealth({ host: '127.0.0.1', port: 0, health });
+  expect(await healthProblem({ url: `http://127.0.0.1:${server.port}`, path: '/healthz' })).toBe(
+    '/healthz returned status 500: it is another cluster',
+  );
 });

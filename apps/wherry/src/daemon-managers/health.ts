@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Component } from '../daemons/components.ts';
 import { isBusy } from '../host/proc.ts';
 import type { DaemonManager } from './daemon-manager.ts';
-import { requestEndpoint } from './endpoint.ts';
+import { readEndpoint } from './endpoint.ts';
 
 const requestTimeoutMs = 4_000;
 const minPauseMs = 20;
@@ -65,7 +65,14 @@ export async function waitForDaemon(
 
 /** Returns the problem of a daemon's health endpoint, if it has one. */
 export async function healthProblem({ url, path }: Component['health']): Promise<string | undefined> {
-  const result = await requestEndpoint(`${url}${path}`, requestTimeoutMs);
-  if (result === 200) return undefined;
-  return typeof result === 'number' ? `${path} returned status ${result}` : result.message;
+  const result = await readEndpoint(`${url}${path}`, requestTimeoutMs);
+  if (result instanceof Error) return result.message;
+  if (result.status === 200) return undefined;
+  const problem = `${path} returned status ${result.status}`;
+  const [, check] = /^\[-\]([\w/-]+) failed/m.exec(result.text) ?? [];
+  if (check === undefined) return problem;
+  // Only the response for a single check has the reason. The apiserver refuses that request without credentials.
+  const single = await readEndpoint(`${url}${path}/${check}`, requestTimeoutMs);
+  const reason = single instanceof Error ? undefined : /^internal server error: (.+)/.exec(single.text)?.[1];
+  return `${problem}: ${reason ?? `the check ${check} failed`}`;
 }

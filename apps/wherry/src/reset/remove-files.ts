@@ -61,6 +61,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'pods',
     'network',
     'pki',
+    'cluster-identity.json',
     'static-pods.json',
     'plugins_registry',
     'device-plugins',

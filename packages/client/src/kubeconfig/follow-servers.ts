@@ -69,7 +69,9 @@ export function nextServers(known: readonly string[], announced: readonly string
 /**
  * Reads the apiserver addresses from cluster-info. The request is anonymous, so it needs no permissions for the client.
  */
-async function fetchAnnouncedServers({ servers, config }: RestClient, signal: AbortSignal): Promise<string[]> {
+async function fetchAnnouncedServers(client: RestClient, signal: AbortSignal): Promise<string[]> {
+  const { config } = client;
+  const servers = await client.trustedServers(signal);
   await using anonymous = new RestClient({ servers, ca: config.ca, tlsServerName: config.tlsServerName });
   const found = await anonymous.request<{ data?: Record<string, string> }>({
     method: 'GET',

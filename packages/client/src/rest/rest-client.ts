@@ -33,9 +33,18 @@ import type { Upgraded } from '../transport/upgrade.ts';
 export interface RestClientOptions {
   /** Called for each response. `code` is 0 for a request without a response, `host` is that of the server. */
   readonly observe?: ((method: string, code: number, seconds: number, host: string) => void) | undefined;
+  /**
+   * Called for each new connection, before any other request uses it. If it rejects, the server counts as unreachable.
+   * @param get reads a path through the new connection
+   */
+  readonly verifyServer?: ((get: ServerReader, server: string) => Promise<void>) | undefined;
 }
 
+/** Returns the parsed response of one server. @throws {StatusError | ConnectionError} */
+export type ServerReader = <T>(path: string, query?: Query) => Promise<T>;
+
 const requestTimeoutMs = 60_000;
+const verificationTimeoutMs = 10_000;
 const maxRetriesAfterDelay = 5;
 const maxRetryAfterSeconds = 30;
 const maxConnectionRetries = 2;
@@ -53,6 +62,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
   readonly #credentials: Credentials;
   readonly #pool: ServerPool;
   readonly #observe: NonNullable<RestClientOptions['observe']>;
+  readonly #verifyServer: RestClientOptions['verifyServer'];
 
   /** Creates a client, which connects with its first request. @throws {Error} for an invalid URL or certificate */
   constructor(config: ClientConfig, options: RestClientOptions = {}) {
@@ -62,7 +72,10 @@ export class RestClient implements RequestSender, AsyncDisposable {
     this.#observe = options.observe ?? (() => undefined);
     this.#tls = tlsIdentity(config);
     this.#credentials = new Credentials(config);
-    this.#pool = new ServerPool(servers, this.#tls, connect);
+    this.#verifyServer = options.verifyServer;
+    this.#pool = new ServerPool(servers, this.#tls, async (server, ...settings) =>
+      this.#verify(await connect(server, ...settings), server),
+    );
   }
 
   /**
@@ -173,6 +186,11 @@ export class RestClient implements RequestSender, AsyncDisposable {
     return this.#pool.servers.map(baseUrl);
   }
 
+  /** Returns the servers that another client may use instead of this one: with `verifyServer`, only the connected one. */
+  async trustedServers(signal: AbortSignal): Promise<string[]> {
+    return this.#verifyServer === undefined ? this.servers : [baseUrl((await this.#pool.acquire(signal)).server)];
+  }
+
   /**
    * Replaces the list of apiservers. The current connection stays. @throws {Error} for an invalid URL; the list is
    * unchanged then
@@ -187,6 +205,30 @@ export class RestClient implements RequestSender, AsyncDisposable {
   }
   async [Symbol.asyncDispose](): Promise<void> {
     this.close();
+  }
+
+  async #verify(transport: Transport, server: URL): Promise<Transport> {
+    const get = async <T>(path: string, query?: Query): Promise<T> => {
+      const headers = { ...(await this.#credentials.headers()), accept: 'application/json' };
+      const signal = AbortSignal.timeout(verificationTimeoutMs);
+      const response = await transport.request({
+        method: 'GET',
+        path: pathOnServer(server, path, query),
+        headers,
+        signal,
+      });
+      const body = await readBody(response, signal);
+      if (response.status >= 400) throw toResponseError(response, body);
+      return parseRoundedJson(body.toString('utf8')) as T;
+    };
+    try {
+      await this.#verifyServer?.(get, baseUrl(server));
+      return transport;
+    } catch (cause) {
+      transport.close();
+      // The callers must not take a status such as NotFound for the response to their own request.
+      throw new ConnectionError(server.origin, `${server.origin}: ${(cause as Error).message}`, { sent: false, cause });
+    }
   }
 
   /** Opens a separate connection to the current server, or to the next one if the current server is unreachable. */

@@ -65,6 +65,8 @@ export class NodeAuthorizer implements Authorizer {
         return ownCsiNode(node, asked);
       case 'resource.k8s.io/resourceslices':
         return ownSlices(node, asked);
+      case '/namespaces':
+        return clusterIdentity(asked);
       case '/nodes':
         return ownNode(node, asked);
       case '/pods':
@@ -127,6 +129,11 @@ export class NodeAuthorizer implements Authorizer {
         return noOpinion;
     }
   }
+}
+
+/** Upstream lacks this rule. Wherry's kubelet recognizes its cluster by the uid of kube-system. */
+function clusterIdentity({ verb, subresource, name }: AuthorizationAttributes): AuthorizationDecision {
+  return verb === 'list' && subresource === '' && name === 'kube-system' ? allowedWithoutReason : noOpinion;
 }
 
 function ownNode(node: string, { verb, subresource, name }: AuthorizationAttributes): AuthorizationDecision {

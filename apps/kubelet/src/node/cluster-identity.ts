@@ -1,0 +1,148 @@
+import { readdir, stat } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import type { Pod } from '@wherry/api';
+import type { KubeList } from '@wherry/apimachinery';
+import { shellWord, writeFileAtomically } from '@wherry/basics';
+import { readClusterUid, readMetadata, type ServerReader } from '@wherry/client';
+import { ignoreMissing, readRecord } from '../files.ts';
+import type { Logger } from '../logger.ts';
+import { inspectAll, type RuntimeReader } from '../runtime/inspect-all.ts';
+
+export interface ClusterIdentityOptions {
+  readonly rootDir: string;
+  readonly nodeName: string;
+  readonly runtime: RuntimeReader;
+  /** Whether the kubeconfig lists several apiservers, so that the node's own cluster may be at another one. */
+  readonly hasSeveralServers: boolean;
+  readonly log: Logger;
+}
+
+interface IdentityRecord {
+  readonly version: 1;
+  /** The uid of the namespace kube-system. Upstream's apiserver and older ones of Wherry hide it from kubelets. */
+  readonly uid?: string | undefined;
+  /** The uid of the Service default/kubernetes. A different one proves nothing, because the Service can be deleted. */
+  readonly serviceUid?: string | undefined;
+}
+
+/** The form of the uids that an apiserver assigns. Those of static pods have no dashes. */
+const apiUid = /^[0-9a-f]{8}-[0-9a-f-]{27}$/;
+
+/**
+ * Keeps the kubelet away from the apiservers of other clusters. A control plane that has lost its store still has the
+ * certificates of this node's cluster, and its empty list of pods would make the kubelet remove all pods and their data.
+ *
+ * @example
+ * const client = new RestClient(config, { verifyServer: (get, server) => identity.verify(get, server) });
+ */
+export class ClusterIdentity {
+  readonly #options: ClusterIdentityOptions;
+  readonly #path: string;
+  #own: IdentityRecord | undefined;
+  #isSaved = true;
+  #hasConnected = false;
+  /** The messages about the servers that were refused since the last accepted connection, by server. */
+  readonly #refusals = new Map<string, string>();
+
+  private constructor(options: ClusterIdentityOptions) {
+    this.#options = options;
+    this.#path = resolve(options.rootDir, 'cluster-identity.json');
+  }
+
+  static async open(options: ClusterIdentityOptions): Promise<ClusterIdentity> {
+    const identity = new ClusterIdentity(options);
+    identity.#own = await readRecord<IdentityRecord>(identity.#path, ({ version }) => version === 1, options.log);
+    return identity;
+  }
+
+  /** The reason why the kubelet refuses its apiserver, with the remedies. */
+  get problem(): string | undefined {
+    return this.#refusals.values().next().value;
+  }
+
+  /** @throws {Error} if the server belongs to another cluster, or does not answer */
+  async verify(get: ServerReader, server: string): Promise<void> {
+    const [uid, service] = await Promise.all([
+      readClusterUid(get),
+      readMetadata(get, '/api/v1/namespaces/default/services', 'kubernetes'),
+    ]);
+    const found: IdentityRecord = { version: 1, uid, serviceUid: service?.uid };
+    if (!(await this.#accepts(found, get))) {
+      this.#report(server, found);
+      throw new Error('the apiserver belongs to another cluster');
+    }
+    if (this.#refusals.size > 0) this.#options.log.info({ server }, 'own cluster found again');
+    this.#refusals.clear();
+    this.#hasConnected = true;
+    await this.#record(found);
+  }
+
+  async #accepts(found: IdentityRecord, get: ServerReader): Promise<boolean> {
+    const isSame = isSameCluster(this.#own, found);
+    if (isSame === true) return true;
+    const mayMove = this.#own === undefined || !(this.#hasConnected || this.#options.hasSeveralServers);
+    if (isSame === false && !mayMove) return false;
+    const pods = await findLocalPods(this.#options);
+    if (pods.size === 0 && mayMove) return true;
+    return isSame ?? (await knowsNode(get, this.#options.nodeName, pods));
+  }
+
+  /** A full disk must not keep the kubelet from its cluster, so a failed write is only repeated at the next connection. */
+  async #record(found: IdentityRecord): Promise<void> {
+    const kept = isSameCluster(this.#own, found) ? this.#own : undefined;
+    const own: IdentityRecord = {
+      version: 1,
+      uid: found.uid ?? kept?.uid,
+      serviceUid: found.serviceUid ?? kept?.serviceUid,
+    };
+    if (this.#isSaved && JSON.stringify(own) === JSON.stringify(this.#own)) return;
+    this.#own = own;
+    this.#isSaved = false;
+    try {
+      await writeFileAtomically(this.#path, `${JSON.stringify(own)}\n`);
+      this.#isSaved = true;
+      this.#options.log.info({ path: this.#path, cluster: own.uid }, 'cluster recorded');
+    } catch (err) {
+      this.#options.log.warn({ path: this.#path, err }, 'cluster not recorded');
+    }
+  }
+
+  #report(server: string, { version, uid, serviceUid }: IdentityRecord): void {
+    const record = JSON.stringify(uid === undefined ? { version, serviceUid } : { version, uid });
+    const reason =
+      `${server} serves another cluster than the one of this node, so the kubelet keeps its pods and waits. ` +
+      'Give that control plane its data directory back, or restore a backup there. To move this node to the other ' +
+      'cluster instead, which deletes its pods and their emptyDirs, run this and then "wherry restart": ' +
+      `echo ${shellWord(record)} > ${shellWord(this.#path)}`;
+    if (this.#refusals.get(server) !== reason)
+      this.#options.log.error({ server, cluster: this.#own?.uid, reason }, 'apiserver belongs to another cluster');
+    this.#refusals.set(server, reason);
+  }
+}
+
+/** Returns undefined if the records prove neither answer. */
+function isSameCluster(own: IdentityRecord | undefined, found: IdentityRecord): boolean | undefined {
+  if (own?.uid !== undefined && found.uid !== undefined) return own.uid === found.uid;
+  return found.serviceUid !== undefined && found.serviceUid === own?.serviceUid ? true : undefined;
+}
+
+/** Returns the pods of the API that have a directory or a container here, each with a time at which it existed. */
+async function findLocalPods({ rootDir, runtime }: ClusterIdentityOptions): Promise<Map<string, number>> {
+  const pods = new Map<string, number>();
+  for await (const one of inspectAll(runtime))
+    pods.set(one.pod.uid, (one.kind === 'sandbox' ? one.sandbox : one.container).createdAtMs);
+  const folder = join(rootDir, 'pods');
+  for (const uid of (await readdir(folder).catch(ignoreMissing)) ?? [])
+    pods.set(uid, (await stat(join(folder, uid))).mtimeMs);
+  return new Map([...pods].filter(([uid]) => apiUid.test(uid)));
+}
+
+/** Reports whether a cluster has one of the local pods, or a Node object that is old enough to have had them. */
+async function knowsNode(get: ServerReader, nodeName: string, pods: ReadonlyMap<string, number>): Promise<boolean> {
+  const query = { fieldSelector: `spec.nodeName=${nodeName}`, resourceVersion: '0' };
+  const { items } = await get<KubeList<Pod>>('/api/v1/pods', query);
+  if (items.some(({ metadata }) => pods.has(metadata.uid ?? ''))) return true;
+  const node = await readMetadata(get, '/api/v1/nodes', nodeName);
+  if (node === undefined) return false;
+  return pods.size === 0 || Date.parse(node.creationTimestamp ?? '') <= Math.max(...pods.values());
+}

@@ -1,0 +1,28 @@
+import { type KubeList, type KubeObject, StatusError } from '@wherry/apimachinery';
+import type { ServerReader } from './rest-client.ts';
+
+/**
+ * Returns the identity of a server's cluster: the uid of the namespace kube-system, which nobody can delete and a
+ * restored backup keeps. Returns undefined if the client may not list it.
+ * @throws {Error} if a new cluster has not created the namespace yet
+ */
+export async function readClusterUid(get: ServerReader): Promise<string | undefined> {
+  try {
+    const namespace = await readMetadata(get, '/api/v1/namespaces', 'kube-system');
+    if (namespace === undefined) throw new Error('the namespace kube-system does not exist yet');
+    return namespace.uid;
+  } catch (error) {
+    if (error instanceof StatusError && error.code === 403) return undefined;
+    throw error;
+  }
+}
+
+/** Looks for one object of a collection in the server's cache, which also answers while the store has no leader. */
+export async function readMetadata(
+  get: ServerReader,
+  path: string,
+  name: string,
+): Promise<KubeObject['metadata'] | undefined> {
+  const query = { fieldSelector: `metadata.name=${name}`, resourceVersion: '0' };
+  return (await get<KubeList<KubeObject>>(path, query)).items[0]?.metadata;
+}

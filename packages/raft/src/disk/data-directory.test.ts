@@ -49,14 +49,12 @@ describe('a data directory', () => {
     await dataDirectory.close();
   });
 
-  test('opens a directory that has no raft log yet', async () => {
+  test('refuses a state without a raft log', async () => {
     const path = place();
     const old = await openLevelDisk(join(path, 'db'));
     await put(old, 'a', '1');
     await old.close();
-    const dataDirectory = await openDataDirectory(path);
-    expect([await read(dataDirectory.log), await read(dataDirectory.state)]).toEqual([{}, { a: '1' }]);
-    await dataDirectory.close();
+    await expect(openDataDirectory(path)).rejects.toThrow('log is missing or empty');
   });
 
   test('can replace the state repeatedly, and removes the old ones', async () => {

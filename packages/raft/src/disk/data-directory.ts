@@ -14,6 +14,7 @@ import { join } from 'node:path';
 import { flushFolderSync, writeFileAtomicallySync } from '@wherry/basics';
 import { corruptDiskError, type DataDirectory, type Disk, type DiskObserver } from './disk.ts';
 import { openLevelDisk } from './level-disk.ts';
+import { pointerRemedy } from './level-files.ts';
 
 const acknowledgedBytes = 64;
 const initialStateFolder = 'db';
@@ -25,7 +26,7 @@ const stateFolderPattern = /^(db|state-[1-9][0-9]{0,14})$/;
  *
  *   log/             LevelDB with raft's log. Its lock protects the whole directory
  *   db/, state-<n>/  LevelDB with the state. Only one of these folders is current
- *   state            the name of the current folder. If the file is missing, it is db (the layout before raft was added)
+ *   state            the name of the current folder. If the file is missing, it is db
  *   acknowledged     see DataDirectory.readAcknowledged()
  */
 export async function openDataDirectory(
@@ -34,6 +35,7 @@ export async function openDataDirectory(
   unsafeNoFsync = false,
 ): Promise<DataDirectory> {
   mkdirSync(path, { recursive: true, mode: 0o700 });
+  requireLog(path);
   const log = await openLevelDisk(join(path, 'log'), path, observer?.logSynced, unsafeNoFsync);
   const openState = (folder: string): Promise<Disk> =>
     openLevelDisk(join(path, folder), path, observer?.stateSynced, unsafeNoFsync);
@@ -50,26 +52,38 @@ export async function openDataDirectory(
   }
 }
 
+/** The log is created before the state. A member that began a new log would forget its vote, and could vote twice. */
+function requireLog(path: string): void {
+  const hasFiles = (name: string): boolean => existsSync(join(path, name)) && readdirSync(join(path, name)).length > 0;
+  if (!hasFiles('log') && readdirSync(path).some((name) => stateFolderPattern.test(name) && hasFiles(name)))
+    throw corruptDiskError(`the folder ${join(path, 'log')} is missing or empty`);
+}
+
 function currentFolder(path: string): string {
   const pointer = join(path, 'state');
   const names = readdirSync(path);
+  const folders = names.filter((name) => stateFolderPattern.test(name));
+  const remedy = pointerRemedy(pointer, folders);
   if (!names.includes('state')) {
     // The folder db is created first, and removed only after the file `state` is on disk. So one of them always exists.
-    if (!names.includes(initialStateFolder) && names.some((name) => stateFolderPattern.test(name))) {
-      throw corruptDiskError(`the file "state" in ${path}, which contains the name of the state folder, is missing`);
+    if (!names.includes(initialStateFolder) && folders.length > 0) {
+      throw corruptDiskError(
+        `the file "state" in ${path}, which contains the name of the state folder, is missing`,
+        remedy,
+      );
     }
     return initialStateFolder;
   }
   const folder = readFileSync(pointer, 'utf8').trim();
   if (!stateFolderPattern.test(folder))
-    throw corruptDiskError(`the file "state" in ${path} does not contain the name of a state folder`);
+    throw corruptDiskError(`the file "state" in ${path} does not contain the name of a state folder`, remedy);
   if (!names.includes(folder)) throw corruptDiskError(`the folder ${folder} in ${path} is missing`);
   return folder;
 }
 
 class LevelDataDirectory implements DataDirectory {
   readonly log: Disk;
-  readonly #path: string;
+  readonly path: string;
   readonly #openState: (folder: string) => Promise<Disk>;
   #folder: string;
   #state: Disk;
@@ -78,7 +92,7 @@ class LevelDataDirectory implements DataDirectory {
   #closed: Promise<void> | undefined;
 
   constructor(path: string, log: Disk, folder: string, state: Disk, openState: (folder: string) => Promise<Disk>) {
-    this.#path = path;
+    this.path = path;
     this.#openState = openState;
     this.log = log;
     this.#folder = folder;
@@ -92,7 +106,7 @@ class LevelDataDirectory implements DataDirectory {
   async newState(): Promise<Disk> {
     await this.#removeIncomingState();
     const folder = `state-${(Number(this.#folder.slice('state-'.length)) || 0) + 1}`;
-    await removeFolder(join(this.#path, folder));
+    await removeFolder(join(this.path, folder));
     const disk = await this.#openState(folder);
     this.#incomingState = { folder, disk };
     return disk;
@@ -102,17 +116,17 @@ class LevelDataDirectory implements DataDirectory {
     if (this.#incomingState?.disk !== disk) throw new Error('this is not the disk that newState() returned last');
     const old = { folder: this.#folder, disk: this.#state };
     // The files of the new folder must be on disk before its name is.
-    flushFolderSync(join(this.#path, this.#incomingState.folder));
-    writeFileAtomicallySync(join(this.#path, 'state'), `${this.#incomingState.folder}\n`);
+    flushFolderSync(join(this.path, this.#incomingState.folder));
+    writeFileAtomicallySync(join(this.path, 'state'), `${this.#incomingState.folder}\n`);
     this.#folder = this.#incomingState.folder;
     this.#state = disk;
     this.#incomingState = undefined;
     await old.disk.close();
-    await removeFolder(join(this.#path, old.folder));
+    await removeFolder(join(this.path, old.folder));
   }
 
   readAcknowledged(): Buffer | undefined {
-    const path = join(this.#path, 'acknowledged');
+    const path = join(this.path, 'acknowledged');
     return existsSync(path) ? readFileSync(path) : undefined;
   }
 
@@ -125,14 +139,14 @@ class LevelDataDirectory implements DataDirectory {
       writeSync(this.#acknowledgedFile, padded, 0, acknowledgedBytes, 0);
       return;
     }
-    const path = join(this.#path, 'acknowledged');
+    const path = join(this.path, 'acknowledged');
     const isNew = !existsSync(path);
     this.#acknowledgedFile = openSync(path, constants.O_WRONLY | constants.O_CREAT, 0o600);
     writeSync(this.#acknowledgedFile, padded, 0, acknowledgedBytes, 0);
     // After a power failure the file may be outdated, but it must not be empty.
     if (isNew) {
       fsyncSync(this.#acknowledgedFile);
-      flushFolderSync(this.#path);
+      flushFolderSync(this.path);
     }
   }
 
@@ -157,7 +171,7 @@ class LevelDataDirectory implements DataDirectory {
     if (arriving === undefined) return;
     this.#incomingState = undefined;
     await arriving.disk.close();
-    await removeFolder(join(this.#path, arriving.folder));
+    await removeFolder(join(this.path, arriving.folder));
   }
 }
 

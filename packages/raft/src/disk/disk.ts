@@ -34,6 +34,8 @@ export type DiskOperation = { type: 'put'; key: string; value: Buffer } | { type
  * `unavailable`.
  */
 export interface DataDirectory {
+  /** The folder, unless the data is in memory. */
+  readonly path?: string;
   /** Raft's log and hard state. Every batch is synced to disk before this member acknowledges it to other members. */
   readonly log: Disk;
   /** The applied state. It may be older than the log, but never newer. */
@@ -67,10 +69,10 @@ export class DiskError extends Error {
   }
 }
 
+export const corruptStoreRemedy =
+  'It was not opened. If the other control planes have a majority, replace this member (docs/high-availability.md). Otherwise restore a backup with "wherry restore --in-place FILE", which keeps the damaged store';
+
 /** Creates the error for damaged data. `what` describes the damage, and `remedy` how to repair it. */
-export function corruptDiskError(what: string, remedy?: string): DiskError {
-  return new DiskError(
-    'corrupt',
-    `the store is corrupt: ${what}. ${remedy ?? 'It was not opened; restore the data directory from a backup'}`,
-  );
+export function corruptDiskError(what: string, remedy: string = corruptStoreRemedy): DiskError {
+  return new DiskError('corrupt', `the store is corrupt: ${what}. ${remedy}`);
 }

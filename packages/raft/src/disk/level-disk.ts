@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Level } from 'level';
 import { corruptDiskError, type Disk, DiskError, type DiskOperation, type DiskReader } from './disk.ts';
+import { findLostFile } from './level-files.ts';
 import { findDamagedTable } from './level-tables.ts';
 
 const pageEntries = 1000;
@@ -22,6 +23,9 @@ export async function openLevelDisk(
   unsafeNoFsync = false,
 ): Promise<Disk> {
   mkdirSync(path, { recursive: true, mode: 0o700 });
+  // The check is repeated, because another process that has the database open may have just replaced a file.
+  const lost = (await findLostFile(path)) && (await findLostFile(path));
+  if (lost !== undefined) throw lost;
   const damaged = await findDamagedTable(path);
   if (damaged !== undefined) throw corruptDiskError(`LevelDB's table ${join(path, damaged)} is damaged`);
   const db = new Level<string, Buffer>(path, {

@@ -96,13 +96,25 @@ const headerBytes = 7;
  * format is described in LevelDB's doc/log_format.md.
  */
 export async function tablesInUse(path: string): Promise<Set<number> | undefined> {
+  return (await readManifest(path))?.live;
+}
+
+interface Manifest {
+  /** The numbers of the tables in use. */
+  live: Set<number>;
+  /** The number of the oldest log that is not in a table yet. */
+  logNumber?: number;
+}
+
+/** Returns the content of the manifest, or undefined if it is unreadable. */
+export async function readManifest(path: string): Promise<Manifest | undefined> {
   try {
     const current = (await readFile(join(path, 'CURRENT'), 'utf8')).trim();
-    const live = new Set<number>();
-    for (const edit of readManifestRecords(await readFile(join(path, current)))) applyVersionEdit(edit, live);
-    return live;
+    const manifest: Manifest = { live: new Set() };
+    for (const edit of readManifestRecords(await readFile(join(path, current)))) applyVersionEdit(edit, manifest);
+    return manifest;
   } catch {
-    // LevelDB reads the manifest too and reports the problem.
+    // `findLostFile` reports the problem.
     return undefined;
   }
 }
@@ -117,6 +129,8 @@ function* readManifestRecords(file: Buffer): Iterable<Buffer> {
     }
     const length = file.readUInt16LE(at + 4);
     const type = file[at + 6] as number;
+    // As in LevelDB, an unfinished record at the end does not count.
+    if (at + headerBytes + length > file.length) return;
     parts.push(file.subarray(at + headerBytes, at + headerBytes + length));
     at += headerBytes + length;
     // A record consists of one full fragment (type 1), or of a first (2), any number of middle (3) and a last one (4).
@@ -127,7 +141,8 @@ function* readManifestRecords(file: Buffer): Iterable<Buffer> {
   }
 }
 
-function applyVersionEdit(edit: Buffer, live: Set<number>): void {
+function applyVersionEdit(edit: Buffer, manifest: Manifest): void {
+  const { live } = manifest;
   const cursor = { position: 0, end: edit.length };
   const integer = (): number => readInteger(edit, cursor);
   const skipText = (): void => {
@@ -137,7 +152,8 @@ function applyVersionEdit(edit: Buffer, live: Set<number>): void {
   while (cursor.position < cursor.end) {
     const tag = integer();
     if (tag === 1) skipText();
-    else if (tag === 2 || tag === 3 || tag === 4 || tag === 9) integer();
+    else if (tag === 2) manifest.logNumber = integer();
+    else if (tag === 3 || tag === 4 || tag === 9) integer();
     else if (tag === 5) {
       integer();
       skipText();

@@ -109,9 +109,8 @@ describe('a raft log with damaged files', () => {
     cpSync(join(original, 'log'), join(path, 'log'), { recursive: true });
     await expect(everything(path)).rejects.toMatchObject({
       code: 'corrupt',
-      message: expect.stringMatching(/acknowledged up to entry .* remove the file "acknowledged"/),
+      message: expect.stringMatching(/acknowledged up to entry .* replace this member/),
     });
-    // The remedy that the error message recommends.
     rmSync(join(path, 'acknowledged'));
     expect(await everything(path)).toBe(expected);
   });

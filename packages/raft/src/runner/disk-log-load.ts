@@ -1,3 +1,4 @@
+import { shellWord } from '@wherry/basics';
 import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { corruptDiskError, type DataDirectory, type Disk, DiskError } from '../disk/disk.ts';
 import {
@@ -6,7 +7,6 @@ import {
   decodeEntry,
   type LogMetadata,
   logFormat,
-  damagedLogRemedy,
   metadataKey,
   recordSize,
 } from './disk-log-record.ts';
@@ -56,13 +56,12 @@ export async function loadLog(
   return { ...compareWithState(loading, machine), terms, sizes };
 }
 
-const acknowledgedRemedy =
-  'It was not opened; remove that file. The log is verified without it, except that lost entries at its end are not detected';
-
 function readAcknowledgedPosition(dataDirectory: DataDirectory): AcknowledgedPosition {
   const bytes = dataDirectory.readAcknowledged();
   if (bytes === undefined) return { index: 0 };
-  return decodeWithChecksum(bytes, 'the file "acknowledged"', acknowledgedRemedy) as unknown as AcknowledgedPosition;
+  const path = shellWord(`${dataDirectory.path ?? '.'}/acknowledged`);
+  const remedy = `It was not opened. That file holds no data, and only detects lost entries at the end of the log; to start without this check, run: rm ${path}`;
+  return decodeWithChecksum(bytes, 'the file "acknowledged"', remedy) as unknown as AcknowledgedPosition;
 }
 
 async function readMeta(
@@ -73,8 +72,7 @@ async function readMeta(
   const bytes = disk.getSync(metadataKey);
   if (bytes === undefined) {
     for await (const page of disk.pages()) {
-      if (page.length > 0)
-        throw corruptDiskError('the log has entries, but its metadata record is missing', damagedLogRemedy);
+      if (page.length > 0) throw corruptDiskError('the log has entries, but its metadata record is missing');
     }
     if (acknowledged.sequence !== undefined || acknowledged.index > machine.index)
       throw lostEntriesError(acknowledged, 'is empty');
@@ -82,7 +80,7 @@ async function readMeta(
     const compacted = { ...nothing, term: 0, timeMs: 0 };
     return { format: logFormat, sequence: 0, term: 0, vote: 0, commit: 0, compacted, last: nothing };
   }
-  const meta = decodeWithChecksum(bytes, 'the metadata record of the log', damagedLogRemedy) as unknown as LogMetadata;
+  const meta = decodeWithChecksum(bytes, 'the metadata record of the log') as unknown as LogMetadata;
   if (meta.format > logFormat) {
     throw new DiskError(
       'unavailable',
@@ -100,8 +98,7 @@ async function readMeta(
 function lostEntriesError(acknowledged: AcknowledgedPosition, found: string): DiskError {
   const batch = acknowledged.sequence === undefined ? '' : ` (batch ${acknowledged.sequence})`;
   return corruptDiskError(
-    `the log was acknowledged up to entry ${acknowledged.index}${batch}, but on disk it ${found}`,
-    `${damagedLogRemedy}. If there is no other member, remove the file "acknowledged" from the data directory to continue without the lost entries`,
+    `the log was acknowledged up to entry ${acknowledged.index}${batch}, but on disk it ${found}: a file log/*.log is missing or incomplete`,
   );
 }
 
@@ -120,24 +117,16 @@ class LogLoader {
   }
 
   add(key: string, bytes: Buffer): Entry {
-    if (!key.startsWith('e'))
-      throw corruptDiskError(`there is an unexpected record, ${JSON.stringify(key)}`, damagedLogRemedy);
+    if (!key.startsWith('e')) throw corruptDiskError(`there is an unexpected record, ${JSON.stringify(key)}`);
     const entry = decodeEntry(bytes, key);
     const { index, term } = entry;
     if (index > this.meta.last.index)
-      throw corruptDiskError(
-        `the log ends at ${this.meta.last.index}, but there is an entry ${index}`,
-        damagedLogRemedy,
-      );
+      throw corruptDiskError(`the log ends at ${this.meta.last.index}, but there is an entry ${index}`);
     if (index <= this.meta.compacted.index)
-      throw corruptDiskError(
-        `the log begins after ${this.meta.compacted.index}, but there is an entry ${index}`,
-        damagedLogRemedy,
-      );
-    if (index !== this.#index + 1)
-      throw corruptDiskError(`the log entry ${this.#index + 1} is missing`, damagedLogRemedy);
+      throw corruptDiskError(`the log begins after ${this.meta.compacted.index}, but there is an entry ${index}`);
+    if (index !== this.#index + 1) throw corruptDiskError(`the log entry ${this.#index + 1} is missing`);
     if (previousRecordChecksum(bytes) !== this.#checksum || term < this.#term) {
-      throw corruptDiskError(`the log entry ${index} does not match the previous one`, damagedLogRemedy);
+      throw corruptDiskError(`the log entry ${index} does not match the previous one`);
     }
     if (term !== this.#term || this.terms.length === 0) this.terms.push({ term, from: index });
     this.sizes.push(recordSize(entry));
@@ -149,13 +138,11 @@ class LogLoader {
 
   finish(): void {
     const { last, term, commit } = this.meta;
-    if (this.#index !== last.index)
-      throw corruptDiskError(`the log ends at ${this.#index} instead of ${last.index}`, damagedLogRemedy);
+    if (this.#index !== last.index) throw corruptDiskError(`the log ends at ${this.#index} instead of ${last.index}`);
     if (this.#checksum !== last.checksum) {
-      throw corruptDiskError(`the last log entry, ${last.index}, has a wrong checksum`, damagedLogRemedy);
+      throw corruptDiskError(`the last log entry, ${last.index}, has a wrong checksum`);
     }
-    if (this.#term > term || commit > last.index)
-      throw corruptDiskError('the hard state is older than the log', damagedLogRemedy);
+    if (this.#term > term || commit > last.index) throw corruptDiskError('the hard state is older than the log');
   }
 
   term(index: number): number {
@@ -171,8 +158,7 @@ function compareWithState(loading: LogLoader, machine: SnapshotMetadata): { meta
     (machine.index === compacted.index && machine.term !== compacted.term && meta.sequence > 0)
   ) {
     throw corruptDiskError(
-      `the log begins after entry ${compacted.index}, but the state ends at entry ${machine.index}`,
-      damagedLogRemedy,
+      `the log begins after entry ${compacted.index}, but the state ends at entry ${machine.index}: a file *.log of the state is missing or incomplete`,
     );
   }
   // A received snapshot is installed before the log is replaced. After a crash between the two, the log may be shorter

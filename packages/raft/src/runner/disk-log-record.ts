@@ -76,11 +76,11 @@ export function encodeEntry(entry: Entry, chain: number): Buffer {
  */
 export function decodeEntry(bytes: Buffer, key: string): Entry {
   if (bytes.length < headerBytes + checksumBytes || crc32(bytes) !== intactRecordCrc) {
-    throw corruptDiskError(`the log entry ${indexOf(key)} is damaged`, damagedLogRemedy);
+    throw corruptDiskError(`the log entry ${indexOf(key)} is damaged`);
   }
   const index = bytes.readDoubleLE(4);
   if (entryKey(index) !== key) {
-    throw corruptDiskError(`the log entry ${indexOf(key)} contains the data of another one`, damagedLogRemedy);
+    throw corruptDiskError(`the log entry ${indexOf(key)} contains the data of another one`);
   }
   return {
     index,
@@ -98,9 +98,6 @@ export function previousRecordChecksum(bytes: Buffer): number {
 export function recordChecksum(bytes: Buffer): number {
   return bytes.readUInt32LE(bytes.length - checksumBytes);
 }
-
-export const damagedLogRemedy =
-  'It was not opened; restore the data directory from a backup or, if other members are alive, remove this member, empty its data directory and add it again';
 
 function indexOf(key: string): number {
   return Number.parseInt(key.slice(1), 36);

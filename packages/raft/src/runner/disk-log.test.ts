@@ -122,7 +122,7 @@ describe('the log on disk', () => {
     after.writeAcknowledged(before.readAcknowledged() as Buffer);
     await expect(DiskLog.open(after, none)).rejects.toMatchObject({
       code: 'corrupt',
-      message: expect.stringMatching(/acknowledged.*remove the file "acknowledged"/),
+      message: expect.stringMatching(/acknowledged.*replace this member/),
     });
     expect(log.lastIndex).toBe(10);
   });

@@ -8,7 +8,6 @@ import {
   entryKey,
   logFormat,
   type LogMetadata,
-  damagedLogRemedy,
   metadataKey,
   recordSize,
 } from './disk-log-record.ts';
@@ -208,14 +207,14 @@ export class DiskLog implements LogReader {
   #read(index: number): Entry {
     const entry = decodeEntry(this.#record(index), entryKey(index));
     if (entry.term !== this.term(index)) {
-      throw corruptDiskError(`the log entry ${index} is outdated`, damagedLogRemedy);
+      throw corruptDiskError(`the log entry ${index} is outdated`);
     }
     return entry;
   }
 
   #record(index: number): Buffer {
     const bytes = this.#disk.getSync(entryKey(index));
-    if (bytes === undefined) throw corruptDiskError(`the log entry ${index} is missing`, damagedLogRemedy);
+    if (bytes === undefined) throw corruptDiskError(`the log entry ${index} is missing`);
     return bytes;
   }
 

@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import { decodeWithChecksum as decode } from '@wherry/raft/disk';
+import { corruptStoreRemedy, decodeWithChecksum as decode } from '@wherry/raft/disk';
 import type { KeyChange } from '../core/command.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -122,9 +122,6 @@ export function decodeWithChecksum(bytes: Uint8Array, name: string, remedy?: str
 }
 
 /** Creates the error for damaged data. `what` describes the damage, and `remedy` how to repair it. */
-export function corruptStoreError(what: string, remedy?: string): StorageError {
-  return new StorageError(
-    'corrupt',
-    `the store is corrupt: ${what}. ${remedy ?? 'It was not opened; restore the data directory from a backup'}`,
-  );
+export function corruptStoreError(what: string, remedy: string = corruptStoreRemedy): StorageError {
+  return new StorageError('corrupt', `the store is corrupt: ${what}. ${remedy}`);
 }

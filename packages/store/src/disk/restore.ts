@@ -62,6 +62,8 @@ export async function restoreStore(
     } finally {
       await dataDirectory.close();
     }
+    // Opening moves LevelDB's log to a table. The loss of a table is detected, but a lost log would look like a new store.
+    await (await openDataDirectory(path)).close();
   } catch (error) {
     // An empty folder may be a mount point, or have an owner of its own, so it stays.
     const created = hasFolder ? readdirSync(path).map((name) => join(path, name)) : [path];

@@ -87,6 +87,8 @@ async function loadOrCreate({
       if (state.appliedIndex === 0) setAppliedEntry(state, initialEntry);
     }
     await dataDirectory.state.batch([journal.writeSummary(state)], { sync: true });
+    // This moves the first state to a table of LevelDB. If LevelDB's own log is lost later, raft's log restores the rest.
+    if (dataDirectory.path !== undefined) await dataDirectory.state.defragment();
   }
   if (state.removed.includes(id)) throw removedError(id);
   log.info({ revision: state.revision, keys: state.index.size, applied: state.appliedIndex }, 'opened store');

@@ -2,8 +2,9 @@ import { joinHostPort } from '@wherry/basics';
 import { systemClock, type Transport } from '@wherry/raft';
 import { MemoryDataDirectory, openDataDirectory, type DataDirectory } from '@wherry/raft/disk';
 import { loadState } from '../disk/load.ts';
+import { corruptStoreError } from '../disk/record.ts';
 import type { Member } from '../interface/etcd-store.ts';
-import type { StoreLogger } from '../interface/storage.ts';
+import { StorageError, type StoreLogger } from '../interface/storage.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import { identifyMember } from './identify.ts';
 import { openMember } from './member.ts';
@@ -27,6 +28,16 @@ const singleMemberTransport: Transport = {
  * format, or it is not accessible.
  */
 export async function openStore(options: OpenStoreOptions): Promise<Store> {
+  try {
+    return await openAndConnect(options);
+  } catch (error) {
+    const isCorrupt = error instanceof StorageError && error.code === 'corrupt';
+    if (!isCorrupt || 'dataDirectory' in options || error.message.includes(options.path)) throw error;
+    throw new StorageError('corrupt', `${options.path}: ${error.message}`);
+  }
+}
+
+async function openAndConnect(options: OpenStoreOptions): Promise<Store> {
   const {
     name = 'default',
     clientUrls = [],
@@ -98,11 +109,19 @@ export function openMemoryStore(options: StoreOptions = {}): Promise<Store> {
 async function loadAndIdentify(dataDirectory: DataDirectory, options: OpenStoreOptions) {
   try {
     const loaded = await loadState(dataDirectory.state);
+    if (loaded.state.clusterId === 0 && loaded.state.appliedIndex === 0) await requireFirstStart(dataDirectory);
     return { loaded, ...(await identifyMember(loaded.state, options)) };
   } catch (error) {
     await dataDirectory.close();
     throw asStorageError(error);
   }
+}
+
+/** The first state is on disk before the log is written. So an empty state beside a log has lost its data. */
+async function requireFirstStart(dataDirectory: DataDirectory): Promise<void> {
+  const problem = 'its state is empty: the state folder, or a file *.log in it, is missing or incomplete';
+  if (dataDirectory.readAcknowledged() !== undefined) throw corruptStoreError(problem);
+  for await (const page of dataDirectory.log.pages()) if (page.length > 0) throw corruptStoreError(problem);
 }
 
 async function openDirectory(

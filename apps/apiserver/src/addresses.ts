@@ -1,5 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import { familyOf, formatIp, joinHostPort, parseIp, unmapIp } from '@wherry/basics';
+import { familyOf, formatIp, joinHostPort, parseIp, unmapIp, waitForLink } from '@wherry/basics';
+import type { Logger } from '@wherry/daemon';
 import { isLoopback } from './controllers/kubernetes-service.ts';
 import type { ApiserverOptions } from './options.ts';
 import { ipFamilyOf } from './registry/services/ip-families.ts';
@@ -9,6 +10,13 @@ interface AddressFlags {
   readonly advertiseAddress: string | undefined;
   readonly bindAddress: string;
   readonly serviceClusterIpRange: string;
+}
+
+/** Waits for a late link if no flag has the address to advertise, which would be the loopback address otherwise. */
+export async function waitForAdvertiseAddress(flags: AddressFlags, log: Logger): Promise<void> {
+  if (flags.advertiseAddress !== undefined || !isWildcard(flags.bindAddress)) return;
+  const [{ family }] = parseServiceRanges(flags.serviceClusterIpRange);
+  await waitForLink(family === 'IPv4' ? 4 : 6, { onWait: (reason) => log.warn({ reason }, 'waiting for the network') });
 }
 
 /**

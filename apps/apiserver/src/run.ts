@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import type { DaemonContext } from '@wherry/daemon';
-import { chooseAdvertiseAddress } from './addresses.ts';
+import { chooseAdvertiseAddress, waitForAdvertiseAddress } from './addresses.ts';
 import { openAuditor } from './audit/open-auditor.ts';
 import { readAuthenticationOptions } from './access/authentication/read-authentication-options.ts';
 import { externalAccessOptions } from './access/external/flags.ts';
@@ -23,6 +23,7 @@ type Start = (options: ApiserverOptions) => Promise<Pick<Apiserver, 'close'>>;
 /** Runs the apiserver until the signal is aborted. The server is closed before the store. */
 export async function runApiserver(context: ApiserverContext, start: Start = startApiserver): Promise<void> {
   const { flags, log, signal, health, metrics } = context;
+  await waitForAdvertiseAddress(flags, log);
   // Wrong ranges and addresses are refused before the store is created.
   const advertiseAddress = chooseAdvertiseAddress(flags);
   await using auditor = await openAuditor(flags, log, metrics);

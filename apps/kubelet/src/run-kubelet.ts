@@ -50,7 +50,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const now = Date.now;
   for (const reason of warningsOf(context)) log.warn({ path: options.config, reason }, 'configuration field ignored');
   const settings = parseNetworkSettings(options);
-  const addresses = await findNodeAddresses(options.nodeIp, settings.clusterCidrs);
+  const addresses = await findNodeAddresses(options.nodeIp, settings.clusterCidrs, log);
   checkNodeAddresses(settings, addresses);
   const metrics = new KubeletMetrics(context.metrics);
   const local = await openLocalNode(context, addresses, metrics);

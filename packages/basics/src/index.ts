@@ -4,6 +4,7 @@ export * from './concurrency-limit.ts';
 export * from './docker-image-store.ts';
 export * from './duration.ts';
 export * from './ip.ts';
+export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';
 export { LruCache } from './lru-cache.ts';
 export * from './mount-table.ts';
 export * from './poll.ts';

@@ -1,6 +1,16 @@
 import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
-import { cidrContains, familyOf, formatIp, type Ip, mustParseCidr, parseIp, unmapIp } from '@wherry/basics';
+import {
+  cidrContains,
+  familyOf,
+  formatIp,
+  type Ip,
+  mustParseCidr,
+  parseIp,
+  unmapIp,
+  waitForLink,
+} from '@wherry/basics';
+import type { Logger } from '../logger.ts';
 import { podNetworkNames } from '../network/bridge/pod-network-names.ts';
 import { checkIpv6IsOn } from '../network/bridge/sysctl.ts';
 
@@ -16,7 +26,11 @@ const rejectFlag = 0x200;
  * cluster. The host may lack the second family.
  * @throws {Error} with a remedy, if the flag is invalid or the host cannot have the addresses
  */
-export async function findNodeAddresses(nodeIp: string, clusterCidrs: readonly string[]): Promise<string[]> {
+export async function findNodeAddresses(
+  nodeIp: string,
+  clusterCidrs: readonly string[],
+  log: Logger,
+): Promise<string[]> {
   const given = parseNodeIp(nodeIp);
   const families = clusterCidrs.map(familyOf);
   if ([...families, ...given.map(({ family }) => family)].includes(6)) await checkIpv6IsOn();
@@ -24,10 +38,13 @@ export async function findNodeAddresses(nodeIp: string, clusterCidrs: readonly s
   if (first !== undefined && first.value !== 0n) return given.map(formatIp);
   // As in upstream, 0.0.0.0 and :: only choose the primary family.
   const wanted = [...new Set([...(first ? [first.family] : []), ...families])];
+  const onWait = (reason: string): void => log.warn({ reason }, 'waiting for the network');
+  const [primary] = await Promise.all(wanted.map((family) => waitForLink(family, { onWait })));
   const found = await Promise.all(
     wanted.map((family) => (family === 4 ? findIpv4Address(wanted[0] === 4) : findIpv6Address())),
   );
   if (found[0] !== undefined) return found.filter((address) => address !== undefined);
+  if (primary?.delay !== undefined) throw new Error(`${primary.delay}: connect that interface, or set --node-ip`);
   const except = wanted[0] === 4 ? 'the loopback' : 'the loopback, link-local and temporary ones';
   throw new Error(`this host has no IPv${wanted[0]} address except ${except}: set --node-ip`);
 }

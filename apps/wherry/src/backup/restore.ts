@@ -8,7 +8,8 @@ import { generateBootstrapToken } from '../bootstrap/token.ts';
 import { apiserverDataFolder, type ControlPlane, controlPlaneAt } from '../daemons/control-plane.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, readHost, writeHost } from '../host/host.ts';
-import { chooseAddresses, givenAddressProblems, splitAddresses } from '../host/node-addresses.ts';
+import { chooseAddresses, givenAddressProblems, splitAddresses, waitForAddresses } from '../host/node-addresses.ts';
+import { familiesOf } from '../init/cluster-ranges.ts';
 import { defaultRuntime, writeUpRuntime } from '../runtimes/choose-runtime.ts';
 import { chooseUpRuntime } from '../runtimes/ensure-runtime.ts';
 import { enableLiveRestore } from '../runtimes/live-restore.ts';
@@ -76,6 +77,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
   const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
   const given = splitAddresses(options.nodeIp);
   failOnProblems(givenAddressProblems(given));
+  await waitForAddresses(familiesOf(plan.settings.cluster.networking), given);
   const address = { ...chooseAddresses(plan.settings.cluster.networking, given), followsAddress: given.length === 0 };
   const host = firstControlPlane({ ...plan.settings, ...address, nodeName: manifest.nodeName, runtimeEndpoint });
   failOnProblems(newAddressProblems(host));

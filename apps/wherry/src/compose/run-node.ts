@@ -2,7 +2,7 @@ import Docker from 'dockerode';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
 import { join } from 'node:path';
-import { retry } from '@wherry/basics';
+import { retry, waitForLink } from '@wherry/basics';
 import { buildAppImages } from '../addons/app-images.ts';
 import { daemonEnvironment } from '../daemons/processes.ts';
 import { programPath } from '../daemons/program-path.ts';
@@ -27,6 +27,7 @@ const graceMs = 8_000;
 export async function runNode(flags: readonly string[], signal: AbortSignal): Promise<void> {
   prepareNodeContainer();
   createKubeletLink(clusterPaths());
+  await waitForLink(4, { onWait: (delay) => process.stderr.write(`${delay}; waiting for it\n`), signal });
   const address = ownAddress();
   mkdirSync('/run/wherry', { recursive: true });
   writeFileSync(resolvConf, `nameserver ${address}\n`);

@@ -2,13 +2,11 @@ import { createSocket } from 'node:dgram';
 import { lookup } from 'node:dns/promises';
 import { once } from 'node:events';
 import { networkInterfaces } from 'node:os';
-import { cidrContains, familyOf, formatIp, mustParseIp } from '@wherry/basics';
+import { cidrContains, familyOf, formatIp, mustParseIp, virtualInterfaces } from '@wherry/basics';
 import type { HostNetwork } from '../init/cluster-configuration.ts';
 import type { Family } from '../init/cluster-ranges.ts';
 import { readFileIfExists } from './proc.ts';
 
-/** Network interfaces of containers and clusters, which do not identify the host. */
-const virtualInterfaces = /^(lo$|lo:|docker|br-|veth|wherry|wh|flannel|cni|cali|tunl|vxlan\.calico|kube-)/;
 /** kube-proxy labels the addresses of load balancers as `eth0:lb`, unless the name of the interface is too long. */
 const poolLabel = ':lb';
 const maxLabelLength = 15;

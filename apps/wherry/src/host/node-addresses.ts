@@ -1,9 +1,10 @@
-import { familyOf, formatIp, parseIp, unmapIp } from '@wherry/basics';
+import { familyOf, formatIp, parseIp, unmapIp, waitForLink } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { type ClusterRanges, type Family, familiesOf } from '../init/cluster-ranges.ts';
-import { ownAddresses } from './host-address.ts';
+import { hasAddress, ownAddresses } from './host-address.ts';
 import type { Host } from './host.ts';
 import { whyIpv6IsOff } from './ipv6.ts';
+import { Progress } from './progress.ts';
 
 /** The addresses of a node: one for each IP family of its cluster. */
 export type NodeAddresses = Pick<Host, 'nodeIp' | 'secondaryNodeIp'>;
@@ -35,6 +36,23 @@ export function givenAddressProblems(given: readonly string[]): string[] {
 export function requireFamilies(families: readonly Family[]): void {
   const off = families.includes(6) ? whyIpv6IsOff() : undefined;
   if (off !== undefined) throw new CliError(`${off.problem}; ${off.remedy}`);
+}
+
+export const linkRemedy = 'check the cable, the switch and the configuration of that interface';
+
+/**
+ * Waits for late links: those of the given addresses, and one for each other family.
+ * @throws {CliError} if a link stays late, and no other one can replace it
+ */
+export async function waitForAddresses(families: readonly Family[], given: readonly string[] = []): Promise<void> {
+  const onWait = (delay: string): void => new Progress().warn(`${delay}; waiting for it`);
+  for (const wanted of [...given, ...families.filter((family) => !given.map(familyOf).includes(family))]) {
+    const { delay } = await waitForLink(wanted, { onWait });
+    const isGiven = typeof wanted === 'string';
+    if (delay === undefined || (isGiven ? hasAddress(wanted) : ownAddresses(wanted).length > 0)) continue;
+    const effect = isGiven ? `cannot use the address ${wanted}` : `cannot use IPv${wanted}`;
+    throw new CliError(`${delay}, so this host ${effect}; ${linkRemedy}, and run the command again`);
+  }
 }
 
 /**
@@ -74,6 +92,6 @@ export function selectAddresses(
 }
 
 const missingAddress = {
-  4: 'this host has no IPv4 address except the loopback address, and the cluster has IPv4 ranges; add one (a dummy interface is sufficient), or create the cluster with IPv6 ranges only',
+  4: 'this host has no IPv4 address on an interface with a carrier, and the cluster has IPv4 ranges; add one (a dummy interface is sufficient), or create the cluster with IPv6 ranges only',
   6: 'this host has no IPv6 address except link-local and temporary ones, and the cluster has IPv6 ranges; add one, for example with "ip address add fd00:1::1/64 dev eth0"',
 };

@@ -13,7 +13,7 @@ import {
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, writeHost } from '../host/host.ts';
-import { chooseAddresses, type NodeAddresses } from '../host/node-addresses.ts';
+import { chooseAddresses, type NodeAddresses, waitForAddresses } from '../host/node-addresses.ts';
 import { applyRegistries } from '../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -31,12 +31,14 @@ import {
 import { beginSetup, updateAddOns } from '../life-cycle/start-daemons.ts';
 import { startNode } from '../life-cycle/start-node.ts';
 import { apiPort, apiserverUrls, rangeConflicts, withoutOwnEndpoint } from './cluster-configuration.ts';
+import { familiesOf } from './cluster-ranges.ts';
 import { addressesInRanges, failOnProblems } from './host-checks.ts';
 import type { InitOptions } from './init-options.ts';
 
 /** Creates a cluster with this host as its first control plane. It is safe to run it again if it was interrupted. */
 export async function init(options: InitOptions): Promise<string> {
   const { paths, givenIps } = options;
+  await waitForAddresses(familiesOf(options.cluster.networking), givenIps);
   const addresses = chooseAddresses(options.cluster.networking, givenIps);
   const { nodeIp } = addresses;
   const cluster = withoutOwnEndpoint(options.cluster, nodeIp);

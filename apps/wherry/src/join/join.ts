@@ -1,12 +1,13 @@
 import { join as joinPath } from 'node:path';
-import { familyOf } from '@wherry/basics';
+import { familyOf, parseIp } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { readFileIfPresent, writePublicFile } from '@wherry/pki';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { addressesToward, anyOwnAddress, hostNetworks } from '../host/host-address.ts';
 import { hostControlPlane, type Host, readHost, writeHost } from '../host/host.ts';
-import { chooseAddresses, requireFamilies } from '../host/node-addresses.ts';
+import { chooseAddresses, requireFamilies, waitForAddresses } from '../host/node-addresses.ts';
+import { familiesOf } from '../init/cluster-ranges.ts';
 import { applyRegistries } from '../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import { Progress } from '../host/progress.ts';
@@ -38,6 +39,7 @@ export async function join(options: JoinOptions): Promise<string> {
   await using _ = bootstrap;
   printWarnings(warnings);
   failOnProblems(await clusterMismatch(paths.pki, caPem));
+  await waitForAddresses(familiesOf(cluster.networking), givenIps);
   const addresses = {
     ...chooseAddresses(cluster.networking, givenIps, sources),
     followsAddress: givenIps.length === 0,
@@ -81,6 +83,9 @@ export async function join(options: JoinOptions): Promise<string> {
 async function checkBeforeDiscovery(options: JoinOptions): Promise<{ sources: string[]; hostWarnings: string[] }> {
   const { host: server } = parseEndpoint(options.endpoint)!;
   requireFamilies([server, ...options.givenIps].map(familyOf));
+  // The family of a name is unknown, so any address is sufficient for it.
+  const family = parseIp(server)?.family ?? familyOf(options.givenIps[0] ?? anyOwnAddress() ?? '0.0.0.0');
+  await waitForAddresses([family], options.givenIps);
   const sources = await addressesToward(server);
   const [nodeIp = sources[0] ?? anyOwnAddress(), secondaryNodeIp] = options.givenIps;
   if (nodeIp === undefined) throw new CliError('this host has no address at which other hosts can reach it; add one');

@@ -1,5 +1,5 @@
 import { configMaps } from '@wherry/api';
-import { familyOf, retry } from '@wherry/basics';
+import { familyOf, readAddressState, retry } from '@wherry/basics';
 import { isTemporaryFailure, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import type { KeyPair } from '@wherry/pki';
@@ -22,7 +22,7 @@ import { addressesToward, hasAddress } from '../host/host-address.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, writeHost } from '../host/host.ts';
 import { certificateUser, changeServers, writeKubeconfig } from '../host/kubeconfigs.ts';
-import { chooseAddresses, listAddresses } from '../host/node-addresses.ts';
+import { chooseAddresses, listAddresses, waitForAddresses } from '../host/node-addresses.ts';
 import { parseEndpoint } from '../init/cluster-configuration.ts';
 import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -87,6 +87,9 @@ async function currentAddresses(
   { givenIps, endpoint }: JoinOptions,
 ): Promise<Pick<Host, 'nodeIp' | 'secondaryNodeIp' | 'followsAddress'>> {
   const recorded = listAddresses(host).filter((ip) => givenIps.every((given) => familyOf(given) !== familyOf(ip)));
+  await waitForAddresses([], givenIps);
+  for (const address of recorded)
+    if ((await readAddressState(address)).isAssigned) await waitForAddresses([], [address]);
   const gone = recorded.find((address) => !hasAddress(address));
   if (gone !== undefined && host.followsAddress !== true)
     throw new CliError(`the address ${gone} of this host is gone; give the new one with --node-ip`);

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { familyOf, hostOfUrl, trustAnchors } from '@wherry/basics';
+import { familyOf, hostOfUrl, readAddressState, trustAnchors, waitForLink } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { requestEndpoint } from '../daemon-managers/endpoint.ts';
@@ -33,6 +33,7 @@ export async function followAddress(
     return true;
   }
   if (host.role === 'control-plane' && !isStarting && (await isApiserverServing())) return false;
+  if (!(await isAddressGone(host.nodeIp, print))) return false;
   const nodeIp = await findNewAddress(paths, host);
   const gone = `the address ${host.nodeIp} of this host is gone`;
   if (nodeIp === undefined)
@@ -46,6 +47,17 @@ export async function followAddress(
   const current = { ...host, secondaryNodeIp: currentSecondaryAddress(host) };
   print(await moveHost(paths, current, nodeIp, { isRequested: false, mayStopApiserver: isStarting }));
   return true;
+}
+
+/** Distinguishes an address that is gone from one whose link is late, which is no reason to move. */
+export async function isAddressGone(address: string, print: (text: string) => void): Promise<boolean> {
+  let state = await readAddressState(address);
+  if (!state.isAssigned) state = await waitForLink(address, { onWait: (delay) => print(`${delay}; waiting for it\n`) });
+  if (state.delay === undefined) return !state.isAssigned;
+  // A link without a carrier may be a spare port, if the default route works without it.
+  if (!state.isAssigned && ownAddresses(familyOf(address))[0]?.isDefault === true) return true;
+  print(`${state.delay}; this host keeps the address ${address} unless you run "wherry move --node-ip ADDRESS"\n`);
+  return false;
 }
 
 /** Returns the address from which a worker reaches an apiserver, or that of a control plane's default route. */

@@ -5,7 +5,7 @@ import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
-import { followAddress } from './follow-address.ts';
+import { followAddress, isAddressGone } from './follow-address.ts';
 import {
   certificatesToRenew,
   daemonsWithOldCertificates,
@@ -34,7 +34,8 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date)
   };
   if (isRunning && mustMove(host) && (await followAddress(paths, host, print, { isStarting: false }).catch(collect)))
     return throwCollected(failures);
-  if (isRunning && hasLostSecondaryAddress(host)) await followSecondaryAddress(paths, host).then(print, collect);
+  if (isRunning && hasLostSecondaryAddress(host) && (await isAddressGone(host.secondaryNodeIp!, print)))
+    await followSecondaryAddress(paths, host).then(print, collect);
   const old = daemonsWithOldCertificates(paths, states, now);
   const stale = states.filter((one) => old.includes(one) || programs.some((program) => runsProgram(one, program)));
   for (const daemon of stale.filter(({ state }) => state !== 'stopped')) {

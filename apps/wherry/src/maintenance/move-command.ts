@@ -1,10 +1,16 @@
-import { familyOf } from '@wherry/basics';
+import { familyOf, readAddressState } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { homeFlag } from '../bootstrap/admin-client.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, isSingleHost } from '../host/host.ts';
-import { chooseAddresses, givenAddressProblems, listAddresses, splitAddresses } from '../host/node-addresses.ts';
+import {
+  chooseAddresses,
+  givenAddressProblems,
+  listAddresses,
+  splitAddresses,
+  waitForAddresses,
+} from '../host/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { requireHost } from '../host/single-host.ts';
 import { failOnProblems, newAddressProblems, withPlainErrors } from '../init/host-checks.ts';
@@ -42,6 +48,9 @@ planes needs this command, and a majority of the others. Move them one at a time
 /** @returns a message for the user */
 async function move(paths: ClusterPaths, host: Host, given: readonly string[]): Promise<string> {
   failOnProblems(givenAddressProblems(given));
+  // Only a flag moves a host away from an address whose link is late.
+  const keepsAddress = given.length === 0 && (await readAddressState(host.nodeIp)).isAssigned;
+  await waitForAddresses([], keepsAddress ? [host.nodeIp] : given);
   const preferred = listAddresses(host).filter(hasAddress);
   if (![...given, ...preferred].some((address) => familyOf(address) === familyOf(host.nodeIp))) {
     const found = await findNewAddress(paths, host);

@@ -11,7 +11,7 @@ import { checkProxyModules } from '../doctor/network-support.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
-import { chooseAddresses } from '../host/node-addresses.ts';
+import { chooseAddresses, waitForAddresses } from '../host/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { readUpSettings, writeUpSettings, singleHost } from '../host/single-host.ts';
@@ -22,6 +22,7 @@ import {
   defaultClusterConfiguration,
   rangeConflicts,
 } from '../init/cluster-configuration.ts';
+import { familiesOf } from '../init/cluster-ranges.ts';
 import { blockingProblems, failOnProblems, multiHostConflict } from '../init/host-checks.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../init/network-flags.ts';
 import { checkClusterNetwork } from '../life-cycle/check-host.ts';
@@ -115,6 +116,7 @@ export async function up(options: UpOptions): Promise<void> {
 
 /** Checks the requirements that `up` cannot install. @throws {CliError} */
 export async function checkUpHost(cluster: ClusterConfiguration, isNew: boolean): Promise<void> {
+  await waitForAddresses(familiesOf(cluster.networking));
   chooseAddresses(cluster.networking);
   const hasOwnRanges = !isSameSettings(cluster.networking, defaultClusterConfiguration().networking);
   if (isNew && hasOwnRanges) failOnProblems(rangeConflicts(cluster, hostNetworks()));

@@ -1,0 +1,67 @@
+import { execSync } from 'node:child_process';
+import { mkdtempSync } from 'node:fs';
+import { waitForLink } from '@wherry/basics';
+import type { Logger } from '@wherry/daemon';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
+import { findNodeAddresses } from '../../apps/kubelet/src/node/node-addresses.ts';
+import { anyOwnAddress, hasAddress } from '../../apps/wherry/src/host/host-address.ts';
+import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
+import { firstControlPlane } from '../../apps/wherry/src/init/init.ts';
+import { followAddress } from '../../apps/wherry/src/maintenance/follow-address.ts';
+import { checkUpHost } from '../../apps/wherry/src/up/up.ts';
+
+// The host of these tests is the sandbox itself.
+const nodeIp = anyOwnAddress()!;
+const cluster = defaultClusterConfiguration();
+const paths = clusterPaths(mkdtempSync('/tmp/wherry-checks-'));
+const host = firstControlPlane({
+  nodeName: 'a',
+  nodeIp,
+  followsAddress: true,
+  runtimeEndpoint: 'unix:///none',
+  cluster,
+});
+const setPeer = (state: string): void => void execSync(`nsenter --net=/run/gateway ip link set eth0 ${state}`);
+
+async function setCarrier(isOn: boolean): Promise<void> {
+  setPeer(isOn ? 'up' : 'down');
+  await expect.poll(() => hasAddress(nodeIp), { timeout: 30_000 }).toBe(isOn);
+}
+
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await setCarrier(true);
+});
+
+test('up names a link without a carrier, and waits for it', async () => {
+  await setCarrier(false);
+  const write = vi.spyOn(process.stderr, 'write').mockImplementationOnce(() => {
+    setPeer('up');
+    return true;
+  });
+  await checkUpHost(cluster, true);
+  expect(write).toHaveBeenCalledWith('  warn eth0 has no carrier; waiting for it\n');
+});
+
+test('a kubelet without --node-ip waits for the link', async () => {
+  await setCarrier(false);
+  const log = { warn: () => setPeer('up') } as unknown as Logger;
+  expect(await findNodeAddresses('', ['10.244.0.0/16'], log)).toEqual([nodeIp]);
+});
+
+test('the wait for a link ends', async () => {
+  await setCarrier(false);
+  expect(await waitForLink(4, { onWait: vi.fn(), timeoutMs: 1 })).toMatchObject({ delay: 'eth0 has no carrier' });
+});
+
+test('a host whose link is late does not move to its other interface', async () => {
+  execSync(
+    'ip link add eth1 up type veth peer name veth1 && ip link set veth1 up && ip address add 192.0.2.1/24 dev eth1',
+  );
+  onTestFinished(() => void execSync('ip link delete eth1'));
+  await setCarrier(false);
+  const print = vi.fn();
+  expect(await followAddress(paths, host, print, { isStarting: true })).toBe(false);
+  expect(print).toHaveBeenCalledWith(expect.stringContaining('eth0 has no carrier; this host keeps the address'));
+});

@@ -1,4 +1,5 @@
 export { clone, deepEqual, semanticEqual, type UnequalParts } from './json.ts';
+export { withItemTypes } from './item-types.ts';
 export { decode, type Decoded } from './decoding/decode.ts';
 export { decodeFailureMessage, strictFailureMessage } from './decoding/decode-errors.ts';
 export {

@@ -1,4 +1,4 @@
-import { parseExactJson } from '@wherry/apimachinery';
+import { parseExactJson, withItemTypes } from '@wherry/apimachinery';
 import { Composer, LineCounter, Parser } from 'yaml';
 import { yamlToData } from './yaml-data.ts';
 import { exactYamlOptions } from './yaml-options.ts';
@@ -17,7 +17,7 @@ const lastKinds = ['APIService', 'IngressClass', 'ValidatingWebhookConfiguration
 export function* manifestDocuments(text: string, invalid: (reason: string) => Error): Generator {
   const json = /^\s*\{/.test(text) ? parseIfJson(text) : undefined;
   if (json !== undefined) {
-    yield json;
+    yield withItemTypes(json);
     return;
   }
   const lineCounter = new LineCounter();
@@ -28,7 +28,7 @@ export function* manifestDocuments(text: string, invalid: (reason: string) => Er
     if (problem) throw invalid(`line ${lineAt(problem.pos[0])}: ${problem.message.split('\n')[0]}`);
     const { value, duplicates } = yamlToData(contents, { lineAt, invalid, maxBytes: maxExpandedBytes });
     if (duplicates[0] !== undefined) throw invalid(duplicates[0]);
-    if (value !== null && value !== undefined) yield value;
+    if (value !== null && value !== undefined) yield withItemTypes(value);
   }
 }
 

@@ -1,4 +1,4 @@
-import { parseExactJson } from '@wherry/apimachinery';
+import { parseExactJson, withItemTypes } from '@wherry/apimachinery';
 import type { Session } from '@wherry/command-line';
 import type { Unstructured } from './unstructured.ts';
 
@@ -58,7 +58,7 @@ export async function watchObjectUntil(
       path: target.listPath,
       query,
     });
-    if (done(list.items?.[0])) return true;
+    if (done(withItemTypes(list).items?.[0])) return true;
     try {
       const from = { ...query, resourceVersion: list.metadata.resourceVersion };
       for await (const { type, object } of watchEvents(session, target.listPath, from, either)) {

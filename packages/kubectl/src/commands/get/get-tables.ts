@@ -1,3 +1,4 @@
+import { withItemTypes } from '@wherry/apimachinery';
 import type { Session } from '@wherry/command-line';
 import { sortByPath } from '../../printing/sort.ts';
 import { formatTable, type ServerTable, type TableOptions } from '../../printing/table.ts';
@@ -42,7 +43,7 @@ export async function fetchListTable(
 }
 
 function plainTable(answer: Unstructured): ServerTable {
-  const items = Array.isArray(answer['items']) ? (answer['items'] as Unstructured[]) : [answer];
+  const items = Array.isArray(answer['items']) ? (withItemTypes(answer)['items'] as Unstructured[]) : [answer];
   return {
     kind: 'Table',
     metadata: { resourceVersion: answer.metadata.resourceVersion ?? '' },

@@ -1,3 +1,5 @@
+import { shellWord } from '@wherry/basics/shell-word';
+
 export interface ObjectName {
   readonly group: string;
   readonly kind: string;
@@ -7,7 +9,7 @@ export interface ObjectName {
 
 /** Returns a kubectl command line. Its arguments are quoted for a POSIX shell. */
 export function kubectlCommand(words: readonly string[]): string {
-  return ['kubectl', ...words].map(quote).join(' ');
+  return ['kubectl', ...words].map(shellWord).join(' ');
 }
 
 /** Returns an object as kubectl names it: `deployment/web`, or `widget.example.com/web` for custom resources. */
@@ -22,8 +24,4 @@ export function kubectlType({ group, kind }: Pick<ObjectName, 'group' | 'kind'>)
 
 export function namespaceFlag({ namespace }: Pick<ObjectName, 'namespace'>): readonly string[] {
   return namespace === undefined || namespace === '' ? [] : ['-n', namespace];
-}
-
-function quote(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

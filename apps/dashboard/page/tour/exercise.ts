@@ -1,3 +1,4 @@
+import { shellWord } from '@wherry/basics/shell-word';
 import { parse } from 'yaml';
 import type { KubeObject } from '../client/resource.ts';
 import { deployment, lessonImage, type App } from '../picture/source/sandbox.ts';
@@ -49,5 +50,8 @@ export function objectsOf({ id, objects = [], apps }: Exercise, namespace: strin
 }
 
 export function fillIn(text: string, namespace: string): string {
-  return text.replaceAll('$NAMESPACE', namespace).replaceAll('$IMAGE', lessonImage).trim();
+  return text
+    .replaceAll('$IMAGE', lessonImage)
+    .replaceAll('$NAMESPACE', () => shellWord(namespace))
+    .trim();
 }

@@ -38,6 +38,7 @@ const ownPackages = {
   '@wherry/basics/duration': '/packages/basics/src/duration.ts',
   '@wherry/basics/edit-distance': '/packages/basics/src/edit-distance.ts',
   '@wherry/basics/ip': '/packages/basics/src/ip.ts',
+  '@wherry/basics/shell-word': '/packages/basics/src/shell-word.ts',
   '@wherry/client/yaml-data': '/packages/client/src/yaml-data.ts',
   '@wherry/client/yaml-options': '/packages/client/src/yaml-options.ts',
   '@wherry/client/trace': '/packages/client/src/trace/index.ts',

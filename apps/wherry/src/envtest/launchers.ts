@@ -1,3 +1,5 @@
+import { shellWord } from '@wherry/basics';
+
 /** The absolute paths of an installation. Tests often run with another Node on PATH, or with none. */
 export interface Installation {
   readonly node: string;
@@ -21,11 +23,10 @@ export function launcherFiles(installation: Installation, platform: NodeJS.Platf
 
 /** The shell passes on the ID of its parent, because the parent may end before Node has started. */
 function script(command: readonly string[], compileCache: string): string {
-  const quote = (text: string): string => `'${text.replaceAll("'", String.raw`'\''`)}'`;
   return [
     '#!/bin/sh',
-    `export WHERRY_ENVTEST_PARENT_PID=$PPID NODE_COMPILE_CACHE=${quote(compileCache)}`,
-    `exec ${command.map(quote).join(' ')} "$@"`,
+    `export WHERRY_ENVTEST_PARENT_PID=$PPID NODE_COMPILE_CACHE=${shellWord(compileCache)}`,
+    `exec ${command.map(shellWord).join(' ')} "$@"`,
     '',
   ].join('\n');
 }

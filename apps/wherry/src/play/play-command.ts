@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
+import { shellWord } from '@wherry/basics';
 import type { ClientConfig } from '@wherry/client';
 import {
   array,
@@ -127,7 +128,7 @@ async function startCluster(
 
 function readyText(nodes: number, { kubeconfig, dashboard }: { kubeconfig: string; dashboard: string }): string {
   const isWindows = process.platform === 'win32';
-  const path = `'${kubeconfig.replaceAll("'", isWindows ? "''" : "'\\''")}'`;
+  const path = isWindows ? `'${kubeconfig.replaceAll("'", "''")}'` : shellWord(kubeconfig);
   return `The cluster is ready, with ${nodes} simulated ${nodes === 1 ? 'node' : 'nodes'}. No programs run in its pods.
 The dashboard is at ${dashboard}
 

@@ -1,5 +1,6 @@
+import { shellWord } from '@wherry/basics';
 import { expect, test } from 'vitest';
-import { type BootFacts, bootScript, quote } from './boot-script.ts';
+import { type BootFacts, bootScript } from './boot-script.ts';
 import { listHierarchies } from './host-cgroup.ts';
 
 const facts: BootFacts = {
@@ -14,7 +15,7 @@ const linesOf = (more: Partial<BootFacts>): string[] => bootScript({ ...facts, .
 
 test('an installation below /var/lib stays visible, and other folders need no mount', () => {
   const lines = linesOf({ sharedFolders: ["/var/lib/jenkins/it's here", '/opt/wherry'] });
-  const source = quote("/var/lib/jenkins/it's here");
+  const source = shellWord("/var/lib/jenkins/it's here");
   const bind = lines.indexOf(`mount --rbind ${source} '/var/lib/disks/dev-1/var/lib/jenkins/it'\\''s here'`);
   expect(bind).toBeGreaterThan(0);
   expect(bind).toBeLessThan(lines.indexOf('mount --rbind /var/lib/disks/dev-1/var/lib /var/lib'));

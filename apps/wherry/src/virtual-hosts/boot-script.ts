@@ -1,4 +1,5 @@
 import { basename, join } from 'node:path';
+import { shellWord } from '@wherry/basics';
 import { cgroupMount, type Hierarchy, processGroup } from './host-cgroup.ts';
 
 /** Folders that a host has on its own disk. They are empty at first. /var/lib is last, because it may hide the disk. */
@@ -27,8 +28,8 @@ export function bootScript(facts: BootFacts): string {
   const layers = `lowerdir=/etc,upperdir=${join(disk, etcLayer.changes)},workdir=${join(disk, etcLayer.work)}`;
   const hidden = sharedFolders.filter((folder) => diskFolders.some((own) => isBelow(folder, own)));
   return [
-    `exec 3> ${quote(pidFile)}`,
-    `echo ${quote(hostname)} > /proc/sys/kernel/hostname`,
+    `exec 3> ${shellWord(pidFile)}`,
+    `echo ${shellWord(hostname)} > /proc/sys/kernel/hostname`,
     ...releaseMounts(facts),
     ...kernelMounts(facts),
     ...hidden.flatMap((folder) => [
@@ -97,9 +98,5 @@ function isBelow(path: string, folder: string): boolean {
 }
 
 function line(...words: string[]): string {
-  return words.map(quote).join(' ');
-}
-
-export function quote(word: string): string {
-  return /^[\w/.,:=-]+$/.test(word) ? word : `'${word.replaceAll("'", String.raw`'\''`)}'`;
+  return words.map(shellWord).join(' ');
 }

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { poll } from '@wherry/basics';
+import { poll, shellWord } from '@wherry/basics';
 import { installationFolder } from '../daemons/program-path.ts';
 import { readFileIfExists } from '../host/proc.ts';
 import { mountPoints } from '../reset/mounts.ts';
-import { bootScript, diskFolders, etcLayer, quote } from './boot-script.ts';
+import { bootScript, diskFolders, etcLayer } from './boot-script.ts';
 import { lastLinesOf, startInBackground } from './commands.ts';
 import type { Fabric } from './fabric.ts';
 import { HostCgroup, listHierarchies } from './host-cgroup.ts';
@@ -45,7 +45,7 @@ export class VirtualHost {
   /** The prefix for commands on this host. It stays valid across reboots, and keeps the working directory if it can. */
   get enter(): string[] {
     const script = [
-      `read pid < ${quote(this.#options.pidFile)}`,
+      `read pid < ${shellWord(this.#options.pidFile)}`,
       joinCgroups(this.cgroup.processFolders),
       `exec nsenter --target="$pid" --net --mount --uts --ipc --cgroup sh -c 'cd "$0" 2> /dev/null; exec "$@"' "$PWD" "$@"`,
     ];
@@ -106,7 +106,7 @@ export class VirtualHost {
 
 /** Returns the lines of a script that move its shell into cgroups. */
 function joinCgroups(folders: readonly string[]): string {
-  return folders.map((folder) => `echo 0 > ${quote(join(folder, 'cgroup.procs'))}`).join('\n');
+  return folders.map((folder) => `echo 0 > ${shellWord(join(folder, 'cgroup.procs'))}`).join('\n');
 }
 
 /** Returns the folders that the daemons of Wherry need. */

@@ -19,7 +19,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { extractTar } from './extract.ts';
-import { tarMemberPrefix, parseFileSpec, shellQuoted } from './file-spec.ts';
+import { tarMemberPrefix, parseFileSpec } from './file-spec.ts';
 import { writeTar } from './tar-writer.ts';
 
 let dir: string;
@@ -240,5 +240,4 @@ test('a path refers to a local file or a file in a pod', () => {
   for (const bad of [':/a', 'a/b/c:/d']) expect(() => parseFileSpec(bad)).toThrow('canonical format');
   const prefixes = ['/tmp/x', 'tmp/../tmp/x', '../../x', '/', '.', './a'].map(tarMemberPrefix);
   expect(prefixes).toEqual(['tmp/x', 'tmp/x', 'x', '', '', 'a']);
-  expect(shellQuoted("a'b; rm")).toBe("'a'\\''b; rm'");
 });

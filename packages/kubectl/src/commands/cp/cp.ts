@@ -3,10 +3,11 @@ import { basename, posix, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Readable } from 'node:stream';
 import type { Pod } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
 import { bool, CliError, defineCommand, int, type Invocation, SilentExit, string } from '@wherry/command-line';
 import { chooseContainer, podPath } from '../../resources/pods.ts';
 import { extractTar } from './extract.ts';
-import { type FileSpec, tarMemberPrefix, parseFileSpec, shellQuoted } from './file-spec.ts';
+import { type FileSpec, tarMemberPrefix, parseFileSpec } from './file-spec.ts';
 import {
   discardOutput,
   forwardTo,
@@ -173,6 +174,6 @@ class Transfer {
 
   #command(from: number): string[] {
     if (this.#retries === 0) return ['tar', 'cf', '-', this.#path];
-    return ['sh', '-c', `tar cf - ${shellQuoted(this.#path)} | tail -c+${from + 1}`];
+    return ['sh', '-c', `tar cf - ${shellWord(this.#path)} | tail -c+${from + 1}`];
   }
 }

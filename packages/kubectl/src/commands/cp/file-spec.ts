@@ -30,7 +30,3 @@ export function tarMemberPrefix(path: string): string {
   const upwards = clean.replace(/^(\.\.(\/|$))+/, '');
   return upwards === '.' ? '' : upwards;
 }
-
-export function shellQuoted(text: string): string {
-  return `'${text.replaceAll("'", "'\\''")}'`;
-}

@@ -48,8 +48,11 @@ async function install(form: string, source: string): Promise<string> {
   await step(`installation from ${form}`, async () => {
     await mkdir(folder);
     await writeFile(join(folder, 'package.json'), '{}');
-    await npm(folder, 'install', source);
-    const example = /^```js\n(.*?)^```/ms.exec(await readFile(join(root, 'README.md'), 'utf8'))?.[1];
+    const readme = await readFile(join(root, 'README.md'), 'utf8');
+    const command = /^npm (install.*) git\+file:/m.exec(readme)?.[1];
+    assert.ok(command, 'README.md contains no command that installs the package');
+    await npm(folder, ...command.split(' '), source);
+    const example = /^```js\n(.*?)^```/ms.exec(readme)?.[1];
     assert.ok(example, 'README.md contains no JavaScript example');
     await writeFile(join(folder, 'example.mjs'), example);
     assert.equal(await node(folder, 'example.mjs'), 'web: 3 pods are ready\n');

@@ -182,10 +182,10 @@ module.exports = {
     },
     {
       name: 'the-command-line-speaks-to-the-store-from-outside',
-      comment: 'wherry etcd: the messages of the etcd v3 API, and backup files; never the store itself.',
+      comment: 'wherry etcd: the messages of the etcd v3 API, backups and data directories; never a running store.',
       severity: 'error',
       from: { path: '^apps/wherry/' },
-      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|backup(-files)?\\.ts$)' },
+      to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files)?|first-start)\\.ts$)' },
     },
     {
       name: 'no-io-in-api-and-apimachinery',

@@ -34,5 +34,6 @@ export type { RaftOptions } from './core/member.ts';
 export { Raft } from './core/raft.ts';
 export * from './core/types.ts';
 export type { CompactionLimits } from './runner/compaction.ts';
+export { loadLog } from './runner/disk-log-load.ts';
 export { RaftRunner, type RaftRunnerOptions } from './runner/runner.ts';
 export * from './runner/types.ts';

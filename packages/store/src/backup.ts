@@ -1,4 +1,6 @@
-/** Functions for backup files that need no open store. `wherry etcd snapshot` uses them. */
+/** Functions for backup files and data directories that need no running store. */
+export { addBackup, recordBackupError } from './backup-rotation.ts';
 export { readStoredMembers, restoreStore, type RestoreOptions } from './disk/restore.ts';
-export { snapshotStatus, type SnapshotStatus } from './disk/snapshot.ts';
+export { readOldestValue, snapshotStatus, type SnapshotStatus } from './disk/snapshot.ts';
 export { startsLikeSnapshot } from './disk/snapshot-format.ts';
+export { readStoppedMember } from './member/stopped-member.ts';

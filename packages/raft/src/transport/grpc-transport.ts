@@ -185,6 +185,8 @@ export class GrpcTransport implements Transport {
     if (tls !== undefined && !isServerCertificate(call.getAuthContext()?.sslPeerCertificate)) {
       refuse(status.PERMISSION_DENIED, 'the certificate is not a server certificate, which members need');
     }
+    // This check comes before that of the cluster, so that a restored cluster stops the members of its predecessor.
+    if (this.#removed.has(from)) refuse(removedError(from).code, removedError(from).message);
     if (metadataValue(peerMetadataKeys.cluster) !== clusterId) {
       refuse(
         status.FAILED_PRECONDITION,
@@ -197,7 +199,6 @@ export class GrpcTransport implements Transport {
     if (!Number.isSafeInteger(from) || from <= 0 || from === id) {
       refuse(status.INVALID_ARGUMENT, `${metadataValue(peerMetadataKeys.from)} is not the id of another member`);
     }
-    if (this.#removed.has(from)) refuse(removedError(from).code, removedError(from).message);
     if (!this.#peers.has(from)) this.#addUnknownPeer(from, metadataValue(peerMetadataKeys.urls));
     return from;
   }

@@ -90,8 +90,12 @@ export function decodeChange(bytes: Buffer, revision: number, sub: number): Chan
     lease: bytes.readDoubleLE(24),
     sub,
     count: bytes.readUInt32LE(36),
-    key: bytes.toString('latin1', headerBytes, headerBytes + bytes.readUInt32LE(44)),
+    key: recordKey(bytes),
   };
+}
+
+export function recordKey(bytes: Buffer): string {
+  return bytes.toString('latin1', headerBytes, headerBytes + bytes.readUInt32LE(44));
 }
 
 /** Returns the value of a record that decodeChange or checkChange has verified. */

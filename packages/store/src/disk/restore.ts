@@ -4,6 +4,7 @@ import { type Disk, type DiskOperation, openDataDirectory } from '@wherry/raft/d
 import { applyCommand } from '../core/apply.ts';
 import { clusterIdOf, memberIdOf } from '../core/cluster.ts';
 import { trimCompactedVersions } from '../core/state.ts';
+import { containsStore } from '../first-start.ts';
 import type { Member } from '../interface/etcd-store.ts';
 import { asStorageError } from '../interface/storage-error.ts';
 import { StorageError } from '../interface/storage.ts';
@@ -26,6 +27,8 @@ export interface RestoreOptions {
    * revisions than the backup cannot resume its watch, and lists again.
    */
   skipRevisions?: number;
+  /** The ids of members that the old cluster got after the backup. They count as removed, like those in the backup. */
+  formerMembers?: readonly number[] | undefined;
 }
 
 /** The key that is written at the first revision after skipped ones. Its value is the revision of the backup. */
@@ -41,11 +44,20 @@ const singleMember = { default: ['http://localhost:2380'] };
  */
 export async function restoreStore(
   backup: () => AsyncIterable<Uint8Array>,
-  { path, initialCluster = singleMember, initialClusterToken = 'wherry', skipRevisions = 0 }: RestoreOptions,
+  {
+    path,
+    initialCluster = singleMember,
+    initialClusterToken = 'wherry',
+    skipRevisions = 0,
+    formerMembers,
+  }: RestoreOptions,
 ): Promise<SnapshotStatus> {
   const hasFolder = existsSync(path);
   if (hasFolder && readdirSync(path).length > 0) {
-    throw new StorageError('unavailable', `the data directory ${path} is not empty: choose another one, or remove it`);
+    throw new StorageError(
+      'unavailable',
+      `the data directory ${path} is not empty: choose another one, or move it away`,
+    );
   }
   const status = await snapshotStatus(backup());
   const token = `${initialClusterToken} restored ${status.hash} ${status.revision}`;
@@ -56,7 +68,7 @@ export async function restoreStore(
   try {
     const dataDirectory = await openDataDirectory(path);
     try {
-      const cluster = { clusterId: clusterIdOf(ids, token), members };
+      const cluster = { clusterId: clusterIdOf(ids, token), members, formerMembers };
       const loaded = await restoreBackup(backup(), dataDirectory.state, cluster);
       if (skipRevisions > 0) await raiseRevision(loaded, dataDirectory.state, skipRevisions);
     } finally {
@@ -78,7 +90,7 @@ export async function restoreStore(
  * while a member has the directory open.
  */
 export async function readStoredMembers(path: string): Promise<Member[]> {
-  if (!existsSync(path)) return [];
+  if (!containsStore(path)) return [];
   try {
     const dataDirectory = await openDataDirectory(path);
     try {

@@ -146,7 +146,7 @@ describe('a backup', () => {
         clusterId: 77,
         members: [{ id: 2 }, { id: 3 }],
         configuration: { voters: [2], learners: [3] },
-        removed: [],
+        removed: [1],
         alarms: [],
         sessions: [],
         revision: core.state.revision,

@@ -2,7 +2,7 @@ import type { Disk, DiskOperation } from '@wherry/raft/disk';
 import type { Member } from '../interface/etcd-store.ts';
 import { StorageError } from '../interface/storage.ts';
 import { loadState, type LoadedState } from './load.ts';
-import { summaryKey } from './record.ts';
+import { recordKey, recordValue, summaryKey } from './record.ts';
 import { damagedSnapshotError, readSnapshotBlocks, exportSnapshot } from './snapshot-format.ts';
 import { readSummary, type DiskSummary } from './summary.ts';
 
@@ -77,6 +77,19 @@ export async function snapshotStatus(chunks: AsyncIterable<Uint8Array>): Promise
   }
 }
 
+/** Returns the oldest value of a key in a snapshot. The rest of the snapshot is not read. */
+export async function readOldestValue(chunks: AsyncIterable<Uint8Array>, key: string): Promise<Buffer | undefined> {
+  const iterator = chunks[Symbol.asyncIterator]();
+  try {
+    for await (const records of readSnapshotBlocks({ [Symbol.asyncIterator]: () => iterator }))
+      for (const [name, bytes] of records)
+        if (name.startsWith('r') && recordKey(bytes) === key) return recordValue(bytes);
+    return undefined;
+  } finally {
+    await iterator.return?.();
+  }
+}
+
 function statusOf(summary: DiskSummary, end: { checksum: number; bytes: number }): SnapshotStatus {
   const { revision, compactedRevision, records, clusterId, format, index, members } = summary;
   return {
@@ -94,13 +107,13 @@ function statusOf(summary: DiskSummary, end: { checksum: number; bytes: number }
 
 /**
  * Writes the state of a new cluster to an empty disk, with the data and the revisions of a backup. All members must be
- * restored from the same backup, for the same cluster. Leases keep their remaining time; the members, alarms and
- * sessions of the old cluster are dropped.
+ * restored from the same backup, for the same cluster. Leases keep their remaining time; the alarms and
+ * sessions of the old cluster are dropped. Its members count as removed, so they stop when they reach a new one.
  */
 export async function restoreBackup(
   chunks: AsyncIterable<Uint8Array>,
   disk: Disk,
-  cluster: { clusterId: number; members: Member[] },
+  cluster: { clusterId: number; members: Member[]; formerMembers?: readonly number[] | undefined },
 ): Promise<LoadedState> {
   await importSnapshot(chunks, disk);
   const loaded = await loadState(disk);
@@ -108,10 +121,11 @@ export async function restoreBackup(
   const members = [...cluster.members].sort((a, b) => a.id - b.id);
   const ids = (isLearner: boolean): number[] =>
     members.filter((each) => each.isLearner === isLearner).map(({ id }) => id);
+  const former = new Set([...state.removed, ...state.members.map(({ id }) => id), ...(cluster.formerMembers ?? [])]);
   state.clusterId = cluster.clusterId;
   state.members = members;
   state.configuration = { voters: ids(false), learners: ids(true) };
-  state.removed = [];
+  state.removed = [...former].filter((old) => !members.some(({ id }) => id === old)).sort((a, b) => a - b);
   state.alarms = [];
   state.sessions = [];
   await disk.batch([journal.writeSummary(state)], { sync: true });

@@ -326,7 +326,7 @@ function addressesOf(members: readonly Member[]): Map<number, readonly string[]>
 }
 
 function removedError(id: number): StorageError {
-  const remedy = 'to use it again, empty its data directory and add it as a new member';
+  const remedy = 'it can return only as a new member, for example with "wherry recover --from=ADDRESS"';
   return new StorageError('cluster', `member ${id.toString(16)} was removed from the cluster; ${remedy}`);
 }
 

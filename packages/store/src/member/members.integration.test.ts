@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, cpSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { readStoppedMember, restoreStore } from '../backup.ts';
 import type { StorageError } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
 import { dump, put, read, write } from '../testing/contract/shorthand.ts';
@@ -97,6 +98,30 @@ describe('three members', () => {
     expect(reasons[0]).toMatchObject({ code: 'cluster', message: expect.stringContaining('was removed') });
     await expect(write(joined, put('/c', '1'))).rejects.toMatchObject({ code: 'unavailable' });
     expect(leader.members()).toHaveLength(3);
+  });
+
+  test('leave a survivor all acknowledged writes, and stop when they reach its restored store', async () => {
+    const { open, stores, folder, urls } = await threeByName();
+    const leader = leaderOf(stores);
+    const [survivor, other] = ['a', 'b', 'c'].filter((name) => name !== leader) as [string, string];
+    await stores.get(survivor)![Symbol.asyncDispose]();
+    stores.set(survivor, await open(survivor, { limits: { flushAfterMs: 3_600_000 } }));
+    await stores.get(other)![Symbol.asyncDispose]();
+    await eventually(async () => void (await write(stores.get(leader)!, put('/last', '1'))));
+    // The copy is the disk after a power cut: the write is only in the log, and not marked as committed.
+    cpSync(join(folder, survivor), join(folder, 'crashed'), { recursive: true });
+    for (const store of stores.values()) await store[Symbol.asyncDispose]();
+
+    const { snapshot } = await readStoppedMember(join(folder, 'crashed'));
+    const path = join(folder, 'recovered');
+    await restoreStore(snapshot, { path, initialCluster: { [survivor]: urls[survivor]! } });
+    const recovered = await open(survivor, { path });
+    expect(await read(recovered, '/last')).toBe('1');
+    const reasons: string[] = [];
+    for (const name of [leader, other]) await open(name, { onFailure: ({ message }) => void reasons.push(message) });
+    await until(() => reasons.length === 2);
+    for (const reason of reasons) expect(reason).toContain('was removed from the cluster');
+    expect(recovered.members()).toHaveLength(1);
   });
 
   test('refuse the data directory of another member or cluster', async () => {

@@ -88,21 +88,25 @@ services:
       - node-2-credentials:/credentials/node-2
       - node-3-credentials:/credentials/node-3
       - admin:/credentials/admin
+      # Only the first run allows the apiservers to create their stores.
+      - apiserver-1:/credentials/apiserver-1
+      - apiserver-2:/credentials/apiserver-2
+      - apiserver-3:/credentials/apiserver-3
 
   apiserver-1:
     <<: *apiserver
     hostname: apiserver-1
-    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-1]
+    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-1, --require-store]
     volumes: ['control-plane:/etc/wherry/own:ro', 'apiserver-1:/var/lib/wherry']
   apiserver-2:
     <<: *apiserver
     hostname: apiserver-2
-    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-2]
+    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-2, --require-store]
     volumes: ['control-plane:/etc/wherry/own:ro', 'apiserver-2:/var/lib/wherry']
   apiserver-3:
     <<: *apiserver
     hostname: apiserver-3
-    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-3]
+    command: [apiserver.mjs, --config=/etc/wherry/config/apiserver.yaml, --etcd-name=apiserver-3, --require-store]
     volumes: ['control-plane:/etc/wherry/own:ro', 'apiserver-3:/var/lib/wherry']
 
   # Forwards connections to the apiservers, and to the demo on the nodes.

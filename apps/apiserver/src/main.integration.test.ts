@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtempDisposableSync } from 'node:fs';
+import { mkdtempDisposableSync, mkdirSync, readdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { allowFirstStart } from '@wherry/store/first-start';
 import { expect, test } from 'vitest';
 
 test('an apiserver without a certificate names the missing flag', () => {
@@ -9,4 +10,18 @@ test('an apiserver without a certificate names the missing flag', () => {
   const args = [join(import.meta.dirname, 'main.ts'), `--data-dir=${folder.path}`];
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect([status, stdout + stderr]).toEqual([1, expect.stringContaining('--tls-cert-file is required')]);
+});
+
+test('with --require-store, an apiserver creates a store only at its first start', () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'wherry-apiserver-'));
+  const start = (): string => {
+    const args = [join(import.meta.dirname, 'main.ts'), `--data-dir=${folder.path}`, '--require-store'];
+    return spawnSync(process.execPath, args, { encoding: 'utf8' }).output.join('');
+  };
+  mkdirSync(join(folder.path, 'lost+found'));
+  expect(start()).toContain(`has had a store, but ${folder.path} contains none`);
+  expect(readdirSync(folder.path)).toEqual(['lost+found']);
+  allowFirstStart(folder.path);
+  expect(start()).toContain('opened store');
+  expect(readdirSync(folder.path)).not.toContain('first-start');
 });

@@ -7,6 +7,10 @@ import { minMemoryMib } from './capacity/usable-memory.ts';
  */
 export const storeFlags = {
   dataDir: stringFlag('Directory for the data of the embedded store', '/var/lib/wherry/apiserver'),
+  requireStore: booleanFlag(
+    'Refuse to start if --data-dir contains neither a store nor the file first-start, as when its disk is not mounted',
+    false,
+  ),
   etcdName: stringFlag('Name of this member of the store', 'default'),
   etcdInitialCluster: mapFlag('Members of the store, as name=peerURL,...; if not set, the store has only this member'),
   etcdInitialClusterState: stringFlag(

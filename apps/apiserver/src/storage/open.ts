@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import type { DaemonContext, Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
 import { openStore, type PeerTls, type Storage, type Store } from '@wherry/store';
+import { endFirstStart, isStoreMissing } from '@wherry/store/first-start';
 import { openExternalEtcd } from './external-etcd.ts';
 import type { storeFlags } from './flags.ts';
 import { embeddedStoreOptions } from './member-options.ts';
@@ -37,6 +38,7 @@ export async function openStorage(
 
 async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise<OpenedStore> {
   const { cluster, listenClient, name, clientUrls } = embeddedStoreOptions(flags);
+  if (flags.requireStore && isStoreMissing(flags.dataDir)) throw missingStoreError(flags.dataDir);
   const failure = Promise.withResolvers<never>();
   // Prevents an unhandled rejection when the member fails before a caller waits for this promise.
   failure.promise.catch(() => undefined);
@@ -67,6 +69,7 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
     observer: createStoreObserver(metrics),
   });
   try {
+    endFirstStart(flags.dataDir);
     const api = listenClient && (await serveEtcdApi(member, listenClient, tls, log, metrics));
     return {
       storage: member,
@@ -81,6 +84,14 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
     await member[Symbol.asyncDispose]();
     throw error;
   }
+}
+
+function missingStoreError(dataDir: string): Error {
+  return new Error(
+    `this control plane has had a store, but ${dataDir} contains none. Mount its disk or volume. If the data is lost, ` +
+      'copy it from another control plane ("wherry recover --from=ADDRESS"), restore a backup ("wherry restore ' +
+      '--in-place FILE"), or give up the cluster ("wherry reset", "wherry down" or "docker compose down -v")',
+  );
 }
 
 /** Serves the etcd v3 API. Its module is loaded only here, because few clusters need it. */

@@ -8,10 +8,11 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLogger } from '@wherry/daemon';
-import { openStore, type Store } from '@wherry/store';
+import { openStore, type Store, openMemoryStore } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { backupFileName, findBackupsOfMember } from '@wherry/store/backup-files';
@@ -24,7 +25,7 @@ let options: BackupOptions;
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wherry-backups-'));
   store = await openStore({ path: join(folder, 'store') });
-  await store.txn({ compares: [], success: [{ type: 'put', key: '/a', value: Buffer.from('b') }] });
+  await identify(store, 'ours');
   stop = new AbortController();
   const log = createLogger('test', { v: 0, file: join(folder, 'log') });
   const directory = join(folder, 'backups');
@@ -39,19 +40,42 @@ afterEach(async () => {
 const files = (): string[] => readdirSync(options.directory).toSorted();
 const own = (): string[] => findBackupsOfMember('a', files()).map(({ name }) => name);
 
-test('backups are complete, and only the member’s own old backups are deleted', async () => {
+async function identify(one: Store, uid: string): Promise<void> {
+  const value = Buffer.from(JSON.stringify({ metadata: { uid } }));
+  await one.txn({ compares: [], success: [{ type: 'put', key: '/registry/namespaces/kube-system', value }] });
+}
+
+async function save(one: Store, name: string): Promise<string> {
+  await writeFile(join(options.directory, name), (await one.backup()).chunks);
+  return name;
+}
+
+test('backups are complete, and only old ones of the same member and cluster are deleted', async () => {
   mkdirSync(options.directory);
-  const others = ['notes.txt', backupFileName('b', 0), 'wherry-b.part'];
-  for (const name of [...others, backupFileName('a', 0), backupFileName('a', 1_000)])
-    writeFileSync(join(options.directory, name), 'x');
+  const others = ['notes.txt', 'wherry-b.part', backupFileName('a', 0)];
+  for (const name of others) writeFileSync(join(options.directory, name), 'x');
+  await using foreign = await openMemoryStore();
+  others.push(await save(foreign, backupFileName('a', 1_000)));
+  await identify(foreign, 'theirs');
+  others.push(await save(foreign, backupFileName('a', 2_000)), await save(store, backupFileName('b', 0)));
+  const old = await save(store, backupFileName('a', 3_000));
   const running = runScheduledBackups(options);
-  await expect.poll(own, { timeout: 20_000 }).not.toContain(backupFileName('a', 1_000));
+  await expect.poll(own, { timeout: 20_000 }).not.toContain(old);
   stop.abort();
   await running;
-  expect(files()).toEqual([...own(), ...others].toSorted());
-  expect(own()).toHaveLength(2);
+  expect(files()).toEqual([...own().slice(0, 2), ...others].toSorted());
   const { totalKeys } = await snapshotStatus(createReadStream(join(options.directory, own()[0]!)));
   expect(totalKeys).toBe(1);
+});
+
+test('a new backup stays although the clock was ahead for an earlier one', async () => {
+  mkdirSync(options.directory);
+  const future = await save(store, backupFileName('a', Date.now() + 1e9));
+  const running = runScheduledBackups({ ...options, retention: 1 });
+  await expect.poll(own, { timeout: 20_000 }).not.toContain(future);
+  stop.abort();
+  await running;
+  expect(own()).toHaveLength(1);
 });
 
 test('the cause of a failed backup is kept in a file until a backup succeeds', async () => {

@@ -28,6 +28,7 @@ const onAHost = [
   'upgrade',
   'backup',
   'restore',
+  'recover',
   'move',
   'maintain',
 ];
@@ -157,6 +158,13 @@ export class Host {
     const { code, stdout, stderr } = await this.wherry(args, options);
     if (code !== 0) throw new Error(`wherry ${args.join(' ')} on ${this.name}: exit code ${code}\n${stdout}${stderr}`);
     return stdout;
+  }
+
+  /** Runs a `wherry` command that must fail, and returns its output and its errors. */
+  async wherryFails(args: readonly string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.wherry(args);
+    if (code !== 1) throw new Error(`wherry ${args.join(' ')} on ${this.name}: exit code ${code}\n${stdout}${stderr}`);
+    return stdout + stderr;
   }
 
   /** Runs a stock kubectl as the administrator whose kubeconfig `init` has created on this host. It must succeed. */

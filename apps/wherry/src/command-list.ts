@@ -93,8 +93,14 @@ export const clusterCommands: readonly CommandEntry[] = [
   {
     name: 'restore',
     group,
-    summary: 'Make this empty host the control plane of the cluster in a backup',
+    summary: 'Restore a backup on this empty host, or in place on a control plane',
     load: async () => (await import('./backup/restore-command.ts')).restoreCommand,
+  },
+  {
+    name: 'recover',
+    group,
+    summary: 'Make this control plane a cluster again after the loss of the others, or copy the store from one of them',
+    load: async () => (await import('./store/recover-command.ts')).recoverCommand,
   },
   {
     name: 'move',

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { open } from 'node:fs/promises';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline as pipe } from 'node:stream/promises';
 import { CliError } from '@wherry/command-line';
 import { extract, pack } from 'tar-stream';
+import { manifestEntry } from './backup-head.ts';
 
 /*
  * A backup is a tar archive of regular files, in this order:
@@ -20,7 +20,6 @@ import { extract, pack } from 'tar-stream';
  */
 export const backupVersion = 1;
 export const snapshotEntry = 'store.snapshot';
-const manifestEntry = 'wherry-backup.json';
 const checksumsEntry = 'SHA256SUMS';
 const maxTextBytes = 4 * 1024 * 1024;
 
@@ -68,16 +67,6 @@ export function packBackup(manifest: BackupManifest, entries: readonly BackupEnt
   };
   fill().catch((error: unknown) => archive.destroy(error as Error));
   return archive as AsyncIterable<Uint8Array>;
-}
-
-/** Whether the first bytes of a file are those of a backup. A tar archive begins with the name of its first entry. */
-export function startsLikeBackup(head: Buffer): boolean {
-  return head.toString('latin1', 0, manifestEntry.length + 1) === `${manifestEntry}\0`;
-}
-
-export async function isBackupFile(path: string): Promise<boolean> {
-  await using file = await open(path, 'r');
-  return startsLikeBackup((await file.read(Buffer.alloc(manifestEntry.length + 1))).buffer);
 }
 
 /**

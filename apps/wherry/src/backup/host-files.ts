@@ -5,7 +5,8 @@ import { startsLikeSnapshot } from '@wherry/store/backup';
 import type { ClusterPaths } from '../host/paths.ts';
 import { filesInFlags } from '../settings/extra-args.ts';
 import { extraArgsOf, type Settings } from '../settings/settings.ts';
-import { type BackupEntry, startsLikeBackup } from './archive.ts';
+import type { BackupEntry } from './archive.ts';
+import { startsLikeBackup } from './backup-head.ts';
 
 const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */

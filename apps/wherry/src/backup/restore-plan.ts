@@ -1,5 +1,7 @@
+import { createPublicKey } from 'node:crypto';
 import { basename, join, normalize, relative, resolve } from 'node:path';
 import { CliError } from '@wherry/command-line';
+import { snapshotStatus } from '@wherry/store/backup';
 import { hostRecordPath } from '../host/host.ts';
 import { kubeconfigFiles } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -7,8 +9,8 @@ import { upSettingsFile } from '../host/single-host.ts';
 import { isKubeconfigRecord } from '../host/user-kubeconfig.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { filesInFlags } from '../settings/extra-args.ts';
-import { extraArgsOf, type Settings } from '../settings/settings.ts';
-import type { BackupManifest } from './archive.ts';
+import { extraArgsOf, type Settings, settingsOf } from '../settings/settings.ts';
+import { type BackupManifest, readBackupFiles, readStoreSnapshot, verifyBackup } from './archive.ts';
 
 export interface RestorePlan {
   settings: Settings;
@@ -20,6 +22,26 @@ export interface RestorePlan {
 const requiredKeys = ['ca', 'etcd/ca', 'front-proxy-ca']
   .flatMap((name) => [`${name}.crt`, `${name}.key`])
   .concat('sa.key', 'sa.pub');
+
+/** Verifies that a file has everything that a restore on an empty host needs. */
+export async function verifyRestorable(
+  file: string,
+  paths: ClusterPaths,
+): Promise<{ manifest: BackupManifest; plan: RestorePlan }> {
+  const manifest = await verifyBackup(file);
+  await snapshotStatus(readStoreSnapshot(file));
+  const entries = await readBackupFiles(file);
+  const plan = planRestore(manifest, entries, paths);
+  for (const name of requiredKeys) {
+    try {
+      // The function accepts certificates and private keys too.
+      createPublicKey(entries.get(`config/pki/${name}`)!);
+    } catch {
+      fail(`its config/pki/${name} is damaged`);
+    }
+  }
+  return { manifest, plan };
+}
 
 /**
  * Decides where the files of a backup go. Those that describe the lost host are left out, and created again. A file
@@ -53,8 +75,7 @@ export function planRestore(
 }
 
 function parseSettings(text: Buffer): Settings {
-  const { cluster, kubeletExtraArgs } = JSON.parse(text.toString()) as Settings;
-  return { cluster, kubeletExtraArgs };
+  return settingsOf(JSON.parse(text.toString()) as Settings);
 }
 
 function fail(reason: string): never {

@@ -1,13 +1,9 @@
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { restoreStore, snapshotStatus } from '@wherry/store/backup';
-import { generateBootstrapToken } from '../bootstrap/token.ts';
-import { apiserverDataFolder, type ControlPlane, controlPlaneAt } from '../daemons/control-plane.ts';
 import { hostNetworks } from '../host/host-address.ts';
-import { hostControlPlane, readHost, writeHost } from '../host/host.ts';
+import { readHost, writeHost, type Host } from '../host/host.ts';
 import { chooseAddresses, givenAddressProblems, splitAddresses, waitForAddresses } from '../host/node-addresses.ts';
 import { familiesOf } from '../init/cluster-ranges.ts';
 import { defaultRuntime, writeUpRuntime } from '../runtimes/choose-runtime.ts';
@@ -15,21 +11,18 @@ import { chooseUpRuntime } from '../runtimes/ensure-runtime.ts';
 import { enableLiveRestore } from '../runtimes/live-restore.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
+import { singleHost } from '../host/single-host.ts';
 import { rangeConflicts } from '../init/cluster-configuration.ts';
 import { failOnProblems, newAddressProblems } from '../init/host-checks.ts';
-import { firstControlPlane, startFirstControlPlane } from '../init/init.ts';
+import { firstControlPlane } from '../init/init.ts';
 import { checkClusterNetwork, checkHost } from '../life-cycle/check-host.ts';
 import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
-import { checkUpHost, up } from '../up/up.ts';
-import { type BackupManifest, isBackupFile, readBackupFiles, readStoreSnapshot, verifyBackup } from './archive.ts';
-import { planRestore, type RestorePlan } from './restore-plan.ts';
-
-/** More revisions than a cluster writes after a backup. */
-const skippedRevisions = 1_000_000_000;
-/** Further revisions for each second since the backup, which puts a second restore of a file ahead of the first. */
-const skippedPerSecond = 100;
-const tokenTtlMs = 3_600_000;
+import { replaceStore, startReplacedStore } from '../store/replace-store.ts';
+import { checkUpHost } from '../up/up.ts';
+import { readStoreSnapshot } from './archive.ts';
+import { isBackupFile } from './backup-head.ts';
+import { type RestorePlan, verifyRestorable } from './restore-plan.ts';
 
 export interface RestoreOptions {
   file: string;
@@ -50,28 +43,25 @@ export interface RestoreOptions {
 export async function restore(options: RestoreOptions): Promise<string> {
   const { file } = options;
   const paths = clusterPaths(options.home);
-  const manifest = await verifyWholeBackup(file);
-  const plan = planRestore(manifest, await readBackupFiles(file), paths);
+  if (!existsSync(file)) throw new CliError(`there is no file ${file}`);
+  if (!(await isBackupFile(file)))
+    throw new CliError(
+      `${file} is not a file of "wherry backup". A snapshot has no keys, so it needs --in-place on a control plane of its cluster`,
+    );
+  const { manifest, plan } = await verifyRestorable(file, paths);
   failOnProblems(occupiedHostProblems(paths, plan));
   const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
   const progress = new Progress();
-  const ageSeconds = Math.max(0, Math.round((Date.now() - Date.parse(manifest.createdAt)) / 1000));
-  const unpack = (plane: ControlPlane): Promise<void> =>
-    progress.step('keys and store', async () => {
-      writeFiles(plan);
-      // The folder of the store is private, but the one around it is not.
-      mkdirSync(paths.state, { recursive: true });
-      await restoreStore(() => readStoreSnapshot(file), {
-        path: apiserverDataFolder(paths, plane),
-        initialCluster: { [plane.member]: [plane.peerUrl] },
-        skipRevisions: skippedRevisions + ageSeconds * skippedPerSecond,
-      });
-    });
+  const unpackAndStart = async (host: Host): Promise<void> => {
+    await progress.step('keys', async () => writeFiles(plan));
+    const data = { revision: manifest.revision, snapshot: () => readStoreSnapshot(file) };
+    await replaceStore(paths, host, { command: 'restore', data });
+    await startReplacedStore(paths, host, options);
+  };
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
     writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
-    await unpack(controlPlaneAt(0, hostname().toLowerCase()));
-    await up({ home: options.home, demo: false, controlPlanes: undefined });
+    await unpackAndStart(singleHost(1, plan.settings));
     return done;
   }
   const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
@@ -86,28 +76,17 @@ export async function restore(options: RestoreOptions): Promise<string> {
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   writeHost(paths, host);
-  await unpack(hostControlPlane(host));
-  const description = "The bootstrap token of the kubelet that 'wherry restore' started.";
-  await startFirstControlPlane(paths, host, { token: generateBootstrapToken(), ttlMs: tokenTtlMs, description });
+  await unpackAndStart(host);
   const { controlPlaneEndpoint: endpoint } = host.cluster;
   const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
-  return `${done}This host is its only control plane, ${host.nodeName}. Other control planes must be reset, and join again.\n${workers}`;
-}
-
-async function verifyWholeBackup(file: string): Promise<BackupManifest> {
-  if (!existsSync(file)) throw new CliError(`there is no file ${file}`);
-  if (!(await isBackupFile(file)))
-    throw new CliError(
-      `${file} is not a file of "wherry backup". Scheduled backups and snapshots have no keys; use "wherry etcd snapshot restore" for them`,
-    );
-  const manifest = await verifyBackup(file);
-  await snapshotStatus(readStoreSnapshot(file));
-  return manifest;
+  return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${workers}`;
 }
 
 function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): string[] {
   if (readHost(paths) !== undefined || hasStoreData(paths) || existsSync(join(paths.pki, 'ca.crt')))
-    return ['this host already has a cluster, or a part of one; if you no longer need it, run "wherry reset" first'];
+    return [
+      'this host already has a cluster, or a part of one; use --in-place to replace its store, or run "wherry reset" first if you no longer need it',
+    ];
   return [...files].flatMap(([path, content]) =>
     existsSync(path) && !readFileSync(path).equals(content)
       ? [`${path} differs from the file in the backup; move it away first`]

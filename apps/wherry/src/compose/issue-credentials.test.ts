@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { isStoreMissing } from '@wherry/store/first-start';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { issueCredentials } from './issue-credentials.ts';
 
@@ -55,6 +56,14 @@ test('keeps all files when it runs again', async () => {
       .sort()
       .map((name) => [name, name.includes('.') ? read(name) : '']),
   ).toEqual(before);
+});
+
+test('allows the apiservers to create their stores only in its first run', async () => {
+  const folder = join(root, 'apiserver-2/apiserver');
+  expect(isStoreMissing(folder)).toBe(false);
+  rmSync(folder, { recursive: true });
+  await issueCredentials(['apiserver-1', 'apiserver-2', '--', 'node-1', 'node-2'], root);
+  expect(isStoreMissing(folder)).toBe(true);
 });
 
 test('requires the names of the apiservers', async () => {

@@ -1,6 +1,8 @@
 import { copyFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
+import { allowFirstStart } from '@wherry/store/first-start';
+import { hasHadStore } from '../daemons/control-plane.ts';
 import { writeKubeconfigs } from '../host/kubeconfigs.ts';
 import { clusterPaths } from '../host/paths.ts';
 
@@ -30,6 +32,7 @@ export async function issueCredentials(
     return paths;
   };
   const controlPlane = folder('control-plane');
+  if (!hasHadStore(controlPlane)) for (const name of apiservers) allowFirstStart(join(root, name, 'apiserver'));
   const kubernetes = 'kubernetes.default.svc.cluster.local'.split('.');
   const inCluster = [1, 2, 3, 5].map((labels) => kubernetes.slice(0, labels).join('.'));
   const others = (process.env['EXTRA_SANS'] ?? '').split(',').filter((name) => name !== '');

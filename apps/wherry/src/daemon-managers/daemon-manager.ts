@@ -18,6 +18,8 @@ export interface DaemonManager {
   ensure(component: Component): Promise<string>;
   /** Restarts a daemon, so that it reads its files again. The result is false if the daemon does not exist. */
   restart(name: string): Promise<boolean>;
+  /** Stops a daemon until it is started again. The result is false if it was not running. */
+  stop(name: string): Promise<boolean>;
   /** Returns the daemons in start order: those with the given names, or all. */
   list(names?: readonly string[]): Promise<DaemonState[]>;
   logTail(name: string, lines?: number): Promise<string>;
@@ -39,8 +41,6 @@ export interface ServiceManager extends DaemonManager {
   /** Makes the host run `wherry maintain` of this installation at each boot, and regularly afterwards. */
   scheduleMaintenance(): Promise<void>;
   endMaintenance(): Promise<void>;
-  /** Stops a daemon until `ensure` or `restart` is called. The result is false if it was not running. */
-  stop(name: string): Promise<boolean>;
   /** Stops and unregisters a daemon, but keeps its log. A missing daemon is not an error. */
   remove(name: string): Promise<void>;
 }

@@ -21,6 +21,7 @@ async function waitFor(script: string, checks: number, limits: HealthLimits): Pr
   const daemons: DaemonManager = {
     ensure: async () => 'started',
     restart: async () => true,
+    stop: async () => true,
     list: async () => [{ name: 'kubelet', state: 'running', pid: child.pid, restarts: 0, command: [], health }],
     logTail: async () => 'the log',
   };

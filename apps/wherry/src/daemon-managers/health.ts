@@ -15,6 +15,8 @@ export interface HealthLimits {
   idleTimeoutMs?: number;
   /** Number of restarts after a crash that end the wait. With Infinity, only the time limits end it. */
   maxRestarts?: number;
+  /** Whether it is enough that the daemon still runs at the end of the wait. */
+  mayStayUnhealthy?: boolean;
 }
 
 /** Waits until a daemon is healthy. Throws an error with the end of its log as soon as it stays stopped. */
@@ -24,7 +26,7 @@ export async function waitUntilHealthy(
   limits: HealthLimits = {},
 ): Promise<void> {
   const failure = await waitForDaemon(daemons, name, () => healthProblem(health), limits);
-  if (failure === undefined) return;
+  if (failure === undefined || (limits.mayStayUnhealthy === true && !failure.hasStopped)) return;
   const { hasStopped, seconds, problem } = failure;
   const reason = hasStopped ? 'stopped' : `is not healthy after ${seconds} s: ${problem}`;
   const log = daemons.logFile?.(name) ?? 'its log';

@@ -29,6 +29,10 @@ export function processManager(paths: ClusterPaths, host?: Host): DaemonManager 
     const found = singleHost(controlPlanes, { cluster: defaultClusterConfiguration() }, '');
     return controlPlanes === 0 ? [] : hostDaemons(paths, found);
   };
+  const findRunning = (name: string) => {
+    const component = components().find((daemon) => daemon.name === name);
+    return component && findRunningDaemon(paths, component);
+  };
   return {
     ensure: async (component) => {
       const command = daemonCommandLine(component);
@@ -41,12 +45,16 @@ export function processManager(paths: ClusterPaths, host?: Host): DaemonManager 
       return running.command[1] === command[1] ? 'restarted' : `restarted; it was running from ${running.command[1]}`;
     },
     restart: async (name) => {
-      const component = components().find((daemon) => daemon.name === name);
-      const running = component && findRunningDaemon(paths, component);
+      const running = findRunning(name);
       if (running === undefined) return false;
       await stopProcess(running);
       startProcess(paths, name, running.command);
       return true;
+    },
+    stop: async (name) => {
+      const running = findRunning(name);
+      if (running !== undefined) await stopProcess(running);
+      return running !== undefined;
     },
     list: async (names) =>
       components()

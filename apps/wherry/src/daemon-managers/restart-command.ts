@@ -1,10 +1,13 @@
-import { type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
+import { type CommandSpec, defineCommand, duration, string, CliError } from '@wherry/command-line';
+import { withRequiredStore } from '../daemons/host-daemons.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
-import { clusterPaths } from '../host/paths.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
 import { prepareRestart } from '../maintenance/maintain.ts';
+import { requireStore } from '../store/missing-store.ts';
 import { selectServices, chooseServiceManager } from './choose-manager.ts';
+import type { DaemonState, ServiceManager } from './daemon-manager.ts';
 import { waitUntilHealthy } from './health.ts';
 
 export const restartCommand: CommandSpec = defineCommand({
@@ -27,17 +30,37 @@ address.`,
   run: async ({ flags, args, out }) => {
     requireRoot('wherry restart');
     const paths = clusterPaths(flags.home || undefined);
+    if (args.length === 0 || args.includes('apiserver')) requireStore(paths);
     const services = chooseServiceManager(paths);
     const chosen = await selectServices(services, args);
     using _lock = await lockHost(paths);
     await services.replaceSupervisor();
     if (args.length === 0 && (await withPlainErrors(() => prepareRestart(paths, out))) === 'restarted') return;
-    for (const daemon of chosen) {
-      await services.restart(daemon.name);
-      await withPlainErrors(() =>
-        waitUntilHealthy(services, daemon, { timeoutMs: flags.timeout, maxRestarts: Infinity }),
-      );
-      out(`${daemon.name} restarted\n`);
-    }
+    await withPlainErrors(() => restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out }));
   },
 });
+
+async function restartInOrder(
+  paths: ClusterPaths,
+  services: ServiceManager,
+  daemons: readonly DaemonState[],
+  { timeoutMs, out }: { timeoutMs: number; out: (text: string) => void },
+): Promise<void> {
+  for (const [index, daemon] of daemons.entries()) {
+    const { name, health, command } = daemon;
+    // The service of an older version lacks a flag.
+    const apiserver = name === 'apiserver' && withRequiredStore({ name, health, args: command.slice(2) });
+    if (apiserver && !apiserver.args.every((arg) => command.includes(arg))) await services.ensure(apiserver);
+    else await services.restart(name);
+    try {
+      await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
+    } catch (error) {
+      // Stopped daemons are started in any case, so that they work as soon as the cluster does.
+      for (const next of daemons.slice(index + 1)) if (next.state === 'stopped') await services.restart(next.name);
+      throw new CliError(
+        `${(error as Error).message}\nRun "${commandFor(paths, 'status')}" to see what the cluster lacks.`,
+      );
+    }
+    out(`${name} restarted\n`);
+  }
+}

@@ -43,7 +43,7 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
   const extraArgs = extraArgsOf(host, paths);
   const ruleFlags = proxyModeOf(host.cluster) === 'nftables' ? ['--pod-network-rules=nftables'] : [];
   return [
-    ...members.map((member) => apiserverComponent(paths, settings, member)),
+    ...members.map((member) => withRequiredStore(apiserverComponent(paths, settings, member))),
     ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
     ...replicas.map((_, index) => schedulerComponent(paths, index)),
     kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags]),
@@ -59,6 +59,11 @@ export function hostDaemon(paths: ClusterPaths, host: Host, name: string): Compo
   const component = hostDaemons(paths, host).find((daemon) => daemon.name === name);
   if (component === undefined) throw new Error(`${name} does not run on a ${host.role}`);
   return component;
+}
+
+/** Makes an apiserver refuse to start without its store. */
+export function withRequiredStore(apiserver: Component): Component {
+  return { ...apiserver, args: withExtraArgs(apiserver.args, [{ name: 'require-store', value: 'true' }]) };
 }
 
 /** Returns the path of the kubeconfig with the bootstrap token, which the kubelet uses to request its certificate. */

@@ -162,7 +162,7 @@ async function checkKubeletResolver(paths: ClusterPaths, host: Host | undefined,
 /** Checks the scheduled backups. Only root can read them, so other users get no findings. */
 async function checkScheduledBackups(paths: ClusterPaths): Promise<Finding[]> {
   if (process.getuid?.() !== 0) return [];
-  return (await checkBackups(chooseDaemonManager(paths), new Date())).map(({ directory, count, problem }) => ({
+  return (await checkBackups(paths, chooseDaemonManager(paths), new Date())).map(({ directory, count, problem }) => ({
     check: 'backups',
     ok: problem === undefined,
     fatal: false,

@@ -6,15 +6,6 @@ import { CliError } from '@wherry/command-line';
 /** Length of the SHA-256 checksum at the end of a snapshot file. */
 const hashBytes = 32;
 
-/**
- * Writes a snapshot to a file. The file has a temporary name until its checksum is verified.
- * @returns the size of the file
- * @throws {CliError} if the snapshot is incomplete; then no file remains
- */
-export function writeBackup(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
-  return writePrivateFile(path, verifiedSnapshot(chunks));
-}
-
 /** Yields the chunks of a snapshot from the etcd v3 API. Throws CliError at the end if its checksum is wrong. */
 export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   const hash = createHash('sha256');

@@ -46,6 +46,9 @@ const timeoutMessage = 'no answer in time';
  */
 const maxMessageBytes = 64 << 20;
 
+/** No endpoint has accepted a connection, so no request was sent. */
+export class NoMemberError extends CliError {}
+
 export class EtcdClient implements Disposable {
   readonly endpoints: readonly string[];
   readonly #tls: { ca: Buffer; key: Buffer; cert: Buffer };
@@ -114,7 +117,7 @@ export class EtcdClient implements Disposable {
       }
     }
     const reason = (failure as Error | undefined)?.message ?? 'no endpoint was given';
-    throw new CliError(`no member answers on ${this.endpoints.join(', ')}: ${reason}`);
+    throw new NoMemberError(`no member answers on ${this.endpoints.join(', ')}: ${reason}`);
   }
 
   /**

@@ -9,7 +9,7 @@ import { maintenanceService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
-import { writeBackup } from './backup-file.ts';
+import { verifiedSnapshot, writePrivateFile } from './backup-file.ts';
 import { EtcdClient } from './etcd-client.ts';
 import { formatBytes, formatMemberId, parseMemberId } from './output.ts';
 
@@ -104,7 +104,7 @@ test('a backup gets its final name only when it is complete', async () => {
   expect(createHash('sha256').update(bytes.subarray(0, -32)).digest()).toEqual(bytes.subarray(-32));
 
   const path = join(folder, 'half.db');
-  await expect(writeBackup(path, Readable.from([bytes.subarray(0, 1_000)]))).rejects.toThrow(
+  await expect(writePrivateFile(path, verifiedSnapshot(Readable.from([bytes.subarray(0, 1_000)])))).rejects.toThrow(
     'the received snapshot is incomplete or damaged',
   );
   expect(existsSync(path)).toBe(false);

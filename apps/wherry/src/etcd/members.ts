@@ -8,7 +8,7 @@ import {
   list,
   UsageError,
 } from '@wherry/command-line';
-import { etcdConnectionFlags, EtcdClient } from './etcd-client.ts';
+import { etcdConnectionFlags, EtcdClient, NoMemberError } from './etcd-client.ts';
 import { outputFlags, formatMemberId, type OutputTable, parseMemberId, printTable } from './output.ts';
 
 export type EtcdMember = DecodedMessage<typeof member>;
@@ -29,7 +29,13 @@ const listCommand = defineCommand({
   flags,
   run: async (invocation) => {
     using etcd = new EtcdClient(invocation.flags);
-    printTable(invocation, memberTable((await listEtcdMembers(etcd)).members));
+    const { members } = await listEtcdMembers(etcd).catch(async (error: unknown) => {
+      if (error instanceof NoMemberError) throw error;
+      const known = await etcd.call(clusterService.memberList, { linearizable: false });
+      invocation.err(`Warning: no majority has confirmed this list: ${(error as Error).message}`);
+      return known;
+    });
+    printTable(invocation, memberTable(members));
   },
 });
 

@@ -1,12 +1,15 @@
 import { createReadStream, statSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { resolve } from 'node:path';
+import { resolve, dirname } from 'node:path';
 import { CliError, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
-import { maintenanceService } from '@wherry/store/etcd-proto';
-import { isBackupFile, readStoreSnapshot, verifyBackup } from '../backup/archive.ts';
+import { readStoreSnapshot, verifyBackup } from '../backup/archive.ts';
+import { isBackupFile } from '../backup/backup-head.ts';
 import { controlPlaneAt } from '../daemons/control-plane.ts';
-import { writeBackup } from './backup-file.ts';
-import { etcdConnectionFlags, EtcdClient } from './etcd-client.ts';
+import { hostControlPlane, readHost } from '../host/host.ts';
+import { clusterPaths } from '../host/paths.ts';
+import { readStore } from '../store/read-store.ts';
+import { writePrivateFile } from './backup-file.ts';
+import { etcdConnectionFlags } from './etcd-client.ts';
 import { requireArguments } from './members.ts';
 import { outputFlags, formatBytes, formatMemberId, printTable } from './output.ts';
 
@@ -17,15 +20,10 @@ const saveCommand = defineCommand({
   flags: etcdConnectionFlags,
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
-    using etcd = new EtcdClient(invocation.flags);
-    const bytes = await writeBackup(resolve(invocation.io.cwd, file), snapshotChunks(etcd));
+    const bytes = await writePrivateFile(resolve(invocation.io.cwd, file), readStore(invocation.flags));
     invocation.out(`Snapshot saved at ${file} (${formatBytes(bytes)})\n`);
   },
 });
-
-export async function* snapshotChunks(etcd: EtcdClient): AsyncGenerator<Uint8Array, void, undefined> {
-  for await (const { blob } of etcd.stream(maintenanceService.snapshot, {})) yield blob;
-}
 
 const statusCommand = defineCommand({
   name: 'status',
@@ -74,7 +72,8 @@ same backup file and the same --initial-cluster, and start the apiservers with t
     if (flags['data-dir'] === '') throw new UsageError('--data-dir is required');
     const { restoreStore } = await import('@wherry/store/backup');
     const path = resolve(io.cwd, flags['data-dir']);
-    const initialCluster = parseInitialCluster(flags['initial-cluster']);
+    const initialCluster =
+      flags['initial-cluster'].length > 0 ? parseInitialCluster(flags['initial-cluster']) : thisHostAlone(path);
     const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
     const read = await withCliErrors(openSnapshot(resolve(io.cwd, file)));
     const { revision, totalKeys } = await withCliErrors(restoreStore(read, options));
@@ -83,19 +82,23 @@ same backup file and the same --initial-cluster, and start the apiservers with t
 });
 
 /** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
-async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
+export async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
   // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
   if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
   await verifyBackup(path);
   return () => readStoreSnapshot(path);
 }
 
+/** Returns the member of this host. With --home, the data directory is HOME/state/apiserver. */
+function thisHostAlone(dataDirectory: string): Record<string, string[]> {
+  const custom = clusterPaths(resolve(dataDirectory, '../..'));
+  const host = readHost(custom.state === dirname(dataDirectory) ? custom : clusterPaths());
+  const { member, peerUrl } = host === undefined ? controlPlaneAt(0, hostname().toLowerCase()) : hostControlPlane(host);
+  return { [member]: [peerUrl] };
+}
+
 /** @throws {UsageError} if an entry is not `name=URL` */
 function parseInitialCluster(texts: readonly string[]): Record<string, string[]> {
-  if (texts.length === 0) {
-    const { member, peerUrl } = controlPlaneAt(0, hostname().toLowerCase());
-    return { [member]: [peerUrl] };
-  }
   const members: Record<string, string[]> = {};
   for (const text of texts) {
     const [, name = '', url = ''] = /^([^=]+)=(.*)$/.exec(text) ?? [];

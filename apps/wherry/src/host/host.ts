@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { hostOfUrl, joinHostPort, writeFileAtomicallySync } from '@wherry/basics';
 import { type ControlPlane, listControlPlanes } from '../daemons/control-plane.ts';
 import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
+import type { HostBackup } from '../settings/backup-settings.ts';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import type { ClusterPaths } from './paths.ts';
 
@@ -26,6 +27,7 @@ export interface Host {
   cluster: ClusterConfiguration;
   /** Additional flags of this host's kubelet. Those of the other daemons are in `cluster`. */
   kubeletExtraArgs?: ExtraArg[] | undefined;
+  hostBackup?: HostBackup | undefined;
   /** Initial configuration of the host's store member, which its apiserver needs at every start. */
   store?: { initialCluster: string[]; state: 'new' | 'existing' } | undefined;
   /** Only in a cluster of `wherry up`: the number of its control planes, which all listen on the loopback address. */

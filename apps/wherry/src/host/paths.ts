@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { shellWord } from '@wherry/basics';
 
 /** Folders and files of a cluster on this host. */
 export interface ClusterPaths {
@@ -52,4 +53,9 @@ export function clusterPaths(folder?: string): ClusterPaths {
  */
 export function cgroupRootOf({ home }: Pick<ClusterPaths, 'home'>): string | undefined {
   return home === defaultHome ? undefined : `/wherry_${createHash('sha256').update(home).digest('hex').slice(0, 8)}`;
+}
+
+/** Returns a `wherry` command for the user to run, with the --home of this cluster if it has one. */
+export function commandFor({ home }: Pick<ClusterPaths, 'home'>, args: string): string {
+  return home === defaultHome ? `wherry ${args}` : `wherry ${args} --home=${shellWord(home)}`;
 }

@@ -6,7 +6,7 @@ import { CliError } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
 import { readUpRuntime } from '../runtimes/choose-runtime.ts';
-import type { Settings } from '../settings/settings.ts';
+import { type Settings, settingsOf } from '../settings/settings.ts';
 import { type Host, readHost } from './host.ts';
 import { chooseAddresses } from './node-addresses.ts';
 import { defaultDockerEndpoint, type ClusterPaths } from './paths.ts';
@@ -58,8 +58,8 @@ export function readUpSettings(paths: ClusterPaths): Settings {
   }
 }
 
-export function writeUpSettings(paths: ClusterPaths, { cluster, kubeletExtraArgs }: Settings): void {
-  writeFileAtomicallySync(upSettingsPath(paths), `${JSON.stringify({ cluster, kubeletExtraArgs }, null, 2)}\n`);
+export function writeUpSettings(paths: ClusterPaths, settings: Settings): void {
+  writeFileAtomicallySync(upSettingsPath(paths), `${JSON.stringify(settingsOf(settings), null, 2)}\n`);
 }
 
 export const upSettingsFile = 'settings.json';

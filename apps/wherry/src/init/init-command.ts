@@ -48,7 +48,7 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
     token: string('Bootstrap token with which other hosts join (default: a random token)'),
     'token-ttl': duration('Lifetime of the bootstrap token; 0 for no expiration', 24 * 3_600_000),
     'backup-interval': string(
-      'Interval of scheduled backups on every control plane, such as 12h (default: no scheduled backups)',
+      'Interval of scheduled backups on every control plane, which contain the keys of the cluster; 0 for none (default 24h)',
     ),
     'backup-retention': int('Number of scheduled backups to keep on each control plane', 5),
     'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),

@@ -53,6 +53,7 @@ export interface HostDefaults {
   runtimeEndpoint: string;
 }
 
+const defaultBackupInterval = '24h';
 const defaultTtlMs = 24 * 3_600_000;
 
 /** Combines the options. Flags take precedence over the configuration file, and the file over the defaults. */
@@ -115,6 +116,7 @@ export function certificateKeyProblems(key: string | undefined): string[] {
 
 function clusterFromFlags(flags: InitFlags, given: ClusterConfiguration): ClusterConfiguration {
   const { podNetwork, backup } = given;
+  const interval = flags.backupInterval ?? backup?.interval ?? defaultBackupInterval;
   return removeEmptyFields({
     ...withNetworkFlags(given, flags),
     controlPlaneEndpoint: flags.controlPlaneEndpoint ?? given.controlPlaneEndpoint,
@@ -122,7 +124,7 @@ function clusterFromFlags(flags: InitFlags, given: ClusterConfiguration): Cluste
     apiServer: { ...given.apiServer, certSANs: [...(given.apiServer?.certSANs ?? []), ...(flags.certSans ?? [])] },
     backup: {
       ...backup,
-      interval: flags.backupInterval ?? backup?.interval,
+      interval: parseDuration(interval) === 0 ? undefined : interval,
       retention: flags.backupRetention ?? backup?.retention,
     },
   });

@@ -42,7 +42,14 @@ export async function init(options: InitOptions): Promise<string> {
   const addresses = chooseAddresses(options.cluster.networking, givenIps);
   const { nodeIp } = addresses;
   const cluster = withoutOwnEndpoint(options.cluster, nodeIp);
-  const host = firstControlPlane({ ...options, ...addresses, followsAddress: givenIps.length === 0, cluster });
+  const hostBackup = { keys: true, directory: cluster.backup?.directory } as const;
+  const host = firstControlPlane({
+    ...options,
+    ...addresses,
+    hostBackup,
+    followsAddress: givenIps.length === 0,
+    cluster,
+  });
   failOnProblems(addressesInRanges(host, 'choose other ranges with --pod-network-cidr and --service-cidr'));
   const progress = new Progress();
   const warnings = await checkHost('init', { ...options, ...host });
@@ -70,12 +77,12 @@ export async function init(options: InitOptions): Promise<string> {
 /** Describes a host that is the only member of its store. */
 export function firstControlPlane(
   options: NodeAddresses &
-    Pick<Host, 'nodeName' | 'followsAddress' | 'runtimeEndpoint' | 'kubeletExtraArgs' | 'cluster'>,
+    Pick<Host, 'nodeName' | 'followsAddress' | 'runtimeEndpoint' | 'kubeletExtraArgs' | 'cluster' | 'hostBackup'>,
 ): Host {
   const { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs, cluster } = options;
   const store = { initialCluster: [`${nodeName}=${hostControlPlane(options).peerUrl}`], state: 'new' as const };
   const node = { nodeName, nodeIp, secondaryNodeIp, followsAddress, runtimeEndpoint, kubeletExtraArgs };
-  return { role: 'control-plane', ...node, cluster, store, complete: false };
+  return { role: 'control-plane', ...node, cluster, hostBackup: options.hostBackup, store, complete: false };
 }
 
 interface FirstStart {

@@ -10,7 +10,6 @@ import { apiPort } from '../init/cluster-configuration.ts';
 import { runAsMember } from '../life-cycle/join-store.ts';
 import {
   hostAdminClient,
-  hasStoreData,
   labelControlPlane,
   prepareControlPlane,
   startControllers,
@@ -36,7 +35,7 @@ export async function joinControlPlane(context: SetupContext, servers: readonly 
   let joined = context;
   await startDaemon(context, hostDaemon(paths, host, plane.name), async () => {
     const access = { pki: paths.pki, endpoints: await otherStoreEndpoints(admin, host.nodeIp) };
-    return runAsMember(access, { plane, mayReuse: hasStoreData(paths) }, (others) => {
+    return runAsMember(access, { paths, plane }, (others) => {
       // The member list is stored, because the flags of a member must stay the same at every start.
       const initialCluster = [...others, `${plane.member}=${plane.peerUrl}`];
       joined = { ...context, host: { ...host, store: host.store ?? { initialCluster, state: 'existing' } } };

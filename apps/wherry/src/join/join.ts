@@ -45,7 +45,8 @@ export async function join(options: JoinOptions): Promise<string> {
     followsAddress: givenIps.length === 0,
   };
   const node = { role, nodeName, ...addresses, runtimeEndpoint, kubeletExtraArgs };
-  const host: Host = { ...node, cluster, store: readHost(paths)?.store, complete: false };
+  const hostBackup = role === 'control-plane' ? ({ keys: true } as const) : undefined;
+  const host: Host = { ...node, cluster, hostBackup, store: readHost(paths)?.store, complete: false };
   failOnProblems([
     ...rangeConflicts(cluster, hostNetworks(), rangeConflictFix),
     ...(await nodeNameConflict(bootstrap, host)),

@@ -14,6 +14,7 @@ import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
 import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../init/host-checks.ts';
 import { readRegistriesFile } from '../runtimes/registries-file.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../settings/proxy-mode.ts';
+import { requireStore } from '../store/missing-store.ts';
 import { hasStoreData } from './start-control-plane.ts';
 
 const leftoverStoreMessage =
@@ -35,6 +36,7 @@ type CheckedHost = NodeAddresses &
 export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Promise<string[]> {
   const { paths, role, nodeName, nodeIp, runtimeEndpoint } = options;
   const existing = readHost(paths);
+  requireStore(paths);
   failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
   if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
   readRegistriesFile(paths);

@@ -1,9 +1,11 @@
 import { retry } from '@wherry/basics';
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
-import type { ControlPlane } from '../daemons/control-plane.ts';
+import { allowFirstStart, containsStore } from '@wherry/store/first-start';
+import { apiserverDataFolder, type ControlPlane } from '../daemons/control-plane.ts';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { listEtcdMembers, type EtcdMember, isMemberStarted } from '../etcd/members.ts';
 import { formatMemberId } from '../etcd/output.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 
 const timeoutMs = 60_000;
 const retryMs = 200;
@@ -16,16 +18,18 @@ export interface StoreAccess {
 
 /**
  * Adds an apiserver to an existing store: as a learner, which is promoted when it has caught up.
- * @param mayReuse whether a member with the same peer URL is used again, because its data is still on this host
  * @param run starts the apiserver; it receives the other members as `name=peerURL`
  * @returns the result of `run`, with the ID of the member
  */
 export async function runAsMember(
   access: StoreAccess,
-  { plane, mayReuse }: { plane: ControlPlane; mayReuse: boolean },
+  { paths, plane }: { paths: ClusterPaths; plane: ControlPlane },
   run: (others: string[]) => Promise<string>,
 ): Promise<string> {
-  const { member, others } = await joinStore(access, plane, mayReuse);
+  const folder = apiserverDataFolder(paths, plane);
+  const hasData = containsStore(folder);
+  const { member, others } = await joinStore(access, plane, hasData);
+  if (!hasData) allowFirstStart(folder);
   const result = await run(others);
   if (member.isLearner) await promoteStoreMember(access, member);
   return `${result}, member ${formatMemberId(member.id)}`;

@@ -1,17 +1,16 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
-import { countControlPlanes } from '../daemons/control-plane.ts';
+import { allowFirstStart, containsStore } from '@wherry/store/first-start';
+import { apiserverDataFolder, hasHadStore } from '../daemons/control-plane.ts';
 import { hostDaemon } from '../daemons/host-daemons.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
 import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../host/host.ts';
 import { writeKubeconfigs } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../init/cluster-configuration.ts';
-import { mountPoints } from '../reset/mounts.ts';
-import { listEntries } from '../reset/remove-folder.ts';
 import { runAsMember } from './join-store.ts';
 import { startDaemon, type SetupContext, runDaemon, startDaemons } from './start-daemons.ts';
 
@@ -23,6 +22,8 @@ export async function prepareControlPlane(
   { paths, host, progress }: SetupContext,
   apiservers: readonly string[] = [],
 ): Promise<void> {
+  // This comes first, because the kubeconfigs show later commands that the host must have a store.
+  if (!hasHadStore(paths) && !hasStoreData(paths)) allowFirstStart(apiserverDataFolder(paths, { name: 'apiserver' }));
   await progress.step('certificates and kubeconfigs', async () => {
     const now = new Date();
     const { ca } = await ensureControlPlaneCertificates(paths, host, now);
@@ -53,12 +54,12 @@ export async function startControlPlane(context: SetupContext): Promise<void> {
   const { paths, host } = context;
   const planes = controlPlanesOf(host).map((plane) => ({ plane, component: hostDaemon(paths, host, plane.name) }));
   // Apiservers that have data are started together, because none of them becomes ready before the store has a quorum.
-  const results: string[] = [];
-  for (const { component } of planes.slice(0, countControlPlanes(paths)))
-    results.push(await runDaemon(context, component));
+  const results = new Map<string, string>();
+  for (const { plane, component } of planes)
+    if (containsStore(apiserverDataFolder(paths, plane))) results.set(plane.name, await runDaemon(context, component));
   for (const [index, { plane, component }] of planes.entries()) {
-    const run = async (): Promise<string> => results[index] ?? (await runDaemon(context, component));
-    await startDaemon(context, component, index === 0 ? run : () => runAsMember(paths, { plane, mayReuse: true }, run));
+    const run = async (): Promise<string> => results.get(plane.name) ?? (await runDaemon(context, component));
+    await startDaemon(context, component, index === 0 ? run : () => runAsMember(paths, { paths, plane }, run));
   }
   await startControllers(context);
 }
@@ -87,9 +88,7 @@ export function readCaCertificate(paths: ClusterPaths): string {
 }
 
 export function hasStoreData(paths: ClusterPaths): boolean {
-  const folder = join(paths.state, 'apiserver');
-  // A mounted disk stays mounted after `wherry reset`, so an empty folder does not count as data.
-  return existsSync(folder) && listEntries(folder, mountPoints()).length > 0;
+  return containsStore(apiserverDataFolder(paths, { name: 'apiserver' }));
 }
 
 /** Returns the address for new hosts, as `host:port`: the load balancer in front of the apiservers, or this host. */

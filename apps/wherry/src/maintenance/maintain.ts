@@ -1,4 +1,5 @@
 import { CliError, throwCollected } from '@wherry/command-line';
+import { backUpIfDue } from '../backup/scheduled-backup.ts';
 import { renewCertificate } from '../certs/renew-certificates.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
@@ -44,6 +45,7 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date)
     // The wait is short, because a daemon may need others that have not got their new certificates yet.
     await waitUntilHealthy(daemons, daemon, { idleTimeoutMs: 30_000, maxRestarts: Infinity }).catch(collect);
   }
+  await backUpIfDue(paths, host, print).catch(collect);
   throwCollected(failures);
 }
 

@@ -1,4 +1,5 @@
 import { statSync } from 'node:fs';
+import { isBackupDue } from '../backup/schedule.ts';
 import { certificatePath, findCertificates, type FoundCertificate } from '../certs/find-certificates.ts';
 import { dueCertificates } from '../certs/renewal-plan.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
@@ -15,6 +16,7 @@ const restartGraceMs = 86_400_000;
 export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<boolean> {
   const host = findCompleteHost(paths);
   if (host === undefined) return false;
+  if (await isBackupDue(paths, host, now)) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   return daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now).length > 0;
 }

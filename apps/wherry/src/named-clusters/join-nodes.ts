@@ -80,6 +80,8 @@ export async function joinNodes(
 async function initNode(cluster: NamedCluster, node: LocalNode): Promise<string[]> {
   // All nodes are on one bridge, so their pods need no tunnels.
   const flags = ['--pod-network-backend=host-gw', `--apiserver-cert-extra-sans=${cluster.apiAddress}`];
+  // As with `up` on one host, there are scheduled backups only on request.
+  if (cluster.record.settings.cluster.backup === undefined) flags.push('--backup-interval=0');
   const documents = [cluster.record.settings.cluster, hostConfiguration(cluster, 'InitConfiguration')];
   const warnings = await runSetup(cluster, node, ['init', ...flags, `--token-ttl=${tokenTtlMs / 1000}s`], documents);
   await buildImages(node);

@@ -1,5 +1,5 @@
-import { createInterface } from 'node:readline/promises';
-import { bool, CliError, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
+import { bool, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
+import { confirm } from '../host/confirm.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
@@ -16,6 +16,8 @@ A control plane first removes its member from the store. Then the daemons, conta
 kernel settings, certificates and files are removed. The data of PersistentVolumes is kept; the command lists the
 directories with this data, and the claims that they belong to.
 
+If no majority of the store answers, a control plane leaves a backup, or else its store and keys, and prints the path.
+
 --container-runtime is only used if the record of this host is missing or damaged.
 
 The Node object stays in the cluster. Delete it with "kubectl delete node NAME".`,
@@ -29,7 +31,7 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
   run: async ({ flags, io }) => {
     requireRoot('wherry reset');
     const paths = clusterPaths(flags.home || undefined);
-    if (!flags.force && !flags.yes) await confirm(io, paths.home, flags['delete-volumes']);
+    if (!flags.force && !flags.yes) await confirmReset(io, paths.home, flags['delete-volumes']);
     const runtimeEndpoint = givenRuntime(flags);
     await withPlainErrors(() =>
       reset({ paths, customHome: flags.home !== '', runtimeEndpoint, deleteVolumes: flags['delete-volumes'] }),
@@ -37,20 +39,8 @@ The Node object stays in the cluster. Delete it with "kubectl delete node NAME".
   },
 });
 
-/** @throws {CliError} unless the user confirms */
-async function confirm(io: Io, home: string, deleteVolumes: boolean): Promise<void> {
-  if (io.stdin.isTTY !== true)
-    throw new CliError(
-      'cannot prompt for confirmation, because standard input is not a terminal; use --force to reset this host',
-    );
-  const lines = createInterface({ input: io.stdin, output: io.stderr });
-  try {
-    const volumes = deleteVolumes
-      ? 'and deletes the data of its PersistentVolumes'
-      : 'and keeps the data of its PersistentVolumes';
-    const answer = await lines.question(`This removes Wherry from this host (${home}) ${volumes}. Continue? [y/N]: `);
-    if (!/^y(es)?$/i.test(answer.trim())) throw new CliError('reset canceled; nothing was changed');
-  } finally {
-    lines.close();
-  }
+function confirmReset(io: Io, home: string, deleteVolumes: boolean): Promise<void> {
+  const volumes = `${deleteVolumes ? 'deletes' : 'keeps'} the data of its PersistentVolumes`;
+  const question = `This removes Wherry from this host (${home}) and ${volumes}. Continue?`;
+  return confirm(io, 'reset', question, 'use --force to reset this host');
 }

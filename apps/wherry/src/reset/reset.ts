@@ -1,13 +1,18 @@
+import { existsSync } from 'node:fs';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
+import { hasHadStore } from '../daemons/control-plane.ts';
 import { lockHost } from '../host/host-lock.ts';
-import { hostControlPlane, type Host, readHost, knownStoreEndpoints } from '../host/host.ts';
+import { hostControlPlane, type Host, readHost, knownStoreEndpoints, hostRecordPath } from '../host/host.ts';
 import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
+import { upSettingsPath } from '../host/single-host.ts';
 import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
+import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
 import { answeringRuntime, readUpRuntime } from '../runtimes/choose-runtime.ts';
+import { keepLastCopy } from './keep-last-copy.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from './leave-store.ts';
 import type { RemovalOptions } from './remove-files.ts';
 
@@ -37,11 +42,15 @@ export async function reset(options: ResetOptions): Promise<void> {
     }
   };
   let others: string[] = [];
+  // Without a record, the host may be one of `up`, which has no other hosts to ask.
+  const isMember = host?.complete ?? (existsSync(hostRecordPath(paths)) || !existsSync(upSettingsPath(paths)));
+  let mayHaveLastCopy = isMember && (hasHadStore(paths) || hasStoreData(paths));
   if (host?.role === 'control-plane' && host.store !== undefined) {
     const leaving = async (): Promise<string> => {
       const access = { pki: paths.pki, endpoints: knownStoreEndpoints(host), 'command-timeout': storeTimeoutMs };
       const left = await leaveStore(access, leavingMember(host));
       others = left.others;
+      mayHaveLastCopy = false;
       return left.done;
     };
     const remedy = `if the cluster has other control planes, run "wherry etcd member remove" on one of them for the member at ${hostControlPlane(host).peerUrl}`;
@@ -64,7 +73,13 @@ export async function reset(options: ResetOptions): Promise<void> {
     failures.push(
       `containers: no container runtime answers on ${runtimeEndpoint}; start it and run "wherry reset" again`,
     );
+  let kept = '';
+  if (failures.length === 0 && mayHaveLastCopy)
+    await step('copy of the store and the keys', async () => {
+      kept = `\n${await keepLastCopy(paths, printWarning)}`;
+    });
   if (failures.length === 0) await removeClusterFiles(step, 'reset', options);
+  process.stdout.write(kept);
   if (failures.length > 0)
     throw new CliError(
       `the reset is incomplete; fix these problems and run "wherry reset" again\n${failures.join('\n')}`,

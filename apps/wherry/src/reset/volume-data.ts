@@ -141,7 +141,7 @@ export function formatLeftovers({ volumes, others }: Leftovers, command: string)
   return [
     section(`The data of these volumes is kept. "${command} --delete-volumes" deletes it:`, kept.map(lineOf)),
     section('A file system is mounted in these volumes, so only you can delete their data:', mounted.map(lineOf)),
-    section('The scheduled backups of the cluster are kept:', others.filter(isBackupFolder)),
+    section('The backups of the cluster are kept. They may contain its keys:', others.filter(isBackupFolder)),
     section(
       'These files do not belong to Wherry and are kept:',
       others.filter((path) => !isBackupFolder(path)),

@@ -4,6 +4,7 @@ import { Progress } from '../host/progress.ts';
 import { configurationProblems } from '../init/cluster-configuration.ts';
 import { failOnProblems } from '../init/host-checks.ts';
 import { checkProxyChange } from '../life-cycle/check-host.ts';
+import { requireStore } from '../store/missing-store.ts';
 import { changedFixedFields, isSameSettings } from './change-settings.ts';
 import { extraArgsProblems } from './extra-args.ts';
 import type { SettingsTarget } from './host-target.ts';
@@ -22,7 +23,7 @@ export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): 
  */
 export async function applySettings(target: SettingsTarget, current: Settings, wanted: Settings): Promise<string> {
   const isClusterChange = !isSameSettings(current.cluster, wanted.cluster);
-  if (isClusterChange && target.host.role === 'worker')
+  if ((isClusterChange || wanted.hostBackup !== undefined) && target.host.role === 'worker')
     throw new CliError(
       'this host is a worker, so only settings of its kubelet can be changed here; use a control plane',
     );
@@ -36,6 +37,7 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   await checkProxyChange(target.host.cluster, wanted.cluster);
   const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
   const changed = changedDaemons(before, after);
+  if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
   failOnProblems(await findFlagProblems(changed, extraArgsOf(wanted, target.paths)));
   const progress = new Progress();
   const restarted = await replaceDaemons(before, after, (component) =>

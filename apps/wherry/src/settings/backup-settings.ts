@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { parseDuration } from '@wherry/basics';
 import type { ExtraArg } from './extra-args.ts';
 
@@ -7,6 +8,15 @@ export interface BackupConfiguration {
   interval?: string | undefined;
   /** Number of backups to keep on each host. */
   retention?: number | undefined;
+  directory?: string | undefined;
+}
+
+/**
+ * Makes the scheduled backups of one host complete files of `wherry backup`. They contain the keys of the cluster, so
+ * this setting is stored only on the host, where no client of the API can change it.
+ */
+export interface HostBackup {
+  keys: true;
   directory?: string | undefined;
 }
 
@@ -26,9 +36,18 @@ export function backupProblems({ interval, retention, directory }: BackupConfigu
   return problems;
 }
 
-/** Returns the flags of the apiserver for scheduled backups. */
-export function backupArgs(backup: BackupConfiguration | undefined, defaultDirectory: string): ExtraArg[] {
+/**
+ * Returns the flags of the apiserver for scheduled backups without keys. A host that makes complete backups needs them
+ * only for a directory that the cluster names and the host has not chosen.
+ */
+export function backupArgs(
+  backup: BackupConfiguration | undefined,
+  hostBackup: HostBackup | undefined,
+  defaultDirectory: string,
+): ExtraArg[] {
   if (backup?.interval === undefined) return [];
+  const complete = hostBackup && resolve(hostBackup.directory ?? defaultDirectory);
+  if (complete !== undefined && resolve(backup.directory ?? complete) === complete) return [];
   const { interval, retention, directory = defaultDirectory } = backup;
   return [
     { name: 'backup-dir', value: directory },

@@ -1,7 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '@wherry/command-line';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
-import type { BackupConfiguration } from './backup-settings.ts';
 import type { ExtraArg } from './extra-args.ts';
 import type { Settings } from './settings.ts';
 import { removeEmptyFields } from './without-empty.ts';
@@ -12,14 +11,15 @@ import { removeEmptyFields } from './without-empty.ts';
 export function setSettings(settings: Settings, assignments: readonly string[]): Settings {
   const replaced = new Set<string>();
   let result = settings;
-  for (const text of assignments) {
+  // A directory is chosen for backups with keys only if these are enabled before.
+  const rank = (text: string): number => (text.startsWith('backup.keys=') ? 0 : 1);
+  for (const text of assignments.toSorted((a, b) => rank(a) - rank(b))) {
     const at = text.indexOf('=');
     if (at < 1) throw new UsageError(`${JSON.stringify(text)} is not NAME=VALUE`);
     const { section, name } = parseName(text.slice(0, at));
     const value = text.slice(at + 1);
     if (section === 'backup') {
-      const backup = { ...result.cluster.backup, [name]: name === 'retention' ? Number(value) : value };
-      result = withCluster(result, { backup });
+      result = setBackupField(result, name, value);
       continue;
     }
     const key = `${section}.${name}`;
@@ -36,10 +36,9 @@ export function unsetSettings(settings: Settings, names: readonly string[]): Set
   for (const text of names) {
     const before = result;
     const { section, name } = parseName(text === 'backup' ? 'backup.interval' : text);
-    if (section === 'backup') {
-      const { [name as keyof BackupConfiguration]: _, ...others } = result.cluster.backup ?? {};
-      result = withCluster(result, { backup: text === 'backup' ? undefined : others });
-    } else {
+    if (text === 'backup') result = withCluster(setBackupField(result, 'directory', undefined), { backup: undefined });
+    else if (section === 'backup') result = setBackupField(result, name, undefined);
+    else {
       const args = readArgs(result, section);
       result = writeArgs(
         result,
@@ -51,6 +50,25 @@ export function unsetSettings(settings: Settings, names: readonly string[]): Set
       throw new UsageError(`${text} is not set; "wherry settings" shows all settings`);
   }
   return result;
+}
+
+/** Takes a configuration that the owner gave on this host. If it changes the directory, backups with keys move too. */
+export function withGivenCluster({ cluster, hostBackup }: Settings, given: ClusterConfiguration): Settings {
+  const directory = given.backup?.directory;
+  const hasMoved = hostBackup !== undefined && directory !== cluster.backup?.directory;
+  return { cluster: given, hostBackup: hasMoved ? { ...hostBackup, directory } : hostBackup };
+}
+
+function setBackupField(settings: Settings, name: string, value: string | undefined): Settings {
+  const { cluster, hostBackup } = settings;
+  if (name === 'keys') {
+    if (value !== undefined && value !== 'true' && value !== 'false')
+      throw new UsageError(`backup.keys: ${JSON.stringify(value)} is not true or false`);
+    return { ...settings, hostBackup: value === 'true' ? { ...hostBackup, keys: true } : undefined };
+  }
+  const backup = { ...cluster.backup, [name]: name === 'retention' && value !== undefined ? Number(value) : value };
+  const changed = withCluster(settings, { backup });
+  return name === 'directory' && hostBackup ? { ...changed, hostBackup: { ...hostBackup, directory: value } } : changed;
 }
 
 const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint'] as const;
@@ -69,7 +87,7 @@ export function isSameSettings(a: unknown, b: unknown): boolean {
 /** Daemons whose flags can be set, with their names in `wherry settings set DAEMON.FLAG=VALUE`. `etcd` is the store. */
 const flagSections = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'etcd'] as const;
 type FlagSection = (typeof flagSections)[number];
-const backupFields = ['interval', 'retention', 'directory'];
+const backupFields = ['interval', 'retention', 'directory', 'keys'];
 
 function parseName(text: string): { section: FlagSection | 'backup'; name: string } {
   const [, section = '', name = ''] = /^([^.]+)\.(?:--)?(.+)$/.exec(text) ?? [];

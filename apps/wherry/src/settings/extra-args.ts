@@ -17,6 +17,7 @@ const node = 'use the flags of "wherry init" and "wherry join"';
 const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = {
   apiserver: {
     'data-dir': fixed,
+    'require-store': 'an apiserver without its store would start an empty cluster',
     'etcd-name': fixed,
     'etcd-initial-cluster': fixed,
     'etcd-initial-cluster-state': fixed,

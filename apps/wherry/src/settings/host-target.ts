@@ -1,5 +1,5 @@
 import { configMaps, nodes } from '@wherry/api';
-import { RestClient } from '@wherry/client';
+import { RestClient, isTemporaryFailure } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../bootstrap/bootstrap-objects.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
@@ -9,16 +9,19 @@ import { hostDaemons } from '../daemons/host-daemons.ts';
 import { controlPlaneLabel, type Host, writeHost, isSingleHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { Progress } from '../host/progress.ts';
 import { requireHost, writeUpSettings } from '../host/single-host.ts';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
 import { parseClusterConfiguration } from '../init/configuration-file.ts';
 import { isSameSettings } from './change-settings.ts';
 import type { RunDaemon } from './replace-daemons.ts';
-import type { Settings } from './settings.ts';
+import { type Settings, settingsOf } from './settings.ts';
 
 const namespace = 'kube-system';
 /** Number of restarts after which new settings count as failed. A daemon with invalid flags exits immediately. */
 const maxRestarts = 2;
+/** A daemon may not become healthy while the cluster is down, whatever its settings are. */
+const withoutCluster = { idleTimeoutMs: 15_000, mayStayUnhealthy: true };
 
 /** Access to the settings of a host and its cluster. */
 export interface SettingsTarget {
@@ -42,27 +45,38 @@ export interface SettingsTarget {
 export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
   const host = requireHost(paths);
   const manager = chooseDaemonManager(paths, host);
+  const progress = new Progress();
+  let isClusterDown = false;
+  const readCluster = (): Promise<ClusterConfiguration> =>
+    orWithoutCluster(readClusterConfiguration(paths), () => {
+      isClusterDown = true;
+      progress.warn('the cluster does not answer, so these are the settings in the files of this host');
+      return host.cluster;
+    });
   return {
     paths,
     host,
-    read: async () => ({
-      cluster: isSingleHost(host) ? host.cluster : await readClusterConfiguration(paths),
-      kubeletExtraArgs: host.kubeletExtraArgs,
-    }),
-    daemons: ({ cluster, kubeletExtraArgs }) => hostDaemons(paths, { ...host, cluster, kubeletExtraArgs }),
+    read: async () => ({ ...settingsOf(host), cluster: isSingleHost(host) ? host.cluster : await readCluster() }),
+    daemons: (settings) => hostDaemons(paths, { ...host, ...settingsOf(settings) }),
     run: async (component) => {
       await manager.ensure(component);
-      await waitUntilHealthy(manager, component, { maxRestarts });
+      await waitUntilHealthy(manager, component, { maxRestarts, ...(isClusterDown ? withoutCluster : {}) });
     },
-    save: async ({ cluster, kubeletExtraArgs }) => {
-      if (isSingleHost(host)) return writeUpSettings(paths, { cluster, kubeletExtraArgs });
-      writeHost(paths, { ...host, cluster, kubeletExtraArgs });
-      if (host.role === 'control-plane') await saveClusterConfiguration(paths, cluster);
+    save: async (settings) => {
+      if (isSingleHost(host)) return writeUpSettings(paths, settings);
+      writeHost(paths, { ...host, ...settingsOf(settings) });
+      if (host.role === 'worker') return;
+      if (!isClusterDown) return await saveClusterConfiguration(paths, settings.cluster);
+      if (isSameSettings(settings.cluster, host.cluster)) return;
+      // The change may have repaired the apiserver. Settings that this host has not seen yet are not overwritten.
+      const stored = await orWithoutCluster(readClusterConfiguration(paths), () => undefined);
+      if (isSameSettings(stored, host.cluster)) await saveClusterConfiguration(paths, settings.cluster);
+      else progress.warn('only this host has the change; run the command again when the cluster answers');
     },
     otherHosts: async (daemons) => {
       if (isSingleHost(host)) return [];
       await using client = openHostClient(paths);
-      const { items } = await client.resource(nodes).list();
+      const { items } = await orWithoutCluster(client.resource(nodes).list(), () => ({ items: [] }));
       const isEverywhere = daemons.includes('kube-proxy');
       return items
         .filter(({ metadata }) => isEverywhere || metadata.labels?.[controlPlaneLabel] !== undefined)
@@ -78,7 +92,17 @@ export async function readClusterConfiguration(paths: ClusterPaths): Promise<Clu
   return parseClusterConfiguration(data?.[clusterConfigurationKey]);
 }
 
-async function saveClusterConfiguration(paths: ClusterPaths, cluster: ClusterConfiguration): Promise<void> {
+/** Returns the result of a request, or the alternative if no apiserver can serve it. */
+export async function orWithoutCluster<T, U>(request: Promise<T>, alternative: () => U): Promise<T | U> {
+  try {
+    return await request;
+  } catch (error) {
+    if (!isTemporaryFailure(error)) throw error;
+    return alternative();
+  }
+}
+
+export async function saveClusterConfiguration(paths: ClusterPaths, cluster: ClusterConfiguration): Promise<void> {
   await using client = openHostClient(paths);
   const resource = client.resource(configMaps);
   const { data } = await resource.get(clusterConfigurationMapName, { namespace: namespace });

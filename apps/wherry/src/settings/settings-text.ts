@@ -1,10 +1,11 @@
 import { stringify } from 'yaml';
 import { configurationVersion } from '../init/cluster-configuration.ts';
 import { parseConfiguration } from '../init/configuration-file.ts';
+import { withGivenCluster } from './change-settings.ts';
 import type { Settings } from './settings.ts';
 
 /** Formats settings as a file for --config of `up`, `init` and `settings apply`. */
-export function formatSettings({ cluster, kubeletExtraArgs = [] }: Settings): string {
+export function formatSettings({ cluster, kubeletExtraArgs = [], hostBackup }: Settings): string {
   const documents: object[] = [cluster];
   if (kubeletExtraArgs.length > 0)
     documents.push({
@@ -12,7 +13,9 @@ export function formatSettings({ cluster, kubeletExtraArgs = [] }: Settings): st
       kind: 'InitConfiguration',
       nodeRegistration: { kubeletExtraArgs },
     });
-  return documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
+  const text = documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
+  if (hostBackup === undefined) return text;
+  return `${text}# On this host: backup.keys=true, in ${hostBackup.directory ?? 'the default directory'}\n`;
 }
 
 /**
@@ -23,7 +26,7 @@ export function parseSettings(text: string, path: string, current: Settings): Se
   const { cluster, init, join } = parseConfiguration(text, path);
   const node = init ?? join;
   return {
-    cluster: cluster ?? current.cluster,
+    ...withGivenCluster(current, cluster ?? current.cluster),
     kubeletExtraArgs: node === undefined ? current.kubeletExtraArgs : node.nodeRegistration?.kubeletExtraArgs,
   };
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import type { DaemonState } from '../daemon-managers/daemon-manager.ts';
+import { clusterPaths } from '../host/paths.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
 const hour = 3_600_000;
@@ -18,14 +19,15 @@ function check(...flags: string[]): ReturnType<typeof checkBackups> {
   const command = ['node', 'apiserver', '--etcd-name=a', ...flags];
   const health = { url: '', path: '' };
   const service: DaemonState = { name: 'apiserver', state: 'running', startedAt: now, restarts: 0, command, health };
-  return checkBackups({ list: () => Promise.resolve([service]) }, now);
+  return checkBackups(clusterPaths(home), { list: () => Promise.resolve([service]) }, now);
 }
 
 test('reports the latest backup and its error', async () => {
   const directory = join(home, 'backups');
   const schedule = [`--backup-dir=${directory}`, '--backup-interval=12h'];
+  const note = expect.stringMatching(/have no keys.*wherry settings set backup.keys=true/);
   expect(await check()).toEqual([]);
-  expect(await check(...schedule)).toEqual([{ member: 'a', directory, count: 0, problem: undefined }]);
+  expect(await check(...schedule)).toEqual([{ member: 'a', directory, count: 0, hasKeys: false, note }]);
   mkdirSync(directory);
   const latest = new Date(now.getTime() - hour);
   for (const at of [latest.getTime(), 0]) writeFileSync(join(directory, backupFileName('a', at)), 'abc');

@@ -1,9 +1,12 @@
-import { readdirSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDuration } from '@wherry/basics';
-import { backupErrorFileName, findBackupsOfMember } from '@wherry/store/backup-files';
+import { parseDuration, shellWord } from '@wherry/basics';
+import { backupErrorFileName } from '@wherry/store/backup-files';
+import { type BackupSchedule, findScheduledBackups, scheduleOf } from '../backup/schedule.ts';
 import type { DaemonState, DaemonManager } from '../daemon-managers/daemon-manager.ts';
+import { type ClusterPaths, commandFor } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
+import { findCompleteHost } from '../host/single-host.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;
@@ -11,31 +14,56 @@ const graceMs = 600_000;
 export interface BackupHealth {
   member: string;
   directory: string;
+  /** Whether the backups are complete files of `wherry backup`. */
+  hasKeys: boolean;
   count: number;
   /** Time of the latest backup. */
   latest?: Date | undefined;
   sizeBytes?: number | undefined;
   problem?: string | undefined;
+  /** A warning that does not count as a problem. */
+  note?: string | undefined;
 }
 
-/** Checks the scheduled backups of this host's apiservers. The list is empty if none are configured. */
-export async function checkBackups(services: Pick<DaemonManager, 'list'>, now: Date): Promise<BackupHealth[]> {
-  return (await services.list()).flatMap((service) => checkMember(service, now) ?? []);
+type Schedule = Omit<BackupSchedule, 'retention'> & Pick<BackupHealth, 'hasKeys'> & Pick<DaemonState, 'startedAt'>;
+
+/** Checks the scheduled backups of this host. The list is empty if none are configured. */
+export async function checkBackups(
+  paths: ClusterPaths,
+  services: Pick<DaemonManager, 'list'>,
+  now: Date,
+): Promise<BackupHealth[]> {
+  const daemons = await services.list();
+  const host = findCompleteHost(paths);
+  const complete = host && scheduleOf(paths, host);
+  const schedules = daemons.flatMap((daemon) => scheduleInFlags(daemon) ?? []);
+  if (complete !== undefined) schedules.unshift({ ...complete, hasKeys: true, startedAt: daemons[0]?.startedAt });
+  const results = await Promise.all(schedules.map((schedule) => checkSchedule(schedule, now)));
+  const remedy = complete ? '' : ` To add them, run: ${commandFor(paths, 'settings set backup.keys=true')}`;
+  const noteFor = ({ directory }: BackupHealth): string =>
+    `The backups in ${shellWord(directory)} have no keys, so they cannot replace a lost host.${remedy}`;
+  return results.map((result) => (result.hasKeys ? result : { ...result, note: noteFor(result) }));
 }
 
-function checkMember({ command, startedAt }: DaemonState, now: Date): BackupHealth | undefined {
+function scheduleInFlags({ command, startedAt }: DaemonState): Schedule | undefined {
   const flag = (name: string): string | undefined =>
     command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
   const intervalMs = parseDuration(flag('backup-interval') ?? '0') ?? 0;
   const [member, directory] = [flag('etcd-name'), flag('backup-dir')];
   if (intervalMs === 0 || member === undefined || directory === undefined) return undefined;
-  const backups = findBackupsOfMember(member, namesIn(directory));
+  return { member, directory, intervalMs, startedAt, hasKeys: false };
+}
+
+async function checkSchedule(schedule: Schedule, now: Date): Promise<BackupHealth> {
+  const { member, directory, intervalMs, startedAt, hasKeys } = schedule;
+  const backups = await findScheduledBackups(directory, member, hasKeys);
   const [latest] = backups;
   const error = readFileIfExists(join(directory, backupErrorFileName(member)))?.trim();
   const times = { latestMs: latest?.atMs, startedMs: startedAt?.getTime(), intervalMs, nowMs: now.getTime() };
   return {
     member,
     directory,
+    hasKeys,
     count: backups.length,
     ...(latest === undefined
       ? {}
@@ -55,13 +83,4 @@ export function lateBackupProblem(times: {
   const sinceMs = Math.max(latestMs ?? 0, startedMs ?? nowMs);
   if (nowMs - sinceMs <= intervalMs + graceMs) return undefined;
   return `no backup since ${new Date(sinceMs).toISOString()}, but one is due every ${Math.round(intervalMs / 60_000)} minutes`;
-}
-
-function namesIn(directory: string): string[] {
-  try {
-    return readdirSync(directory);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
 }

@@ -1,5 +1,6 @@
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import { EtcdClient } from '../etcd/etcd-client.ts';
+import type { EtcdMember } from '../etcd/members.ts';
 import { formatMemberId } from '../etcd/output.ts';
 
 const timeoutMs = 4_000;
@@ -10,6 +11,8 @@ export interface MemberHealth {
   endpoint: string;
   learner: boolean;
   leader?: boolean | undefined;
+  /** Whether the member knows a leader. */
+  hasLeader?: boolean | undefined;
   term?: number | undefined;
   /** Number of log entries that the member has not applied yet. */
   lag?: number | undefined;
@@ -21,6 +24,12 @@ export interface MemberHealth {
 export async function checkStore(pki: string, endpoints: readonly string[]): Promise<MemberHealth[]> {
   using etcd = new EtcdClient({ pki, endpoints, 'command-timeout': timeoutMs });
   const { members } = await etcd.call(clusterService.memberList, { linearizable: false });
+  return await checkMembers(pki, members);
+}
+
+export async function checkMembers(pki: string, members: readonly EtcdMember[]): Promise<MemberHealth[]> {
+  const endpoints = members.flatMap(({ clientUrls }) => clientUrls);
+  using etcd = new EtcdClient({ pki, endpoints, 'command-timeout': timeoutMs });
   const answers = await Promise.all(
     members.map(async ({ id, name, clientUrls, isLearner }) => {
       const [endpoint = ''] = clientUrls;
@@ -42,6 +51,7 @@ export async function checkStore(pki: string, endpoints: readonly string[]): Pro
       ? {}
       : {
           leader,
+          hasLeader: status.leader !== 0,
           term: Number(status.raftTerm),
           lag: last - Number(status.raftAppliedIndex),
           sizeBytes: Number(status.dbSize),

@@ -93,6 +93,7 @@ NODES
 `);
     const backup = {
       member: 'a',
+      hasKeys: true,
       directory: '/b',
       count: 2,
       latest: new Date('2026-11-21T10:00:00Z'),
@@ -114,7 +115,11 @@ BACKUPS ON THIS HOST
       store: { items: [{ ...good.store.items![0]!, leader: undefined, problem: 'no answer in time' }] },
       leaders: { items: [{ name: 'scheduler', holder: '', expired: true }] },
       nodes: { items: [{ ...good.nodes.items![0]!, ready: false, problem: 'Kubelet stopped posting node status.' }] },
-      backups: { items: [{ member: 'a', directory: '/b', count: 0, problem: 'the last backup failed: disk full' }] },
+      backups: {
+        items: [
+          { member: 'a', hasKeys: true, directory: '/b', count: 0, problem: 'the last backup failed: disk full' },
+        ],
+      },
       checks: {
         items: [
           { check: 'pod traffic', ok: false, fatal: true, problem: 'no connection to b', remedy: 'allow it' },

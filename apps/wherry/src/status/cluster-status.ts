@@ -12,11 +12,13 @@ import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import { listAddresses } from '../host/node-addresses.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
+import { missingStoreProblem } from '../store/missing-store.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
 import { checkStore, type MemberHealth } from './check-store.ts';
+import { explainOutage } from './explain-outage.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */
 export type StatusSection<T> = { items: T[]; problem?: undefined } | { items: undefined; problem: string };
@@ -32,6 +34,8 @@ export interface ClusterStatus {
   backups: StatusSection<BackupHealth>;
   /** Certificates, address and network of this host. */
   checks: StatusSection<Finding>;
+  /** Why the cluster or the store of this host does not work, and the ways out. */
+  outage?: string | undefined;
 }
 
 /** Checks all parts of the cluster in parallel. Time limits ensure that a failed part does not hide the others. */
@@ -61,10 +65,12 @@ export async function clusterStatus(
     toSection(checkHostStore(paths)),
     toSection(checkLeaders(client, at)),
     toSection(checkNodes(client, at)),
-    toSection(checkBackups(services, at)),
+    toSection(checkBackups(paths, services, at)),
     toSection(checkThisHost(paths, at)),
   ]);
-  return { at, services: local, apiservers, store, leaders, nodes, backups, checks };
+  const isServed = apiservers.items?.some(({ ready }) => ready) === true;
+  const outage = missingStoreProblem(paths) ?? (isServed ? undefined : explainOutage(paths, store.items));
+  return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
 }
 
 async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]> {
@@ -96,7 +102,7 @@ async function toSection<T>(items: Promise<T[]>): Promise<StatusSection<T>> {
 
 /** Returns one line for each problem in the status. */
 export function statusProblems(status: ClusterStatus): string[] {
-  const { services, apiservers, store, leaders, nodes, backups, checks } = status;
+  const { services, apiservers, store, leaders, nodes, backups, checks, outage } = status;
   return [
     ...(services.items ?? []).flatMap(({ name, healthy, problem }) =>
       healthy ? [] : [`${name} on this host: ${problem}`],
@@ -112,5 +118,6 @@ export function statusProblems(status: ClusterStatus): string[] {
     ...(nodes.items ?? []).flatMap(({ name, ready, problem }) => (ready ? [] : [`node ${name}: ${problem}`])),
     ...(backups.items ?? []).flatMap(({ problem }) => (problem === undefined ? [] : [`backups: ${problem}`])),
     ...(checks.items ?? []).flatMap(({ check, ok, fatal, problem }) => (ok || !fatal ? [] : [`${check}: ${problem}`])),
+    ...(outage === undefined ? [] : [outage]),
   ];
 }

@@ -15,6 +15,7 @@ export function formatClusterStatus({
   nodes,
   backups,
   checks,
+  outage,
 }: ClusterStatus): string {
   const ageText = (date: Date | string | undefined): string =>
     date === undefined ? '' : humanDuration(at.getTime() - new Date(date).getTime());
@@ -63,18 +64,21 @@ export function formatClusterStatus({
     ...(checks.items?.length === 0
       ? []
       : [table('CHECKS OF THIS HOST', checks, ['CHECK', 'RESULT', 'FOUND'], findingRow)]),
-    ...(backups.items?.length === 0
-      ? []
-      : [
-          table('BACKUPS ON THIS HOST', backups, ['DIRECTORY', 'COUNT', 'LATEST', 'SIZE', 'PROBLEM'], (b) => [
-            b.directory,
-            `${b.count}`,
-            ageText(b.latest),
-            b.sizeBytes === undefined ? '' : formatBytes(b.sizeBytes),
-            b.problem ?? '',
-          ]),
-        ]),
+    ...(backups.items?.length === 0 ? [] : [backupsText(backups, ageText)]),
+    ...(outage === undefined ? [] : [`WHAT TO DO\n${outage.replace(/^/gm, '  ')}\n`]),
   ].join('\n');
+}
+
+function backupsText(backups: ClusterStatus['backups'], ageText: (date: Date | undefined) => string): string {
+  const text = table('BACKUPS ON THIS HOST', backups, ['DIRECTORY', 'COUNT', 'LATEST', 'SIZE', 'PROBLEM'], (b) => [
+    b.directory,
+    `${b.count}`,
+    ageText(b.latest),
+    b.sizeBytes === undefined ? '' : formatBytes(b.sizeBytes),
+    b.problem ?? '',
+  ]);
+  const notes = new Set(backups.items?.flatMap(({ note }) => (note === undefined ? [] : [`  ${note}\n`])));
+  return text + [...notes].join('');
 }
 
 function findingRow({ check, ok, fatal, found, problem, remedy }: Finding): string[] {

@@ -27,14 +27,21 @@ import { blockingProblems, failOnProblems, multiHostConflict } from '../init/hos
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../init/network-flags.ts';
 import { checkClusterNetwork } from '../life-cycle/check-host.ts';
 import { describeStoreStatus } from '../life-cycle/join-store.ts';
-import { hostAdminClient, prepareControlPlane, startControlPlane } from '../life-cycle/start-control-plane.ts';
+import {
+  hostAdminClient,
+  prepareControlPlane,
+  startControlPlane,
+  hasStoreData,
+} from '../life-cycle/start-control-plane.ts';
 import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
 import { applyRegistries } from '../runtimes/apply-registries.ts';
 import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../runtimes/choose-runtime.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../runtimes/ensure-runtime.ts';
-import { isSameSettings } from '../settings/change-settings.ts';
+import { isSameSettings, withGivenCluster } from '../settings/change-settings.ts';
 import type { Settings } from '../settings/settings.ts';
+import { requireFurtherStores } from '../store/local-members.ts';
+import { requireStore } from '../store/missing-store.ts';
 import { startWatchdog } from '../supervisor/watchdog.ts';
 import { buildDemoImage, curlDemo, deployDemo } from './demo.ts';
 import { rangeChangeProblems } from './read-up-configuration.ts';
@@ -66,6 +73,7 @@ export async function up(options: UpOptions): Promise<void> {
   requireRootOnLinux('up');
   const paths = clusterPaths(options.home);
   failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  requireStore(paths);
   const existingCount = countControlPlanes(paths);
   const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
   const recorded = readUpRuntime(paths);
@@ -75,6 +83,7 @@ export async function up(options: UpOptions): Promise<void> {
   await checkUpHost(settings.cluster, existingCount === 0);
   const host = singleHost(controlPlanes, settings, undefined, runtime);
   await checkHostFlags(paths, host);
+  if (hasStoreData(paths)) await requireFurtherStores(paths);
   using _lock = await lockHost(paths);
   const progress = new Progress();
   try {
@@ -129,7 +138,7 @@ function chooseSettings(paths: ClusterPaths, { settings, network = {} }: UpOptio
   const cluster = withNetworkFlags(given.cluster, network);
   failOnProblems([...configurationProblems(cluster), ...networkFlagProblems(cluster, network)]);
   if (!isNew) failOnProblems(rangeChangeProblems(readUpSettings(paths).cluster, cluster));
-  return { ...given, cluster };
+  return { ...given, ...(isNew ? { cluster } : withGivenCluster(readUpSettings(paths), cluster)) };
 }
 
 async function runDemo({ paths, host, images, progress }: SetupContext): Promise<void> {

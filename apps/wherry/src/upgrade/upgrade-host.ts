@@ -1,7 +1,7 @@
 import { nodes } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
-import type { RestClient } from '@wherry/client';
+import { isTemporaryFailure, type RestClient } from '@wherry/client';
 import { statusOf } from '@wherry/command-line';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { checkHostFlags } from '../daemons/check-flags.ts';
@@ -20,6 +20,8 @@ import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../li
 import { daemonNames } from '../settings/extra-args.ts';
 import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
 import { checkStore } from '../status/check-store.ts';
+import { lostMajorityProblem } from '../store/majority.ts';
+import { requireStore } from '../store/missing-store.ts';
 import { forecastEvictions } from './eviction-check.ts';
 import { quorumProblem } from './quorum.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
@@ -40,6 +42,7 @@ export interface UpgradeOptions {
  * objects that Wherry manages in the cluster. Pods keep running. It is safe to run it again.
  */
 export async function upgradeHost({ paths, host: before, force }: UpgradeOptions): Promise<string> {
+  requireStore(paths);
   const isControlPlane = before.role === 'control-plane';
   const services = chooseServiceManager(paths);
   await using client = openHostClient(paths);
@@ -47,6 +50,10 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   // used.
   const cluster = await withoutAnswer(readClusterConfiguration(paths), before.cluster);
   const versionsBefore = await withoutAnswer(hostVersions(client), new Map<string, undefined>());
+  if (!isControlPlane && !force && versionsBefore.size === 0)
+    failOnProblems([
+      'no apiserver answers, so nothing was changed; run "wherry status" on a control plane, or use --force',
+    ]);
   const host: Host = { ...before, cluster };
   const oldVersion = versionsBefore.get(host.nodeName) ?? installedVersion(await services.list());
   // A newer version may have removed a flag.
@@ -100,7 +107,7 @@ async function withoutAnswer<T>(request: Promise<T>, alternative: T): Promise<T>
   try {
     return await request;
   } catch (error) {
-    if (statusOf(error) !== undefined) throw error;
+    if (statusOf(error) !== undefined && !isTemporaryFailure(error)) throw error;
     return alternative;
   }
 }
@@ -108,6 +115,8 @@ async function withoutAnswer<T>(request: Promise<T>, alternative: T): Promise<T>
 async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]> {
   // If no member responds, the store has no quorum that it could lose.
   const members = await withoutAnswer(checkStore(paths.pki, knownStoreEndpoints(host)), []);
+  const lost = members.length === 0 ? undefined : lostMajorityProblem(paths, members);
+  if (lost !== undefined) return [lost];
   const problem = quorumProblem(members, hostControlPlane(host).clientUrl);
   return problem === undefined ? [] : [`${problem}; repair them first, or use --force`];
 }

@@ -1,0 +1,35 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { addBackup, recordBackupError } from '@wherry/store/backup';
+import { controlPlanesOf, type Host } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { Progress } from '../host/progress.ts';
+import { readStore } from '../store/read-store.ts';
+import { readStoreSnapshot } from './archive.ts';
+import { makeBackup } from './make-backup.ts';
+import { verifyRestorable } from './restore-plan.ts';
+import { type BackupSchedule, isBackupDue, scheduleOf } from './schedule.ts';
+
+export async function backUpIfDue(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
+  if (!(await isBackupDue(paths, host, new Date()))) return;
+  const path = await makeScheduledBackup(paths, scheduleOf(paths, host)!, controlPlanesOf(host)[0]!.clientUrl);
+  print(`backup saved at ${path}\n`);
+}
+
+/**
+ * Adds a complete backup to the folder of a schedule, and deletes the oldest ones. Returns its path.
+ * @param endpoint the URL of the store's etcd v3 API
+ */
+async function makeScheduledBackup(paths: ClusterPaths, schedule: BackupSchedule, endpoint: string): Promise<string> {
+  const store = readStore({ pki: paths.pki, endpoints: [endpoint] });
+  const warn = (message: string): void => new Progress().warn(message);
+  const content = makeBackup(paths, { store, near: join(schedule.directory, 'snapshot'), now: new Date(), warn });
+  const verify = (path: string) => verifyRestorable(path, paths);
+  try {
+    await mkdir(schedule.directory, { recursive: true, mode: 0o700 });
+    return await addBackup({ ...schedule, verify, readSnapshot: readStoreSnapshot }, content);
+  } catch (error) {
+    await recordBackupError(schedule, error);
+    throw new Error(`the scheduled backup failed: ${(error as Error).message}`, { cause: error });
+  }
+}

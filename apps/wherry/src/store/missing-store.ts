@@ -1,0 +1,27 @@
+import { shellWord } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
+import { isStoreMissing } from '@wherry/store/first-start';
+import { apiserverDataFolder, type ControlPlane, hasHadStore } from '../daemons/control-plane.ts';
+import { readHost } from '../host/host.ts';
+import { type ClusterPaths, commandFor } from '../host/paths.ts';
+
+type Plane = Pick<ControlPlane, 'name'>;
+
+/** @throws {CliError} if an apiserver of this host has had a store, and its data directory contains none */
+export function requireStore(paths: ClusterPaths, plane?: Plane): void {
+  const problem = missingStoreProblem(paths, plane);
+  if (problem !== undefined) throw new CliError(problem);
+}
+
+/** Returns a message with the ways out if an apiserver has lost its store. By default it is the first apiserver. */
+export function missingStoreProblem(paths: ClusterPaths, plane: Plane = { name: 'apiserver' }): string | undefined {
+  const folder = apiserverDataFolder(paths, plane);
+  if (!hasHadStore(paths) || !isStoreMissing(folder)) return undefined;
+  const [start, copy, remove] =
+    readHost(paths) === undefined ? ['up', 'recover', 'down'] : ['restart', 'recover --from=ADDRESS', 'reset'];
+  return `this control plane has had a store, but ${shellWord(folder)} contains none. Choose one:
+  mount its disk, and start the daemons:     ${commandFor(paths, start)}
+  copy the data from another control plane:  ${commandFor(paths, copy)}
+  restore a backup:                          ${commandFor(paths, 'restore --in-place FILE')}
+  give up the cluster on this host:          ${commandFor(paths, remove)}`;
+}

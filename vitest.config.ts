@@ -8,7 +8,8 @@ class ByName extends BaseSequencer {
   }
 }
 
-const integration = '{apps/*/src,packages/*/src,test/docs,test/cost,test/why}/**/*.integration.test.ts';
+const integration =
+  '{apps/*/src,packages/*/src,test/check-flags,test/docs,test/cost,test/why}/**/*.integration.test.ts';
 const setupFiles = ['test/fixture/seed.ts'];
 
 /**

@@ -60,7 +60,7 @@ export function registryFromOptions(
 }
 
 /** Parses a port range. @throws {Error} if the text does not have the form FIRST-LAST */
-function parsePortRange(text: string): PortRange {
+export function parsePortRange(text: string): PortRange {
   const [first, last] = text.split('-').map(Number);
   if (first === undefined || last === undefined || !(first > 0) || !(last >= first) || last > 65_535) {
     throw new Error(`not a port range: ${text}`);

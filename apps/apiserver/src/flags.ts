@@ -59,6 +59,10 @@ export const apiserverFlags = {
     'Reload the file of --encryption-provider-config when it changes',
     false,
   ),
+  checkStoredValues: booleanFlag(
+    'With --check-flags, also decrypt the values on standard input: a JSON object with storage keys and values in base64',
+    false,
+  ),
   maxRequestsInflight: integerFlag(
     'Maximum number of read-only requests served at the same time; 0 for no limit',
     defaults.maxRequestsInFlight,

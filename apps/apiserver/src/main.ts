@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { runDaemon } from '@wherry/daemon';
+import { checkStart } from './check-start.ts';
 import { apiserverFlags } from './flags.ts';
 import { runApiserver } from './run.ts';
 
@@ -9,5 +10,6 @@ runDaemon({
   loadsData: true,
   description: 'Serves the Kubernetes API.',
   flags: apiserverFlags,
+  checkStart,
   run: runApiserver,
 });

@@ -1,4 +1,3 @@
-import { readFile } from 'node:fs/promises';
 import type { DaemonContext } from '@wherry/daemon';
 import { chooseAdvertiseAddress, waitForAdvertiseAddress } from './addresses.ts';
 import { openAuditor } from './audit/open-auditor.ts';
@@ -7,6 +6,7 @@ import { externalAccessOptions } from './access/external/flags.ts';
 import type { Store } from '@wherry/store';
 import type { apiserverFlags } from './flags.ts';
 import { defaults, type ApiserverOptions } from './options.ts';
+import { readCertificates } from './read-certificates.ts';
 import { startApiserver, type Apiserver } from './server.ts';
 import { detectUsableMemory } from './storage/capacity/usable-memory.ts';
 import { openEncryption } from './storage/encryption/open-encryption.ts';
@@ -57,16 +57,12 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
     securePort: flags.securePort,
     permitPortSharing: flags.permitPortSharing,
     advertiseAddress: advertiseAddress,
-    tlsCert: await readRequiredFile('--tls-cert-file', flags.tlsCertFile),
-    tlsKey: await readRequiredFile('--tls-private-key-file', flags.tlsPrivateKeyFile),
-    clientCa: await readRequiredFile('--client-ca-file', flags.clientCaFile),
+    ...(await readCertificates(flags)),
     enableAdmissionPlugins: flags.enableAdmissionPlugins,
     disableAdmissionPlugins: flags.disableAdmissionPlugins,
     authentication: await readAuthenticationOptions(flags),
     authorizationMode: flags.authorizationMode,
     externalAccess: externalAccessOptions(flags, defaults.authorizationMode),
-    proxyClient: await proxyIdentity(flags),
-    kubelet: await kubeletIdentity(flags),
     allowLoopbackNodes: defaults.allowLoopbackNodes,
     serviceClusterIpRange: flags.serviceClusterIpRange,
     serviceNodePortRange: flags.serviceNodePortRange,
@@ -104,40 +100,9 @@ async function startBackups(member: Store, { flags, log, signal }: ApiserverCont
   await runScheduledBackups({ member, name, directory, intervalMs, retention, log, signal });
 }
 
-interface ProxyFlags {
-  proxyClientCertFile: string | undefined;
-  proxyClientKeyFile: string | undefined;
-}
-
-async function proxyIdentity({ proxyClientCertFile: cert, proxyClientKeyFile: key }: ProxyFlags) {
-  if (cert === undefined || key === undefined) return undefined;
-  return { cert: await readFile(cert, 'utf8'), key: await readFile(key, 'utf8') };
-}
-
-interface KubeletFlags {
-  kubeletClientCertificate: string | undefined;
-  kubeletClientKey: string | undefined;
-  kubeletCertificateAuthority: string | undefined;
-}
-
-async function kubeletIdentity(given: KubeletFlags) {
-  const { kubeletClientCertificate: cert, kubeletClientKey: key, kubeletCertificateAuthority: ca } = given;
-  if (cert === undefined || key === undefined) return undefined;
-  return {
-    cert: await readFile(cert, 'utf8'),
-    key: await readFile(key, 'utf8'),
-    ca: ca === undefined ? undefined : await readFile(ca, 'utf8'),
-  };
-}
-
 function whenAborted(signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) resolve();
     else signal.addEventListener('abort', () => resolve(), { once: true });
   });
-}
-
-function readRequiredFile(flag: string, path: string): Promise<string> {
-  if (path === '') throw new Error(`${flag} is required`);
-  return readFile(path, 'utf8');
 }

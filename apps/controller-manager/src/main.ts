@@ -2,6 +2,7 @@
 import { followServers, loadKubeconfig, RestClient } from '@wherry/client';
 import { runDaemon } from '@wherry/daemon';
 import { queueMetrics, requestMetrics } from '@wherry/daemon/metrics';
+import { checkStart } from './check-start.ts';
 import { selectControllers, createControllers } from './controllers.ts';
 import { runAsLeader } from './leader-election.ts';
 import { ManifestsController } from './manifests/controller.ts';
@@ -15,6 +16,10 @@ runDaemon({
   component: 'kube-controller-manager',
   description: 'Runs the controllers, which bring the cluster to the state that its objects describe.',
   flags,
+  checkFlags({ manifestsDir, manifestsKubeconfig }) {
+    if (manifestsDir && !manifestsKubeconfig) throw new Error('--manifests-dir needs --manifests-kubeconfig');
+  },
+  checkStart,
   async run(context) {
     const { flags: options, log, signal, metrics } = context;
     const { config } = loadKubeconfig({ path: options.kubeconfig });
@@ -32,7 +37,6 @@ runDaemon({
     const work = (leading: AbortSignal): Promise<void> =>
       runControllers({ client, controllers: wanted(), log, observeQueue }, leading);
     const { manifestsDir: folder, manifestsKubeconfig: kubeconfig, manifestsSyncPeriod: syncPeriodMs } = options;
-    if (folder && !kubeconfig) throw new Error('--manifests-dir needs --manifests-kubeconfig');
     const manifests =
       folder && kubeconfig ? new ManifestsController({ folder, kubeconfig, client, log, syncPeriodMs }) : undefined;
     await Promise.all([

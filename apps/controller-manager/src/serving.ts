@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { pathAuthorizer, type RestClient } from '@wherry/client';
-import { serveHealth, type DaemonContext, type HealthServer } from '@wherry/daemon';
+import { serveHealth, type DaemonContext, type FlagValues, type HealthServer, type Logger } from '@wherry/daemon';
+import type { KeyPair } from '@wherry/pki';
 import { loadServingCertificate } from '@wherry/pki/serving';
 import type { flags as table } from './options.ts';
 
@@ -13,12 +14,19 @@ type Context = DaemonContext<typeof table>;
 export async function serveHealthAndMetrics(context: Context, client: RestClient): Promise<HealthServer | undefined> {
   const { health, metrics, flags, log } = context;
   if (flags.securePort === 0) return undefined;
-  const { clientCaFile, tlsCertFile, tlsPrivateKeyFile } = flags;
+  const { identity, clientCa } = await readServingFiles(flags, log);
+  const authorize = pathAuthorizer(client, { acceptCertificates: clientCa !== undefined });
+  const tls = { ...identity, clientCa, authorize };
+  return serveHealth({ host: flags.bindAddress, port: flags.securePort, health, metrics, tls });
+}
+
+export async function readServingFiles(
+  { clientCaFile, tlsCertFile, tlsPrivateKeyFile }: FlagValues<typeof table>,
+  log: Logger,
+): Promise<{ identity: KeyPair; clientCa: string | undefined }> {
   const clientCa = clientCaFile === undefined ? undefined : await readFile(clientCaFile, 'utf8');
   const identity = await loadServingCertificate(tlsCertFile, tlsPrivateKeyFile, () =>
     log.info('no certificate configured, creating a self-signed one'),
   );
-  const authorize = pathAuthorizer(client, { acceptCertificates: clientCa !== undefined });
-  const tls = { ...identity, clientCa, authorize };
-  return serveHealth({ host: flags.bindAddress, port: flags.securePort, health, metrics, tls });
+  return { identity, clientCa };
 }

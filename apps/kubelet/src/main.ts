@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 import { runDaemon } from '@wherry/daemon';
+import { checkStart } from './check-start.ts';
 import { readConfigurationFile } from './configuration-file.ts';
 import { checkKubeletFlags, kubeletFlags } from './options.ts';
 import { runKubelet } from './run-kubelet.ts';
@@ -10,5 +11,6 @@ runDaemon({
   flags: kubeletFlags,
   readConfiguration: readConfigurationFile,
   checkFlags: checkKubeletFlags,
+  checkStart,
   run: runKubelet,
 });

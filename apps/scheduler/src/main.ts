@@ -1,5 +1,6 @@
 import { dirname } from 'node:path';
 import { runDaemon } from '@wherry/daemon';
+import { checkStart } from './check-start.ts';
 import { readConfiguration } from './configuration/read-configuration.ts';
 import { flags } from './options.ts';
 import { runScheduler } from './run-scheduler.ts';
@@ -9,5 +10,6 @@ runDaemon({
   description: 'Assigns pods to nodes.',
   flags,
   readConfiguration: (document, path) => readConfiguration(document, dirname(path)),
+  checkStart,
   run: runScheduler,
 });

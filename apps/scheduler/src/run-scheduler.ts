@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
 import { LeaderElector, RestClient, followServers, loadKubeconfig, type ClientConfig } from '@wherry/client';
-import type { DaemonContext } from '@wherry/daemon';
+import type { DaemonContext, FlagValues } from '@wherry/daemon';
 import { leaderMetric, requestMetrics } from '@wherry/daemon/metrics';
 import type { SchedulerConfiguration } from './configuration/configuration.ts';
 import { defaultConfiguration } from './configuration/read-configuration.ts';
@@ -84,6 +84,6 @@ async function lead(
   while (!signal.aborted) await elector.run(signal);
 }
 
-function clientConfig(flags: DaemonContext<typeof table>['flags']): ClientConfig {
+export function clientConfig(flags: FlagValues<typeof table>): ClientConfig {
   return { ...loadKubeconfig({ path: flags.kubeconfig, server: flags.master }).config, userAgent: 'kube-scheduler' };
 }

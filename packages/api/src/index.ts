@@ -55,6 +55,7 @@ export {
   type PodPhase,
 } from './logic/conditions.ts';
 export { formatTimeInZone, isTimeZone, nextCronTime, parseCronSchedule, type CronSchedule } from './logic/cron.ts';
+export { isForbiddenKubeletLabel } from './logic/kubelet-labels.ts';
 export { loadBalancer, loadBalancerSource, type LoadBalancerSource } from './logic/load-balancer.ts';
 export { localPath, volumeRecordsFolder, type VolumeRecord } from './logic/local-path.ts';
 export {

@@ -49,10 +49,7 @@ export class LeaderElector {
     this.#renewDeadlineMs = options.renewDeadlineMs ?? 10_000;
     this.#retryPeriodMs = options.retryPeriodMs ?? 2_000;
     this.#clock = options.clock ?? systemClock;
-    if (this.#durationMs <= this.#renewDeadlineMs) throw new Error('leaseDuration must be greater than renewDeadline');
-    if (this.#renewDeadlineMs <= this.#retryPeriodMs * 1.2) {
-      throw new Error('renewDeadline must be greater than retryPeriod*JitterFactor');
-    }
+    checkElectionTimes(this.#durationMs, this.#renewDeadlineMs, this.#retryPeriodMs);
   }
 
   get isLeader(): boolean {
@@ -208,3 +205,11 @@ export class LeaderElector {
 const releaseTimeoutMs = 2_000;
 /** Time that the work of a leader may need to end after its Lease has expired, as in upstream. */
 const maxOverrunMs = 20_000;
+
+/** @throws {Error} with upstream's message if a leader could not renew its Lease in time */
+export function checkElectionTimes(durationMs: number, renewDeadlineMs: number, retryPeriodMs: number): void {
+  if (durationMs <= renewDeadlineMs) throw new Error('leaseDuration must be greater than renewDeadline');
+  if (renewDeadlineMs <= retryPeriodMs * 1.2) {
+    throw new Error('renewDeadline must be greater than retryPeriod*JitterFactor');
+  }
+}

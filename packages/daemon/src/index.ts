@@ -19,6 +19,7 @@ export { commonFlags, flagDefaultText, FlagError, parseFlags } from './parse-fla
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';
 export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './health/serve-health.ts';
 export { keepAliveMs, secureTls } from './health/server-settings.ts';
+export { type CheckContext, checkFlag, checkListenAddress, checkWritableFile } from './start-checks.ts';
 export { tracingFlags } from './tracing.ts';
 export { readVersionInfo, versionInfo, type VersionInfo, wherryVersion } from './version.ts';
 export { ZPages } from './health/z-pages.ts';

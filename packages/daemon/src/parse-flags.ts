@@ -1,7 +1,11 @@
 import { readTextFileSync } from '@wherry/basics';
 import type { TracingConfiguration } from '@wherry/tracing/configuration';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { checkPemFiles } from './check-pem-files.ts';
 import { flagName, parseFlagValue, stringFlag, integerFlag, type FlagTable, type FlagValues } from './flags.ts';
+import { createLogger } from './logger.ts';
+import { Registry } from './metrics/metric-types.ts';
+import { type CheckContext, checkFlag, checkWritableFile } from './start-checks.ts';
 import { readTracing } from './tracing.ts';
 
 /** Flags that every daemon has. */
@@ -34,6 +38,8 @@ export interface ProgramSpec<F = FlagTable> {
   readonly readConfiguration?: ReadConfiguration<F> | undefined;
   /** Checks flags whose valid values depend on other flags. @throws {Error} for an invalid combination */
   checkFlags?(flags: FlagValues<F>): void;
+  /** See `DaemonSpec`. */
+  checkStart?(context: CheckContext<F>): Promise<void>;
 }
 
 /**
@@ -52,8 +58,8 @@ export class FlagError extends Error {
 }
 
 /**
- * Name of the flag for validating the other flags without starting the daemon. `wherry` uses it before it changes the
- * flags of a daemon.
+ * Name of the flag for validating the other flags without starting the daemon. `wherry` uses it before it restarts a
+ * daemon.
  */
 const checkFlags = '--check-flags';
 
@@ -81,6 +87,19 @@ export async function parseFlags<F extends FlagTable>(
   try {
     program.checkFlags?.(values);
     tracing = await readTracing(values['tracingConfigFile'], tracingField);
+    if (checkOnly) {
+      await checkPemFiles(table, values);
+      await checkFlag('--log-file', values.logFile, checkWritableFile);
+      const given = new Set(Object.keys({ ...file, ...commandLineValues }));
+      const log = createLogger(program.name).child({}, { level: 'warn' });
+      await program.checkStart?.({
+        flags: values,
+        configuration: file['configuration'],
+        given,
+        log,
+        metrics: new Registry(),
+      });
+    }
   } catch (error) {
     throw new FlagError((error as Error).message, { cause: error });
   }
@@ -107,7 +126,7 @@ function parseCommandLine(
   command.option('--default <flag=value>', 'A value that applies unless the flag or --config sets another', (text) =>
     Object.assign(givenDefaults, parseDefault(table, text)),
   );
-  command.option(checkFlags, 'Validate the flags and the file given by --config, and exit');
+  command.option(checkFlags, 'Validate the flags and the files that they name, and exit');
   command.parse(argv, { from: 'user' });
   return { values: commandLineValues, givenDefaults, checkOnly: command.opts()['checkFlags'] === true };
 }

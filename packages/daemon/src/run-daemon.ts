@@ -7,6 +7,7 @@ import { createLogger, type Logger } from './logger.ts';
 import { registerCertificateExpiration } from './metrics/certificate-metrics.ts';
 import { createMetrics } from './metrics/metrics.ts';
 import { commonFlags, FlagError, parseFlags, type CommonFlagValues, type ReadConfiguration } from './parse-flags.ts';
+import type { CheckContext } from './start-checks.ts';
 import { openTracing } from './tracing.ts';
 import { versionInfo, type VersionInfo } from './version.ts';
 import { startWatchdog } from './watchdog.ts';
@@ -37,6 +38,11 @@ export interface DaemonSpec<F extends FlagTable> {
   readonly readConfiguration?: ReadConfiguration<F> | undefined;
   /** Checks flags whose valid values depend on other flags. @throws {Error} for an invalid combination */
   checkFlags?(flags: FlagValues<F>): void;
+  /**
+   * Runs instead of `run` for --check-flags, and calls the functions with which `run` reads flags and files. It must not
+   * listen, connect or write, because the daemon may be running. @throws {Error} if the start would fail
+   */
+  checkStart?(context: CheckContext<F>): Promise<void>;
   /** Runs the daemon until the signal aborts. The process exits with an error if `run` returns earlier or throws. */
   run(context: DaemonContext<F>): Promise<void>;
   /** Time limit for `run` to return after a signal. Default: 10 seconds. */

@@ -1,4 +1,4 @@
-import type { Logger } from '@wherry/daemon';
+import { checkFlag, checkWritableFile, type Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
 import { AuditMetrics } from './audit-metrics.ts';
 import { Auditor } from './auditor.ts';
@@ -39,6 +39,14 @@ export async function openAuditor(flags: AuditFlags, log: Logger, metrics: Regis
   if (auditWebhookConfigFile !== undefined) queues.push(await openWebhookQueue(flags, auditWebhookConfigFile, counts));
   if (auditLogPath !== undefined) queues.push(await openAuditLog(flags, auditLogPath, log, counts));
   return new Auditor(policy, queues, counts);
+}
+
+/** @throws {Error} if `openAuditor` would fail. The log file is not opened. */
+export async function checkAuditFlags(flags: AuditFlags, log: Logger): Promise<void> {
+  if (!flags.auditPolicyFile) return;
+  await readAuditPolicy(flags.auditPolicyFile, (text) => log.warn(text));
+  await checkFlag('--audit-webhook-config-file', flags.auditWebhookConfigFile, openAuditWebhook);
+  if (flags.auditLogPath !== '-') await checkFlag('--audit-log-path', flags.auditLogPath, checkWritableFile);
 }
 
 async function openWebhookQueue(flags: AuditFlags, path: string, counts: AuditMetrics): Promise<AuditEventQueue> {

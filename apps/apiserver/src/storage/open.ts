@@ -1,11 +1,11 @@
 import { readFile } from 'node:fs/promises';
-import type { DaemonContext, Logger } from '@wherry/daemon';
+import type { DaemonContext, FlagValues, Logger } from '@wherry/daemon';
 import type { Registry } from '@wherry/daemon/metrics';
 import { openStore, type PeerTls, type Storage, type Store } from '@wherry/store';
 import { endFirstStart, isStoreMissing } from '@wherry/store/first-start';
 import { openExternalEtcd } from './external-etcd.ts';
 import type { storeFlags } from './flags.ts';
-import { embeddedStoreOptions } from './member-options.ts';
+import { type EmbeddedStoreOptions, embeddedStoreOptions } from './member-options.ts';
 import { createGrpcObserver, etcdMetrics, createStoreObserver } from './observe-store.ts';
 
 type Flags = DaemonContext<typeof storeFlags>['flags'];
@@ -36,12 +36,12 @@ export async function openStorage(
   };
 }
 
-async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise<OpenedStore> {
-  const { cluster, listenClient, name, clientUrls } = embeddedStoreOptions(flags);
-  if (flags.requireStore && isStoreMissing(flags.dataDir)) throw missingStoreError(flags.dataDir);
-  const failure = Promise.withResolvers<never>();
-  // Prevents an unhandled rejection when the member fails before a caller waits for this promise.
-  failure.promise.catch(() => undefined);
+/** Reads the options and certificates of the embedded store. @throws {Error} for invalid flags */
+export async function readMemberFlags(
+  flags: FlagValues<typeof storeFlags>,
+): Promise<EmbeddedStoreOptions & Record<'peerTls' | 'tls', PeerTls | undefined>> {
+  const options = embeddedStoreOptions(flags);
+  const { cluster, listenClient } = options;
   const peerTls = await readTls('--etcd-peer', {
     cert: flags.etcdPeerCertFile,
     key: flags.etcdPeerKeyFile,
@@ -57,6 +57,15 @@ async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise
   if (listenClient !== undefined && tls === undefined) {
     throw new Error('--etcd-listen-client-urls needs --etcd-server-cert-file');
   }
+  return { ...options, peerTls, tls };
+}
+
+async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise<OpenedStore> {
+  if (flags.requireStore && isStoreMissing(flags.dataDir)) throw missingStoreError(flags.dataDir);
+  const { cluster, listenClient, name, clientUrls, peerTls, tls } = await readMemberFlags(flags);
+  const failure = Promise.withResolvers<never>();
+  // Prevents an unhandled rejection when the member fails before a caller waits for this promise.
+  failure.promise.catch(() => undefined);
   const member = await openStore({
     path: flags.dataDir,
     unsafeNoFsync: flags.etcdUnsafeNoFsync,

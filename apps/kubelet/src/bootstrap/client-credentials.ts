@@ -91,6 +91,13 @@ export async function openClientCredentials(
   };
 }
 
+/** @throws {Error} if `openClientCredentials` would find no credentials. Nothing is requested or written. */
+export async function checkClientCredentials(options: ClientCredentialsOptions): Promise<void> {
+  const found = await findCredentials(options);
+  if (!('problem' in found)) return new RestClient(found.config).close();
+  if (bootstrapConfig(options) === undefined) throw new Error(`${found.problem}${nextSteps(options)}`);
+}
+
 type FoundCredentials =
   | { readonly config: ClientConfig; readonly held: CertificateWithKey | undefined }
   | { readonly problem: string };

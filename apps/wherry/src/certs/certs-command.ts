@@ -11,6 +11,7 @@ import {
 } from '@wherry/command-line';
 import { adminClient, homeFlag } from '../bootstrap/admin-client.ts';
 import { generateCertificateKey, uploadCertificates } from '../bootstrap/certificates-secret.ts';
+import { checkRestart } from '../daemon-managers/check-restart.ts';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
@@ -162,8 +163,10 @@ async function restartDaemons(
     );
     return;
   }
+  const copiesOf = (daemon: string) => states.filter(({ name }) => name.replace(/-\d+$/, '') === daemon);
+  await checkRestart(paths, services, daemons.flatMap(copiesOf));
   for (const daemon of daemons) {
-    const copies = states.filter(({ name }) => name === daemon || name.replace(/-\d+$/, '') === daemon);
+    const copies = copiesOf(daemon);
     for (const { name, health } of copies) {
       if (!(await services.restart(name))) continue;
       // Daemons are restarted one at a time, so that clients can switch to the remaining ones.

@@ -6,6 +6,7 @@ import { clusterPaths, type ClusterPaths, commandFor } from '../host/paths.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
 import { prepareRestart } from '../maintenance/maintain.ts';
 import { requireStore } from '../store/missing-store.ts';
+import { checkRestart } from './check-restart.ts';
 import { selectServices, chooseServiceManager } from './choose-manager.ts';
 import type { DaemonState, ServiceManager } from './daemon-manager.ts';
 import { waitUntilHealthy } from './health.ts';
@@ -15,7 +16,7 @@ export const restartCommand: CommandSpec = defineCommand({
   summary: 'Restart the daemons of this host, for example after an upgrade',
   usage: '[NAME...] [flags]',
   description: `Restart all daemons of this host, or those that are named, one at a time. Each daemon must be healthy before the next
-one is restarted.
+one is restarted. Nothing is restarted if the flags or files of a running daemon would not let it start again.
 
 The daemons are started from the same installation as this command. After installing a new version of Wherry, run
 "wherry restart" to complete the upgrade; in a cluster with several control planes, on one host at a time. Pods keep
@@ -34,8 +35,9 @@ address.`,
     const services = chooseServiceManager(paths);
     const chosen = await selectServices(services, args);
     using _lock = await lockHost(paths);
-    await services.replaceSupervisor();
     if (args.length === 0 && (await withPlainErrors(() => prepareRestart(paths, out))) === 'restarted') return;
+    await checkRestart(paths, services, chosen);
+    await services.replaceSupervisor();
     await withPlainErrors(() => restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out }));
   },
 });

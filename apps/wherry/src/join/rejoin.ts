@@ -16,6 +16,7 @@ import { knownCertificates } from '../certs/known-certificates.ts';
 import { saveCertificate } from '../certs/renew-certificates.ts';
 import { isValidAt } from '../certs/renewal-plan.ts';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { checkHostFlags } from '../daemons/check-flags.ts';
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { compareClock } from '../doctor/host-facts.ts';
 import { addressesToward, hasAddress } from '../host/host-address.ts';
@@ -55,6 +56,7 @@ export async function rejoin(options: JoinOptions): Promise<string> {
     );
   const host = { ...before, ...(await currentAddresses(before, options)), movedFrom: undefined };
   failOnProblems(newAddressProblems(host));
+  await checkHostFlags(paths, host);
   const progress = new Progress();
   let servers: readonly string[] = [];
   await progress.step('cluster', async () => (servers = await fetchServers(options, caPem)).join(', '));

@@ -1,14 +1,17 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import type { RestClient } from '@wherry/client';
 import { addOns } from '../addons/add-on-list.ts';
 import { type AppImages, buildAppImages } from '../addons/app-images.ts';
 import { type AddOnResult, keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
+import { checkReplacements } from '../daemon-managers/check-restart.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { type DaemonManager, alreadyRunning } from '../daemon-managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Component } from '../daemons/components.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
+import { daemonCommandLine } from '../daemons/processes.ts';
 import { type Host, isSingleHost } from '../host/host.ts';
 import { checkKubeletLink, createKubeletLink } from '../host/kubelet-link.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -46,6 +49,21 @@ export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress):
   saveSysctls(paths, familiesOf(host.cluster.networking));
   const images = buildAppImages(host.runtimeEndpoint, paths, isSingleHost(host) ? 'content' : 'shared');
   return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
+}
+
+/** Checks the running daemons that `runDaemon` would restart. @throws {CliError} if one would not start again */
+export async function checkDaemons({
+  paths,
+  host,
+  daemons,
+  mustRestart,
+}: Omit<DaemonContext, 'progress'>): Promise<void> {
+  const running = (await daemons.list()).filter(({ state }) => state === 'running');
+  const restarted = hostDaemons(paths, host).filter((component) => {
+    const old = running.find(({ name }) => name === component.name);
+    return old && (mustRestart?.(component) || !isDeepStrictEqual(old.command, daemonCommandLine(component)));
+  });
+  await checkReplacements(paths, daemons, restarted);
 }
 
 /** Runs a daemon with its current flags, without waiting until it is healthy. Returns what was done. */

@@ -1,6 +1,7 @@
 import { CliError, throwCollected } from '@wherry/command-line';
 import { backUpIfDue } from '../backup/scheduled-backup.ts';
 import { renewCertificate } from '../certs/renew-certificates.ts';
+import { checkRestart } from '../daemon-managers/check-restart.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Host } from '../host/host.ts';
@@ -40,6 +41,7 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date)
   const old = daemonsWithOldCertificates(paths, states, now);
   const stale = states.filter((one) => old.includes(one) || programs.some((program) => runsProgram(one, program)));
   for (const daemon of stale.filter(({ state }) => state !== 'stopped')) {
+    if ((await checkRestart(paths, daemons, [daemon]).catch(collect)) === false) continue;
     await daemons.restart(daemon.name);
     print(`${daemon.name} restarted\n`);
     // The wait is short, because a daemon may need others that have not got their new certificates yet.

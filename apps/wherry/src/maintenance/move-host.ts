@@ -13,7 +13,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { joinEndpoint } from '../life-cycle/start-control-plane.ts';
-import { startDaemons } from '../life-cycle/start-daemons.ts';
+import { checkDaemons, startDaemons } from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
 import { leavingMember, removeApiserverRecord } from '../reset/leave-store.ts';
 import { openHostClient } from '../settings/host-target.ts';
@@ -41,6 +41,7 @@ export async function moveHost(paths: ClusterPaths, host: Host, nodeIp: string, 
     initialCluster: host.store.initialCluster.map((member) => (member === before ? after! : member)),
   };
   const moved: Host = { ...host, nodeIp, store, movedFrom: host.nodeIp };
+  await checkDaemons({ paths, host: moved, daemons: chooseServiceManager(paths), mustRestart: () => true });
   if (host.role === 'control-plane') await tellOtherMembers(paths, moved, options);
   writeHost(paths, moved);
   return await completeMove(paths, moved);
@@ -51,6 +52,7 @@ export async function completeMove(paths: ClusterPaths, host: Host): Promise<str
   const old = { ...host, nodeIp: host.movedFrom ?? host.nodeIp };
   const progress = new Progress();
   const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
+  await checkDaemons(context);
   const isControlPlane = host.role === 'control-plane';
   const [oldPlane, plane] = [hostControlPlane(old), hostControlPlane(host)];
   if (isControlPlane) {

@@ -1,5 +1,7 @@
 import { CliError } from '@wherry/command-line';
-import { findFlagProblems } from '../daemons/check-flags.ts';
+import { checkReplacements } from '../daemon-managers/check-restart.ts';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
+import { pathProblems } from '../daemons/check-flags.ts';
 import { Progress } from '../host/progress.ts';
 import { configurationProblems } from '../init/cluster-configuration.ts';
 import { failOnProblems } from '../init/host-checks.ts';
@@ -38,7 +40,8 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
   const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
   const changed = changedDaemons(before, after);
   if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
-  failOnProblems(await findFlagProblems(changed, extraArgsOf(wanted, target.paths)));
+  failOnProblems(pathProblems(changed, extraArgsOf(wanted, target.paths)));
+  await checkReplacements(target.paths, chooseDaemonManager(target.paths, target.host), changed);
   const progress = new Progress();
   const restarted = await replaceDaemons(before, after, (component) =>
     progress.step(component.name, () => target.run(component)),

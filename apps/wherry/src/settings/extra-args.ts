@@ -24,6 +24,7 @@ const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = 
     'etcd-initial-cluster-token': fixed,
     'etcd-servers': 'the cluster uses its own store',
     'etcd-listen-client-urls': port,
+    'check-stored-values': 'Wherry uses it before a restart',
     'secure-port': port,
     'advertise-address': node,
     'service-cluster-ip-range': 'use networking.serviceSubnet',

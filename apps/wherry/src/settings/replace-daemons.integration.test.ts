@@ -6,7 +6,6 @@ import { startTestApiserver, type TestApiserver } from '../../../../test/fixture
 import type { ServiceManager } from '../daemon-managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
-import { findFlagProblems } from '../daemons/check-flags.ts';
 import type { Component } from '../daemons/components.ts';
 import { writeKubeconfig } from '../host/kubeconfigs.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
@@ -61,16 +60,3 @@ test('a supervised daemon gets new flags, and the old ones again if it does not 
   expect(await commandOf()).toContain('--v=2');
   expect(await commandOf()).not.toContain(`--kubeconfig=${empty}`);
 }, 120_000);
-
-test('a daemon itself finds unknown flags and wrong values, without being started', async () => {
-  const problemsOf = (name: string, value: string): Promise<string[]> =>
-    findFlagProblems([scheduler(`--${name}=${value}`)], { scheduler: [{ name, value }] });
-  expect(await problemsOf('v', '3')).toEqual([]);
-  expect(await problemsOf('leader-elekt', 'true')).toEqual([
-    'scheduler: unknown flag --leader-elekt; "wherry settings flags scheduler" lists all flags',
-  ]);
-  expect(await problemsOf('v', 'many')).toEqual([expect.stringContaining("argument 'many' is invalid")]);
-  expect(await problemsOf('config', '/missing.yaml')).toEqual([
-    'scheduler: --config: /missing.yaml does not exist on this host',
-  ]);
-}, 60_000);

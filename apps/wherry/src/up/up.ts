@@ -33,7 +33,13 @@ import {
   startControlPlane,
   hasStoreData,
 } from '../life-cycle/start-control-plane.ts';
-import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../life-cycle/start-daemons.ts';
+import {
+  checkDaemons,
+  type SetupContext,
+  beginSetup,
+  startDaemons,
+  updateAddOns,
+} from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
 import { applyRegistries } from '../runtimes/apply-registries.ts';
 import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../runtimes/choose-runtime.ts';
@@ -104,6 +110,7 @@ export async function up(options: UpOptions): Promise<void> {
     writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
   await prepareControlPlane(context);
   await progress.step('compile cache', () => warmCompileCache(paths, hostDaemons(paths, host)));
+  await checkDaemons(context);
   await startControlPlane(context);
   await startDaemons(context, ['kubelet', 'kube-proxy']);
   await startWatchdog(options.home);

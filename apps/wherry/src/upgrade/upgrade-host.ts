@@ -16,7 +16,13 @@ import { Progress } from '../host/progress.ts';
 import { failOnProblems } from '../init/host-checks.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { checkProxyChange } from '../life-cycle/check-host.ts';
-import { type SetupContext, beginSetup, startDaemons, updateAddOns } from '../life-cycle/start-daemons.ts';
+import {
+  checkDaemons,
+  type SetupContext,
+  beginSetup,
+  startDaemons,
+  updateAddOns,
+} from '../life-cycle/start-daemons.ts';
 import { daemonNames } from '../settings/extra-args.ts';
 import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
 import { checkStore } from '../status/check-store.ts';
@@ -74,6 +80,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     await progress.step('certificates', async () => {
       await ensureControlPlaneCertificates(paths, host, new Date());
     });
+  await checkDaemons(context);
   writeHost(paths, host);
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);

@@ -1,12 +1,13 @@
-import type {
-  CertificateSigningRequest,
-  CSIDriver,
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  ResourceSlice,
-  TokenRequest,
+import {
+  isForbiddenKubeletLabel,
+  type CertificateSigningRequest,
+  type CSIDriver,
+  type Node,
+  type PersistentVolume,
+  type PersistentVolumeClaim,
+  type Pod,
+  type ResourceSlice,
+  type TokenRequest,
 } from '@wherry/api';
 import { deepEqual, forbidden, notFound, type KubeObject } from '@wherry/apimachinery';
 import { kubeletNodeName } from '../../access/authorization/node/node-authorizer.ts';
@@ -263,40 +264,11 @@ function quote(text: string): string {
 
 type Labels = Readonly<Record<string, string>> | undefined;
 
-const restricted = 'node-restriction.kubernetes.io';
-/** Labels that a kubelet may set on its node (upstream: k8s.io/kubelet/pkg/apis). */
-const own = new Set([
-  'kubernetes.io/hostname',
-  'topology.kubernetes.io/zone',
-  'topology.kubernetes.io/region',
-  'failure-domain.beta.kubernetes.io/zone',
-  'failure-domain.beta.kubernetes.io/region',
-  'node.kubernetes.io/instance-type',
-  'beta.kubernetes.io/instance-type',
-  'node.kubernetes.io/windows-build',
-  'kubernetes.io/os',
-  'kubernetes.io/arch',
-  'beta.kubernetes.io/os',
-  'beta.kubernetes.io/arch',
-]);
-const ownNamespaces = ['kubelet.kubernetes.io', 'node.kubernetes.io'];
-
 /**
  * Returns the changed labels that a kubelet must not set, change or remove. With such labels, it could attract pods to
  * its node.
  */
 function forbiddenLabels(labels: Labels, old: Labels): string[] {
   const keys = new Set([...Object.keys(labels ?? {}), ...Object.keys(old ?? {})]);
-  return [...keys].filter((key) => labels?.[key] !== old?.[key] && isForbidden(key)).sort();
-}
-
-function isForbidden(key: string): boolean {
-  const namespace = key.includes('/') ? key.slice(0, key.indexOf('/')) : '';
-  if (isWithin(namespace, restricted)) return true;
-  const reserved = isWithin(namespace, 'kubernetes.io') || isWithin(namespace, 'k8s.io');
-  return reserved && !own.has(key) && !ownNamespaces.some((allowed) => isWithin(namespace, allowed));
-}
-
-function isWithin(namespace: string, domain: string): boolean {
-  return namespace === domain || namespace.endsWith(`.${domain}`);
+  return [...keys].filter((key) => labels?.[key] !== old?.[key] && isForbiddenKubeletLabel(key)).sort();
 }

@@ -51,6 +51,34 @@ export async function openEncryption(storage: Storage, options: EncryptionOption
   return encrypted;
 }
 
+/**
+ * @param stored values of the store in base64, by their keys
+ * @throws {Error} if the file is invalid, or if one of the values cannot be read with it
+ */
+export async function checkEncryption(
+  path: string | undefined,
+  stored: Readonly<Record<string, string>>,
+): Promise<void> {
+  const transformers = path === undefined ? new Transformers([]) : await transformersOf(path, await read(path));
+  for (const [key, value] of Object.entries(stored)) {
+    const bytes = Buffer.from(value, 'base64');
+    try {
+      transformers.of(key)?.fromStorage(bytes, key);
+    } catch (cause) {
+      const [, provider, name] = /^k8s:enc:(\w+):v1:([^:]*):/.exec(bytes.toString('latin1')) ?? [];
+      const needed =
+        name === undefined
+          ? 'the provider identity'
+          : `the ${provider} key ${JSON.stringify(name)} with its old secret`;
+      const how = path === undefined ? 'without --encryption-provider-config' : `with ${path}`;
+      throw new Error(
+        `the stored value ${JSON.stringify(key)} would be unreadable ${how}. It needs ${needed} until it is rewritten; see docs/encryption-at-rest.md`,
+        { cause },
+      );
+    }
+  }
+}
+
 async function read(path: string): Promise<string> {
   try {
     return await readTextFile(path);

@@ -1,0 +1,65 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { Host } from './host.ts';
+import { type Hosts, startHosts } from './hosts.ts';
+import { joinLines } from './join-lines.ts';
+
+let hosts: Hosts;
+let first: Host;
+let worker: Host;
+let joinLine: string[];
+beforeAll(async () => {
+  hosts = await startHosts(2);
+  [first, worker] = hosts.all as [Host, Host];
+  joinLine = [...joinLines(await first.wherryOk(['init', ...first.flags])).worker, ...worker.flags];
+  await worker.wherryOk(joinLine);
+});
+afterAll(() => hosts?.[Symbol.asyncDispose]());
+
+/** Expects that a command fails, and that the daemons and the supervisor remain the same processes. */
+async function expectRefusal(host: Host, args: string[], message: string): Promise<void> {
+  const processes = async (): Promise<string[]> =>
+    (await host.ok(['pgrep', '-af', `main.ts (--|supervise).*${host.home}`]))
+      .split('\n')
+      .filter((line) => !line.includes('--check-flags'));
+  const before = await processes();
+  expect(await host.wherry(args), args[0]).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
+  expect(await processes(), args[0]).toEqual(before);
+}
+
+test('no command stops the daemons of a control plane whose encryption key was replaced', async () => {
+  const file = join(first.home, 'encryption.json');
+  const writeKey = (letter: string): void => {
+    const providers = [{ aesgcm: { keys: [{ name: 'one', secret: btoa(letter.repeat(32)) }] } }, { identity: {} }];
+    const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
+    writeFileSync(file, JSON.stringify({ ...type, resources: [{ resources: ['secrets'], providers }] }));
+  };
+  writeKey('a');
+  await first.wherryOk(['settings', 'set', `apiserver.encryption-provider-config=${file}`]);
+  await first.kubectl(['create', 'secret', 'generic', 'precious']);
+  writeKey('b');
+  const commands = [
+    'restart',
+    'settings unset apiserver.encryption-provider-config',
+    'upgrade',
+    'certs renew apiserver --restart',
+  ];
+  for (const command of commands) await expectRefusal(first, command.split(' '), 'needs the aesgcm key "one"');
+  writeKey('a');
+  await first.wherryOk(['restart']);
+  await first.kubectl(['get', 'secret', 'precious']);
+}, 600_000);
+
+test("no command stops the daemons of a worker whose kubelet's file was broken", async () => {
+  const file = join(worker.home, 'kubelet.yaml');
+  writeFileSync(file, 'maxPods: 50');
+  await worker.wherryOk(['settings', 'set', `kubelet.config=${file}`]);
+  writeFileSync(file, 'maxPods: many');
+  const address = worker.address.replace(/\d+$/, '99');
+  await worker.ok(['ip', 'address', 'add', `${address}/24`, 'dev', 'eth0']);
+  const move = ['move', `--node-ip=${address}`];
+  for (const args of [['restart'], joinLine, move]) await expectRefusal(worker, args, 'maxPods');
+  writeFileSync(file, 'maxPods: 60');
+  await worker.wherryOk(move);
+}, 600_000);

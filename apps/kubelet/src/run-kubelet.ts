@@ -290,11 +290,7 @@ function createPodInformer(client: RestClient, nodeName: string, { manager, mirr
   const receiver = (pod: Pod) => (isMirrorPod(pod) ? mirrors : manager);
   informer.addHandler({
     onAdd: (pod) => receiver(pod).set(pod),
-    onUpdate(before, pod) {
-      // After a broken watch, the informer reports a pod that was replaced under its name as an update.
-      if (before.metadata.uid !== pod.metadata.uid) receiver(before).remove(before);
-      receiver(pod).set(pod);
-    },
+    onUpdate: (_, pod) => receiver(pod).set(pod),
     onDelete: (pod) => receiver(pod).remove(pod),
   });
   return informer;

@@ -5,6 +5,7 @@ import { tracing } from '@wherry/basics';
 import { keyOf, systemClock, type Clock, type EventRecorder, type Timer } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { BindError, bindPod, prepareBinding } from './binding/binding-cycle.ts';
+import { staysUnconfirmed, type UnconfirmedBinding } from './binding/unconfirmed-binding.ts';
 import { ExternalCheckResults } from './external-check-results.ts';
 import { isSamePodSpec, nodeChanges, type ClusterEvent } from './framework/cluster-event.ts';
 import { ClusterState } from './state/cluster-state.ts';
@@ -58,6 +59,7 @@ export class Scheduler {
   readonly #clock: Clock;
   readonly #writes = new Set<Promise<void>>();
   readonly #slots = new Map<Profile, PodSlots<PodAttempt>>();
+  readonly #unconfirmed = new Map<string, UnconfirmedBinding>();
   /** Number of pods in #writes that wait for plugins or extenders. They do not count towards maxWrites. */
   #preparing = 0;
   #signal = AbortSignal.abort();
@@ -134,6 +136,7 @@ export class Scheduler {
   #setPlaced(old: Pod | undefined, pod: Pod, nodeName: string): void {
     const key = keyOf(pod);
     this.queue.delete(key);
+    this.#endUnconfirmed(key, nodeName);
     const before = old?.spec.nodeName === nodeName ? old : undefined;
     // Most changes only concern the status, which matters only during a resize.
     const isResized = before !== undefined && (isPodBeingResized(before) || isPodBeingResized(pod));
@@ -155,6 +158,7 @@ export class Scheduler {
   removePod(pod: Pod): void {
     const key = keyOf(pod);
     this.queue.delete(key);
+    this.#endUnconfirmed(key, undefined);
     const freed = this.state.removePod(key);
     if (freed !== undefined) this.#wake({ type: 'pod-freed', freed });
     if (this.state.nominations.nodeOf(key) !== undefined) this.#nominate(createPodInfo(pod), undefined);
@@ -214,6 +218,13 @@ export class Scheduler {
   #decide(pod: QueuedPod, startMs: number): void {
     const { info } = pod;
     const profile = this.#options.profiles.of(info.pod);
+    const unconfirmed = this.#unconfirmed.get(info.key);
+    if (unconfirmed !== undefined && this.state.node(unconfirmed.nodeName)?.node !== undefined) {
+      this.#unconfirmed.delete(info.key);
+      const again = { pod, profile: unconfirmed.profile, startMs };
+      return this.#write(this.#bind(again, unconfirmed.info, unconfirmed.nodeName, unconfirmed.sinceMs));
+    }
+    this.#endUnconfirmed(info.key, undefined);
     // The pod may have been bound by someone else, or by this scheduler in a request whose response was lost.
     if (profile === undefined || this.state.isPlaced(info.key)) return this.queue.delete(info.key);
     const attempt = { pod, profile, startMs };
@@ -312,29 +323,54 @@ export class Scheduler {
     if (!allLeave) this.queue.retry(info.key, this.#clock.monotonicMs());
   }
 
-  async #bind(attempt: PodAttempt, info: PodInfo, nodeName: string): Promise<void> {
-    const { recorder, metrics, log } = this.#options;
+  /** Binds an assumed pod. `sinceMs` is given if this repeats an unconfirmed binding. */
+  async #bind(attempt: PodAttempt, info: PodInfo, nodeName: string, sinceMs?: number): Promise<void> {
+    const { metrics, log } = this.#options;
     const { pod, profile, startMs } = attempt;
     try {
       const assignment = { info, nodeName, signal: this.#signal };
-      await prepareBinding(profile, assignment, (work) => this.#wait(work));
+      if (sinceMs === undefined) await prepareBinding(profile, assignment, (work) => this.#wait(work));
       await bindPod(profile, assignment);
     } catch (error) {
-      for (const plugin of profile.reserve.toReversed()) plugin.unreserve?.(info, nodeName);
-      this.state.forget(info);
-      // The resources of the pod are free again.
-      this.queue.wake({ type: 'pod-freed', freed: info }, this.#clock.monotonicMs());
-      this.#failed(attempt, error);
-      return;
+      const failedMs = this.#clock.monotonicMs();
+      const mayBeBound = staysUnconfirmed(error, sinceMs, failedMs);
+      const isWaiting = this.queue.get(info.key) === pod;
+      const isOnNode = this.state.node(nodeName)?.pods.get(info.key)?.uid === info.uid;
+      // The watch has reported the binding before its request failed.
+      if (mayBeBound && !isWaiting && isOnNode) return this.#announce(profile, info, nodeName);
+      if (mayBeBound && isWaiting)
+        this.#unconfirmed.set(info.key, { info, nodeName, profile, sinceMs: sinceMs ?? failedMs });
+      else this.#release(profile, info, nodeName);
+      return this.#failed(attempt, error);
     }
     const nowMs = this.#clock.monotonicMs();
     metrics.attempted('scheduled', (nowMs - startMs) / 1000, profile.schedulerName);
     metrics.bound(pod.attempts, (nowMs - pod.firstMs) / 1000);
     if (this.queue.get(info.key) === pod) this.queue.delete(info.key);
-    for (const plugin of profile.postBind) plugin.postBind?.(info, nodeName);
-    const { namespace, name } = info.pod.metadata;
-    recorder.event(info.pod, 'Normal', 'Scheduled', `Successfully assigned ${namespace}/${name} to ${nodeName}`);
+    this.#announce(profile, info, nodeName);
     log.info({ pod: info.key, node: nodeName, attempts: pod.attempts }, 'bound pod');
+  }
+
+  #announce(profile: Profile, info: PodInfo, nodeName: string): void {
+    for (const plugin of profile.postBind) plugin.postBind?.(info, nodeName);
+    this.#options.recorder.event(info.pod, 'Normal', 'Scheduled', `Successfully assigned ${info.key} to ${nodeName}`);
+  }
+
+  /** Frees the resources of an assumed pod. */
+  #release(profile: Profile, info: PodInfo, nodeName: string): void {
+    for (const plugin of profile.reserve.toReversed()) plugin.unreserve?.(info, nodeName);
+    this.state.forget(info);
+    this.#wake({ type: 'pod-freed', freed: info });
+  }
+
+  /** Ends the unconfirmed binding of a pod, if it has one. `boundTo` is the node that the pod really has. */
+  #endUnconfirmed(key: string, boundTo: string | undefined): void {
+    const binding = this.#unconfirmed.get(key);
+    if (binding === undefined) return;
+    this.#unconfirmed.delete(key);
+    const { profile, info, nodeName } = binding;
+    if (boundTo === nodeName) this.#announce(profile, info, nodeName);
+    else this.#release(profile, info, nodeName);
   }
 
   /** Waits for plugins or extenders. This can take minutes, so the waiting pods do not count towards maxWrites. */
@@ -364,7 +400,8 @@ export class Scheduler {
     this.queue.fail(pod, 'error', nowMs);
     const message = error instanceof Error ? error.message : String(error);
     recorder.event(info.pod, 'Warning', 'FailedScheduling', message);
-    this.#mark(attempt, { reason: 'SchedulerError', message });
+    // A pod that may be bound must not get the condition that it is not scheduled.
+    if (!this.#unconfirmed.has(info.key)) this.#mark(attempt, { reason: 'SchedulerError', message });
   }
 
   #mark(attempt: PodAttempt, why: UnscheduledReason): void {

@@ -1,3 +1,4 @@
+export { generateName } from './generate-name.ts';
 export * from './atomic-write.ts';
 export * from './cgroup-record.ts';
 export * from './concurrency-limit.ts';

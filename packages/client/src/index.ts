@@ -89,3 +89,4 @@ export {
 } from './informer/work-queue.ts';
 export { pathSegment } from './rest/path-segment.ts';
 export { defaultPageSize, listInPages } from './rest/list-in-pages.ts';
+export { isUnknownOutcome } from './rest/unknown-outcome.ts';

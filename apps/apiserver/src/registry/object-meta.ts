@@ -1,4 +1,4 @@
-import { randomInt, randomUUID } from 'node:crypto';
+import { randomUUID } from 'node:crypto';
 import {
   badRequest,
   conflict,
@@ -9,10 +9,6 @@ import {
   type ObjectMeta,
 } from '@wherry/apimachinery';
 import type { Served } from './served.ts';
-
-const alphabet = 'bcdfghjklmnpqrstvwxz2456789';
-const suffixLength = 5;
-const maxName = 63;
 
 /** Formats a time as metav1.Time: RFC 3339 with whole seconds. */
 export function formatMetaTime(now: Date): string {
@@ -59,13 +55,6 @@ export function removeRepeatedOwners(meta: ObjectMeta, warn: ((text: string) => 
   meta.ownerReferences = groups.map(([first]) => first!);
   const uids = groups.filter((group) => group.length > 1).map(([first]) => first!.uid);
   warn?.(`.metadata.ownerReferences contains duplicate entries; duplicate UID(s) observed: ${uids.join(', ')}`);
-}
-
-/** Returns `base` with five random characters. A long base is truncated. */
-export function generateName(base: string): string {
-  let suffix = '';
-  for (let i = 0; i < suffixLength; i++) suffix += alphabet[randomInt(alphabet.length)];
-  return base.slice(0, maxName - suffixLength) + suffix;
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   type KubeObject,
   type StatusError,
 } from '@wherry/apimachinery';
+import { generateName } from '@wherry/basics';
 import type { KeyValue } from '@wherry/store';
 import { apiserverUser } from '../access/identify.ts';
 import { mutate, validate } from '../admission/chain.ts';
@@ -17,7 +18,6 @@ import { commitPut, dryRunEntry } from '../registry/commit.ts';
 import { loadValidation } from '../registry/load-validation.ts';
 import {
   ensureNamespaceMatches,
-  generateName,
   groupResource,
   initObjectMeta,
   removeRepeatedOwners,

@@ -41,7 +41,7 @@ export function attachDetachController(options: DetachOptions): Controller<Attac
     ],
     outputs: { 'volumeattachments.storage.k8s.io': ['create', 'delete'], nodes: ['status'] },
     // A creation that has failed may still have taken place.
-    remembersFailedPlans: true,
+    memoryAfterFailure: (planned) => planned,
     view: readAttachView,
     reconcile: (view, now) => reconcileAttachments(view, options, now),
   };

@@ -151,7 +151,7 @@ class Round {
     };
     const failed = attachFailed({ pod, volume }, '{error}');
     this.#attachedTo.add(nodeName);
-    this.#create.push({ resource, object, announce: { about: pod, failed } });
+    this.#create.push({ resource, object, isExclusive: this.#isExclusive, announce: { about: pod, failed } });
   }
 
   /** Reports why the attacher has not finished. */

@@ -12,6 +12,8 @@ export function cronJobController(workers: number): Controller<CronJobView, Cron
     inputs: [objectInput(cronJobs, (cronJob) => [keyOf(cronJob)]), objectInput(jobs, cronJobOf)],
     outputs: { 'jobs.batch': ['create', 'delete'], 'cronjobs.batch': ['status'] },
     reportsFailures: true,
+    memoryOwner: cronJobs,
+    memoryAfterFailure: (planned, before, { verb }) => (verb === 'create' ? before : planned),
     async view(key, { cache, live, memory, failure }) {
       const cronJob = cache.get(cronJobs, key);
       if (cronJob === undefined) return undefined;

@@ -28,6 +28,8 @@ export interface CronJobView {
 export interface CronJobMemory {
   readonly schedule: string;
   readonly since: number;
+  /** The scheduled time of the last job, until the status has it. The job may be deleted before that. */
+  readonly unrecorded?: number | undefined;
 }
 
 const scheduledKey = 'batch.kubernetes.io/cronjob-scheduled-timestamp';
@@ -46,25 +48,29 @@ export function reconcileCronJob(view: CronJobView, now: number): Plan<CronJobMe
   const events: PlannedEvent[] = [];
   const say: Say = (type, reason, message) => events.push({ about: cronJob, type, reason, message });
   const active = activeJobs(view, say);
-  const { next, scheduledAt, replaced = [] } = begin(cronJob, active, memory.since, now, say);
+  const unrecorded = latestUnrecordedTime(view, now);
+  const lastScheduleTime = unrecorded === undefined ? cronJob.status?.lastScheduleTime : formatTime(unrecorded);
+  const current = { ...cronJob, status: { ...cronJob.status, lastScheduleTime } };
+  const { next, scheduledAt, replaced = [] } = begin(current, active, memory.since, now, say);
   const left = replaced.length > 0 ? [] : active;
   const references = new Map(cronJob.status?.active?.map((reference) => [reference.uid, reference]));
   const status: CronJobStatus = {
     ...cronJob.status,
     active: left.length === 0 ? undefined : left.map((job) => references.get(job.metadata.uid) ?? objectReference(job)),
     lastScheduleTime:
-      scheduledAt === undefined || failure !== undefined ? cronJob.status?.lastScheduleTime : formatTime(scheduledAt),
+      scheduledAt === undefined || failure !== undefined ? lastScheduleTime : formatTime(scheduledAt),
     lastSuccessfulTime: lastSuccess(view),
   };
   return {
     create: scheduledAt === undefined ? [] : [creation(cronJob, scheduledAt)],
-    delete: [...replaced, ...outdated(view)].map((job) => deletion(cronJob, job)),
+    // Until the status has the time of a job, only the job itself prevents a second run after a restart.
+    delete: [...replaced, ...outdated(view).filter((job) => scheduledTimeOf(cronJob, job) !== unrecorded)].map((job) => deletion(cronJob, job)),
     status: semanticEqual(status, cronJob.status)
       ? []
       : [{ resource: 'cronjobs.batch', object: { ...cronJob, status } as CronJob }],
     events,
     requeueAfterMs: next === undefined ? undefined : next + paddingMs - now,
-    remember: memory,
+    remember: { ...memory, unrecorded: scheduledAt ?? unrecorded },
   };
 }
 
@@ -72,6 +78,23 @@ function rememberSchedule({ cronJob: { spec }, memory }: CronJobView, now: numbe
   const schedule = `${spec.timeZone ?? ''} ${spec.schedule}`;
   if (memory?.schedule === schedule) return memory;
   return { schedule, since: memory === undefined ? -Infinity : now };
+}
+
+/** Returns the scheduled time of the last job, if the status was not written after its creation. */
+function latestUnrecordedTime({ cronJob, jobs, memory }: CronJobView, now: number): number | undefined {
+  const latest = jobs
+    .map((job) => scheduledTimeOf(cronJob, job))
+    .filter((time) => time <= now)
+    .reduce((a, b) => Math.max(a, b), memory?.unrecorded ?? -Infinity);
+  const recorded = Date.parse(cronJob.status?.lastScheduleTime ?? cronJob.metadata.creationTimestamp ?? '');
+  // The status has whole seconds.
+  return latest >= recorded + 1_000 ? latest : undefined;
+}
+
+/** Returns -Infinity for a job that this controller has not created. */
+function scheduledTimeOf(cronJob: CronJob, { metadata }: Job): number {
+  const time = Date.parse(metadata.annotations?.[scheduledKey] ?? '');
+  return metadata.name === jobName(cronJob, time) ? time : -Infinity;
 }
 
 /** Returns the running jobs, including those that are not in status.active because the controller was interrupted. */
@@ -161,7 +184,8 @@ function creation(cronJob: CronJob, scheduledAt: number): CreateStep {
   };
   const done = { reason: 'SuccessfulCreate', message: 'Created job {name}' };
   const failed = { reason: 'FailedCreate', message: 'Error creating job: {error}' };
-  return { resource: 'jobs.batch', object, mayExist: true, announce: { about: cronJob, done, failed } };
+  const isExclusive = (cronJob.spec.concurrencyPolicy ?? 'Allow') !== 'Allow';
+  return { resource: 'jobs.batch', object, mayExist: true, isExclusive, announce: { about: cronJob, done, failed } };
 }
 
 function deletion(cronJob: CronJob, { metadata: { namespace, name, uid } }: Job): DeleteStep {

@@ -25,6 +25,7 @@ export function daemonSetController(workers: number): Controller<DaemonSetView, 
       'daemonsets.apps': ['status'],
     },
     reportsFailures: true,
+    memoryOwner: daemonSets,
     async view(key, sources) {
       const { cache, memory } = sources;
       const set = cache.get(daemonSets, key);

@@ -74,7 +74,7 @@ export function reconcileDaemonSet(view: DaemonSetView, now: number): Plan<BackO
       ...history.create,
       ...step.create
         .slice(0, limitBurst(Math.min(step.create.length, burstReplicas), set.spec.template))
-        .map((name) => createPod(set, daemonPodFor(set, name, hashOf(history.newest)))),
+        .map((name) => ({ ...createPod(set, daemonPodFor(set, name, hashOf(history.newest))), slot: name })),
     ],
     delete: [
       ...step.delete.slice(0, burstReplicas).map((pod) => deletePod(set, pod)),

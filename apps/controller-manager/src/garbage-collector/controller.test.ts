@@ -15,35 +15,30 @@ const owned: ConfigMap = {
 };
 
 /** The apiserver has the owner, but the cache does not have it yet. */
-function sources(isWatching: boolean): ViewSources<unknown> {
+function sources(): ViewSources<unknown> {
   const cache = {
     get: (resource: { plural: string }) => (resource.plural === 'configmaps' ? owned : undefined),
     list: () => [],
     byIndex: () => [],
-    isWatching: () => isWatching,
+    isWatching: () => true,
   };
   const live = { get: () => Promise.resolve(owner as KubeObject) };
   return { cache, live, memory: undefined, failure: undefined } as unknown as ViewSources<unknown>;
 }
 
-test('an existing owner is checked again later if its kind is not watched yet', async () => {
+test('an existing owner is checked again later if the cache does not have it', async () => {
   const collector = garbageCollector(1);
   const verbs = ['list', 'watch', 'delete'];
   collector.inputsOf?.({ resources: [configMaps, secrets].map((resource) => ({ resource, verbs })), failures: [] });
-  const plan = async (isWatching: boolean) => {
-    const view = await collector.view('configmaps|default/owned', sources(isWatching));
-    return collector.reconcile(view as never, 0);
-  };
-  expect((await plan(true)).requeueAfterMs).toBeUndefined();
-  expect((await plan(false)).requeueAfterMs).toBe(30_000);
-  expect((await plan(false)).delete).toBeUndefined();
+  const view = await collector.view('configmaps|default/owned', sources());
+  expect(collector.reconcile(view as never, 0)).toEqual({ events: [], requeueAfterMs: 30_000 });
 });
 
 test('an owner in another namespace counts as absent and causes an event', async () => {
   const collector = garbageCollector(1);
   const verbs = ['list', 'watch', 'delete'];
   collector.inputsOf?.({ resources: [configMaps, secrets].map((resource) => ({ resource, verbs })), failures: [] });
-  const from = sources(true);
+  const from = sources();
   const elsewhere = { metadata: { ...owner.metadata, namespace: 'other' } };
   const cache = {
     ...from.cache,

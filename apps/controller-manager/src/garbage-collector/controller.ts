@@ -133,8 +133,8 @@ class Graph {
     const found = await live.get(kind, kind.namespaced ? object.metadata.namespace : undefined, reference.name);
     if (found?.metadata.uid === reference.uid) {
       if (isDeletedInForeground(found)) return 'waiting';
-      // If the kind is not watched yet, the deletion of the owner would go unnoticed.
-      return cache.isWatching(kind) ? 'solid' : 'unknown';
+      // If a broken watch misses both the creation and the deletion of the owner, no event wakes the dependent.
+      return 'unknown';
     }
     this.#remember(id);
     return 'absent';

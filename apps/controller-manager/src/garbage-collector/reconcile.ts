@@ -19,7 +19,7 @@ export interface OwnerState {
    * - `waiting`: the owner is being deleted in the foreground and waits for this object.
    * - `absent`: the apiserver has no object with this name and uid.
    * - `elsewhere`: the owner is in another namespace, which counts as absent.
-   * - `unknown`: the kind is not served or not watched yet.
+   * - `unknown`: the kind is not served, or the cache does not have the owner yet.
    * - `misplaced`: the owner is namespaced, but the object is cluster-scoped.
    */
   readonly state: 'solid' | 'waiting' | 'absent' | 'elsewhere' | 'unknown' | 'misplaced';
@@ -27,7 +27,7 @@ export interface OwnerState {
 
 export const foregroundFinalizer = 'foregroundDeletion';
 export const orphanFinalizer = 'orphan';
-/** Delay before a retry if the kind of an owner is not served. It may be served again later. */
+/** Delay before a retry if the state of an owner is unknown. */
 const unknownKindMs = 30_000;
 
 /** Deletes an object whose owners are all deleted, and processes the dependents of an object that is being deleted. */

@@ -9,6 +9,10 @@ export interface ScalingHistory {
   readonly recommendations: readonly { readonly replicas: number; readonly atMs: number }[];
   /** Numbers of added or removed pods. They are positive after scaling up. */
   readonly changes: readonly { readonly by: number; readonly atMs: number }[];
+  /** The replicas before the last change. */
+  readonly scaledFrom?: number | undefined;
+  /** Whether the write of the last change has failed. It may have been committed nevertheless. */
+  readonly isUnconfirmed?: boolean | undefined;
 }
 
 /** Returns the history of a new autoscaler. Its only recommendation is the current number of replicas. */
@@ -41,6 +45,13 @@ export function addReplicaChange(
   const windowMs = Math.max(longestPeriodMs(behavior.scaleUp), longestPeriodMs(behavior.scaleDown));
   const recent = history.changes.filter(({ atMs }) => atMs > now - windowMs);
   return { ...history, changes: [...recent, { by, atMs: now }] };
+}
+
+/** Removes a change whose write has failed, unless the replicas of the target have changed since. */
+export function confirmLastChange(history: ScalingHistory, replicas: number): ScalingHistory {
+  if (history.isUnconfirmed !== true) return history;
+  const { recommendations, changes, scaledFrom } = history;
+  return { recommendations, changes: replicas === scaledFrom ? changes.slice(0, -1) : changes };
 }
 
 function longestPeriodMs(rules: HPAScalingRules | undefined): number {

@@ -4,6 +4,7 @@ import type { HorizontalPodAutoscaler, HorizontalPodAutoscalerSpec, MetricSpec, 
 import { formatTime } from '@wherry/client';
 import { golden } from '../testing/print-plan.ts';
 import type { Plan } from '../runner/plan.ts';
+import { horizontalPodAutoscalerController } from './controller.ts';
 import type { ScalingHistory } from './history.ts';
 import type { MetricResult } from './metric-result.ts';
 import { reconcileAutoscaler, type AutoscalerOptions } from './reconcile.ts';
@@ -326,4 +327,14 @@ test('history older than the stabilization window or the policy period is droppe
   const { remember } = planOf({ spec: { maxReplicas: 1, behavior }, replicas: 3, more: { usage: undefined }, history });
   expect(remember?.changes.map(({ by }) => by)).toEqual([1, -2]);
   expect(planOf({ metrics: [used(50, 50)], history }).remember?.recommendations).toHaveLength(2);
+});
+
+test('a failed scale counts for the policies only if the target shows it', () => {
+  const rules = { selectPolicy: 'Max', stabilizationWindowSeconds: 0, policies: [{ type: 'Pods', value: 1, periodSeconds: 60 }] };
+  const given = { spec: { behavior: { scaleUp: rules, scaleDown: rules } }, metrics: [used(900, 900, 900)] };
+  const failure = { verb: 'scale', resource: '', namespace: 'ns', name: 'web', reason: 'Timeout', message: '' } as const;
+  const controller = horizontalPodAutoscalerController(options, 1);
+  const history = controller.memoryAfterFailure?.(planOf(given).remember, undefined, failure) ?? {};
+  expect(planOf({ ...given, history, replicas: 3 }).scale).toBeUndefined();
+  expect(planOf({ ...given, history, replicas: 2 }).scale).toMatchObject([{ object: { spec: { replicas: 3 } } }]);
 });

@@ -2,7 +2,7 @@ import { parseQuantity } from '@wherry/apimachinery';
 import type { HorizontalPodAutoscaler, HPAScalingRules, MetricStatus, Scale } from '@wherry/api';
 import { formatTime } from '@wherry/client';
 import type { Plan, UpdateStep } from '../runner/plan.ts';
-import { initialScalingHistory, addReplicaChange, type ScalingHistory } from './history.ts';
+import { initialScalingHistory, addReplicaChange, confirmLastChange, type ScalingHistory } from './history.ts';
 import { limitReplicas } from './limit-replicas.ts';
 import type { PodStartPeriods } from './pod-groups.ts';
 import { proposeReplicas, type MetricFailure, type ReplicasProposal } from './propose-replicas.ts';
@@ -55,7 +55,7 @@ export function reconcileAutoscaler(
   return {
     scale: [rescale(autoscaler, target, replicas, decision.why)],
     ...report.plan({ ...status, desiredReplicas: replicas, lastScaleTime: formatTime(now) }),
-    remember: addReplicaChange(history, autoscaler.spec.behavior, replicas - current, now),
+    remember: { ...addReplicaChange(history, autoscaler.spec.behavior, replicas - current, now), scaledFrom: current },
     requeueAfterMs,
   };
 }
@@ -89,7 +89,7 @@ function decide(
   now: number,
 ): Decision {
   const current = scale.spec.replicas ?? 0;
-  const history = known ?? initialScalingHistory(current, now);
+  const history = known ? confirmLastChange(known, current) : initialScalingHistory(current, now);
   const fixed = replicasWithoutMetrics(autoscaler, current);
   if (fixed !== undefined) {
     if (current === 0) {

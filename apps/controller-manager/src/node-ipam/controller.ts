@@ -3,7 +3,7 @@ import { changeInput, type Controller } from '../runner/controller.ts';
 import { reconcileNodeIpam, type NodeIpamView } from './reconcile.ts';
 
 /** Assigns pod CIDRs to nodes. */
-export function nodeIpamController(ranges: NodeIpamView['ranges']): Controller<NodeIpamView> {
+export function nodeIpamController(ranges: NodeIpamView['ranges']): Controller<NodeIpamView, string> {
   return {
     name: 'nodeipam-controller',
     component: 'cidrAllocator',
@@ -14,7 +14,8 @@ export function nodeIpamController(ranges: NodeIpamView['ranges']): Controller<N
       ),
     ],
     outputs: { nodes: ['patch'] },
-    view: (_key, { cache }) => ({ nodes: cache.list(nodes), ranges }),
+    memoryAfterFailure: (_planned, _before, { name }) => name,
+    view: (_key, { cache, memory }) => ({ nodes: cache.list(nodes), ranges, failedNode: memory }),
     reconcile: reconcileNodeIpam,
   };
 }

@@ -6,13 +6,18 @@ export interface NodeIpamView {
   readonly nodes: readonly Node[];
   /** The cluster CIDRs, at most one for each IP family, and the mask size of node CIDRs in each. */
   readonly ranges: readonly { readonly range: Cidr; readonly nodePrefix: number }[];
+  /**
+   * The node whose patch has failed in the last plan. That patch may still be committed, so the node comes first: a new
+   * patch for the same resource version either replaces it, or fails and ends the plan.
+   */
+  readonly failedNode?: string | undefined;
 }
 
 /**
  * Assigns a subnet of each cluster CIDR to every node that has no pod CIDR. One reconcile processes all nodes, which
  * prevents duplicates.
  */
-export function reconcileNodeIpam({ nodes, ranges }: NodeIpamView): Plan {
+export function reconcileNodeIpam({ nodes, ranges, failedNode }: NodeIpamView): Plan<never> {
   const used: Cidr[] = [];
   const waiting: Node[] = [];
   for (const node of nodes) {
@@ -22,7 +27,8 @@ export function reconcileNodeIpam({ nodes, ranges }: NodeIpamView): Plan {
   }
   const patch: PatchStep[] = [];
   const events: PlannedEvent[] = [];
-  for (const node of waiting.toSorted(byAge)) {
+  const rank = ({ metadata }: Node): number => (metadata.name === failedNode ? 0 : 1);
+  for (const node of waiting.toSorted((a, b) => rank(a) - rank(b) || byAge(a, b))) {
     const parts = ranges.map(({ range, nodePrefix }) => firstFreeSubnet(range, nodePrefix, used));
     const found = parts.filter((part) => part !== undefined);
     if (found.length < parts.length) {

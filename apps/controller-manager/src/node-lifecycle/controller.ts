@@ -24,6 +24,8 @@ export function nodeLifecycleController(settings: NodeLifecycleSettings): Contro
     ],
     outputs: { nodes: ['patch', 'status'], pods: ['status'] },
     keys: ['nodes'],
+    // A taint may have been written, so it counts for the rate of its zone.
+    memoryAfterFailure: (planned, before) => planned && { ...(before ?? planned), limits: planned.limits },
     view(_key, { cache, memory }) {
       const byNode = new Map<string, Lease>();
       for (const lease of cache.byIndex(leases, 'namespace', heartbeats)) byNode.set(lease.metadata.name, lease);

@@ -3,6 +3,7 @@ import { formatTime } from '@wherry/client';
 
 /** The last heartbeat of a node. Its time is that of the controller's clock, because the clocks of nodes may differ. */
 export interface NodeHealth {
+  readonly uid?: string | undefined;
   /** Time at which the controller saw the last new heartbeat, in milliseconds since the epoch. */
   readonly lastHeartbeatAt: number;
   readonly heartbeat: string | undefined;
@@ -32,9 +33,11 @@ export function updateNodeHealth(
   // Conditions that this controller has written are no heartbeat.
   const alive =
     before === undefined ||
+    (before.uid !== undefined && before.uid !== node.metadata.uid) ||
     leaseRenewal !== before.leaseRenewal ||
     (heartbeat !== before.heartbeat && ready?.status !== 'Unknown');
   return {
+    uid: node.metadata.uid,
     lastHeartbeatAt: alive ? now : before.lastHeartbeatAt + disconnectedMs,
     heartbeat,
     leaseRenewal,

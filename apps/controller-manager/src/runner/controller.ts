@@ -28,8 +28,13 @@ export interface Controller<V extends object = object, M = unknown> {
    * `view` again with the failure, and writes only the status of the new plan.
    */
   readonly reportsFailures?: boolean | undefined;
-  /** Whether the `remember` of a plan is also kept if one of its steps fails. */
-  readonly remembersFailedPlans?: boolean | undefined;
+  /** The resource whose objects the keys name. A new object does not get the memory of an old one with its name. */
+  readonly memoryOwner?: Resource | undefined;
+  /**
+   * Returns the data to remember after a failed step. By default, the `remember` of the plan is kept only if a status
+   * has failed, because all actions precede the status.
+   */
+  memoryAfterFailure?(planned: M | undefined, before: M | undefined, failure: StepFailure): M | undefined;
   /** Fixed delay after a failure, instead of an exponential backoff. Conflicts are always retried at once. */
   readonly retryMs?: number | undefined;
   /**

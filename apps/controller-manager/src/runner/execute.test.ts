@@ -3,6 +3,7 @@ import { secrets } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { expect, test, vi } from 'vitest';
 import { PlanExecution, type ExecutorOptions } from './execute.ts';
+import { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
 test('the failure of a write to a Secret does not repeat a message that may quote its data', async () => {
   const client = new RestClient({ servers: ['https://127.0.0.1:1'] });
@@ -10,7 +11,7 @@ test('the failure of a write to a Secret does not repeat a message that may quot
   const options = { client, outputs: 'everything', resource: () => secrets } as unknown as ExecutorOptions;
   const update = [{ resource: 'secrets', object: { metadata: { namespace: 'ns', name: 'token' } } }];
   await expect(
-    new PlanExecution(options, 'ns/token', new AbortController().signal).run({ update }),
+    new PlanExecution(options, 'ns/token', new UnconfirmedWrites(), new AbortController().signal).run({ update }),
   ).rejects.toMatchObject({
     failure: { reason: 'Forbidden', message: 'the apiserver answered with the status 403' },
   });

@@ -1,9 +1,8 @@
 import { isAlreadyExists, isConflict, isNotFound, StatusError, type KubeObject } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
-import { ConnectionError, keyOf, type RestClient } from '@wherry/client';
+import { isUnknownOutcome, keyOf, type RestClient } from '@wherry/client';
 import type { LiveReader, ControllerOutputs, OutputVerb } from './controller.ts';
 import type { Expectations } from './expectations.ts';
-import { resourceName } from './resource-name.ts';
 import type {
   StepEvents,
   CreateStep,
@@ -15,6 +14,7 @@ import type {
   UpdateStep,
   Verification,
 } from './plan.ts';
+import type { UnconfirmedWrites } from './unconfirmed-writes.ts';
 
 export interface ExecutorOptions {
   readonly client: RestClient;
@@ -56,17 +56,13 @@ export class PlanExecution {
    */
   readonly #versions = new Map<string, string>();
   readonly #verified = new Map<string, Promise<void>>();
-  #hasScaled = false;
+  readonly #unconfirmed: UnconfirmedWrites;
 
-  constructor(options: ExecutorOptions, key: string, signal: AbortSignal) {
+  constructor(options: ExecutorOptions, key: string, unconfirmed: UnconfirmedWrites, signal: AbortSignal) {
     this.#options = options;
     this.#key = key;
+    this.#unconfirmed = unconfirmed;
     this.#signal = signal;
-  }
-
-  /** Whether the plan has written a scale. This remains true if a later step fails. */
-  get hasScaled(): boolean {
-    return this.#hasScaled;
   }
 
   /**
@@ -75,7 +71,7 @@ export class PlanExecution {
    */
   async run(plan: Plan): Promise<void> {
     for (const step of plan.patch ?? []) await this.#patch(step);
-    await this.#createAll(plan.create ?? []);
+    await this.#createAll(this.#unconfirmed.withNames(plan.create ?? []));
     for (const step of plan.update ?? []) await this.#update(step);
     await this.#deleteAll(plan.delete ?? []);
     for (const { resource, namespace } of plan.deleteCollection ?? []) {
@@ -127,21 +123,25 @@ export class PlanExecution {
 
   async #create(step: CreateStep): Promise<void> {
     const { resource: name, object, announce } = step;
-    const { namespace } = object.metadata;
-    const shown = object.metadata.name ?? object.metadata.generateName ?? '';
-    await this.#attempt('create', name, namespace, shown, announce, async () => {
+    const { namespace, name: objectName } = object.metadata;
+    const { client, live, now } = this.#options;
+    await this.#attempt('create', name, namespace, objectName, announce, async () => {
       const resource = this.#resource(name, 'create');
+      let created: KubeObject | undefined;
       try {
-        const created = await this.#options.client.resource(resource).create(object, { signal: this.#signal });
-        this.#wrote(name, created);
-        this.#announce(announce, created.metadata.name);
+        created = await client.resource(resource).create(object, { signal: this.#signal });
       } catch (error) {
-        if (step.mayExist === true && isAlreadyExists(error)) return;
-        if (isNamespaceTerminating(error)) return;
-        // The object may have been created, so the key must wait until the cache has the current state of the server.
-        if (error instanceof ConnectionError && error.sent) await this.#catchUp(resource, namespace);
-        throw error;
+        if (isUnknownOutcome(error)) this.#unconfirmed.created(step, undefined, now());
+        if (isAlreadyExists(error) && this.#unconfirmed.isRepeated(step))
+          created = await live.get(resource, namespace, objectName);
+        if (created === undefined) {
+          if (isNamespaceTerminating(error) || (step.mayExist === true && isAlreadyExists(error))) return;
+          throw error;
+        }
       }
+      this.#unconfirmed.created(step, created.metadata.resourceVersion, now());
+      this.#wrote(name, created);
+      this.#announce(announce, objectName);
     });
   }
 
@@ -176,6 +176,7 @@ export class PlanExecution {
         await client.delete(step.name, options);
         this.#announce(step.announce, step.name);
       } catch (error) {
+        if (isUnknownOutcome(error)) this.#unconfirmed.mayHaveDeleted(step, this.#options.now());
         // The object is already deleted, or another object has its name now.
         if (!isNotFound(error) && !(isConflict(error) && resourceVersion === undefined)) throw error;
       }
@@ -192,7 +193,6 @@ export class PlanExecution {
     await this.#attempt('scale', name, namespace, objectName, announce, async () => {
       const client = this.#options.client.resource(this.#resource(name, 'scale'));
       await client.updateSubresource(objectName, 'scale', object, { namespace, signal: this.#signal });
-      this.#hasScaled = true;
       this.#announce(announce, objectName);
     });
   }
@@ -244,12 +244,6 @@ export class PlanExecution {
     }
     const { deletionTimestamp } = found.metadata;
     if (deletionTimestamp !== undefined) throw new Error(`${what} has just been deleted at ${deletionTimestamp}`);
-  }
-
-  /** Delays the next reconcile of the key until the cache is as new as the objects that the apiserver has now. */
-  async #catchUp(resource: Resource, namespace: string | undefined): Promise<void> {
-    const { items } = await this.#options.live.list(resource, namespace ?? '');
-    for (const item of items) this.#wrote(resourceName(resource), item);
   }
 
   async #attempt(

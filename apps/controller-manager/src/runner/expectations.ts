@@ -71,6 +71,7 @@ export class Expectations {
 export interface CachedState {
   /** Returns the last resource version in the cache of a resource. Infinity if the resource is not watched. */
   resourceVersion(resource: string): number;
+  has(resource: string, objectKey: string): boolean;
   /** Whether the cache shows that an object is gone or being deleted. */
   goneOrLeaving(resource: string, objectKey: string, uid: string | undefined): boolean;
 }

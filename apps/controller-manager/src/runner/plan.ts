@@ -75,6 +75,10 @@ export interface CreateStep {
   readonly announce?: StepEvents | undefined;
   /** Whether the step also succeeds if the object already exists. */
   readonly mayExist?: boolean | undefined;
+  /** Distinguishes objects with the same generateName that cannot take each other's place, such as pods of two nodes. */
+  readonly slot?: string | undefined;
+  /** Whether the plan must wait while another exclusive creation of its key has an unknown outcome. */
+  readonly isExclusive?: boolean | undefined;
 }
 
 export interface UpdateStep {

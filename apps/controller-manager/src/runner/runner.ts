@@ -3,11 +3,12 @@ import type { Resource } from '@wherry/api';
 import { keyOf, runWorkers, WorkQueue, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
 import type { Controller, DiscoveredResources, ControllerInput, LiveReader } from './controller.ts';
 import { PlanExecution, isConflictError, StepError, type ExecutorOptions } from './execute.ts';
-import { Expectations } from './expectations.ts';
+import { Expectations, type CachedState } from './expectations.ts';
 import type { Informers } from './informers.ts';
 import type { StepFailure, Plan, PlannedEvent } from './plan.ts';
 import { resourceName } from './resource-name.ts';
 import { CreationPace } from './creation-pace.ts';
+import { UnconfirmedWritesByKey, type UnconfirmedWrites } from './unconfirmed-writes.ts';
 
 export interface RunnerOptions {
   readonly client: RestClient;
@@ -28,6 +29,10 @@ export interface RunnerOptions {
  */
 const expectationPollMs = 1_000;
 
+interface RoundResult {
+  readonly requeueAfterMs?: number | undefined;
+}
+
 /**
  * Runs one controller. Changes of watched objects add keys to its queue. Workers take the keys, reconcile them, and
  * execute the plans.
@@ -36,7 +41,9 @@ export class ControllerRunner {
   readonly controller: Controller;
   readonly #options: RunnerOptions;
   readonly #queue: WorkQueue;
-  readonly #memories = new Map<string, unknown>();
+  readonly #memories = new Map<string, { readonly uid: string | undefined; readonly data: unknown }>();
+  readonly #cached: CachedState;
+  readonly #unconfirmed = new UnconfirmedWritesByKey();
   readonly #expectations: Expectations;
   readonly #pace = new CreationPace();
   readonly #executor: ExecutorOptions;
@@ -52,10 +59,12 @@ export class ControllerRunner {
       observer: options.observeQueue?.(controller.name),
       spanName: `reconcile ${controller.name}`,
     });
-    this.#expectations = new Expectations({
+    this.#cached = {
+      has: (name, key) => options.informers.byName(name)?.store.get(key) !== undefined,
       resourceVersion: (name) => Number(options.informers.byName(name)?.lastResourceVersion ?? Infinity),
       goneOrLeaving: (name, key, uid) => isGone(options.informers.byName(name)?.store.get(key), uid),
-    });
+    };
+    this.#expectations = new Expectations(this.#cached);
     this.#executor = {
       client: options.client,
       live: options.live,
@@ -112,36 +121,64 @@ export class ControllerRunner {
     }
   }
 
-  async #process(key: string, signal: AbortSignal): Promise<{ requeueAfterMs?: number | undefined }> {
-    if (!this.#expectations.satisfied(key, this.#options.clock.epochMs())) return { requeueAfterMs: expectationPollMs };
-    const plan = await this.#plan(key, undefined);
-    if (plan === undefined) {
+  async #process(key: string, signal: AbortSignal): Promise<RoundResult> {
+    const { clock } = this.#options;
+    if (!this.#expectations.satisfied(key, clock.epochMs())) return { requeueAfterMs: expectationPollMs };
+    const unconfirmed = this.#unconfirmed.take(key);
+    try {
+      unconfirmed.confirm(this.#cached, clock.epochMs());
+      return await this.#reconcile(key, unconfirmed, signal);
+    } finally {
+      this.#unconfirmed.keep(key, unconfirmed, clock.epochMs());
+    }
+  }
+
+  async #reconcile(key: string, unconfirmed: UnconfirmedWrites, signal: AbortSignal): Promise<RoundResult> {
+    const { controller } = this;
+    const { clock } = this.#options;
+    const [uid, before] = [this.#ownerUid(key), this.#memoryOf(key)];
+    const wanted = await this.#plan(key, undefined);
+    if (wanted === undefined) {
       this.#memories.delete(key);
       this.#queue.cancelDelay(key);
       return {};
     }
-    const waitMs = plan.create?.length ? this.#pace.take(key, this.#options.clock.monotonicMs()) : 0;
+    const repeated = unconfirmed.deletionsBefore(wanted);
+    const plan = repeated.length > 0 ? { delete: repeated, remember: before, requeueAfterMs: expectationPollMs } : wanted;
+    const waitMs =
+      unconfirmed.waitMs(plan, clock.epochMs()) || (plan.create?.length ? this.#pace.take(key, clock.monotonicMs()) : 0);
     if (waitMs > 0) return { requeueAfterMs: waitMs };
-    const execution = new PlanExecution(this.#executor, key, signal);
+    const execution = new PlanExecution(this.#executor, key, unconfirmed, signal);
     try {
       await execution.run(plan);
     } catch (error) {
-      if (execution.hasScaled || this.controller.remembersFailedPlans === true) this.#remember(key, plan);
-      if (this.controller.reportsFailures === true && error instanceof StepError && !signal.aborted) {
-        await this.#report(key, error.failure, execution);
-      }
-      const { name, retryMs } = this.controller;
-      if (retryMs === undefined || isConflictError(error) || signal.aborted) throw error;
-      this.#options.onError(name, key, error);
-      return { requeueAfterMs: retryMs };
+      if (!(error instanceof StepError) || signal.aborted) throw error;
+      const { failure } = error;
+      if (controller.memoryAfterFailure)
+        this.#remember(key, uid, controller.memoryAfterFailure(plan.remember, before, failure));
+      else if (failure.verb === 'status') this.#remember(key, uid, plan.remember);
+      if (controller.reportsFailures === true) await this.#report(key, failure, execution);
+      if (controller.retryMs === undefined || isConflictError(error)) throw error;
+      this.#options.onError(controller.name, key, error);
+      return { requeueAfterMs: controller.retryMs };
     }
-    this.#remember(key, plan);
+    this.#remember(key, uid, plan.remember);
     return { requeueAfterMs: plan.requeueAfterMs };
   }
 
-  #remember(key: string, plan: Plan): void {
-    if (plan.remember === undefined) this.#memories.delete(key);
-    else this.#memories.set(key, plan.remember);
+  #ownerUid(key: string): string | undefined {
+    const { memoryOwner } = this.controller;
+    return memoryOwner && this.#options.informers.get(memoryOwner, key)?.metadata.uid;
+  }
+
+  #memoryOf(key: string): unknown {
+    const memory = this.#memories.get(key);
+    return memory?.uid === this.#ownerUid(key) ? memory?.data : undefined;
+  }
+
+  #remember(key: string, uid: string | undefined, data: unknown): void {
+    if (data === undefined) this.#memories.delete(key);
+    else this.#memories.set(key, { uid, data });
   }
 
   /** Writes a status that reports the failed step. The plan itself is retried after a backoff. */
@@ -153,7 +190,7 @@ export class ControllerRunner {
 
   async #plan(key: string, failure: StepFailure | undefined): Promise<Plan | undefined> {
     const { informers, live, clock } = this.#options;
-    const view = await this.controller.view(key, { cache: informers, live, memory: this.#memories.get(key), failure });
+    const view = await this.controller.view(key, { cache: informers, live, memory: this.#memoryOf(key), failure });
     return view === undefined ? undefined : this.controller.reconcile(view, clock.epochMs());
   }
 }

@@ -30,6 +30,7 @@ export function statefulSetController(workers: number): Controller<StatefulSetVi
       'statefulsets.apps': ['status'],
     },
     reportsFailures: true,
+    memoryOwner: statefulSets,
     async view(key, sources) {
       const { cache, memory } = sources;
       const set = cache.get(statefulSets, key);

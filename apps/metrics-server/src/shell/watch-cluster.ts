@@ -70,13 +70,13 @@ function metadataClient(client: RestClient): Pick<RestClient, 'resource'> {
 }
 
 function withoutUnusedFields({ metadata, status }: Node): Node {
-  const { name, resourceVersion, labels, annotations } = metadata;
+  const { name, uid, resourceVersion, labels, annotations } = metadata;
   const { addresses, daemonEndpoints } = status ?? {};
   const used = { addresses, daemonEndpoints };
-  return { metadata: { name, resourceVersion, labels, annotations }, spec: {}, status: used };
+  return { metadata: { name, uid, resourceVersion, labels, annotations }, spec: {}, status: used };
 }
 
 function withLabelsOnly({ metadata }: KubeObject): KubeObject {
-  const { name, namespace, resourceVersion, labels } = metadata;
-  return { metadata: { name, namespace, resourceVersion, labels } };
+  const { name, namespace, uid, resourceVersion, labels } = metadata;
+  return { metadata: { name, namespace, uid, resourceVersion, labels } };
 }

@@ -1,4 +1,4 @@
-import { conflict, notFound } from '@wherry/apimachinery';
+import { conflict, notFound, timeout } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
@@ -203,4 +203,18 @@ test('takes the room back from a lesser pod that it was made for', async () => {
   await until(() => calls.includes('withdraw mid'));
   expect(scheduler.state.nominations.nodeOf('default/mid')).toBeUndefined();
   expect(scheduler.state.nominations.nodeOf('default/vip')).toBe('n');
+});
+
+test('keeps the room of a binding with an unknown outcome until the watch reports its result', async () => {
+  outcomes = [timeout('late'), timeout('late')];
+  const [a, b] = [podFixture({ name: 'a', cpu: '500m' }), podFixture({ name: 'b', cpu: '500m' })];
+  // Without a time that passes, no backoff ends.
+  using _now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+  for (const pod of [a, b]) scheduler.setPod(undefined, pod);
+  await until(() => calls.includes('FailedScheduling b'));
+  expect(scheduler.state.node('n')?.pods.size).toBe(2);
+  scheduler.setPod(a, { ...a, spec: { ...a.spec, nodeName: 'n' } });
+  scheduler.removePod(b);
+  expect(scheduler.state.node('n')?.pods.size).toBe(1);
+  expect(calls.filter((call) => /^(mark|Scheduled)/.test(call))).toEqual(['Scheduled a']);
 });

@@ -147,3 +147,26 @@ test('does not hide an exception in a handler', async () => {
   });
   await expect(informer.run(new AbortController().signal)).rejects.toThrow('a defect');
 });
+
+// After a restore of the store, another object can even have the same resourceVersion.
+test.each([1, 8])('reports a new uid at version %i as a deletion and an addition', async (version) => {
+  const withUid = (uid: string, { metadata }: ConfigMap): ConfigMap => ({ metadata: { ...metadata, uid } });
+  await using server = await startFakeServer(
+    scripted(
+      [list(5, [withUid('old', configMap('a', 1))]), list(9, [withUid('new', configMap('a', version))])],
+      [(response) => response.end(frame('ERROR', expired))],
+    ),
+  );
+  await using client = new RestClient(server.config);
+  const informer = new Informer(client, configMaps);
+  const log = record(informer);
+  const updates: unknown[] = [];
+  informer.addHandler({ onUpdate: (old, object) => void updates.push(old.metadata.uid, object.metadata.uid) });
+  const stop = new AbortController();
+  const running = informer.run(stop.signal);
+  await waitUntil(() => informer.lastResourceVersion === '9');
+  stop.abort();
+  await running;
+  expect(log).toEqual(['add a@1', 'delete a@1', `add a@${version}`]);
+  expect(updates).toEqual(['old', 'new']);
+});

@@ -23,7 +23,7 @@ export interface InformerOptions<T> {
   readonly indexers?: Indexers<T> | undefined;
   /** The number of objects to list with one request. Default: 2,000. */
   readonly pageSize?: number | undefined;
-  /** Changes each object before it is stored, for example to remove unused fields. */
+  /** Changes each object before it is stored, for example to remove unused fields. It should keep the uid. */
   readonly transform?: ((object: T) => T) | undefined;
   /**
    * Whether similar objects, such as the replicas of a workload, share their equal parts. This saves most of the memory
@@ -34,6 +34,12 @@ export interface InformerOptions<T> {
   readonly onError?: ((error: unknown, delayMs: number) => void) | undefined;
 }
 
+/**
+ * Receives the changes of an informer's store, which already contains them.
+ *
+ * An object can be deleted and created again while the watch is broken. `onDelete` then receives the old object, and
+ * `onAdd` the new one. A handler without `onAdd` receives the new object through `onUpdate`.
+ */
 export interface Handler<T> {
   onAdd?(object: T): void;
   onUpdate?(old: T, object: T): void;
@@ -247,8 +253,13 @@ export class Informer<T extends KubeObject> {
   #notify(delta: Delta<T>, handlers: readonly Handler<T>[] = this.#handlers): void {
     for (const handler of handlers) {
       if (delta.type === 'add') handler.onAdd?.(delta.object);
-      else if (delta.type === 'update') handler.onUpdate?.(delta.old, delta.object);
-      else handler.onDelete?.(delta.object);
+      else if (delta.type === 'delete') handler.onDelete?.(delta.object);
+      else {
+        const isReplaced = delta.old.metadata.uid !== delta.object.metadata.uid;
+        if (isReplaced) handler.onDelete?.(delta.old);
+        if (isReplaced && handler.onAdd !== undefined) handler.onAdd(delta.object);
+        else handler.onUpdate?.(delta.old, delta.object);
+      }
     }
   }
 

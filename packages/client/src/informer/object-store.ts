@@ -47,7 +47,7 @@ export class ObjectStore<T extends KubeObject> {
     return found instanceof Set ? found.size : 1;
   }
 
-  /** Replaces the content of the store. Objects with an unchanged resourceVersion produce no delta. */
+  /** Replaces the content of the store. Objects with an unchanged uid and resourceVersion produce no delta. */
   replace(objects: readonly T[]): Delta<T>[] {
     const deltas: Delta<T>[] = [];
     const seen = new Set<string>();
@@ -80,8 +80,8 @@ export class ObjectStore<T extends KubeObject> {
       this.#index(object);
       return { type: 'add', object };
     }
-    const version = object.metadata.resourceVersion;
-    if (version !== undefined && version === old.metadata.resourceVersion) return undefined;
+    const { resourceVersion: version, uid } = object.metadata;
+    if (version !== undefined && version === old.metadata.resourceVersion && uid === old.metadata.uid) return undefined;
     this.#objects.set(key, object);
     this.#unindex(old);
     this.#index(object);

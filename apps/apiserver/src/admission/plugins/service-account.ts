@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Container, EphemeralContainer, Pod, ServiceAccount, Volume } from '@wherry/api';
 import { forbidden, type StatusError } from '@wherry/apimachinery';
-import { generateName } from '../../registry/object-meta.ts';
+import { generateName } from '@wherry/basics';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
 

@@ -1,0 +1,167 @@
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { cronJobs, deployments, jobs, nodes, pods, replicaSets, type Pod } from '@wherry/api';
+import { internalError, timeout, type KubeObject } from '@wherry/apimachinery';
+import { ConnectionError, RestClient, type RestRequest } from '@wherry/client';
+import { connectionReset, lateEvents, lostEvents, serverError, startCluster, type Cluster } from '../index.ts';
+
+const namespace = 'default';
+const controllers = 'system:kube-controller-manager';
+const labels = { app: 'web' };
+const metadata = { name: 'web', namespace };
+const containers = [{ name: 'c', image: 'i' }];
+const selected = { selector: { matchLabels: labels }, template: { metadata: { labels }, spec: { containers } } };
+const jobSpec = { template: { spec: { restartPolicy: 'Never', containers } } };
+let cluster: Cluster;
+
+beforeEach(async () => {
+  cluster = await startCluster({ nodes: 2 });
+  await cluster.clock.advance('1s');
+});
+afterEach(async () => {
+  vi.restoreAllMocks();
+  await cluster.stop();
+});
+
+const manifest = (apiVersion: string, kind: string, spec: object) => ({ apiVersion, kind, metadata, spec });
+const listPods = async (): Promise<Pod[]> => (await cluster.client.resource(pods).list({ namespace })).items;
+const until = (holds: () => unknown): Promise<unknown> => vi.waitUntil(holds, { timeout: 30_000, interval: 10 });
+
+type Send = () => Promise<unknown>;
+
+/** Passes the matching requests of all clients to `handle`. Returns a list that receives the successful responses. */
+function intercept(pattern: RegExp, handle = (send: Send, _count: number) => send()): KubeObject[] {
+  const original = Reflect.get(RestClient.prototype, 'request');
+  const written: KubeObject[] = [];
+  let count = 0;
+  vi.spyOn(RestClient.prototype, 'request').mockImplementation(function (this: RestClient, request: RestRequest) {
+    if (!pattern.test(`${request.method} ${request.path}`)) return original.call(this, request);
+    const send = async (): Promise<unknown> => {
+      const response = await original.call(this, request);
+      written.push(response as KubeObject);
+      return response;
+    };
+    return handle(send, ++count);
+  });
+  return written;
+}
+
+/** Answers the first matching request with an error, and commits it immediately before the next attempt. */
+function commitLate(pattern: RegExp, error: Error): KubeObject[] {
+  const delayed: Send[] = [];
+  return intercept(pattern, async (send, count) => {
+    await delayed.pop()?.();
+    if (count > 1) return send();
+    // The other requests of the same batch pass first.
+    await setImmediate();
+    delayed.push(send);
+    throw error;
+  });
+}
+
+describe('an object that is replaced while the watch is broken', () => {
+  async function replaceUnseen(resource: typeof deployments | typeof jobs, object: ReturnType<typeof manifest>) {
+    const lost = cluster.faults.inject({ client: controllers, kind: resource.kind }, lostEvents());
+    const client = cluster.client.resource<KubeObject>(resource);
+    await client.delete('web', { namespace, propagationPolicy: 'Background' });
+    await cluster.apply(object);
+    await lost.waitForHit();
+    lost.end();
+    await cluster.clock.advance('2m');
+  }
+
+  test.each([
+    ['Deployment', deployments, manifest('apps/v1', 'Deployment', selected)],
+    ['Job', jobs, manifest('batch/v1', 'Job', jobSpec)],
+  ] as const)('leaves no pod of the old %s', async (_kind, resource, object) => {
+    await cluster.apply(object);
+    await cluster.clock.advance('1m');
+    const [old] = await listPods();
+    await replaceUnseen(resource, object);
+    const areOld = async () => (await listPods()).map((pod) => pod.metadata.uid === old?.metadata.uid);
+    await expect.poll(areOld, { timeout: 15_000 }).toEqual([false]);
+  });
+});
+
+describe('a creation with an unknown outcome', () => {
+  const lost = new ConnectionError('', 'connection lost', { sent: true });
+  const [failed, late] = [internalError('failed'), timeout('late')];
+  const indexed = { ...jobSpec, completionMode: 'Indexed', completions: 3, parallelism: 3 };
+  const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+  const stateful = { ...selected, volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }] };
+
+  test.each([
+    ['pods', 'Job', 'batch/v1', jobSpec, late, 1],
+    ['pods', 'Job', 'batch/v1', indexed, lost, 3],
+    ['pods', 'DaemonSet', 'apps/v1', selected, failed, 2],
+    ['pods', 'ReplicaSet', 'apps/v1', { ...selected, replicas: 3 }, lost, 3],
+    ['replicasets', 'Deployment', 'apps/v1', selected, late, 1],
+    ['controllerrevisions', 'DaemonSet', 'apps/v1', selected, late, 1],
+    ['(pods|persistentvolumeclaims)', 'StatefulSet', 'apps/v1', stateful, late, 2],
+    ['endpointslices', 'Service', 'v1', { selector: labels, ports: [{ port: 80 }] }, late, 1],
+  ])('is not repeated for the %s of a %s', async (plural, kind, apiVersion, spec, error, count) => {
+    const created = commitLate(new RegExp(`^POST .*/${plural}$`), error);
+    await cluster.apply(manifest(apiVersion, kind, spec));
+    await cluster.clock.advance('1m');
+    expect(created).toHaveLength(count);
+  });
+
+  test('is not repeated while the watch is late and lists fail', async () => {
+    const target = { client: controllers, kind: 'Pod' };
+    const lateWatch = cluster.faults.inject(target, lateEvents());
+    cluster.faults.inject({ ...target, verb: 'create', times: 1 }, connectionReset());
+    cluster.faults.inject({ ...target, verb: 'list', times: 1 }, serverError());
+    let ended = 0;
+    intercept(/^POST .*\/pods$/, (send) => send().finally(() => ended++));
+    await cluster.apply(manifest('batch/v1', 'Job', jobSpec));
+    await until(() => ended >= 2);
+    lateWatch.end();
+    await cluster.clock.advance('1m');
+    expect((await listPods()).map(({ status }) => status?.phase)).toEqual(['Succeeded']);
+  });
+
+  test('that keeps failing is reported, and does not prevent scaling down', async () => {
+    await cluster.apply(manifest('apps/v1', 'ReplicaSet', { ...selected, replicas: 1 }));
+    await cluster.clock.advance('10s');
+    cluster.faults.inject({ client: controllers, kind: 'Pod', verb: 'create' }, serverError());
+    await cluster.apply(manifest('apps/v1', 'ReplicaSet', { ...selected, replicas: 2 }));
+    await cluster.waitFor(replicaSets, metadata, (set) => set?.status?.conditions?.[0]?.reason === 'FailedCreate');
+    await cluster.apply(manifest('apps/v1', 'ReplicaSet', { ...selected, replicas: 0 }));
+    await cluster.clock.advance('40s');
+    expect(await listPods()).toEqual([]);
+  });
+});
+
+describe('a CronJob whose status cannot be written', () => {
+  test.each([
+    ['a time to live', { jobTemplate: { spec: { ...jobSpec, ttlSecondsAfterFinished: 0 } } }],
+    ['the history limit', { jobTemplate: { spec: jobSpec }, successfulJobsHistoryLimit: 0 }],
+  ])('does not repeat a Job that %s deletes', async (_cause, spec) => {
+    const created = intercept(/^POST .*\/jobs$/);
+    const fault = cluster.faults.inject({ client: controllers, kind: 'CronJob', verb: 'update' }, serverError());
+    await cluster.apply(manifest('batch/v1', 'CronJob', { ...spec, schedule: '@every 5m' }));
+    await cluster.clock.advance('310s');
+    fault.end();
+    // The change ends the backoff.
+    await cluster.client.resource(cronJobs).patch('web', { metadata: { labels } }, { type: 'merge', namespace });
+    await cluster.clock.advance('10s');
+    expect(created).toHaveLength(1);
+    const { status } = await cluster.client.resource(cronJobs).get('web', { namespace });
+    expect(status?.lastScheduleTime).toBeDefined();
+    expect((await cluster.client.resource(jobs).list({ namespace })).items).toEqual([]);
+  });
+});
+
+test('a binding that is committed late does not overbook its node', async () => {
+  const [node] = (await cluster.client.resource(nodes).list()).items;
+  const resources = { requests: { cpu: node!.status!.allocatable!['cpu']! } };
+  const nodeSelector = { 'kubernetes.io/hostname': node!.metadata.name };
+  const spec = { nodeSelector, containers: [{ name: 'c', image: 'i', resources }] };
+  const create = (name: string) => cluster.client.resource(pods).create({ metadata: { name, namespace }, spec });
+  const bound = commitLate(/^POST .*\/binding$/, timeout('late'));
+  await create('first');
+  await cluster.clock.advance('1ms');
+  await create('second');
+  await cluster.clock.advance('1m');
+  expect(bound).toHaveLength(1);
+});

@@ -222,17 +222,7 @@ test('a resize changes the limits of a running container', async () => {
   });
   expect(await eventOf('resized', 'ResizeCompleted')).toMatch(/^Pod resize completed: \{"containers":\[\{"name":"app"/);
 
-  await resize('200m', '4Ti');
-  const pending = await node.pod('resized', ({ status }) =>
-    Boolean(status?.conditions?.some(({ type }) => type === 'PodResizePending')),
-  );
-  expect(pending.status?.conditions?.find(({ type }) => type === 'PodResizePending')).toMatchObject({
-    reason: 'Infeasible',
-    message: expect.stringMatching(/^Node didn't have enough capacity: memory, requested: 4398046511104, capacity: /),
-  });
-  expect(await limits()).toBe(`20000 ${96 * 2 ** 20}`);
-  await resize('200m', '96Mi');
-  await node.pod('resized', ({ status }) => !status?.conditions?.some(({ type }) => type.startsWith('PodResize')));
+  await expect(resize('200m', '4Ti')).rejects.toThrow('enough allocatable resources: memory, requested: 4398046511104');
 });
 
 test('a resize waits for free resources, and restarts containers if their policy requires it', async () => {

@@ -387,7 +387,11 @@ export function eventToCore(event: EventsV1Event): Event {
   return {
     ...rest,
     // An event from the core group may have null as its time.
-    eventTime: rest.eventTime ?? undefined,
+    eventTime: rest.eventTime || undefined,
+    series: rest.series && {
+      count: rest.series.count || undefined,
+      lastObservedTime: rest.series.lastObservedTime || undefined,
+    },
     kind: 'Event',
     apiVersion: 'v1',
     involvedObject: regarding ?? {},
@@ -395,7 +399,9 @@ export function eventToCore(event: EventsV1Event): Event {
     count: deprecatedCount,
     firstTimestamp: deprecatedFirstTimestamp,
     lastTimestamp: deprecatedLastTimestamp,
-    source: deprecatedSource,
-    reportingComponent: reportingController,
+    // The core group writes these fields even if they are empty.
+    source: deprecatedSource ?? {},
+    reportingComponent: reportingController ?? '',
+    reportingInstance: rest.reportingInstance ?? '',
   };
 }

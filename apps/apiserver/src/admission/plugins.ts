@@ -10,6 +10,8 @@ import { nodeDeclaredFeatureValidator } from './plugins/node-declared-features.t
 import { nodeRestriction } from './plugins/node-restriction.ts';
 import type { AdmissionPlugin } from './plugin.ts';
 import { podSecurity } from './pod-security/pod-security.ts';
+import { podResizeValidator } from './plugins/pod-resize.ts';
+import { podTopologyLabels } from './plugins/pod-topology-labels.ts';
 import { policyParameterCheck } from './plugins/policy-parameters.ts';
 import { priority } from './plugins/priority.ts';
 import { privilegeEscalationCheck } from './plugins/privilege-escalation.ts';
@@ -39,7 +41,9 @@ const admissionPlugins: readonly AdmissionPlugin[] = [
   certificateSubjectRestriction,
   defaultIngressClass,
   denyServiceExternalIps,
+  podTopologyLabels,
   nodeDeclaredFeatureValidator,
+  podResizeValidator,
   admissionExpressionValidation,
   // Policies and webhooks receive the object with the changes of the plugins above. The quota comes last, so that
   // rejected requests do not use it.

@@ -329,3 +329,13 @@ function readFields(bytes: Buffer): { field: number; bytes: Buffer }[] {
   }
   return fields;
 }
+
+test.each(['v2', 'v3/apis/apiextensions.k8s.io/v1'])(
+  '/openapi/%s has no empty keys that Go would drop',
+  async (name) => {
+    const { body } = await cluster.client.raw({ method: 'GET', path: `/openapi/${name}` });
+    expect(
+      /"(properties|required|description|parameters|enum)":(\{\}|\[\]|""|false)/.exec(body.toString())?.[0],
+    ).toBeUndefined();
+  },
+);

@@ -168,7 +168,7 @@ async function write(
     return deleted && dryRunEntry(served, entry.key, deleted.revision, object);
   }
   if (options.subresource === '') addSideEffects(effects, served.strategy.allocator?.forUpdate(object, old));
-  if (deepEqual(withoutManagedFields(object), withoutManagedFields(old)) && haveSameFieldManagers(object, old)) {
+  if (hasSameContent(served, object, old) && haveSameFieldManagers(object, old)) {
     // As in upstream, an unchanged object is written if it is stored in an old version or with an old encryption
     // key. So replacing every object with itself migrates the storage.
     const isOld = served.converter !== undefined && served.cache.get(entry.key)?.encoding !== served.cache.encoding;
@@ -179,6 +179,12 @@ async function write(
   const lease = isEvent(served) ? await registry.eventLeases.leaseFor(options.now) : undefined;
   const isBookkeeping = options.subresource === 'status' || options.user === apiserverUser;
   return commitPut(registry, served, entry.key, entry, object, { effects, lease, isBookkeeping, warn: options.warn });
+}
+
+/** Compares the stored forms, because a converted object can have null where a decoded one has no value. */
+function hasSameContent({ conversion }: Served, object: KubeObject, old: KubeObject): boolean {
+  const content = (one: KubeObject) => withoutManagedFields(conversion ? conversion.toStorage(one) : one);
+  return deepEqual(content(object), content(old));
 }
 
 /** Whether the update removes the last finalizer of a deleted object, which deletes it for good. */

@@ -11,6 +11,7 @@ import {
   serviceCidrs,
   services,
   type Resource,
+  type ValidationRule,
 } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
@@ -134,5 +135,82 @@ describe('a stored object that is invalid now', () => {
     expect((await refusal(patch({ status: { size: 10 } }, '/status'))).message).toContain('self.status.size < 10');
     expect((await refusal(patch({ spec: { size: 0 } }))).message).toContain('owner: Required value');
     expect(await patch({ metadata: { finalizers: null } })).not.toHaveProperty('metadata.finalizers');
+  });
+});
+
+describe('a custom resource with rules', () => {
+  const path = '/apis/example.com/v1/zones';
+  const ruled = (rule: ValidationRule) => ({ type: 'integer', 'x-kubernetes-validations': [rule] });
+  const versionsWith = (size: object, items: object) => {
+    const properties = {
+      serial: ruled({ rule: 'self > oldSelf' }),
+      size,
+      list: { type: 'array', maxItems: 5, items },
+      text: { type: 'string' },
+    };
+    const part = { type: 'object', properties };
+    const openAPIV3Schema = { type: 'object', properties: { spec: part, status: part } };
+    return [{ name: 'v1', served: true, storage: true, subresources: { status: {} }, schema: { openAPIV3Schema } }];
+  };
+  const create = (name: string, spec: object, query = {}) => {
+    const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name: 'n', uid: 'u' }];
+    const body = { apiVersion: 'example.com/v1', kind: 'Zone', metadata: { name, finalizers, ownerReferences }, spec };
+    return cluster.client.request({ method: 'POST', path, query, body });
+  };
+  const patch = (name: string, body: object) =>
+    cluster.client.request({
+      method: 'PATCH',
+      path: `${path}/${name}`,
+      contentType: 'application/merge-patch+json',
+      body,
+    });
+
+  beforeAll(async () => {
+    const definitions = cluster.client.resource(customResourceDefinitions);
+    const [name, names] = ['zones.example.com', { plural: 'zones', kind: 'Zone' }];
+    const open = versionsWith({ type: 'integer' }, { type: 'integer' });
+    await definitions.create({
+      metadata: { name },
+      spec: { group: 'example.com', scope: 'Cluster', names, versions: open },
+    });
+    await vi.waitFor(() => create('sized', { size: 1 }), 30_000);
+    await create('listed', { list: [1] });
+    const versions = versionsWith(
+      ruled({ rule: 'self > oldSelf.orValue(1)', optionalOldSelf: true }),
+      ruled({ rule: 'self > 1' }),
+    );
+    await definitions.patch(name, { spec: { versions } }, { type: 'merge' });
+    await vi.waitFor(() => refusal(create('new', { size: 1 }, { dryRun: 'All' })), 30_000);
+  });
+
+  test('fails a rule with oldSelf also if only the metadata changes', async () => {
+    await create('labelled', { serial: 5 });
+    for (const metadata of [
+      { labels: { a: 'b' } },
+      { annotations: { a: 'b' } },
+      { finalizers: [...finalizers, 'a.b/c'] },
+    ])
+      await expect(patch('labelled', { metadata })).rejects.toThrow('self > oldSelf');
+    await patch('labelled', { metadata: { labels: { a: 'b' } }, spec: { serial: 6 } });
+  });
+
+  test('can be rewritten, orphaned and deleted in spite of a rule with oldSelf', async () => {
+    await create('leaving', { serial: 5 });
+    await patch('leaving', {});
+    await patch('leaving', { metadata: { ownerReferences: null } });
+    await cluster.client.request({ method: 'DELETE', path: `${path}/leaving` });
+    const release = { metadata: { finalizers: null } };
+    await expect(patch('leaving', { ...release, spec: { serial: 1 } })).rejects.toThrow('self > oldSelf');
+    await patch('leaving', release);
+    await expect(patch('leaving', {})).rejects.toThrow('not found');
+  });
+
+  test('fails a newer rule with an optional oldSelf in an update of the status', async () => {
+    await expect(patch('sized/status', { status: { text: 'a' } })).rejects.toThrow('oldSelf.orValue');
+  });
+
+  test('fails a newer rule for the items of a list only if the list changes', async () => {
+    await patch('listed', { spec: { text: 'a' } });
+    await expect(patch('listed', { spec: { list: [1, 2] } })).rejects.toThrow('self > 1');
   });
 });

@@ -57,14 +57,15 @@ export function reconcileCronJob(view: CronJobView, now: number): Plan<CronJobMe
   const status: CronJobStatus = {
     ...cronJob.status,
     active: left.length === 0 ? undefined : left.map((job) => references.get(job.metadata.uid) ?? objectReference(job)),
-    lastScheduleTime:
-      scheduledAt === undefined || failure !== undefined ? lastScheduleTime : formatTime(scheduledAt),
+    lastScheduleTime: scheduledAt === undefined || failure !== undefined ? lastScheduleTime : formatTime(scheduledAt),
     lastSuccessfulTime: lastSuccess(view),
   };
   return {
     create: scheduledAt === undefined ? [] : [creation(cronJob, scheduledAt)],
     // Until the status has the time of a job, only the job itself prevents a second run after a restart.
-    delete: [...replaced, ...outdated(view).filter((job) => scheduledTimeOf(cronJob, job) !== unrecorded)].map((job) => deletion(cronJob, job)),
+    delete: [...replaced, ...outdated(view).filter((job) => scheduledTimeOf(cronJob, job) !== unrecorded)].map((job) =>
+      deletion(cronJob, job),
+    ),
     status: semanticEqual(status, cronJob.status)
       ? []
       : [{ resource: 'cronjobs.batch', object: { ...cronJob, status } as CronJob }],

@@ -35,7 +35,8 @@ export function horizontalPodAutoscalerController(
     outputs: { 'horizontalpodautoscalers.autoscaling': ['status'], '*': ['scale'] },
     reportsFailures: true,
     memoryOwner: horizontalPodAutoscalers,
-    memoryAfterFailure: (planned, _before, { verb }) => planned && verb === 'scale' ? { ...planned, isUnconfirmed: true } : planned,
+    memoryAfterFailure: (planned, _before, { verb }) =>
+      planned && verb === 'scale' ? { ...planned, isUnconfirmed: true } : planned,
     retryMs: options.syncPeriodMs,
     async view(key, sources) {
       const autoscaler = sources.cache.get(horizontalPodAutoscalers, key);

@@ -330,9 +330,20 @@ test('history older than the stabilization window or the policy period is droppe
 });
 
 test('a failed scale counts for the policies only if the target shows it', () => {
-  const rules = { selectPolicy: 'Max', stabilizationWindowSeconds: 0, policies: [{ type: 'Pods', value: 1, periodSeconds: 60 }] };
+  const rules = {
+    selectPolicy: 'Max',
+    stabilizationWindowSeconds: 0,
+    policies: [{ type: 'Pods', value: 1, periodSeconds: 60 }],
+  };
   const given = { spec: { behavior: { scaleUp: rules, scaleDown: rules } }, metrics: [used(900, 900, 900)] };
-  const failure = { verb: 'scale', resource: '', namespace: 'ns', name: 'web', reason: 'Timeout', message: '' } as const;
+  const failure = {
+    verb: 'scale',
+    resource: '',
+    namespace: 'ns',
+    name: 'web',
+    reason: 'Timeout',
+    message: '',
+  } as const;
   const controller = horizontalPodAutoscalerController(options, 1);
   const history = controller.memoryAfterFailure?.(planOf(given).remember, undefined, failure) ?? {};
   expect(planOf({ ...given, history, replicas: 3 }).scale).toBeUndefined();

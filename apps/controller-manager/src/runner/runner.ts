@@ -144,9 +144,11 @@ export class ControllerRunner {
       return {};
     }
     const repeated = unconfirmed.deletionsBefore(wanted);
-    const plan = repeated.length > 0 ? { delete: repeated, remember: before, requeueAfterMs: expectationPollMs } : wanted;
+    const plan =
+      repeated.length > 0 ? { delete: repeated, remember: before, requeueAfterMs: expectationPollMs } : wanted;
     const waitMs =
-      unconfirmed.waitMs(plan, clock.epochMs()) || (plan.create?.length ? this.#pace.take(key, clock.monotonicMs()) : 0);
+      unconfirmed.waitMs(plan, clock.epochMs()) ||
+      (plan.create?.length ? this.#pace.take(key, clock.monotonicMs()) : 0);
     if (waitMs > 0) return { requeueAfterMs: waitMs };
     const execution = new PlanExecution(this.#executor, key, unconfirmed, signal);
     try {

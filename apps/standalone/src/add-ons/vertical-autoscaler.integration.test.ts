@@ -36,6 +36,30 @@ test('by default, pods are recreated with the recommendation', { timeout }, asyn
   await expect.poll(requestsAfterRound, { timeout }).toEqual([requests, requests]);
 });
 
+test('a pod is evicted if its resize does not fit on its node', { timeout }, async () => {
+  const [metadata, labels] = [{ ...web, name: 'large' }, { app: 'large' }];
+  const containers = [{ name: 'app', image: 'app', resources: { requests: { cpu: '1m', memory: '1Mi' } } }];
+  const spec = {
+    replicas: 2,
+    selector: { matchLabels: labels },
+    template: { metadata: { labels }, spec: { containers } },
+  };
+  await cluster.client.resource(deployments).create({ metadata, spec });
+  await cluster.waitFor(deployments, metadata, (found) => found?.status?.readyReplicas === 2);
+  const targetRef = { apiVersion: 'apps/v1', kind: 'Deployment', name: 'large' };
+  const updatePolicy = { updateMode: 'InPlaceOrRecreate' };
+  await cluster.apply({
+    ...autoscalerOf({ targetRef, updatePolicy, ...policy({ minAllowed: { cpu: 900 } }) }),
+    metadata,
+  });
+  const phasesAfterRound = async () => {
+    await cluster.clock.advance('1m');
+    const { items } = await cluster.client.resource(pods).list({ labelSelector: 'app=large' });
+    return items.map(({ status }) => status?.phase);
+  };
+  await expect.poll(phasesAfterRound, { timeout }).toContain('Pending');
+});
+
 test('the option needs metrics, and an interval in milliseconds', async () => {
   await expect(startCluster({ verticalAutoscaler: true })).rejects.toThrow('needs the option "realistic"');
   const options = { realistic: true, verticalAutoscaler: { recommenderInterval: 60 } };

@@ -51,6 +51,8 @@ interface Memory {
   /** The autoscaler in the last round. */
   autoscaler: Autoscaler;
   refused: ReadonlySet<string | undefined>;
+  /** These pods count as refused for one round only, because a later recommendation may fit on their nodes. */
+  tooLarge: ReadonlySet<string | undefined>;
   /** The time of the last event of each current warning. */
   warnedAtMs: ReadonlyMap<string, number>;
 }
@@ -144,6 +146,7 @@ class Controller {
       store: await HistoryStore.load(client, autoscaler, nowMs, signal),
       autoscaler,
       refused: new Set(),
+      tooLarge: new Set(),
       warnedAtMs: new Map(),
     };
     memories.set(uid, memory);
@@ -155,7 +158,10 @@ class Controller {
     const uids = new Set(old.metadata.generation === generation ? pods.map(({ metadata }) => metadata.uid) : []);
     const refused = uids.intersection(memory.refused);
     [memory.autoscaler, memory.refused] = [autoscaler, refused];
-    const plan = reconcile({ ...round, checked, pods, history: store.history, refused, settings }, nowMs);
+    const plan = reconcile(
+      { ...round, checked, pods, history: store.history, refused: refused.union(memory.tooLarge), settings },
+      nowMs,
+    );
     store.history = plan.history;
     this.#warn(autoscaler, memory, [...round.warnings, ...plan.warnings]);
     if (plan.status !== undefined) {
@@ -170,10 +176,9 @@ class Controller {
       });
     }
     // The interval gives the cache time to show the evictions of the last round.
-    if (round.isDue)
-      memory.refused = refused.union(
-        await updatePods(autoscaler, plan.updates, { client, events: this.#events, signal }),
-      );
+    if (!round.isDue) return;
+    const { invalid, tooLarge } = await updatePods(autoscaler, plan.updates, { client, events: this.#events, signal });
+    [memory.refused, memory.tooLarge] = [refused.union(invalid), tooLarge];
   }
 
   #warn(autoscaler: Autoscaler, memory: Memory, warnings: readonly Problem[]): void {

@@ -1,5 +1,5 @@
 import type { Pod } from '@wherry/api';
-import { isConflict, isInvalid, isNotFound } from '@wherry/apimachinery';
+import { isConflict, isInvalid, isNotFound, StatusError } from '@wherry/apimachinery';
 import type { EventRecorder, RestClient } from '@wherry/client';
 import type { Autoscaler } from '../core/autoscaler.ts';
 import type { Update } from '../core/plan-updates.ts';
@@ -12,20 +12,24 @@ interface Context {
   readonly signal: AbortSignal;
 }
 
+/** The uids of the pods whose resize the apiserver has rejected. */
+interface RejectedResizes {
+  readonly invalid: Set<string | undefined>;
+  /** These pods would not fit on their nodes. */
+  readonly tooLarge: Set<string | undefined>;
+}
+
 /** A disruption budget refuses all pods for the same reason, so a round gives up after a few. */
 const maxFailedEvictions = 3;
 
-/**
- * Resizes and evicts pods. A failure is an event of the autoscaler, and the next round plans again.
- * @returns the uids of the pods whose resize is invalid
- */
+/** Resizes and evicts pods. A failure is an event of the autoscaler, and the next round plans again. */
 export async function updatePods(
   autoscaler: Autoscaler,
   updates: readonly Update[],
   context: Context,
-): Promise<Set<string | undefined>> {
+): Promise<RejectedResizes> {
   const { client, events, signal } = context;
-  const refused = new Set<string | undefined>();
+  const rejected: RejectedResizes = { invalid: new Set(), tooLarge: new Set() };
   let canEvict: boolean | undefined;
   let failedEvictions = 0;
   for (const update of updates) {
@@ -43,12 +47,17 @@ export async function updatePods(
       // The pod is gone, or another pod has its name.
       if (isNotFound(error) || isConflict(error)) continue;
       if (update.action === 'evict') failedEvictions++;
-      else if (isInvalid(error)) refused.add(uid);
+      else if (isInvalid(error)) rejected.invalid.add(uid);
+      else if (exceedsNode(error)) rejected.tooLarge.add(uid);
       const reason = update.action === 'resize' ? 'FailedResize' : 'FailedEviction';
       events.event(autoscaler, 'Warning', reason, `Cannot ${update.action} Pod ${name}: ${(error as Error).message}`);
     }
   }
-  return refused;
+  return rejected;
+}
+
+function exceedsNode(error: unknown): boolean {
+  return error instanceof StatusError && error.status.details?.causes?.[0]?.reason === 'NodeCapacity';
 }
 
 async function resize({ pod, containers, restarts }: Update & { action: 'resize' }, context: Context): Promise<void> {

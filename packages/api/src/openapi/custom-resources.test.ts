@@ -69,3 +69,14 @@ test('embedded resources have apiVersion, kind and metadata', () => {
   expect(specOf(open, 'v3')).toMatchObject(expected);
   expect(specOf(open, 'v2')).toEqual(open);
 });
+
+test('keywords with an empty value are left out, unless the value has a meaning', () => {
+  const empty = { properties: {}, required: [], enum: [], description: '', nullable: false, uniqueItems: false };
+  const meaningful = { type: 'object', default: {}, example: '', additionalProperties: false, maxProperties: 0 };
+  expect(specOf({ ...meaningful, ...empty }, 'v2')).toEqual(meaningful);
+  expect(specOf({ ...meaningful, ...empty, allOf: [], anyOf: [empty], not: empty }, 'v3')).toEqual({
+    ...meaningful,
+    anyOf: [{}],
+    not: {},
+  });
+});

@@ -47,8 +47,12 @@ function toOpenApi(props: JSONSchemaProps, version: OpenApiVersion): JsonObject 
   const isV2 = version === 'v2';
   const schema: JsonObject = {};
   for (const [key, value] of Object.entries(props)) {
-    // An extension that is false has no meaning.
-    if (!(isV2 && onlyInV3.has(key)) && !(value === false && key.startsWith('x-kubernetes-'))) schema[key] = value;
+    if (!(isV2 && onlyInV3.has(key)) && !isEmptyKeyword(key, value)) schema[key] = value;
+  }
+  if (!isV2) {
+    for (const key of ['allOf', 'anyOf', 'oneOf'] as const)
+      if (key in schema) schema[key] = props[key]?.map((inner) => toOpenApi(inner, version));
+    if (props.not !== undefined) schema['not'] = toOpenApi(props.not, version);
   }
   // kubectl validates null and unknown fields against the v2 document, and rejects both if it finds a list of fields.
   const isOpen = isV2 && (props.nullable === true || preservesUnknownFields(props));
@@ -59,7 +63,7 @@ function toOpenApi(props: JSONSchemaProps, version: OpenApiVersion): JsonObject 
     delete schema['properties'];
   } else {
     if (isSchema(props.items)) schema['items'] = toOpenApi(props.items, version);
-    if (props.properties !== undefined) schema['properties'] = toOpenApiProperties(props.properties, version);
+    if ('properties' in schema) schema['properties'] = toOpenApiProperties(props.properties ?? {}, version);
   }
   if (isSchema(props.additionalProperties))
     schema['additionalProperties'] = toOpenApi(props.additionalProperties, version);
@@ -67,6 +71,16 @@ function toOpenApi(props: JSONSchemaProps, version: OpenApiVersion): JsonObject 
   const isEmbedded = props['x-kubernetes-embedded-resource'] === true;
   if (isEmbedded && !(isV2 && preservesUnknownFields(props))) addObjectProperties(schema, version);
   return schema;
+}
+
+/** Keywords for which an empty value or false differs from no value. */
+const keptIfEmpty = new Set(['default', 'example', 'additionalProperties', 'items', 'not']);
+
+/** Whether a keyword has no effect. Go's OpenAPI types drop such a keyword when they write a document again. */
+function isEmptyKeyword(key: string, value: unknown): boolean {
+  if (keptIfEmpty.has(key)) return value === undefined;
+  if (typeof value === 'object') return Object.keys(value ?? {}).length === 0;
+  return value === undefined || value === false || value === '';
 }
 
 function isSchema(value: JSONSchemaProps['items'] | boolean): value is JSONSchemaProps {

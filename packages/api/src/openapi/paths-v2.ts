@@ -33,7 +33,12 @@ function toV2Operation({ requestBody, responses, parameters = [], ...rest }: Jso
   const body = requestBody as (MediaTypeContent & { required?: boolean }) | undefined;
   const parameterList = (parameters as JsonObject[]).map(toV2Parameter);
   if (body !== undefined)
-    parameterList.push({ name: 'body', in: 'body', required: body.required ?? false, schema: contentSchema(body) });
+    parameterList.push({
+      name: 'body',
+      in: 'body',
+      ...(body.required && { required: true }),
+      schema: contentSchema(body),
+    });
   return {
     ...rest,
     consumes: Object.keys(body?.content ?? { '*/*': {} }),

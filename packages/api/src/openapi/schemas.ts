@@ -88,7 +88,7 @@ function objectDefinition(schema: ObjectSchema, version: OpenApiVersion): JsonOb
     ...(schema.doc === undefined ? {} : { description: schema.doc }),
     type: 'object',
     ...(required.length === 0 ? {} : { required }),
-    properties,
+    ...(Object.keys(properties).length === 0 ? {} : { properties }),
     ...(schema.mapType === undefined ? {} : { 'x-kubernetes-map-type': schema.mapType }),
     ...unionExtension(schema),
   };

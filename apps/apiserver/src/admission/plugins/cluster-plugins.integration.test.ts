@@ -205,3 +205,65 @@ test('plugins are enabled and disabled by name', () => {
   expect(() => names([], ['Nothing'])).toThrow('disable-admission-plugins plugin "Nothing" is unknown');
   expect(() => names(['Priority'], ['Priority'])).toThrow('overlapped');
 });
+
+describe('PodTopologyLabels', () => {
+  const namespace = 'default';
+  const topology = { 'topology.kubernetes.io/zone': 'a', 'topology.kubernetes.io/region': 'north' };
+  beforeAll(async () => {
+    const labels = { ...topology, 'topology.kubernetes.io/rack': '1' };
+    await cluster.client.resource(nodes).create({ metadata: { name: 'zoned', labels } });
+  });
+
+  test('a binding replaces the zone and region of a pod with those of its node', async () => {
+    const client = cluster.client.resource(pods);
+    const metadata = { name: 'bound', namespace };
+    await client.create({
+      ...pod('bound'),
+      metadata: { ...metadata, labels: { 'topology.kubernetes.io/zone': 'b', a: 'b' } },
+    });
+    const binding = { apiVersion: 'v1', kind: 'Binding', metadata, target: { kind: 'Node', name: 'zoned' } };
+    await client.createSubresource('bound', 'binding', binding, { namespace });
+    expect((await client.get('bound', { namespace })).metadata.labels).toEqual({ ...topology, a: 'b' });
+  });
+
+  test('a pod that names its node gets them at its creation, if the node exists', async () => {
+    expect((await makePod('placed', { nodeName: 'zoned' })).metadata.labels).toMatchObject(topology);
+    expect((await makePod('nowhere', { nodeName: 'missing' })).metadata.labels).toEqual(pod('nowhere').metadata.labels);
+  });
+});
+
+describe('PodResizeValidator', () => {
+  const sized = (cpu: string, memory: string) => [{ name: 'c', image: 'i', resources: { requests: { cpu, memory } } }];
+  const resize = (name: string, cpu: string, memory: string) =>
+    cluster.client
+      .resource(pods)
+      .patch(
+        name,
+        { spec: { containers: sized(cpu, memory) } },
+        { type: 'strategic', subresource: 'resize', namespace: 'default' },
+      );
+  const placeOn = async (os: string): Promise<void> => {
+    const metadata = { name: os, labels: { 'kubernetes.io/os': os } };
+    await cluster.client.resource(nodes).create({ metadata, status: { allocatable: { cpu: '2', memory: '1G' } } });
+    await makePod(os, { nodeName: os, containers: sized('1', '1M') });
+  };
+
+  test('a pod can grow to the size of its node, and no further', async () => {
+    await placeOn('linux');
+    await resize('linux', '2', '1G');
+    expect((await refusal(resize('linux', '3', '2G'))).status).toMatchObject({
+      code: 403,
+      message: `pods "linux" is forbidden: node didn't have enough allocatable resources: cpu, requested: 3000, allocatable: 2000; memory, requested: 2000000000, allocatable: 1000000000`,
+      details: { causes: [{ reason: 'NodeCapacity' }] },
+    });
+  });
+
+  test('the node must exist and run Linux', async () => {
+    await placeOn('windows');
+    expect((await refusal(resize('windows', '2', '1M'))).status.details?.causes).toEqual([
+      { reason: 'UnsupportedPlatform' },
+    ]);
+    await makePod('lost', { nodeName: 'missing', containers: sized('1', '1M') });
+    await expect(resize('lost', '2', '1M')).rejects.toThrow('node "missing" not found');
+  });
+});

@@ -26,7 +26,8 @@ export const eventsV1Conversion: Conversion = {
       deprecatedFirstTimestamp: firstTimestamp,
       deprecatedLastTimestamp: lastTimestamp,
       deprecatedSource: source,
-      reportingController: reportingComponent,
+      reportingController: reportingComponent || undefined,
+      reportingInstance: same.reportingInstance || undefined,
     };
   },
 };

@@ -12,6 +12,7 @@ import { compileStoredExpression, CostLimitError, Optional, type CelType, type E
 import { checkCpuTime, limitCpuTime } from '@wherry/cel/cpu-limit';
 import { pauseIfBlocking } from '../../event-loop/time-slices.ts';
 import { itemSchemaOf } from '../structural-schema.ts';
+import { transitionErrors } from '../transition-errors.ts';
 import { absent, jsonType, listMapKeyOf } from '../validator.ts';
 import { CostBudget } from './cost-budget.ts';
 import { ruleEnvironment, untypedRuleEnvironment } from './rule-environment.ts';
@@ -146,6 +147,8 @@ async function runRules({ rules, props, isRoot, value, old, path }: Ruled, run: 
     } catch (error) {
       errors.push(fieldInvalid(field(), jsonType(value), explain(error as Error, rule)));
     }
+    // A rule that has exceeded its cost has not judged the update.
+    if (usesOldSelf && budget.left >= 0) transitionErrors.add(errors.at(-1)!);
   }
 }
 
@@ -242,7 +245,7 @@ function innerOf(old: unknown, name: string): unknown {
 
 /**
  * Finds the rules of list items. The old value of an item is the old item with the same keys. Without keys, items have
- * no old value.
+ * no old value, and are checked only if the list has changed.
  */
 function listOf(props: JSONSchemaProps, items: JSONSchemaProps): RuleFinder | undefined {
   const find = compileValidationRules(items, false);
@@ -250,7 +253,7 @@ function listOf(props: JSONSchemaProps, items: JSONSchemaProps): RuleFinder | un
   const keyed = props['x-kubernetes-list-type'] === 'map';
   const identity = listMapKeyOf(props['x-kubernetes-list-map-keys'] ?? []);
   return (value, old, path, found) => {
-    if (!Array.isArray(value)) return;
+    if (!Array.isArray(value) || (!keyed && deepEqual(value, old))) return;
     const before = keyed && Array.isArray(old) ? new Map(old.map((item) => [identity(item), item])) : undefined;
     for (const [i, item] of value.entries()) find(item, before?.get(identity(item)) ?? absent, `${path}[${i}]`, found);
   };

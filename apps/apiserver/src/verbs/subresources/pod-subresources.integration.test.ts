@@ -113,7 +113,8 @@ describe('pods/resize', () => {
       ['older', undefined],
       ['newer', [...declaredNodeFeatures]],
     ] satisfies [string, string[] | undefined][]) {
-      await cluster.client.resource(nodes).create({ metadata: { name }, spec: {}, status: { declaredFeatures } });
+      const status = { declaredFeatures, allocatable: { cpu: '1', memory: '1Gi' } };
+      await cluster.client.resource(nodes).create({ metadata: { name }, spec: {}, status });
       await create(`on-${name}`, { containers: sized('100m'), initContainers: init(), nodeName: name });
     }
     expect((await patch('on-newer', 'resize', initRequests({ cpu: '2m' }))).metadata.generation).toBe(2);

@@ -78,6 +78,15 @@ test('the cluster comes back after a reboot, with its objects and volumes', asyn
   await writerHasStarted(2);
 });
 
+test('a lost record and damaged credentials of nodes are rebuilt', async () => {
+  const before: unknown = JSON.parse(await onMachine('cat', record));
+  const files = ['dev-1/etc/wherry/admin', 'dev-2/etc/wherry/kubelet', 'dev-2/etc/wherry/kube-proxy'];
+  await onMachine('rm', record, ...files.map((file) => `/var/lib/wherry-clusters/dev/${file}.kubeconfig`));
+  await onMachine(wherry, ...create);
+  expect(JSON.parse(await onMachine('cat', record))).toEqual(before);
+  await onMachine(kubectl, 'get', 'deployment', 'writer');
+});
+
 test('nodes are upgraded if the programs that they ran are gone', async () => {
   await onMachine(wherry, 'down', '--name=dev', '--keep-data');
   const files = globSync(join(machine.folder, 'disk/var/lib/wherry-clusters/dev/{,*/var/lib/wherry/services/}*.json'));
@@ -99,9 +108,6 @@ test('the cluster comes back after all its certificates have expired', async () 
 
 test('a cluster with a damaged record can be removed', async () => {
   await onMachine('truncate', '--size=10', record);
-  expect((await machine.run([wherry, 'up', '--name=dev'])).stderr).toContain(
-    '"wherry down --name dev" removes the cluster',
-  );
   await onMachine(wherry, 'down', '--name=dev', '--delete-volumes');
   expect(await onMachine('find', '/var/lib', '/run', '/sys/fs/cgroup', '-name', 'wherry-*')).toBe('');
   expect(await onMachine('sh', '-c', 'iptables-save; ip link')).not.toMatch(/wherry/i);

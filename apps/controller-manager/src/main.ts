@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-import { followServers, loadKubeconfig, RestClient } from '@wherry/client';
+import { followServers, RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { runDaemon } from '@wherry/daemon';
 import { queueMetrics, requestMetrics } from '@wherry/daemon/metrics';
 import { checkStart } from './check-start.ts';
@@ -22,7 +23,7 @@ runDaemon({
   checkStart,
   async run(context) {
     const { flags: options, log, signal, metrics } = context;
-    const { config } = loadKubeconfig({ path: options.kubeconfig });
+    const config = loadHostKubeconfig({ path: options.kubeconfig });
     const observe = requestMetrics(metrics);
     await using client = new RestClient({ ...config, userAgent: 'kube-controller-manager' }, { observe });
     void followServers(client, { kubeconfig: options.kubeconfig, signal, log });

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { hostname } from 'node:os';
-import { LeaderElector, RestClient, followServers, loadKubeconfig, type ClientConfig } from '@wherry/client';
+import { type ClientConfig, followServers, LeaderElector, RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import type { DaemonContext, FlagValues } from '@wherry/daemon';
 import { leaderMetric, requestMetrics } from '@wherry/daemon/metrics';
 import type { SchedulerConfiguration } from './configuration/configuration.ts';
@@ -85,5 +86,5 @@ async function lead(
 }
 
 export function clientConfig(flags: FlagValues<typeof table>): ClientConfig {
-  return { ...loadKubeconfig({ path: flags.kubeconfig, server: flags.master }).config, userAgent: 'kube-scheduler' };
+  return { ...loadHostKubeconfig({ path: flags.kubeconfig, server: flags.master }), userAgent: 'kube-scheduler' };
 }

@@ -8,6 +8,7 @@ export * from './ip.ts';
 export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';
 export { LruCache } from './lru-cache.ts';
 export * from './mount-table.ts';
+export * from './pem-file.ts';
 export * from './poll.ts';
 export { checkOnlyRootCanWrite, WritableByOthersError } from './root-only.ts';
 export * from './remove-cgroup.ts';

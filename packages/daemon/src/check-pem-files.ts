@@ -1,5 +1,6 @@
 import { createPrivateKey, createPublicKey, X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { requirePemFiles } from '@wherry/basics';
 import { flagName, type FlagTable } from './flags.ts';
 import { checkFlag } from './start-checks.ts';
 
@@ -24,6 +25,16 @@ export async function checkPemFiles(table: FlagTable, values: Readonly<Record<st
     const certificate = certificates.find((file) => file.key.startsWith(key.replace(/(Private)?Key.*/, 'Cert')));
     await checkFlag(flag, path, () => checkKey(path, certificate?.path));
   }
+}
+
+/**
+ * The short form of `checkPemFiles` for every start, which leaves pipes unread. TLS would accept an empty file and then
+ * reject all peers.
+ * @throws {Error} with the files and the remedy
+ */
+export function requirePemFlags(flags: Readonly<Record<string, unknown>>): void {
+  const values = Object.entries(flags).flatMap(([key, value]) => (certificateFlag.test(key) || keyFlag.test(key) ? value : []));
+  requirePemFiles(values.filter((value): value is string => typeof value === 'string' && value !== ''));
 }
 
 function checkKey(path: string, certificatePath: string | undefined): void {

@@ -1,5 +1,6 @@
 import { stdSerializers } from 'pino';
 import type { Registry } from 'prom-client';
+import { requirePemFlags } from './check-pem-files.ts';
 import type { FlagTable, FlagValues } from './flags.ts';
 import { freeMemoryWhenIdle } from './free-memory.ts';
 import { Health } from './health/health.ts';
@@ -76,6 +77,7 @@ async function startDaemon<F extends FlagTable>(spec: DaemonSpec<F>, argv: reado
   const signal = abortOnSignal(log, spec.stopTimeoutMs ?? defaultStopTimeoutMs);
   try {
     log.info({ version: versionInfo.gitVersion, node: process.version }, 'starting');
+    requirePemFlags(flags);
     const { loaded } = startWatchdog(log, spec.loadsData === true);
     freeMemoryWhenIdle();
     const health = new Health(new ZPages(spec.component ?? spec.name, { ...spec.flags, ...commonFlags }, flags));

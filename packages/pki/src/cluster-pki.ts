@@ -1,7 +1,10 @@
-import { generateKeyPairSync } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { keyPairProblems, pemContentProblem } from '@wherry/basics';
 import { type IssueOptions, type KeyPair, createCa, isUsableCertificate, issue } from './certificate.ts';
-import { readFileIfPresent, readKeyPair, writeKeyPair, writeSecretFile } from './files.ts';
+import { describeLostKeys } from './cluster-keys.ts';
+import { readKeyPair, writeKeyPair, writeSecretFile } from './files.ts';
 
 export interface ClusterPkiOptions {
   /** Folder for the certificates and keys. The files have the same names as in kubeadm. */
@@ -25,28 +28,32 @@ export async function ensureClusterPki(options: ClusterPkiOptions): Promise<Clus
   const { dir, now } = options;
   const ca = await ensureCa(dir, 'ca', 'kubernetes', now);
   const frontProxyCa = await ensureCa(dir, 'front-proxy-ca', 'front-proxy-ca', now);
-  await ensureLeafCertificate(dir, 'apiserver', ca, now, {
-    commonName: 'kube-apiserver',
-    dnsNames: options.dnsNames,
-    ipAddresses: options.ipAddresses,
-    usages: ['server'],
-  });
-  await ensureLeafCertificate(dir, 'apiserver-kubelet-client', ca, now, {
-    commonName: 'kube-apiserver-kubelet-client',
-    organizations: ['system:masters'],
-    usages: ['client'],
-  });
-  await ensureLeafCertificate(dir, 'front-proxy-client', frontProxyCa, now, {
-    commonName: 'front-proxy-client',
-    usages: ['client'],
-  });
+  for (const [name, leaf] of Object.entries(clusterLeaves(options)))
+    await ensureLeafCertificate(dir, name, name === 'front-proxy-client' ? frontProxyCa : ca, now, leaf);
   await ensureServiceAccountKey(dir);
+  await ensureServiceAccountPublicKey(dir);
   return { ca };
 }
 
+/** Returns the certificates of the apiserver, by their file names. */
+export function clusterLeaves({
+  dnsNames,
+  ipAddresses,
+}: Omit<ClusterPkiOptions, 'dir' | 'now'>): Record<string, IssueOptions> {
+  return {
+    apiserver: { commonName: 'kube-apiserver', dnsNames, ipAddresses, usages: ['server'] },
+    'apiserver-kubelet-client': {
+      commonName: 'kube-apiserver-kubelet-client',
+      organizations: ['system:masters'],
+      usages: ['client'],
+    },
+    'front-proxy-client': { commonName: 'front-proxy-client', usages: ['client'] },
+  };
+}
+
 /**
- * Returns the certificate and key in `<dir>/<name>.crt` and `.key`. Creates them if the certificate is missing, has
- * expired or lacks a name.
+ * Returns the certificate and key in `<dir>/<name>.crt` and `.key`. Creates them if the certificate is missing or
+ * damaged, has expired or lacks a name.
  */
 export async function ensureLeafCertificate(
   dir: string,
@@ -55,7 +62,8 @@ export async function ensureLeafCertificate(
   now: Date,
   options: IssueOptions,
 ): Promise<KeyPair> {
-  const existing = await readKeyPair(dir, name);
+  const isIntact = keyPairProblems(join(dir, `${name}.crt`), join(dir, `${name}.key`)).length === 0;
+  const existing = isIntact ? await readKeyPair(dir, name) : undefined;
   if (existing && isUsableCertificate(existing, ca, options, now)) return existing;
   const certificate = await issue(ca, { ...options, now, replaces: existing?.cert });
   await writeKeyPair(dir, name, certificate);
@@ -64,6 +72,11 @@ export async function ensureLeafCertificate(
 
 /** Returns the CA in `<dir>/<name>.crt` and `.key`, or creates it. */
 export async function ensureCa(dir: string, name: string, commonName: string, now: Date): Promise<KeyPair> {
+  // The key is written first, so a key without a certificate can be left by an interrupted first start.
+  const certPath = join(dir, `${name}.crt`);
+  const lost = existsSync(certPath) ? keyPairProblems(certPath, join(dir, `${name}.key`)) : [];
+  if (lost.length > 0)
+    throw new Error(`${describeLostKeys(lost)}; copy the file from where you got it, or from a backup`);
   const existing = await readKeyPair(dir, name);
   if (existing) return existing;
   const certificate = await createCa(commonName, { now });
@@ -73,12 +86,15 @@ export async function ensureCa(dir: string, name: string, commonName: string, no
 
 /** Creates the key for service account tokens. It is RSA as in kubeadm, because upstream's components expect that. */
 async function ensureServiceAccountKey(dir: string): Promise<void> {
-  if (
-    (await readFileIfPresent(join(dir, 'sa.key'))) !== undefined &&
-    (await readFileIfPresent(join(dir, 'sa.pub'))) !== undefined
-  )
-    return;
+  if (existsSync(join(dir, 'sa.key'))) return;
   const { privateKey, publicKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   await writeSecretFile(join(dir, 'sa.key'), privateKey.export({ type: 'pkcs1', format: 'pem' }).toString());
+  await writeSecretFile(join(dir, 'sa.pub'), publicKey.export({ type: 'spki', format: 'pem' }).toString());
+}
+
+/** Derives sa.pub from sa.key, unless it is intact. */
+export async function ensureServiceAccountPublicKey(dir: string): Promise<void> {
+  if (pemContentProblem(join(dir, 'sa.pub'), createPublicKey) === undefined) return;
+  const publicKey = createPublicKey(readFileSync(join(dir, 'sa.key')));
   await writeSecretFile(join(dir, 'sa.pub'), publicKey.export({ type: 'spki', format: 'pem' }).toString());
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import type { IssueOptions } from './certificate.ts';
 import { ensureCa, ensureLeafCertificate } from './cluster-pki.ts';
 
 export interface EtcdPkiOptions {
@@ -22,20 +23,21 @@ export interface EtcdPkiOptions {
  * access.
  */
 export async function ensureEtcdPki(options: EtcdPkiOptions): Promise<void> {
-  const { dir, now, commonName } = options;
-  const folder = join(dir, 'etcd');
-  const ca = await ensureCa(folder, 'ca', 'etcd-ca', now);
+  const { dir, now } = options;
+  const ca = await ensureCa(join(dir, 'etcd'), 'ca', 'etcd-ca', now);
+  for (const [name, leaf] of Object.entries(etcdLeaves(options))) await ensureLeafCertificate(dir, name, ca, now, leaf);
+}
+
+/** Returns the certificates of the store and its clients, by their paths below the `pki` folder. */
+export function etcdLeaves(options: Omit<EtcdPkiOptions, 'dir' | 'now'>): Record<string, IssueOptions> {
+  const { commonName } = options;
   const dnsNames = [...new Set(['localhost', ...options.dnsNames])];
   const ipAddresses = [...new Set(['127.0.0.1', '::1', ...options.ipAddresses])];
   const member = { commonName, dnsNames, ipAddresses, usages: ['server' as const, 'client' as const] };
-  await ensureLeafCertificate(folder, 'server', ca, now, member);
-  await ensureLeafCertificate(folder, 'peer', ca, now, member);
-  await ensureLeafCertificate(folder, 'healthcheck-client', ca, now, {
-    commonName: 'kube-etcd-healthcheck-client',
-    usages: ['client'],
-  });
-  await ensureLeafCertificate(dir, 'apiserver-etcd-client', ca, now, {
-    commonName: 'kube-apiserver-etcd-client',
-    usages: ['client'],
-  });
+  return {
+    'etcd/server': member,
+    'etcd/peer': member,
+    'etcd/healthcheck-client': { commonName: 'kube-etcd-healthcheck-client', usages: ['client'] },
+    'apiserver-etcd-client': { commonName: 'kube-apiserver-etcd-client', usages: ['client'] },
+  };
 }

@@ -1,4 +1,10 @@
 export { type IssueOptions, type KeyPair, createCa, issue, renew } from './certificate.ts';
-export { type ClusterPkiOptions, ensureClusterPki, ensureLeafCertificate } from './cluster-pki.ts';
-export { type EtcdPkiOptions, ensureEtcdPki } from './etcd-pki.ts';
+export {
+  type ClusterPkiOptions,
+  clusterLeaves,
+  ensureClusterPki,
+  ensureLeafCertificate,
+  ensureServiceAccountPublicKey,
+} from './cluster-pki.ts';
+export { type EtcdPkiOptions, ensureEtcdPki, etcdLeaves } from './etcd-pki.ts';
 export { readFileIfPresent, readKeyPair, writeKeyPair, writePublicFile, writeSecretFile } from './files.ts';

@@ -1,4 +1,5 @@
-import { followServers, loadKubeconfig, RestClient } from '@wherry/client';
+import { followServers, RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import type { DaemonContext, Logger } from '@wherry/daemon';
 import { requestMetrics } from '@wherry/daemon/metrics';
 import { poolAddresses } from '../announcer/pool-addresses.ts';
@@ -33,7 +34,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   const families = configuredFamilies(flags);
   if (families.includes(6)) await checkIpv6IsOn();
   const { healthListen, metricsListen } = listenAddresses(flags);
-  const { config: clientConfig } = loadKubeconfig({ path: flags.kubeconfig });
+  const clientConfig = loadHostKubeconfig({ path: flags.kubeconfig });
   const userAgent = `kube-proxy/${context.version.gitVersion}`;
   const hooks = { observe: requestMetrics(context.metrics), verifyServer: requireSameCluster(nodeNameOf(flags)) };
   await using client = new RestClient({ ...clientConfig, userAgent }, hooks);

@@ -2,6 +2,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { nodes } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
+import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { startCluster, type Cluster } from '../cluster/start-cluster.ts';
 
 export interface PlayOptions {
@@ -54,6 +55,11 @@ async function prepareFolder(path: string): Promise<void> {
   const isCluster = names.includes('store') || names.includes('pki');
   if (!isCluster && names.some((name) => !name.startsWith('.')))
     throw new Error(`the data folder ${path} contains other files. Choose an empty folder`);
+  const lost = names.includes('store') ? findLostKeys(join(path, 'pki'), ['ca', 'front-proxy-ca']) : [];
+  if (lost.length > 0)
+    throw new Error(
+      `${describeLostKeys(lost)}; copy the folder pki from a backup of the data folder. That of another data folder works too, but earlier tokens and certificates then do not`,
+    );
 }
 
 /** An earlier run with the same folder may have had more nodes. */
@@ -74,5 +80,9 @@ function explainStartError(error: unknown, { port, dataDir }: PlayOptions): stri
   if (has('LEVEL_LOCKED'))
     return `another cluster is using the data folder ${dataDir}. Stop it, or choose another folder`;
   if (has('EACCES') || has('EPERM') || has('ENOSPC') || has('EROFS')) return `cannot use the data folder: ${message}`;
-  return `the data folder ${dataDir} cannot be opened, and may be damaged: ${message}. To start anew, remove it`;
+  const problem = `the data folder ${dataDir} cannot be opened, and may be damaged`;
+  if (message.includes(', run: ')) return `${problem}: ${message}`;
+  // The other remedies of the store are for hosts.
+  const [damage] = message.split('. It was not opened');
+  return `${problem}: ${damage}. Use a backup of the folder, or start anew with another --data-dir`;
 }

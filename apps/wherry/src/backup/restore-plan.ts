@@ -60,6 +60,8 @@ export function planRestore(
   const settings = text === undefined ? { cluster: defaultClusterConfiguration() } : parseSettings(text);
   const ofHost = [hostFile, ...kubeconfigFiles()];
   const files = new Map<string, Buffer>();
+  // The first version had no file for the settings.
+  if (text === undefined) files.set(join(paths.config, upSettingsFile), Buffer.from(JSON.stringify(settings)));
   for (const [name, content] of entries) {
     if (normalize(name) !== name) fail(`its entry ${JSON.stringify(name)} is not a plain path`);
     const rest = /^config\/(.+)/s.exec(name)?.[1];

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { loadKubeconfig, RestClient } from '@wherry/client';
+import { RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { type Invocation, string } from '@wherry/command-line';
 import { clusterPaths } from '../host/paths.ts';
 
@@ -26,5 +27,5 @@ export async function adminClient({ session, io }: Invocation, home: string): Pr
     return await session.client();
   const { adminKubeconfig: path } = clusterPaths(home === '' ? undefined : resolve(io.cwd, home));
   if (home === '' && !existsSync(path)) return await session.client();
-  return new RestClient(loadKubeconfig({ path }).config);
+  return new RestClient(loadHostKubeconfig({ path }));
 }

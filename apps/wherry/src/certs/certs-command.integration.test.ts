@@ -189,4 +189,10 @@ test("certificates are uploaded for other control planes, and a worker's kube-pr
   const { config } = loadKubeconfig({ path: join(paths.config, 'kube-proxy.kubeconfig') });
   expect(config.cert).not.toBe(other.cert);
   expect(new X509Certificate(config.cert ?? '').subject).toBe('CN=system:kube-proxy');
+
+  await cluster.stop();
+  const advice = { code: 1, err: expect.stringMatching(/does not answer .*"wherry status"/) as string };
+  expect(await certs('renew', 'kube-proxy.kubeconfig')).toMatchObject(advice);
+  writeKubeconfig(paths, 'admin', caPem, [cluster.url], certificateUser(other));
+  expect(await certs('upload')).toMatchObject(advice);
 });

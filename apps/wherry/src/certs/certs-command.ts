@@ -12,14 +12,20 @@ import {
 import { adminClient, homeFlag } from '../bootstrap/admin-client.ts';
 import { generateCertificateKey, uploadCertificates } from '../bootstrap/certificates-secret.ts';
 import { checkRestart } from '../daemon-managers/check-restart.ts';
-import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
-import { waitUntilHealthy } from '../daemon-managers/health.ts';
-import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+import { chooseDaemonManager, chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { healthProblem, waitUntilHealthy } from '../daemon-managers/health.ts';
+import { hasHadKeys, requireClusterKeys } from '../host-files/lost-keys.ts';
+import { checkFiles, repairFiles } from '../host-files/repair-files.ts';
+import { lockHost } from '../host/host-lock.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../host/paths.ts';
+import { findCompleteHost } from '../host/single-host.ts';
+import { failOnProblems } from '../init/host-checks.ts';
 import { formatExpirationTable } from './expiration-table.ts';
 import { findCertificates, type FoundCertificate, type HostCertificates } from './find-certificates.ts';
 import { knownCertificates } from './known-certificates.ts';
 import { renewCertificate } from './renew-certificates.ts';
 import { isValidAt } from './renewal-plan.ts';
+import { requireCluster } from './require-cluster.ts';
 
 const checkCommand = defineCommand({
   name: 'check-expiration',
@@ -27,8 +33,12 @@ const checkCommand = defineCommand({
   usage: '[flags]',
   flags: homeFlag,
   run: async (invocation) => {
-    const { flags, out, io } = invocation;
-    out(formatExpirationTable(findPresentCertificates(pathsFromFlags(invocation, flags.home)), io.now()));
+    const { flags, out, err, io } = invocation;
+    const paths = pathsFromFlags(invocation, flags.home);
+    const host = findCompleteHost(paths);
+    for (const { problem, remedy } of host === undefined ? [] : checkFiles(paths, host))
+      err(`  warn ${problem}; ${remedy}\n`);
+    out(formatExpirationTable(findPresentCertificates(paths), io.now()));
   },
 });
 
@@ -50,6 +60,11 @@ wherry certs renew all --restart`,
   run: async (invocation) => {
     const { args, flags, out, io } = invocation;
     const paths = pathsFromFlags(invocation, flags.home);
+    using _lock = await lockHost(paths);
+    const host = findCompleteHost(paths);
+    const damaged = host === undefined ? [] : await repairFiles(paths, host, invocation.err, io.now());
+    if (flags.restart) failOnProblems(damaged.map(({ message }) => message));
+    for (const { message } of damaged) invocation.err(`  warn ${message}\n`);
     const { certificates } = findPresentCertificates(paths);
     const chosen = selectCertificates(args, certificates, io.now());
     const stale = new Set<string>();
@@ -84,10 +99,12 @@ is not stored in the cluster; pass it to "wherry join --control-plane" with --ce
   flags: { ...homeFlag, 'certificate-key': string('Key for encrypting the certificates (default: a random key)') },
   run: async (invocation) => {
     const { flags, out } = invocation;
-    const { pki } = pathsFromFlags(invocation, flags.home);
+    const paths = pathsFromFlags(invocation, flags.home);
     const key = flags['certificate-key'] || generateCertificateKey();
     await using client = await adminClient(invocation, flags.home);
-    await uploadCertificates(client, pki, key);
+    if (hasHadKeys(paths)) requireClusterKeys(paths);
+    await requireCluster(client, 'the certificates are stored in the cluster');
+    await uploadCertificates(client, paths.pki, key);
     out(`${key}\n`);
   },
 });
@@ -152,12 +169,13 @@ async function restartDaemons(
   restart: boolean,
 ): Promise<void> {
   if (daemons.length === 0) return;
-  const services = chooseServiceManager(paths);
-  const states = await services.list();
+  const managed = chooseServiceManager(paths);
   // Daemons of `wherry up` have no service manager.
+  const services = (await managed.list()).length > 0 ? managed : chooseDaemonManager(paths);
+  const states = await services.list();
   const instruction =
-    states.length === 0 ? 'run "wherry down --keep-data" and then "wherry up"' : 'run "wherry restart"';
-  if (!restart || states.length === 0) {
+    services === managed ? `run "${commandFor(paths, 'restart')}"` : 'run this command with --restart';
+  if (!restart) {
     out(
       `\nDone renewing certificates. You must restart ${joinNames(daemons)} on this host, so that they use the new certificates: ${instruction}.\n`,
     );
@@ -165,16 +183,24 @@ async function restartDaemons(
   }
   const copiesOf = (daemon: string) => states.filter(({ name }) => name.replace(/-\d+$/, '') === daemon);
   await checkRestart(paths, services, daemons.flatMap(copiesOf));
+  // Without a majority no daemon becomes healthy, and the majority may need the new certificates of other hosts.
+  const apiservers = states.filter(({ name }) => name.startsWith('apiserver'));
+  const problems = await Promise.all(apiservers.map(({ health }) => healthProblem(health)));
+  const isDown = problems.length > 0 && !problems.includes(undefined);
   for (const daemon of daemons) {
     const copies = copiesOf(daemon);
     for (const { name, health } of copies) {
       if (!(await services.restart(name))) continue;
       // Daemons are restarted one at a time, so that clients can switch to the remaining ones.
-      await waitUntilHealthy(services, { name, health });
+      if (!isDown) await waitUntilHealthy(services, { name, health });
       out(`${name} restarted\n`);
     }
     if (copies.length === 0) out(`${daemon} is not managed by Wherry on this host: restart it yourself\n`);
   }
+  if (isDown)
+    out(
+      `The apiserver was not ready before the restart. "${commandFor(paths, 'status')}" shows its state, and what to do.\n`,
+    );
 }
 
 function joinNames(names: readonly string[]): string {

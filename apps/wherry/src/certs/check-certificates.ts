@@ -25,7 +25,7 @@ export function checkCertificates({ certificates, authorities }: HostCertificate
   const damaged = certificates.flatMap((found): Finding[] => {
     if (found.problem === undefined) return [];
     const problem = `${found.known.name} cannot be read: ${found.problem}`;
-    const remedy = authorityOf(found)?.signs === true ? 'copy the file from a backup' : rejoinRemedy;
+    const remedy = authorityOf(found)?.signs === true ? 'run "wherry maintain"' : rejoinRemedy;
     return [{ check: 'certificates', ok: false, fatal: true, problem, remedy }];
   });
   const leaves = certificates.flatMap((found): Expiring[] => {

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
+import { certificateProblem, pemFileProblem } from '@wherry/basics';
 import { parseKubeconfig } from '@wherry/client';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
@@ -54,12 +55,13 @@ export function findCertificates(paths: ClusterPaths): HostCertificates {
 
 function readAuthority(paths: ClusterPaths, name: CertificateAuthorityName): FoundAuthority {
   const path = join(paths.pki, certificateAuthorities[name].path);
-  const [cert, key] = [readFileIfExists(`${path}.crt`), readFileIfExists(`${path}.key`)];
+  // A damaged authority counts as missing. The check of the host's files reports it.
+  const cert = certificateProblem(`${path}.crt`) === undefined ? readFileIfExists(`${path}.crt`) : undefined;
   return {
     name,
     cert,
     expires: cert === undefined ? undefined : expiryOf(cert),
-    signs: cert !== undefined && key !== undefined,
+    signs: cert !== undefined && pemFileProblem(`${path}.key`) === undefined,
   };
 }
 

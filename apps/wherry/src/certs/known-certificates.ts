@@ -63,6 +63,11 @@ const kubeletCertificate = (name: string, longName: string): KnownCertificate =>
   controlPlane: false,
 });
 
+export const kubeletClientCertificate: KnownCertificate = kubeletCertificate(
+  'kubelet-client-current',
+  'the client certificate of the kubelet',
+);
+
 const embeddedPrefix = 'the certificate embedded in the kubeconfig file for';
 
 /** Certificates in the order in which they are shown. */
@@ -125,7 +130,7 @@ export const knownCertificates: readonly KnownCertificate[] = [
     optional: true,
   },
   kubeconfigCertificate('kubelet', `${embeddedPrefix} the kubelet to use`, { usedBy: 'kubelet', optional: true }),
-  kubeletCertificate('kubelet-client-current', 'the client certificate of the kubelet'),
+  kubeletClientCertificate,
   kubeletCertificate('kubelet-server-current', 'the serving certificate of the kubelet, signed by the cluster'),
   certificateFile('scheduler', 'scheduler', 'ca', 'the certificate the scheduler serves with', 'scheduler'),
   kubeconfigCertificate('scheduler', `${embeddedPrefix} the scheduler to use`, { usedBy: 'scheduler' }),

@@ -1,7 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { writeFileAtomically } from '@wherry/basics';
-import { loadKubeconfig, RestClient } from '@wherry/client';
+import { RestClient } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { type KeyPair, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
 import { kubeProxyIdentity, requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
@@ -10,6 +11,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { certificatePath, type FoundCertificate } from './find-certificates.ts';
 import { certificateAuthorities, type KnownCertificate } from './known-certificates.ts';
 import { isValidAt } from './renewal-plan.ts';
+import { requireCluster } from './require-cluster.ts';
 
 export type RenewalResult =
   | { readonly outcome: 'renewed' }
@@ -63,7 +65,9 @@ export async function saveCertificate(paths: ClusterPaths, known: KnownCertifica
   });
 }
 
-async function requestAsNode(paths: ClusterPaths): Promise<KeyPair> {
-  await using client = new RestClient(loadKubeconfig({ path: kubeconfigPath(paths, 'kubelet') }).config);
+/** Requests the certificate of kube-proxy with the credentials of the kubelet. */
+export async function requestAsNode(paths: ClusterPaths): Promise<KeyPair> {
+  await using client = new RestClient(loadHostKubeconfig({ path: kubeconfigPath(paths, 'kubelet') }));
+  await requireCluster(client, 'only the cluster can sign the certificates of a worker');
   return await requestClientCertificate(client, kubeProxyIdentity);
 }

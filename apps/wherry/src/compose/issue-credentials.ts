@@ -1,6 +1,7 @@
-import { copyFileSync, mkdirSync } from 'node:fs';
+import { copyFileSync, existsSync, globSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
+import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { allowFirstStart } from '@wherry/store/first-start';
 import { hasHadStore } from '../daemons/control-plane.ts';
 import { writeKubeconfigs } from '../host/kubeconfigs.ts';
@@ -26,6 +27,11 @@ export async function issueCredentials(
   const end = names.indexOf('--');
   if (end < 1) throw new Error('expected the names of the apiservers, --, and the names of the nodes');
   const [apiservers, nodes] = [names.slice(0, end), names.slice(end + 1)];
+  const volumes = ['control-plane', 'admin', ...nodes].map((name) => join(root, name));
+  const before = readFiles(volumes);
+  const hasStore = apiservers.some((name) => existsSync(join(root, name, 'apiserver', 'log')));
+  const isExisting = hasStore || before.keys().some((path) => path.endsWith('.kubeconfig'));
+  if (isExisting) requireKeys(join(root, 'control-plane', 'pki'));
   const folder = (name: string): ReturnType<typeof clusterPaths> => {
     const paths = clusterPaths(join(root, name));
     mkdirSync(paths.pki, { recursive: true, mode: 0o700 });
@@ -55,4 +61,22 @@ export async function issueCredentials(
   await writeKubeconfigs(folder('admin'), { ...containerConfig, nodeName: '' }, ['admin']);
   const outside = `https://127.0.0.1:${process.env['API_PORT'] ?? '6443'}`;
   await writeKubeconfigs(folder('admin/outside'), { ...containerConfig, servers: [outside], nodeName: '' }, ['admin']);
+  for (const [path, text] of isExisting ? readFiles(volumes) : [])
+    if (text !== before.get(path))
+      process.stderr.write(`warn ${path} was missing, damaged or outdated; written again\n`);
+}
+
+function requireKeys(pki: string): void {
+  const lost = findLostKeys(pki);
+  if (lost.length > 0)
+    throw new Error(
+      `${describeLostKeys(lost)}; copy them into the volume control-plane from a backup of it (docs/host-files.md), and run "docker compose up" again`,
+    );
+}
+
+function readFiles(folders: readonly string[]): Map<string, string> {
+  const paths = folders.flatMap((cwd) =>
+    globSync('**/*.{crt,key,pub,kubeconfig}', { cwd }).map((name) => join(cwd, name)),
+  );
+  return new Map(paths.map((path) => [path, readFileSync(path, 'utf8')]));
 }

@@ -1,4 +1,5 @@
 import type { Component } from '../daemons/components.ts';
+import type { Damage } from '../host-files/damage.ts';
 
 export interface DaemonState {
   name: string;
@@ -41,6 +42,8 @@ export interface ServiceManager extends DaemonManager {
   /** Makes the host run `wherry maintain` of this installation at each boot, and regularly afterwards. */
   scheduleMaintenance(): Promise<void>;
   endMaintenance(): Promise<void>;
+  /** Returns the unit files of systemd that are missing or incomplete. */
+  findDamagedUnits?(): Damage[];
   /** Stops and unregisters a daemon, but keeps its log. A missing daemon is not an error. */
   remove(name: string): Promise<void>;
 }

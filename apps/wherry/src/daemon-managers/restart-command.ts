@@ -1,5 +1,6 @@
 import { type CommandSpec, defineCommand, duration, string, CliError } from '@wherry/command-line';
 import { withRequiredStore } from '../daemons/host-daemons.ts';
+import { repairBeforeStart } from '../host-files/repair-files.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../host/paths.ts';
@@ -33,8 +34,9 @@ address.`,
     const paths = clusterPaths(flags.home || undefined);
     if (args.length === 0 || args.includes('apiserver')) requireStore(paths);
     const services = chooseServiceManager(paths);
-    const chosen = await selectServices(services, args);
     using _lock = await lockHost(paths);
+    await repairBeforeStart(paths, args);
+    const chosen = await selectServices(services, args);
     if (args.length === 0 && (await withPlainErrors(() => prepareRestart(paths, out))) === 'restarted') return;
     await checkRestart(paths, services, chosen);
     await services.replaceSupervisor();

@@ -1,8 +1,9 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
 import type { Component } from '../daemons/components.ts';
+import { daemonCommandLine } from '../daemons/processes.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/record-file.ts';
 
 /** Desired state of a daemon, stored in `<state>/services/<name>.json`. */
 export interface ServiceFile {
@@ -22,18 +23,20 @@ const order = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-
 
 /** Returns the services with the given names, or all, in start order. */
 export function readServiceFiles(paths: ClusterPaths, names?: readonly string[]): ServiceFile[] {
-  return (names ?? namesIn(serviceFolder(paths)))
+  return (names ?? [...new Set([serviceFolder(paths), copyFolder(paths)].flatMap(namesIn))])
     .flatMap((name) => readServiceFile(paths, name) ?? [])
     .sort((a, b) => startRank(a.name) - startRank(b.name) || (a.name < b.name ? -1 : 1));
 }
 
+/** Returns undefined if both the file and its copy are missing or damaged. The maintenance then writes them again. */
 export function readServiceFile(paths: ClusterPaths, name: string): ServiceFile | undefined {
-  try {
-    return JSON.parse(readFileSync(serviceFilePath(paths, name), 'utf8')) as ServiceFile;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  return readRecord<ServiceFile>(serviceRecord(paths, name)).value;
+}
+
+export function serviceFileFor(component: Component, before: ServiceFile | undefined): ServiceFile {
+  const { name, health } = component;
+  const generation = newGeneration(before);
+  return { name, app: component.app ?? name, command: daemonCommandLine(component), health, wanted: true, generation };
 }
 
 /** Returns a new generation number, based on the time. So a removed and recreated service never gets an old number. */
@@ -43,11 +46,11 @@ export function newGeneration(before: ServiceFile | undefined): number {
 
 export function writeServiceFile(paths: ClusterPaths, service: ServiceFile): void {
   mkdirSync(serviceFolder(paths), { recursive: true, mode: 0o700 });
-  writeFileAtomicallySync(serviceFilePath(paths, service.name), `${JSON.stringify(service, null, 2)}\n`);
+  writeRecord(serviceRecord(paths, service.name), service);
 }
 
 export function removeServiceFile(paths: ClusterPaths, name: string): void {
-  rmSync(serviceFilePath(paths, name), { force: true });
+  removeRecord(serviceRecord(paths, name));
 }
 
 function startRank(name: string): number {
@@ -70,4 +73,12 @@ function serviceFolder(paths: ClusterPaths): string {
 
 export function serviceFilePath(paths: ClusterPaths, name: string): string {
   return join(serviceFolder(paths), `${name}.json`);
+}
+
+export function serviceRecord(paths: ClusterPaths, name: string): RecordFile {
+  return { path: serviceFilePath(paths, name), copyPath: join(copyFolder(paths), `${name}.json`) };
+}
+
+function copyFolder(paths: ClusterPaths): string {
+  return join(copiesFolder(paths), 'services');
 }

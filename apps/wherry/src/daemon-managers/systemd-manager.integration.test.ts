@@ -12,6 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { damageCases, damages, readTree } from '../../../../test/fixture/file-damage.ts';
 import type { Component } from '../daemons/components.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
@@ -240,6 +241,23 @@ describe('daemons as systemd units', () => {
     await services.endMaintenance();
     expect(calls.slice(2)).toEqual([`disable --now ${timer}`, `stop ${service}`, 'daemon-reload']);
     expect(readdirSync(folder())).toEqual([]);
+  });
+
+  const units = ['kubelet.service', 'maintenance.service', 'maintenance.timer'];
+  test.each(damageCases(units))('are repaired, and can be removed, if %s is %s', async (unit, damage) => {
+    await services.ensure(component('kubelet'));
+    await services.scheduleMaintenance();
+    const before = readTree(folder());
+    const path = join(folder(), Object.keys(before).find((name) => name.endsWith(unit))!);
+    damages[damage](path);
+    const found = services.findDamagedUnits!();
+    expect(found).toMatchObject([{ files: [path] }]);
+    await found[0]!.rebuild!(new Date());
+    expect(readTree(folder())).toEqual(before);
+    damages[damage](path);
+    await services.endMaintenance();
+    await services.remove('kubelet');
+    expect([readdirSync(folder()), active.size]).toEqual([[], 0]);
   });
 
   test('have a short name for the default home folder, and a unique one for others', () => {

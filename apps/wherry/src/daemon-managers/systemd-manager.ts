@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
-import { dirname, extname, join } from 'node:path';
+import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
-import type { Component } from '../daemons/components.ts';
 import { formatLogLine } from '../daemons/log-line.ts';
-import { daemonCommandLine, daemonEnvironment, wherryCommandLine } from '../daemons/processes.ts';
+import { daemonEnvironment, wherryCommandLine } from '../daemons/processes.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
+import type { Damage } from '../host-files/damage.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { readFileIfExists, startTimeOf } from '../host/proc.ts';
 import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
@@ -14,8 +14,8 @@ import {
   readServiceFiles,
   removeServiceFile,
   type ServiceFile,
+  serviceFileFor,
   writeServiceFile,
-  newGeneration,
 } from './service-files.ts';
 import { renderUnit } from './systemd-unit.ts';
 
@@ -90,14 +90,8 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
       await systemctl('disable', '--now', unitName(paths, name));
       return active;
     },
-    remove: async (name) => {
-      if (existsSync(unitFile(name))) {
-        await systemctl('disable', '--now', unitName(paths, name));
-        rmSync(unitFile(name));
-        await systemctl('daemon-reload');
-      }
-      removeServiceFile(paths, name);
-    },
+    findDamagedUnits: () => findDamagedUnits(paths, host),
+    remove: (name) => removeUnit(paths, host, name),
     list: async (names) => {
       const services = readServiceFiles(paths, names);
       return await Promise.all(services.map(async (service) => serviceState(service, await properties(service.name))));
@@ -109,33 +103,92 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
   };
 }
 
+interface Unit {
+  name: string;
+  text: string;
+  isEnabled: boolean;
+}
+
 function maintenanceTimer(
   paths: ClusterPaths,
   host: SystemdHost,
 ): Pick<ServiceManager, 'scheduleMaintenance' | 'endMaintenance'> {
-  const service = unitName(paths, 'maintenance');
-  const timer = service.replace(/service$/, 'timer');
-  const command = wherryCommandLine(paths, 'maintain');
-  const facts = { home: paths.home, state: paths.state, outputFolders: [], command, environment: {} };
-  const units = [service, timer].map((name) => ({
-    path: join(host.unitFolder, name),
-    template: join(deployFilePath('systemd'), `maintenance${extname(name)}`),
-  }));
+  const pathOf = ({ name }: Unit): string => join(host.unitFolder, name);
   return {
     scheduleMaintenance: async () => {
-      for (const { path, template } of units)
-        writeFileAtomicallySync(path, renderUnit(readFileSync(template, 'utf8'), facts), { mode: 0o644 });
-      await host.run('systemctl', ['daemon-reload']);
-      await host.run('systemctl', ['enable', '--now', timer]);
+      const [service, timer] = maintenanceUnits(paths);
+      await writeUnits(host, [service, timer]);
+      await host.run('systemctl', ['enable', '--now', timer.name]);
     },
     endMaintenance: async () => {
-      if (!existsSync(join(host.unitFolder, timer))) return;
-      await host.run('systemctl', ['disable', '--now', timer]);
-      await host.run('systemctl', ['stop', service]);
-      for (const { path } of units) rmSync(path, { force: true });
+      const units = maintenanceUnits(paths);
+      if (!units.some((unit) => existsSync(pathOf(unit)))) return;
+      if (units.some((unit) => unitProblem(host, unit) !== undefined)) await writeUnits(host, units);
+      const [service, timer] = units;
+      await host.run('systemctl', ['disable', '--now', timer.name]);
+      await host.run('systemctl', ['stop', service.name]);
+      for (const unit of units) rmSync(pathOf(unit));
       await host.run('systemctl', ['daemon-reload']);
     },
   };
+}
+
+function maintenanceUnits(paths: ClusterPaths): [service: Unit, timer: Unit] {
+  const command = wherryCommandLine(paths, 'maintain');
+  const facts = { home: paths.home, state: paths.state, outputFolders: [], command, environment: {} };
+  const unit = (kind: 'service' | 'timer'): Unit => ({
+    name: unitName(paths, 'maintenance').replace(/service$/, kind),
+    text: renderUnit(readFileSync(join(deployFilePath('systemd'), `maintenance.${kind}`), 'utf8'), facts),
+    isEnabled: kind === 'timer',
+  });
+  return [unit('service'), unit('timer')];
+}
+
+function daemonUnit(paths: ClusterPaths, service: ServiceFile): Unit {
+  return { name: unitName(paths, service.name), text: unitText(paths, service), isEnabled: service.wanted };
+}
+
+async function removeUnit(paths: ClusterPaths, host: SystemdHost, name: string): Promise<void> {
+  const service = readServiceFile(paths, name);
+  const unit = service && daemonUnit(paths, service);
+  // systemd cannot disable a unit without an intact file, and would keep restarting its daemon.
+  if (unit !== undefined && unitProblem(host, unit) !== undefined) await writeUnits(host, [unit]);
+  const path = join(host.unitFolder, unitName(paths, name));
+  if (existsSync(path)) {
+    await host.run('systemctl', ['disable', '--now', unitName(paths, name)]);
+    rmSync(path);
+    await host.run('systemctl', ['daemon-reload']);
+  }
+  removeServiceFile(paths, name);
+}
+
+function findDamagedUnits(paths: ClusterPaths, host: SystemdHost): Damage[] {
+  const daemons = readServiceFiles(paths).map((service) => daemonUnit(paths, service));
+  const units = [...daemons, ...maintenanceUnits(paths)];
+  // Without any unit, the host may have been set up for the supervisor.
+  if (daemons.length === 0 || !units.some(({ name }) => existsSync(join(host.unitFolder, name)))) return [];
+  return units.flatMap((unit): Damage[] => {
+    const problem = unitProblem(host, unit);
+    const rebuild = async (): Promise<void> => {
+      await writeUnits(host, [unit]);
+      if (unit.isEnabled) await host.run('systemctl', ['enable', '--now', unit.name]);
+    };
+    return problem === undefined ? [] : [{ files: [join(host.unitFolder, unit.name)], problem, rebuild }];
+  });
+}
+
+/** A unit with another text is intact: the owner or another version has written it. A link is a unit that is masked. */
+function unitProblem({ unitFolder }: SystemdHost, { name, text }: Unit): string | undefined {
+  const path = join(unitFolder, name);
+  const found = readFileIfExists(path);
+  if (found === undefined) return `${path} is missing`;
+  const isCut = found !== text && text.startsWith(found) && !lstatSync(path).isSymbolicLink();
+  return isCut ? `${path} is incomplete` : undefined;
+}
+
+async function writeUnits(host: SystemdHost, units: readonly Unit[]): Promise<void> {
+  for (const { name, text } of units) writeFileAtomicallySync(join(host.unitFolder, name), text, { mode: 0o644 });
+  await host.run('systemctl', ['daemon-reload']);
 }
 
 /** Returns the name of a daemon's unit, which contains a hash of a custom home folder. */
@@ -164,12 +217,6 @@ function outputFolders({ state }: ClusterPaths, { command }: ServiceFile): strin
   const log = valueOf('audit-log-path') || '-';
   const folders = [valueOf('backup-dir') ?? state, log === '-' ? state : dirname(log)];
   return [...new Set(folders)].filter((folder) => folder !== state && !folder.startsWith(`${state}/`));
-}
-
-function serviceFileFor(component: Component, before: ServiceFile | undefined): ServiceFile {
-  const { name, health } = component;
-  const generation = newGeneration(before);
-  return { name, app: component.app ?? name, command: daemonCommandLine(component), health, wanted: true, generation };
 }
 
 function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {

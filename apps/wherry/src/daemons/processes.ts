@@ -1,10 +1,17 @@
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll } from '@wherry/basics';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, waitUntilLoaded } from '../host/proc.ts';
-import { identifyDaemon, findRunningDaemons, matchesComponent } from '../host/running-daemons.ts';
+import {
+  commandLineOf,
+  readFileIfExists,
+  signalProcess,
+  startTimeOf,
+  stdoutPathOf,
+  waitUntilLoaded,
+} from '../host/proc.ts';
+import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from '../host/running-daemons.ts';
 import type { Component } from './components.ts';
 import { formatLogLine } from './log-line.ts';
 import { programPath } from './program-path.ts';
@@ -106,18 +113,23 @@ export function findRunningDaemon(
 }
 
 /**
- * Returns the process in the PID file if its command line contains `requiredArg`. Otherwise the process has ended, or
- * another process has its ID now.
+ * Returns the process in the PID file if its command line contains `requiredArg`, because another process may have its
+ * ID now. If the file is lost, the process is recognized by its log file.
  */
 export function findRunningProcess(
   paths: ClusterPaths,
   name: string,
   requiredArg: string,
 ): ProcessIdentity | undefined {
-  const pid = readPid(paths, name);
+  const hasArg = (pid: number): boolean => commandLineOf(pid)?.includes(requiredArg) === true;
+  const hasLog = (pid: number): boolean =>
+    stdoutPathOf(pid) === logFilePath(paths, name) && isSameFolder(pid, paths.log, paths.log);
+  const recorded = readPid(paths, name);
+  const all = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
+  const pid = recorded !== undefined && hasArg(recorded) ? recorded : all().find((one) => hasArg(one) && hasLog(one));
   if (pid === undefined) return undefined;
   const [command, startedAt] = [commandLineOf(pid), startTimeOf(pid)];
-  return command?.includes(requiredArg) === true && startedAt !== undefined ? { pid, command, startedAt } : undefined;
+  return command !== undefined && startedAt !== undefined ? { pid, command, startedAt } : undefined;
 }
 
 /** Stops a process with SIGTERM, or with SIGKILL if it does not exit in time. */

@@ -2,6 +2,7 @@ import type { Node } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { checkCertificates } from '../certs/check-certificates.ts';
 import { findCertificates } from '../certs/find-certificates.ts';
+import { checkFiles } from '../host-files/repair-files.ts';
 import type { Host } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -16,6 +17,7 @@ const timeoutMs = 4_000;
 /** Runs the checks that `doctor` and `status` share, on a host that belongs to a cluster. They need root. */
 export async function checkMembership(paths: ClusterPaths, host: Host, now: Date): Promise<Finding[]> {
   const groups = await Promise.all([
+    orUnchecked('files', async () => checkFiles(paths, host)),
     orUnchecked('certificates', async () => checkCertificates(findCertificates(paths), now)),
     orUnchecked('ranges', async () =>
       checkRanges(host.cluster, await gatherRoutes(familiesOf(host.cluster.networking))),

@@ -102,7 +102,7 @@ function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings:
     const problem = (error as Error).message;
     return {
       host: undefined,
-      findings: [{ check: 'record', ok: false, fatal: true, problem, remedy: 'run "wherry reset"' }],
+      findings: [{ check: 'record', ok: false, fatal: true, problem }],
     };
   }
 }

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, connectivityState, credentials, type ServiceError, status } from '@grpc/grpc-js';
-import { hostOfUrl, trustAnchors } from '@wherry/basics';
+import { hostOfUrl, requirePemFiles, trustAnchors } from '@wherry/basics';
 import type { GrpcMethod } from '@wherry/store/etcd-proto';
 import { CliError, duration, list, string } from '@wherry/command-line';
 import { etcdClientUrls } from '../daemons/control-plane.ts';
@@ -196,6 +196,7 @@ function parseEndpointUrl(text: string): string {
 
 function readFileOrFail(path: string): Buffer {
   try {
+    requirePemFiles([path]);
     return readFileSync(path);
   } catch (error) {
     throw new CliError(`unable to read ${path}: ${(error as Error).message}`);

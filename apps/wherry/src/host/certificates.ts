@@ -1,5 +1,13 @@
 import { parseIp } from '@wherry/basics';
-import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
+import {
+  ensureClusterPki,
+  ensureEtcdPki,
+  ensureLeafCertificate,
+  type EtcdPkiOptions,
+  type IssueOptions,
+  type KeyPair,
+} from '@wherry/pki';
+import { hasHadKeys, requireClusterKeys } from '../host-files/lost-keys.ts';
 import { apiServiceIp, parseEndpoint } from '../init/cluster-configuration.ts';
 import { type Host, isSingleHost } from './host.ts';
 import { listAddresses, type NodeAddresses } from './node-addresses.ts';
@@ -7,16 +15,31 @@ import type { ClusterPaths } from './paths.ts';
 
 const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
 
-/** Creates missing, expired and incomplete certificates of a control plane. Existing CAs are kept. */
+/**
+ * Creates missing, expired and incomplete certificates of a control plane, and at its first start the authorities.
+ * @throws {CliError} if the host has lost an authority or the key of service accounts
+ */
 export async function ensureControlPlaneCertificates(
-  { pki }: ClusterPaths,
+  paths: ClusterPaths,
   host: Host,
   now: Date,
 ): Promise<{ ca: KeyPair }> {
+  const { pki } = paths;
+  if (hasHadKeys(paths)) requireClusterKeys(paths);
   const { dnsNames, ipAddresses } = apiserverNames(host);
   const { ca } = await ensureClusterPki({ dir: pki, dnsNames, ipAddresses, now });
-  const self = { dnsNames: [host.nodeName], ipAddresses: [host.nodeIp] };
-  await ensureEtcdPki({ dir: pki, commonName: host.nodeName, ...self, now });
+  await ensureEtcdPki({ dir: pki, ...memberNames(host), now });
+  for (const [name, leaf] of Object.entries(servingLeaves(host))) await ensureLeafCertificate(pki, name, ca, now, leaf);
+  return { ca };
+}
+
+/** Returns the names in the certificates of the host's store member. */
+export function memberNames({ nodeName, nodeIp }: Host): Omit<EtcdPkiOptions, 'dir' | 'now'> {
+  return { commonName: nodeName, dnsNames: [nodeName], ipAddresses: [nodeIp] };
+}
+
+/** Returns the serving certificates of the daemons other than the apiserver, by their file names. */
+export function servingLeaves(host: Host): Record<string, IssueOptions> {
   const node = { dnsNames: ['localhost', host.nodeName], ipAddresses: ['127.0.0.1', ...listAddresses(host)] };
   const commonNames = {
     scheduler: 'system:kube-scheduler',
@@ -24,9 +47,9 @@ export async function ensureControlPlaneCertificates(
     // Other kubelets request their certificates from the cluster.
     ...(isSingleHost(host) ? { kubelet: `system:node:${host.nodeName}` } : {}),
   };
-  for (const [name, commonName] of Object.entries(commonNames))
-    await ensureLeafCertificate(pki, name, ca, now, { commonName, ...node, usages: ['server'] });
-  return { ca };
+  return Object.fromEntries(
+    Object.entries(commonNames).map(([name, commonName]) => [name, { commonName, ...node, usages: ['server'] }]),
+  );
 }
 
 /** Returns the DNS names and IP addresses for the apiserver's serving certificate. */

@@ -1,11 +1,13 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { hostOfUrl, joinHostPort, writeFileAtomicallySync } from '@wherry/basics';
+import { hostOfUrl, joinHostPort } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
 import { type ControlPlane, listControlPlanes } from '../daemons/control-plane.ts';
 import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
 import type { HostBackup } from '../settings/backup-settings.ts';
 import type { ExtraArg } from '../settings/extra-args.ts';
 import type { ClusterPaths } from './paths.ts';
+import { extractionAdvice, readRecord, recordFile, writeRecord } from './record-file.ts';
 
 /**
  * Role and configuration of a host. `init` and `join` store it in host.json before any change, so that `reset` can always
@@ -87,22 +89,29 @@ export function knownStoreEndpoints(host: Pick<Host, 'nodeIp' | 'store'>): strin
   return [...new Set([host.nodeIp, ...peers])].map((address) => httpsUrl(address, storeClientPort));
 }
 
+/**
+ * Returns the record of a host of `init` or `join`, or undefined on other hosts.
+ * @throws {CliError} if the record and its copy are lost
+ */
 export function readHost(paths: ClusterPaths): Host | undefined {
-  try {
-    const { dockerEndpoint, ...host } = JSON.parse(readFileSync(hostRecordPath(paths), 'utf8')) as StoredHost;
+  const { value, problem, isMissing } = readRecord<StoredHost>(recordFile(paths, hostRecordPath(paths)));
+  if (value !== undefined) {
+    const { dockerEndpoint, ...host } = value;
     return { ...host, runtimeEndpoint: dockerEndpoint };
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw new Error(`${hostRecordPath(paths)} cannot be read (${(error as Error).message}); run "wherry reset"`, {
-      cause: error,
-    });
   }
+  const has = (name: string): boolean => existsSync(join(paths.state, name));
+  // Only these hosts have services.
+  if (isMissing && !(has('services') && (has('apiserver') || has('kubelet')))) return undefined;
+  const remedy =
+    has('apiserver') || existsSync(paths.adminKubeconfig)
+      ? `take this host's own record ${extractionAdvice(paths, [hostRecordPath(paths)])}`
+      : 'run "wherry token create --print-join-command" on a control plane, and the printed command on this host, with the other flags of its first join';
+  throw new CliError(`${problem}; ${remedy}`);
 }
 
 export function writeHost(paths: ClusterPaths, { runtimeEndpoint, ...rest }: Host): void {
   const host: StoredHost = { ...rest, dockerEndpoint: runtimeEndpoint };
-  mkdirSync(paths.config, { recursive: true });
-  writeFileAtomicallySync(hostRecordPath(paths), `${JSON.stringify(host, null, 2)}\n`);
+  writeRecord(recordFile(paths, hostRecordPath(paths)), host);
 }
 
 export function hostRecordPath(paths: ClusterPaths): string {

@@ -1,8 +1,9 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { readTextFileSync, writeFileAtomicallySync } from '@wherry/basics';
-import { type ClientConfig, clusterEntryOf, clusterServers, loadKubeconfig } from '@wherry/client';
-import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
+import { type ClientConfig, clusterEntryOf, clusterServers } from '@wherry/client';
+import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
+import { ensureLeafCertificate, type IssueOptions, type KeyPair } from '@wherry/pki';
 import { parse, stringify } from 'yaml';
 import type { ClusterPaths } from './paths.ts';
 
@@ -39,6 +40,11 @@ function identities(nodeName: string): { name: IdentityName; commonName: string;
     { name: 'kubelet', commonName: `system:node:${nodeName}`, organizations: ['system:nodes'] },
     { name: 'kube-proxy', commonName: 'system:kube-proxy' },
   ];
+}
+
+/** Returns the client certificates of the kubeconfigs, by their file names. */
+export function clientLeaves(nodeName: string): Record<string, IssueOptions> {
+  return Object.fromEntries(identities(nodeName).map((one) => [`${one.name}-client`, { ...one, usages: ['client'] }]));
 }
 
 export function kubeconfigFiles(): string[] {
@@ -144,5 +150,5 @@ const kubeconfigs = ['admin', 'kubelet'];
  */
 export function clusterClientConfig(paths: ClusterPaths): ClientConfig | undefined {
   const path = kubeconfigs.map((name) => join(paths.config, `${name}.kubeconfig`)).find((file) => existsSync(file));
-  return path === undefined ? undefined : loadKubeconfig({ path }).config;
+  return path === undefined ? undefined : loadHostKubeconfig({ path });
 }

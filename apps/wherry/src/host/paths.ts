@@ -59,3 +59,9 @@ export function cgroupRootOf({ home }: Pick<ClusterPaths, 'home'>): string | und
 export function commandFor({ home }: Pick<ClusterPaths, 'home'>, args: string): string {
   return home === defaultHome ? `wherry ${args}` : `wherry ${args} --home=${shellWord(home)}`;
 }
+
+/** Returns the paths of the default cluster on a host whose root folder is `disk`. */
+export function pathsOnDisk(disk: string): ClusterPaths {
+  const entries = Object.entries(clusterPaths()).map(([name, path]) => [name, join(disk, path)]);
+  return Object.fromEntries(entries) as ClusterPaths;
+}

@@ -1,15 +1,15 @@
-import { readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
-import { readUpRuntime } from '../runtimes/choose-runtime.ts';
+import { readUpRuntime, upRuntimePath } from '../runtimes/choose-runtime.ts';
 import { type Settings, settingsOf } from '../settings/settings.ts';
 import { type Host, readHost } from './host.ts';
 import { chooseAddresses } from './node-addresses.ts';
-import { defaultDockerEndpoint, type ClusterPaths } from './paths.ts';
+import { type ClusterPaths, commandFor, defaultDockerEndpoint } from './paths.ts';
+import { extractionAdvice, readRecord, recordFile, writeRecord } from './record-file.ts';
 
 /**
  * Describes this host as the only one of a cluster of `wherry up`.
@@ -49,17 +49,19 @@ export function findCompleteHost(paths: ClusterPaths): Host | undefined {
 
 /** Returns the settings that the last `up --config` or `settings` command stored on this host. */
 export function readUpSettings(paths: ClusterPaths): Settings {
-  try {
-    return JSON.parse(readFileSync(upSettingsPath(paths), 'utf8')) as Settings;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
-      throw new Error(`${upSettingsPath(paths)} cannot be read: ${(error as Error).message}`, { cause: error });
-    return { cluster: defaultClusterConfiguration() };
-  }
+  const path = upSettingsPath(paths);
+  const { value, problem, isMissing } = readRecord<Settings>(recordFile(paths, path));
+  if (value !== undefined) return value;
+  // The first version had no settings. All versions that record the runtime write the settings before the store.
+  const isRequired = existsSync(upRuntimePath(paths)) && existsSync(join(paths.state, 'apiserver', 'log'));
+  if (isMissing && !isRequired) return { cluster: defaultClusterConfiguration() };
+  throw new CliError(
+    `${problem}; run "${commandFor(paths, 'up')} --config FILE" with the ranges and settings of this cluster, or take the file ${extractionAdvice(paths, [path])}`,
+  );
 }
 
 export function writeUpSettings(paths: ClusterPaths, settings: Settings): void {
-  writeFileAtomicallySync(upSettingsPath(paths), `${JSON.stringify(settingsOf(settings), null, 2)}\n`);
+  writeRecord(recordFile(paths, upSettingsPath(paths)), settingsOf(settings));
 }
 
 export const upSettingsFile = 'settings.json';

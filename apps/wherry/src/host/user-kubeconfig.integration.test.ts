@@ -39,6 +39,14 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
+test('a damaged kubeconfig of the user is named and kept, and does not prevent the removal of a cluster', () => {
+  const path = mergeIntoUserKubeconfig(paths);
+  writeFileSync(path, 'clusters: [');
+  expect(() => mergeIntoUserKubeconfig(paths)).toThrow(`${path} is not a kubeconfig file`);
+  removeFromUserKubeconfig(paths);
+  expect(readFileSync(path, 'utf8')).toBe('clusters: [');
+});
+
 test('the context of a named cluster keeps the namespace that the user has set', () => {
   const source = { ...paths, context: 'wherry-dev' };
   writeFileSync(paths.adminKubeconfig, admin.replaceAll('wherry', 'wherry-dev'));

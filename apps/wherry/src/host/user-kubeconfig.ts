@@ -3,10 +3,11 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, wr
 import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { decodeText, writeFileAtomicallySync } from '@wherry/basics';
-import { parse, stringify } from 'yaml';
+import { parseDocument, stringify } from 'yaml';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
 import { contextOfCluster, wherryContext, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths, namedClustersFolder } from './paths.ts';
+import { readJsonOrWarn } from './record-file.ts';
 
 /** A cluster whose administrator is added to the user's kubeconfig. The records of the changes are in `config`. */
 export interface KubeconfigSource extends Pick<ClusterPaths, 'config' | 'adminKubeconfig'> {
@@ -29,6 +30,8 @@ interface Target {
   context: string;
   caller?: CallingUser | undefined;
 }
+
+class DamagedKubeconfigError extends Error {}
 
 /**
  * Adds the administrator's context to the kubeconfig of this user, and of the user who called sudo. It becomes the
@@ -62,7 +65,14 @@ export function removeFromUserKubeconfig(paths: KubeconfigSource): void {
   const own = ownTarget(paths);
   const others = callers.map((caller) => callerTarget(paths, caller)).filter(({ path }) => path !== own.path);
   const { caller } = readRecord(own.recordPath);
-  for (const target of [{ ...own, caller }, ...others]) restore(target);
+  for (const target of [{ ...own, caller }, ...others]) {
+    try {
+      restore(target);
+    } catch (error) {
+      if (!(error instanceof DamagedKubeconfigError)) throw error;
+      process.stderr.write(`  warn ${error.message}\n`);
+    }
+  }
 }
 
 /** Returns the path of a kubeconfig of the user that has an entry with this name, which a merge would replace. */
@@ -171,14 +181,18 @@ function withPermissionsOf<T>({ caller }: Target, work: () => T): T {
 }
 
 function readRecord(path: string): KubeconfigRecord {
-  return existsSync(path) ? (JSON.parse(readFileSync(path, 'utf8')) as KubeconfigRecord) : {};
+  return readJsonOrWarn<KubeconfigRecord>(path, 'the earlier current context of the kubeconfig is unknown') ?? {};
 }
 
 function parseKubeconfig(text: string | undefined, path: string): KubeconfigFile {
   if (text === undefined) return {};
-  const value: unknown = parse(decodeText(Buffer.from(text)));
+  const document = parseDocument(decodeText(Buffer.from(text)));
+  const value: unknown = document.errors.length === 0 ? document.toJS() : undefined;
   if (value === null) return {};
-  if (typeof value !== 'object' || Array.isArray(value)) throw new Error(`${path} is not a kubeconfig file`);
+  if (typeof value !== 'object' || Array.isArray(value))
+    throw new DamagedKubeconfigError(
+      `${path} is not a kubeconfig file, and was not changed; repair it, or move it away`,
+    );
   return value as KubeconfigFile;
 }
 

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { bool, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { recoverWorkerRecord } from '../host-files/lost-records.ts';
 import { readConfigurationFile, requireRoot } from '../host/host-defaults.ts';
 import { readHost } from '../host/host.ts';
 import { defaultRuntime, givenRuntime, runtimeChangeProblems, runtimeFlags } from '../runtimes/choose-runtime.ts';
@@ -65,6 +66,7 @@ wherry join 192.0.2.20:6443`,
     const hashes = flags['discovery-token-ca-cert-hash'];
     const skip = 'discovery-token-unsafe-skip-ca-verification';
     const paths = clusterPaths(flags.home || undefined);
+    recoverWorkerRecord(paths);
     const recorded = readHost(paths);
     const member = recorded?.complete === true && recorded.role === 'worker' ? recorded : undefined;
     const parsed = joinOptions(

@@ -12,13 +12,14 @@ import {
 } from '../bootstrap/request-client-certificate.ts';
 import { rejoinRemedy } from '../certs/check-certificates.ts';
 import { certificatePath, findCertificates } from '../certs/find-certificates.ts';
-import { knownCertificates } from '../certs/known-certificates.ts';
+import { kubeletClientCertificate } from '../certs/known-certificates.ts';
 import { saveCertificate } from '../certs/renew-certificates.ts';
 import { isValidAt } from '../certs/renewal-plan.ts';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { compareClock } from '../doctor/host-facts.ts';
+import { findDamagedCredentials } from '../host-files/damaged-credentials.ts';
 import { addressesToward, hasAddress } from '../host/host-address.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, writeHost } from '../host/host.ts';
@@ -38,7 +39,6 @@ import { explainRejectedToken } from './join-discovery.ts';
 import type { JoinOptions } from './join-options.ts';
 
 const reachTimeoutMs = 30_000;
-const kubeletCertificate = knownCertificates.find(({ name }) => name === 'kubelet-client-current')!;
 
 /**
  * Repairs a worker in place: it changes to the given server and to its own current address, and replaces certificates
@@ -61,7 +61,7 @@ export async function rejoin(options: JoinOptions): Promise<string> {
   let servers: readonly string[] = [];
   await progress.step('cluster', async () => (servers = await fetchServers(options, caPem)).join(', '));
   let pairs: { kubelet: KeyPair; proxy: KeyPair } | undefined;
-  const invalid = invalidCertificates(paths);
+  const invalid = invalidCertificates(paths, host);
   if (invalid.length > 0) {
     if (token === '')
       throw new CliError(`${invalid.join(' and ')} must be replaced, which needs a token; ${rejoinRemedy}`);
@@ -125,9 +125,11 @@ async function fetchServers({ endpoint, ignorePreflightErrors }: JoinOptions, ca
   return servers;
 }
 
-function invalidCertificates(paths: ClusterPaths): string[] {
+function invalidCertificates(paths: ClusterPaths, host: Host): string[] {
+  const damaged = findDamagedCredentials(paths, host).flatMap(({ files }) => files);
+  if (damaged.length > 0) return [...new Set(damaged)];
   const { certificates } = findCertificates(paths);
-  return [kubeletCertificate.name, 'kube-proxy.kubeconfig'].filter((name) => {
+  return [kubeletClientCertificate.name, 'kube-proxy.kubeconfig'].filter((name) => {
     const cert = certificates.find(({ known }) => known.name === name)?.cert;
     return cert === undefined || !isValidAt(cert, new Date());
   });
@@ -153,8 +155,8 @@ async function saveCredentials(
   servers: readonly string[],
   pairs: { kubelet: KeyPair; proxy: KeyPair },
 ): Promise<void> {
-  await saveCertificate(paths, kubeletCertificate, pairs.kubelet);
-  const file = certificatePath(paths, kubeletCertificate);
+  await saveCertificate(paths, kubeletClientCertificate, pairs.kubelet);
+  const file = certificatePath(paths, kubeletClientCertificate);
   writeKubeconfig(paths, 'kubelet', caPem, servers, { 'client-certificate': file, 'client-key': file });
   writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pairs.proxy));
 }

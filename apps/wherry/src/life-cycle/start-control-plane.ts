@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodes } from '@wherry/api';
-import { joinHostPort } from '@wherry/basics';
+import { joinHostPort, requirePemFiles } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
 import { apiserverDataFolder, hasHadStore } from '../daemons/control-plane.ts';
@@ -84,7 +84,9 @@ export async function labelControlPlane(client: RestClient, nodeName: string): P
 }
 
 export function readCaCertificate(paths: ClusterPaths): string {
-  return readFileSync(join(paths.pki, 'ca.crt'), 'utf8');
+  const path = join(paths.pki, 'ca.crt');
+  requirePemFiles([path]);
+  return readFileSync(path, 'utf8');
 }
 
 export function hasStoreData(paths: ClusterPaths): boolean {

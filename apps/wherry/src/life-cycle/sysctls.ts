@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
+import { readJsonOrWarn } from '../host/record-file.ts';
 import type { Family } from '../init/cluster-ranges.ts';
 import { forwardingSetting, handOverForwarding, isForwardingBorrowed } from '../named-clusters/forwarding.ts';
 
@@ -19,7 +20,7 @@ const ipv6Setting = /^net\/ipv6\/conf\/[^/]+\/(forwarding|accept_ra)$/;
 /** Saves the kernel settings before the first start, so that `restoreSysctls` can restore them. */
 export function saveSysctls(paths: ClusterPaths, families: readonly Family[]): void {
   const file = recordFile(paths);
-  if (existsSync(file)) return;
+  if (readJsonOrWarn(file, 'the current kernel settings are saved instead') !== undefined) return;
   const names = families.includes(6) ? [...settings, ...ipv6Settings()] : settings;
   const found = names.filter((name) => existsSync(`/proc/sys/${name}`));
   const values = Object.fromEntries(found.map((name) => [name, readFileSync(`/proc/sys/${name}`, 'utf8').trim()]));
@@ -30,9 +31,8 @@ export function saveSysctls(paths: ClusterPaths, families: readonly Family[]): v
 
 /** Restores the kernel settings that `saveSysctls` saved. */
 export async function restoreSysctls(paths: ClusterPaths): Promise<void> {
-  const file = recordFile(paths);
-  if (!existsSync(file)) return;
-  const values = JSON.parse(readFileSync(file, 'utf8')) as Record<string, string>;
+  const values =
+    readJsonOrWarn<Record<string, string>>(recordFile(paths), 'the kernel settings stay until a reboot') ?? {};
   for (const [name, value] of Object.entries(values)) {
     if (name === forwardingSetting && value === '0' && (await handOverForwarding())) continue;
     const path = `/proc/sys/${name}`;

@@ -10,6 +10,7 @@ import { type RemovalOptions, removeFiles } from '../reset/remove-files.ts';
 import { type Leftovers, formatLeftovers } from '../reset/volume-data.ts';
 import { undoRegistries } from '../runtimes/apply-registries.ts';
 import { openHostRuntime } from '../runtimes/open-runtime.ts';
+import { daemonNames } from '../settings/extra-args.ts';
 import { restoreSysctls } from './sysctls.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
@@ -23,7 +24,8 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
     const services = chooseServiceManager(paths);
     await services.endMaintenance();
     const names = (await services.list()).map(({ name }) => name).toReversed();
-    for (const name of names) await services.remove(name);
+    // A daemon whose service file is lost still has its unit.
+    for (const name of new Set([...names, ...daemonNames])) await services.remove(name);
     const stopped = [...names, ...(await stopRunningDaemons(paths))];
     // A kubelet that was killed leaves the setting with which it delays a shutdown.
     if (names.includes('kubelet') && services.kind === 'systemd') rmSync(logindSetting, { force: true });

@@ -31,7 +31,7 @@ beforeEach(async () => {
   const host = { ...firstControlPlane(node), complete: true };
   writeHost(paths, host);
   ({ ca } = await ensureControlPlaneCertificates(paths, host, made));
-  const names = ['admin', 'controller-manager', 'scheduler', 'kube-proxy'] as const;
+  const names = ['admin', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
   await writeKubeconfigs(paths, { ca, nodeName: 'a', servers: ['https://a:6443'], now: made }, names);
   const kubelet = await issue(ca, { commonName: 'system:node:a', usages: ['client'], now: made });
   await saveCertificate(paths, knownCertificates.find(({ name }) => name === 'kubelet-client-current')!, kubelet);

@@ -4,6 +4,7 @@ import { renewCertificate } from '../certs/renew-certificates.ts';
 import { checkRestart } from '../daemon-managers/check-restart.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
+import { repairFiles } from '../host-files/repair-files.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
@@ -26,7 +27,9 @@ type Print = (text: string) => void;
 export async function maintainHost(paths: ClusterPaths, print: Print, now: Date): Promise<void> {
   const host = findCompleteHost(paths);
   if (host === undefined) return;
+  const damaged = await repairFiles(paths, host, print, now);
   const { programs, failures } = await renewDueCertificates(paths, host, print, now);
+  failures.push(...damaged.map(({ message }) => new CliError(message)));
   const daemons = chooseDaemonManager(paths, host);
   const states = await daemons.list();
   const isRunning = states.every(({ state }) => state !== 'stopped');

@@ -4,6 +4,7 @@ import { certificatePath, findCertificates, type FoundCertificate } from '../cer
 import { dueCertificates } from '../certs/renewal-plan.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import type { DaemonState } from '../daemon-managers/daemon-manager.ts';
+import { needsRepair } from '../host-files/repair-files.ts';
 import { hasAddress } from '../host/host-address.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -16,6 +17,7 @@ const restartGraceMs = 86_400_000;
 export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<boolean> {
   const host = findCompleteHost(paths);
   if (host === undefined) return false;
+  if (needsRepair(paths, host)) return true;
   if (await isBackupDue(paths, host, now)) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   return daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now).length > 0;

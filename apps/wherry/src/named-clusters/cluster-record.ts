@@ -1,13 +1,17 @@
-import { existsSync, mkdirSync, readdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { writeFileAtomicallySync } from '@wherry/basics';
+import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import type { Host } from '../host/host.ts';
 import { namedClustersFolder } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { readJsonFile } from '../host/record-file.ts';
 import type { Settings } from '../settings/settings.ts';
+import { recordFromNodes } from './record-from-nodes.ts';
 
 const formatVersion = 1;
+const recordName = 'cluster.json';
+/** This file exists while `down` removes the nodes. It distinguishes a removed record from a lost one. */
+const removalMark = 'removing';
 
 /** The content of cluster.json. It is written before anything is started, so that an interrupted `up` can continue. */
 export interface ClusterRecord {
@@ -32,31 +36,39 @@ export function clusterFolder(name: string): string {
   return join(namedClustersFolder, name);
 }
 
-export function recordPath(name: string): string {
-  return join(clusterFolder(name), 'cluster.json');
+/**
+ * Returns the record of a cluster. A missing or damaged one is made from the disks of the nodes.
+ * @throws {CliError} if the record is newer than this program
+ */
+export function readCluster(name: string, folder: string = clusterFolder(name)): ClusterRecord | undefined {
+  const path = join(folder, recordName);
+  const { value, problem } = readJsonFile<ClusterRecord & { version: unknown }>(path);
+  if (value !== undefined) {
+    const { version, ...record } = value;
+    if (version === formatVersion) return record;
+    throw new CliError(`${path} has the format ${String(version)}, which needs a newer Wherry`);
+  }
+  const found = existsSync(join(folder, removalMark)) ? undefined : recordFromNodes(folder);
+  if (found === undefined) return undefined;
+  process.stderr.write(`  warn ${problem}; "wherry up --name ${shellWord(name)}" writes it again from the nodes\n`);
+  // With an unknown installation, `up` gives the nodes its own programs and then writes the record.
+  return { name, installation: '', ...found };
 }
 
-/** @throws {CliError} if the record is damaged or newer than this program */
-export function readCluster(name: string): ClusterRecord | undefined {
-  const path = recordPath(name);
-  const text = readFileIfExists(path);
-  if (text === undefined) return undefined;
-  try {
-    const { version, ...record } = JSON.parse(text) as ClusterRecord & { version: unknown };
-    if (version !== formatVersion) throw new Error(`it has the format ${String(version)}, which needs a newer Wherry`);
-    return record;
-  } catch (error) {
-    throw new CliError(
-      `${path} cannot be read: ${(error as Error).message}; "wherry down --name ${name}" removes the cluster`,
-    );
-  }
+/** Removes the record, so that `up` starts no nodes whose files are partly gone. */
+export function forgetCluster(folder: string): void {
+  if (!existsSync(folder)) return;
+  // An empty file can be created on a full disk.
+  writeFileAtomicallySync(join(folder, removalMark), '');
+  rmSync(join(folder, recordName), { force: true });
 }
 
 export function writeCluster(record: ClusterRecord): void {
   // The disks of the nodes have private keys, and files that are only safe inside containers.
   mkdirSync(clusterFolder(record.name), { recursive: true, mode: 0o700 });
+  rmSync(join(clusterFolder(record.name), removalMark), { force: true });
   writeFileAtomicallySync(
-    recordPath(record.name),
+    join(clusterFolder(record.name), recordName),
     `${JSON.stringify({ version: formatVersion, ...record }, null, 2)}\n`,
   );
 }

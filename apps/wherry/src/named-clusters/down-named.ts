@@ -9,7 +9,7 @@ import { removeIfEmpty } from '../reset/remove-folder.ts';
 import { formatLeftovers, type Leftovers } from '../reset/volume-data.ts';
 import { requireRootOnLinux } from '../up/requirements.ts';
 import { fabricOf, removeNetwork } from './cluster-network.ts';
-import { clusterFolder, recordPath, unknownCluster } from './cluster-record.ts';
+import { clusterFolder, forgetCluster, unknownCluster } from './cluster-record.ts';
 import { LocalNode } from './local-node.ts';
 import { kubeconfigOf, lockCluster, withMachineLock } from './named-cluster.ts';
 import { nameProblems } from './plan.ts';
@@ -47,8 +47,7 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
   if (keepData) return `\nThe data of the cluster is kept. "wherry up --name ${name}" starts it again.\n`;
   const left: Leftovers[] = [];
   await progress.step('data, certificates and logs', async () => {
-    // Without the record, `up` does not start nodes whose files are partly gone.
-    rmSync(recordPath(name), { force: true });
+    forgetCluster(folder);
     for (const node of nodes) left.push(clearDisk(node, deleteVolumes));
     for (const entry of listFolder(folder)) if (entry.isFile()) rmSync(join(folder, entry.name));
     removeFolderIfEmpty(folder);

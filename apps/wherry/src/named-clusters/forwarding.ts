@@ -2,6 +2,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { namedClustersRunFolder } from '../host/paths.ts';
+import { readJsonOrWarn } from '../host/record-file.ts';
 import { listLinks } from '../virtual-hosts/commands.ts';
 
 /** The beginning of the names of the machine's interfaces to named clusters. */
@@ -35,9 +36,9 @@ export async function handOverForwarding(): Promise<boolean> {
 /** Turns forwarding off after the last named cluster, unless it was on before. */
 export async function releaseForwarding(): Promise<void> {
   if (!isForwardingBorrowed() || (await hasRunningClusters())) return;
-  const { bridges } = JSON.parse(readFileSync(markPath, 'utf8')) as { bridges: string[] };
+  const bridges = readJsonOrWarn<{ bridges: string[] }>(markPath, 'IP forwarding stays on')?.bridges;
   // A new bridge belongs to Docker, libvirt or a kubelet that has found forwarding on, and depends on it.
-  if ((await listBridges()).every((name) => bridges.includes(name))) writeFileSync(settingPath, '0');
+  if (bridges && (await listBridges()).every((name) => bridges.includes(name))) writeFileSync(settingPath, '0');
   rmSync(markPath);
 }
 

@@ -27,12 +27,11 @@ import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';
 import { removeTaint } from './node-objects.ts';
+import { evictionFlag } from './record-from-nodes.ts';
 
 const tokenTtlMs = 3_600_000;
 const signatureTimeoutMs = 300_000;
 const configurationFile = '/run/wherry-setup.yaml';
-/** The machine is usually a developer's, with a nearly full disk, so pods are evicted only for lack of memory. */
-const evictionFlag = { name: 'eviction-hard', value: 'memory.available<100Mi' };
 
 /** Runs `init` or `join` on running nodes that have not joined yet. It is safe to run it again if it was interrupted. */
 export async function joinNodes(

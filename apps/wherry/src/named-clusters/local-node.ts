@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { ProgramError, readTextFileSync, runProgram } from '@wherry/basics';
 import { daemonEnvironment, logFilePath, wherryCommandLine } from '../daemons/processes.ts';
 import { resolvConfForPods } from '../daemons/resolv-conf.ts';
-import { type ClusterPaths, clusterPaths, namedClustersRunFolder } from '../host/paths.ts';
+import { clusterPaths, type ClusterPaths, namedClustersRunFolder, pathsOnDisk } from '../host/paths.ts';
 import { commandLineOf } from '../host/proc.ts';
 import { dockerConfigurationPath, readDockerSettings } from '../runtimes/docker-configuration.ts';
 import { startInBackground } from '../virtual-hosts/commands.ts';
@@ -43,8 +43,7 @@ export class LocalNode {
 
   /** The files of Wherry on this node, as the machine sees them. */
   get paths(): ClusterPaths {
-    const entries = Object.entries(clusterPaths()).map(([name, path]) => [name, join(this.disk, path)]);
-    return Object.fromEntries(entries) as ClusterPaths;
+    return pathsOnDisk(this.disk);
   }
 
   get engineEndpoint(): string {

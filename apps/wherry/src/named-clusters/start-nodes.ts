@@ -1,6 +1,10 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { rejoinRemedy } from '../certs/check-certificates.ts';
 import { findCertificates } from '../certs/find-certificates.ts';
 import { programPath } from '../daemons/program-path.ts';
+import type { Damage } from '../host-files/damage.ts';
+import { findDamagedCredentials } from '../host-files/damaged-credentials.ts';
+import { readHost } from '../host/host.ts';
 import { allOf, type Progress } from '../host/progress.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import { joinNode, joinNodes } from './join-nodes.ts';
@@ -42,9 +46,15 @@ async function startDaemons(
   stopped: readonly NodeRecord[],
 ): Promise<string | void> {
   const installation = await thisInstallation();
-  // Certificates may have expired while the node was off.
+  // Certificates may have expired while the node was off, and files may be damaged.
   const planes = records.filter((record) => record.role === 'control-plane' && stopped.includes(record));
-  await allOf(planes.map((record) => cluster.node(record).wherry(['maintain'])));
+  const damaged = records.filter((record) => record.role === 'control-plane' && damageOf(cluster, record).length > 0);
+  await allOf(
+    [...new Set([...planes, ...damaged])].map(async (record) => {
+      const node = cluster.node(record);
+      for (const warning of await node.wherry(['maintain'])) process.stderr.write(`  warn ${node.name}: ${warning}\n`);
+    }),
+  );
   if (installation === cluster.record.installation) {
     for (const record of records) cluster.node(record).startDaemons();
     return;
@@ -75,12 +85,19 @@ async function waitForNodes(
   return `${records.length} Ready`;
 }
 
-/** A worker cannot renew a certificate that has expired, so it joins again. */
+/** A worker cannot renew a certificate that has expired or is lost, so it joins again. */
 async function renewExpiredCertificates(cluster: NamedCluster, record: NodeRecord): Promise<void> {
   const node = cluster.node(record);
   if (record.role !== 'worker') return;
   const hasExpired = findCertificates(node.paths).certificates.some(
     ({ expires }) => expires !== undefined && expires < new Date(),
   );
-  if (hasExpired) await joinNode(cluster, node, record);
+  const isLost = damageOf(cluster, record).some(({ remedy }) => remedy === rejoinRemedy);
+  if (hasExpired || isLost) await joinNode(cluster, node, record);
+}
+
+function damageOf(cluster: NamedCluster, record: NodeRecord): Damage[] {
+  const { paths } = cluster.node(record);
+  const host = readHost(paths);
+  return host === undefined ? [] : findDamagedCredentials(paths, host);
 }

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -44,6 +44,11 @@ test('a data folder keeps the objects, serves one cluster at a time, and is refu
   await first.stop();
   // The command waits only a second for its cluster.
   await expect.poll(() => first.run('version', '-o', 'json'), { timeout }).not.toContain('serverVersion');
+  const key = join(folder, 'data/pki/sa.key');
+  renameSync(key, `${key}.saved`);
+  expect(await refusal('--data-dir=data')).toContain(`${key} is missing`);
+  renameSync(`${key}.saved`, key);
+  for (const file of ['kubeconfig', 'pki/apiserver.crt', 'pki/sa.pub']) writeFileSync(join(folder, 'data', file), '');
   await using second = await play('--data-dir=data', '--nodes=1');
   expect(await second.run('get', 'configmap/kept', 'node/node-0', '-o', 'name')).toBe('configmap/kept\nnode/node-0\n');
   expect(await second.run('top', 'nodes', '--no-headers')).toMatch(/^node-0 .*\n$/);

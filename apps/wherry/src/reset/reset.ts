@@ -11,7 +11,7 @@ import { apiPort } from '../init/cluster-configuration.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { hasStoreData } from '../life-cycle/start-control-plane.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
-import { answeringRuntime, readUpRuntime } from '../runtimes/choose-runtime.ts';
+import { answeringRuntime, findUpRuntime } from '../runtimes/choose-runtime.ts';
 import { keepLastCopy } from './keep-last-copy.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from './leave-store.ts';
 import type { RemovalOptions } from './remove-files.ts';
@@ -66,7 +66,7 @@ export async function reset(options: ResetOptions): Promise<void> {
   const runtimeEndpoint =
     host?.runtimeEndpoint ??
     options.runtimeEndpoint ??
-    readUpRuntime(paths) ??
+    (await findUpRuntime(paths)) ??
     (await answeringRuntime()) ??
     defaultDockerEndpoint;
   if (!(await undoHostChanges(step, paths, runtimeEndpoint)) && host !== undefined)

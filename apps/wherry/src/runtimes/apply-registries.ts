@@ -6,6 +6,7 @@ import { gatherRuntime } from '../doctor/gather-engine.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
 import type { Progress } from '../host/progress.ts';
+import { readJsonOrWarn } from '../host/record-file.ts';
 import { changeDockerConfiguration } from './docker-configuration.ts';
 import { dockerClient } from './docker-engine.ts';
 import { readRegistriesFile, type Registries } from './registries-file.ts';
@@ -90,7 +91,10 @@ export function containerdFiles({ mirrors, authorities }: Registries, folder: st
 async function change(paths: ClusterPaths, endpoint: string, wanted: Wanted): Promise<void> {
   const before = readRecord(paths);
   const files = [...wanted.files.keys()];
-  const foreign = files.find((path) => existsSync(path) && !before.files.includes(path));
+  // After the loss of the record, Wherry recognizes its files by their content.
+  const isOwn = (path: string): boolean =>
+    before.files.includes(path) || readFileIfExists(path) === wanted.files.get(path);
+  const foreign = files.find((path) => existsSync(path) && !isOwn(path));
   if (foreign !== undefined)
     throw new CliError(`Wherry has not written ${foreign}, and does not replace it; move it away first`);
   const present =
@@ -125,8 +129,9 @@ async function dockerMirrorsOf(endpoint: string): Promise<string[]> {
 }
 
 function readRecord(paths: ClusterPaths): Applied {
-  const text = readFileIfExists(recordPath(paths)) ?? '{"version":1,"files":[],"dockerMirrors":[]}';
-  const record = JSON.parse(text) as Applied & { version: unknown };
+  const effect = 'the runtime keeps earlier settings of registries until you remove them';
+  const record = readJsonOrWarn<Applied & { version: unknown }>(recordPath(paths), effect);
+  if (record === undefined) return { files: [], dockerMirrors: [] };
   if (record.version !== 1)
     throw new CliError(`${recordPath(paths)} has the unknown version ${JSON.stringify(record.version)}`);
   return record;

@@ -1,11 +1,10 @@
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { findRuntimeProtocol, type RuntimeProtocol, writeFileAtomicallySync } from '@wherry/basics';
-import { string } from '@wherry/command-line';
+import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
+import { CliError, string } from '@wherry/command-line';
 import { countControlPlanes } from '../daemons/control-plane.ts';
 import { readHost } from '../host/host.ts';
-import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { type ClusterPaths, commandFor, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
+import { readRecord, recordFile, writeRecord } from '../host/record-file.ts';
 
 export const runtimeFlags = {
   'container-runtime': string(
@@ -79,18 +78,32 @@ export async function protocolAt(endpoint: string): Promise<RuntimeProtocol | un
   }
 }
 
+interface RuntimeRecord {
+  version: unknown;
+  endpoint: string;
+}
+
 /** Returns the runtime of a cluster of `wherry up`. A cluster without a record is older than this choice, and has Docker. */
 export function readUpRuntime(paths: ClusterPaths): string | undefined {
-  const text = readFileIfExists(upRuntimePath(paths));
-  if (text === undefined) return countControlPlanes(paths) > 0 ? defaultDockerEndpoint : undefined;
-  const { version, endpoint } = JSON.parse(text) as { version: unknown; endpoint: string };
+  const { value, problem, isMissing } = readRecord<RuntimeRecord>(recordFile(paths, upRuntimePath(paths)));
+  if (isMissing) return countControlPlanes(paths) > 0 ? defaultDockerEndpoint : undefined;
+  if (value === undefined)
+    throw new CliError(
+      `${problem}; run "${commandFor(paths, 'up')} --container-runtime=NAME" with the runtime of this cluster`,
+    );
+  const { version, endpoint } = value;
   if (version !== 1) throw new Error(`${upRuntimePath(paths)} has the unknown version ${JSON.stringify(version)}`);
   return endpoint;
 }
 
+/** Like `readUpRuntime`, for commands that must also work without the record. They use the runtime that answers. */
+export async function findUpRuntime(paths: ClusterPaths): Promise<string | undefined> {
+  const isDamaged = readRecord(recordFile(paths, upRuntimePath(paths))).isMissing === false;
+  return isDamaged ? await answeringRuntime() : readUpRuntime(paths);
+}
+
 export function writeUpRuntime(paths: ClusterPaths, endpoint: string): void {
-  mkdirSync(paths.state, { recursive: true });
-  writeFileAtomicallySync(upRuntimePath(paths), `${JSON.stringify({ version: 1, endpoint })}\n`, { mode: 0o644 });
+  writeRecord(recordFile(paths, upRuntimePath(paths)), { version: 1, endpoint }, 0o644);
 }
 
 /** The file is not among the settings, because a backup may be restored on a host with another runtime. */

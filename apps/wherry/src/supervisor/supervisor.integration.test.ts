@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { damageCases, damages } from '../../../../test/fixture/file-damage.ts';
 import { freePort } from '../../../../test/fixture/free-port.ts';
 import type { ServiceManager } from '../daemon-managers/daemon-manager.ts';
 import { removeServiceFile } from '../daemon-managers/service-files.ts';
@@ -96,6 +97,24 @@ const startedAnew = (name: string, beforePid: number): Promise<DaemonState> =>
   );
 
 describe('the supervisor', { timeout: 60_000 }, () => {
+  test('keeps a daemon running, and starts no second one, if its files are damaged', async () => {
+    await services.ensure(component('kubelet'));
+    const { pid } = await running('kubelet');
+    await expect.poll(events, { timeout: 20_000 }).toEqual(['start kubelet']);
+    for (const [file, damage] of damageCases([
+      'run/kubelet.pid',
+      'run/supervisor.json',
+      'state/services/kubelet.json',
+    ])) {
+      damages[damage](join(home, file));
+      // The supervisor has seen the damage when it has applied a later change.
+      await services.ensure(component('scheduler', file, damage));
+      expect(await services.ensure(component('kubelet')), `${file} is ${damage}`).toBe('already running');
+      expect(await stateOf('kubelet')).toMatchObject({ pid });
+    }
+    expect(events().filter((event) => event.endsWith('kubelet'))).toEqual(['start kubelet']);
+  });
+
   test('starts, changes, restarts, stops and removes a daemon, and exits when none is left', async () => {
     expect(await services.ensure(component('kubelet'))).toBe('started');
     const first = await running('kubelet');

@@ -37,7 +37,6 @@ export class Supervisor {
   readonly #monitor: LivenessMonitor;
   #histories: ServiceHistories;
   #searchedProc = false;
-  #savedState = '';
   #lastError = '';
   #logsCheckedAt = 0;
   #onWake: () => void = () => undefined;
@@ -104,9 +103,13 @@ export class Supervisor {
     const processes: Record<string, ServiceProcess> = {};
     for (const name of new Set([...services.map((service) => service.name), ...Object.keys(this.#histories)])) {
       const wanted = services.find((service) => service.name === name)?.command;
+      const history = this.#histories[name];
+      // The PID file of a running daemon may be lost, and a killed supervisor may not have written it.
+      const started = history?.pid !== undefined ? history.command : undefined;
+      const sought = this.#searchedProc ? started : wanted;
       const found =
-        findSupervisedDaemon(this.#paths, name, [wanted, this.#histories[name]?.command]) ??
-        (this.#searchedProc || wanted === undefined ? undefined : findDaemonInProc(this.#paths, name, wanted));
+        findSupervisedDaemon(this.#paths, name, [wanted, history?.command]) ??
+        (sought === undefined ? undefined : findDaemonInProc(this.#paths, name, sought));
       if (found) processes[name] = found;
     }
     this.#searchedProc = true;
@@ -159,10 +162,9 @@ export class Supervisor {
 
   #saveState(): void {
     const state = { ...this.#identity, services: this.#histories, lastEnds: this.#lastEnds };
-    const text = JSON.stringify(state);
-    if (text === this.#savedState) return;
-    writeSupervisorState(this.#paths, state);
-    this.#savedState = text;
+    // Commands find the supervisor by this file, so it is also written if it was lost.
+    if (JSON.stringify(state) !== JSON.stringify(readSupervisorState(this.#paths)))
+      writeSupervisorState(this.#paths, state);
   }
 
   #rotateLogs(names: readonly string[], now: number): void {

@@ -6,7 +6,7 @@ import { removeFromUserKubeconfig } from '../host/user-kubeconfig.ts';
 import { failOnProblems, multiHostConflict } from '../init/host-checks.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from '../life-cycle/tear-down.ts';
 import { removeRunFiles } from '../reset/remove-files.ts';
-import { readUpRuntime } from '../runtimes/choose-runtime.ts';
+import { findUpRuntime } from '../runtimes/choose-runtime.ts';
 import { runtimeTitle, stopRuntime } from '../runtimes/ensure-runtime.ts';
 import { requireRootOnLinux } from './requirements.ts';
 
@@ -26,7 +26,7 @@ export async function down(options: DownOptions): Promise<void> {
   const progress = new Progress();
   const step = progress.step.bind(progress);
   await stopDaemons(step, paths);
-  const runtime = readUpRuntime(paths) ?? defaultDockerEndpoint;
+  const runtime = (await findUpRuntime(paths)) ?? defaultDockerEndpoint;
   await undoHostChanges(step, paths, runtime);
   await step(runtimeTitle(runtime), () => stopRuntime(paths, runtime));
   await step('kubeconfig', async () => removeFromUserKubeconfig(paths));

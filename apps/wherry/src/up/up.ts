@@ -8,6 +8,7 @@ import { countControlPlanes, desiredControlPlanes } from '../daemons/control-pla
 import { hostDaemons } from '../daemons/host-daemons.ts';
 import { isBundle, userFacingCommand } from '../daemons/program-path.ts';
 import { checkProxyModules } from '../doctor/network-support.ts';
+import { repairBeforeUp } from '../host-files/lost-records.ts';
 import { hostNetworks } from '../host/host-address.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { readHost } from '../host/host.ts';
@@ -80,6 +81,7 @@ export async function up(options: UpOptions): Promise<void> {
   const paths = clusterPaths(options.home);
   failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
   requireStore(paths);
+  await repairBeforeUp(paths, options);
   const existingCount = countControlPlanes(paths);
   const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
   const recorded = readUpRuntime(paths);

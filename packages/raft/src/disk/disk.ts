@@ -70,7 +70,7 @@ export class DiskError extends Error {
 }
 
 export const corruptStoreRemedy =
-  'It was not opened. If the other control planes have a majority, replace this member (docs/high-availability.md). Otherwise restore a backup with "wherry restore --in-place FILE", which keeps the damaged store';
+  'It was not opened. If the other control planes have a majority, replace this member with "wherry recover --from=ADDRESS" (docs/high-availability.md). Otherwise restore a backup with "wherry restore --in-place FILE", which keeps the damaged store';
 
 /** Creates the error for damaged data. `what` describes the damage, and `remedy` how to repair it. */
 export function corruptDiskError(what: string, remedy: string = corruptStoreRemedy): DiskError {

@@ -6,6 +6,9 @@ import { runPeriodically } from '../background-tasks.ts';
 import { EncryptedStorage } from './encrypted-storage.ts';
 import { Transformers } from './transformer.ts';
 
+const remedy =
+  'if the file was lost or damaged, copy it from another control plane or out of a backup (docs/host-files.md), because new keys cannot decrypt stored values';
+
 export interface EncryptionOptions {
   /** File of --encryption-provider-config. If undefined, nothing is encrypted, and encrypted values cannot be read. */
   path: string | undefined;
@@ -84,9 +87,12 @@ async function read(path: string): Promise<string> {
     return await readTextFile(path);
   } catch (error) {
     const { message } = error as Error;
-    throw new Error(`error opening encryption provider configuration file ${JSON.stringify(path)}: ${message}`, {
-      cause: error,
-    });
+    throw new Error(
+      `error opening encryption provider configuration file ${JSON.stringify(path)}: ${message}; ${remedy}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 
@@ -97,7 +103,9 @@ async function transformersOf(path: string, text: string): Promise<Transformers>
     return new Transformers(parseEncryptionConfiguration(text));
   } catch (error) {
     const { message } = error as Error;
-    throw new Error(`encryption provider configuration file ${JSON.stringify(path)}: ${message}`, { cause: error });
+    throw new Error(`encryption provider configuration file ${JSON.stringify(path)}: ${message}; ${remedy}`, {
+      cause: error,
+    });
   }
 }
 

@@ -225,6 +225,24 @@ describe('kube-proxy as a daemon', () => {
     );
   });
 
+  test.each(['nft flush ruleset', 'iptables -F; iptables -t nat -F'])(
+    'restores all rules after "%s"',
+    async (flush) => {
+      const listed = () =>
+        network.node
+          .run('iptables-save')
+          .match(/^-A .*KUBE-.*/gm)
+          ?.toSorted()
+          .join('\n') ?? '';
+      const before = listed();
+      expect(before).toContain('default/web:http cluster IP');
+      network.node.run('sh', '-c', flush);
+      await until(listed, (text) => text === before);
+      // The test of --cleanup needs this rule of another program.
+      network.node.run('iptables', '-A', 'FORWARD', '-s', '203.0.113.0/24', '-j', 'DROP');
+    },
+  );
+
   test('has nothing of IPv6 until the cluster gets a range of it', async () => {
     const ipv6Rules = (): string => network.node.run('ip6tables-save');
     expect(ipv6Rules()).toBe('');

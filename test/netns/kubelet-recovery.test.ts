@@ -1,22 +1,26 @@
-import { nodes, type Pod } from '@wherry/api';
+import { globSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { nodes, pods, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { damages } from '../fixture/file-damage.ts';
 import { eventually, nodeAddress, startKubeletNode, type KubeletNode } from './kubelet-fixture.ts';
 
 let node: KubeletNode;
 let containers: string[];
+let address: string | undefined;
 
 const isReady = (pod: Pod): boolean => pod.status?.containerStatuses?.[0]?.ready === true;
 const health = async (path: string) => (await fetch(`http://${nodeAddress}:10248${path}`)).text();
 
 beforeAll(async () => {
-  node = await startKubeletNode([`--healthz-bind-address=${nodeAddress}`]);
+  node = await startKubeletNode([`--healthz-bind-address=${nodeAddress}`, '--relist-period=1s']);
   await node.startKubelet();
   const volumeMounts = [{ name: 'data', mountPath: '/data' }];
   await node.create('keep', {
     containers: [{ name: 'app', image: node.image, command: ['sleep', '10000'], volumeMounts }],
     volumes: [{ name: 'data', emptyDir: {} }],
   });
-  await node.pod('keep', isReady);
+  address = (await node.pod('keep', isReady)).status?.podIP;
   await node.exec('keep', ['sh', '-c', 'echo precious > /data/file']);
   containers = await node.runtime.ids({ pod: 'keep' });
 });
@@ -26,6 +30,9 @@ afterAll(() => node?.close());
 async function expectNoLoss(newPod: string): Promise<void> {
   await node.create(newPod, {});
   await node.pod(newPod, isReady);
+  const { items } = await node.client.resource(pods).list();
+  expect(new Set(items.map(({ status }) => status?.podIP)).size).toBe(items.length);
+  expect((await node.pod('keep', isReady)).status?.podIP).toBe(address);
   expect(await node.runtime.ids({ pod: 'keep' })).toEqual(containers);
   expect((await node.exec('keep', ['cat', '/data/file'])).output).toBe('precious\n');
   expect(await health('/healthz')).toBe('ok');
@@ -45,4 +52,37 @@ test('a kubelet that meets an empty cluster, while it runs and at its start, kee
     expect((await node.client.resource(nodes).list()).items).toEqual([]);
   });
   await expectNoLoss('after-empty-cluster');
+});
+
+test.each(Object.entries(damages))(
+  'if all its files are %s, no pod restarts or shares an address',
+  async (kind, damage) => {
+    await node.killKubelet();
+    const root = join(node.rootDir, 'root');
+    const files = globSync([`${root}/*.json`, `${root}/{pki,network}/**`, `${node.runtime.cniFolder}/*`]).filter(
+      (path) => statSync(path).isFile(),
+    );
+    expect(files).toContainEqual(expect.stringContaining(address!));
+    for (const path of files) damage(path);
+    node.spawnKubelet();
+    await expectNoLoss(kind.replaceAll(' ', '-'));
+    expect(node.kubeletLog()).toContain('address record rebuilt');
+  },
+);
+
+test('a container restarts although its pod has lost the hosts file', async () => {
+  await node.create('hosts', {});
+  const { metadata, status } = await node.pod('hosts', isReady);
+  damages.missing(join(node.rootDir, 'root/pods', metadata.uid!, 'etc-hosts'));
+  await node.kill(status!.containerStatuses![0]!.containerID!.replace(/.*\//, ''));
+  await node.pod('hosts', (pod) => isReady(pod) && pod.status?.containerStatuses?.[0]?.restartCount === 1);
+  expect((await node.exec('hosts', ['cat', '/etc/hosts'])).output).toContain(`${status?.podIP}\thosts`);
+});
+
+test.each(['nft flush ruleset', 'iptables -F; iptables -t nat -F'])('the rules come back after "%s"', async (flush) => {
+  const rules = async () => (await node.run('iptables-save')).match(/^-A .*WHERRY.*/gm)?.toSorted();
+  const before = await rules();
+  expect(before).toContainEqual(expect.stringContaining('MASQUERADE'));
+  await node.run('sh', '-c', flush);
+  await eventually('the rules are back', async () => expect(await rules()).toEqual(before));
 });

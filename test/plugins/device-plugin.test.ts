@@ -87,6 +87,23 @@ describe.each(targets)('on %s', (target) => {
     expect([restartsOf(await pods.get('one')), restartsOf(await pods.get('two'))]).toEqual([0, 0]);
   });
 
+  onWherry('no device is given out twice after the file of allocations is lost', async () => {
+    const { pods, client, nodes: all } = cluster();
+    await all[0].kubelet.kill();
+    writeFileSync(all[0].path(`${rootDir}/device-allocations.json`), '');
+    // Only the labels of its container have the device of this pod then.
+    const { namespace } = (await pods.get('one')).metadata;
+    const patch = [{ op: 'remove', path: '/status/containerStatuses/0/allocatedResourcesStatus' }];
+    await client.resource(allPods).patch('one', patch, { namespace, type: 'json', subresource: 'status' });
+    all[0].kubelet.start();
+    await pods.create('fifth', { nodeName: 'node-1' }, needs(dice, 1));
+    await isRejected(
+      cluster(),
+      'fifth',
+      `requested number of devices unavailable for ${dice}. Requested: 1, Available: 0`,
+    );
+  });
+
   test('the device of a deleted pod goes to a pod that waits for one', async () => {
     const { pods } = cluster();
     const id = await diceOf('two');

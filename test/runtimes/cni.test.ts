@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { pods } from '@wherry/api';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { damages } from '../fixture/file-damage.ts';
 import { type KubeletNode, startKubeletNode } from '../netns/kubelet-fixture.ts';
 import { deletePods, isRunning, soon } from './support.ts';
 
@@ -62,6 +63,28 @@ case $CNI_COMMAND in ADD) echo "$input" | ${process.execPath} -p 'JSON.stringify
       expect(calls()).toContain(part);
     expect(await node.run('ip', '-o', 'link')).not.toContain('wherry0');
   });
+
+  test.runIf(isDocker).each(Object.entries(damages))(
+    'a pod whose attachment is %s keeps running, and later releases its address and port',
+    async (_, damage) => {
+      const ports = [{ containerPort: 80, hostPort: 8765 }];
+      await node.create('lost', {
+        containers: [{ name: 'app', image: node.image, command: ['sleep', '1000'], ports }],
+      });
+      const { metadata, status } = await node.pod('lost', isRunning);
+      const containers = await node.runtime.ids({ pod: 'lost' });
+      await node.killKubelet();
+      damage(file(`root/network/cni/${metadata.uid}_0.json`));
+      node.spawnKubelet();
+      await node.create('later', {});
+      await node.pod('later', isRunning);
+      expect(await node.runtime.ids({ pod: 'lost' })).toEqual(containers);
+      for (const pod of ['lost', 'later']) await node.client.resource(pods).delete(pod, { namespace: 'default' });
+      await Promise.all([node.gone('lost'), node.gone('later')]);
+      expect(addresses()).not.toContain(status?.podIP);
+      expect(await node.run('iptables-save')).not.toContain('--dport 8765');
+    },
+  );
 
   test("a pod has the mounts of Calico's manifest: the host's /proc, a lock file, and one whose mounts reach the host", async () => {
     mkdirSync(file('calico'));

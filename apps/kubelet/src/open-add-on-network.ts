@@ -3,10 +3,12 @@ import { join } from 'node:path';
 import { familyOf } from '@wherry/basics';
 import { builtInConfigurationFile } from '@wherry/cni';
 import { recordPodEvent } from './events.ts';
+import { isOnBridge } from './network/bridge/bridge.ts';
 import { enableForwarding } from './network/bridge/sysctl.ts';
 import { CniNetwork } from './network/cni/cni-network.ts';
 import { NetworkReadiness } from './network/cni/network-readiness.ts';
 import { runtimeNetwork } from './network/cni/runtime-network.ts';
+import { findExistingSandboxes } from './network/existing-sandboxes.ts';
 import {
   cniConfigFolder,
   type NetworkOpener,
@@ -42,7 +44,9 @@ export async function openAddOnNetwork(input: PodNetworkOptions): Promise<Networ
 
 async function openForDocker(input: PodNetworkOptions): Promise<NetworkOpener> {
   const { options, observer, log, changed } = input;
-  const network = await CniNetwork.open({
+  // The sandboxes of the built-in network are replaced after a change to an add-on.
+  const sandboxes = (await findExistingSandboxes(input.local.runtime)).filter(({ key }) => !isOnBridge(key));
+  const cniOptions = {
     rootDir: options.rootDir,
     configFolder: options.cniConfDir,
     pluginFolders: options.cniBinDir,
@@ -50,7 +54,8 @@ async function openForDocker(input: PodNetworkOptions): Promise<NetworkOpener> {
     podCidrs: () => podCidrsOf(input.settings, observer.node),
     log,
     changed,
-  });
+  };
+  const network = await CniNetwork.open(cniOptions, sandboxes);
   observer.network = network;
   const checkFailed = (uid: string, message: string): void => {
     const pod = input.pods().find(({ metadata }) => metadata.uid === uid);

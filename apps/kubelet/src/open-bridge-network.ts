@@ -9,6 +9,7 @@ import { matchPodRanges } from './network/bridge/pod-range.ts';
 import type { RuleWriter } from './network/bridge/rules/pod-rules.ts';
 import { openRuleWriter } from './network/bridge/rules/rule-writer.ts';
 import { NetworkReadiness } from './network/cni/network-readiness.ts';
+import { findExistingSandboxes } from './network/existing-sandboxes.ts';
 import { cniConfigFolder, type NetworkOpener, type PodNetworkOptions, waitForPodCidrs } from './network-opener.ts';
 import { runPeriodically } from './timers.ts';
 
@@ -94,7 +95,7 @@ export class BridgeOpener implements NetworkOpener {
   }
 
   async #resume(): Promise<BridgeNetwork | undefined> {
-    const range = await readRecordedRange(this.#dir);
+    const range = await readRecordedRange(this.#dir, this.#input.log);
     return range && this.#use(await BridgeNetwork.resume(this.#bridgeOptions(range)));
   }
 
@@ -117,7 +118,7 @@ export class BridgeOpener implements NetworkOpener {
   }
 
   #bridgeOptions({ podCidr, mtu }: RecordedRange): BridgeOptions {
-    const { settings, observer, log } = this.#input;
+    const { settings, local, observer, log } = this.#input;
     const readiness = this.#readiness;
     return {
       runtimeCni: readiness && { configFolder: () => cniConfigFolder(this.#input), problem: () => readiness.problem },
@@ -127,6 +128,7 @@ export class BridgeOpener implements NetworkOpener {
       mtu: () => observer.nodeNetwork?.mtu ?? mtu,
       nodeNetwork: settings.backend,
       log,
+      existingSandboxes: () => findExistingSandboxes(local.runtime),
     };
   }
 }

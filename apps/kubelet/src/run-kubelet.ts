@@ -83,9 +83,10 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const network = await openNetwork({ ...shared, options, settings, log, pods: () => manager.pods });
   const prepareRuntime = () => Promise.all([containerCache.relist(), runtime.prepareSandboxImage()]);
   const patience = { timeoutMs: 120_000, intervalMs: 1_000, isTemporary: isConnectionError, signal };
-  const started = retry(prepareRuntime, patience).then(() =>
-    startStaticPods(context, { parts, manager, openNetwork: () => network.openRecorded() }),
-  );
+  const started = retry(prepareRuntime, patience).then(() => {
+    for (const uid of containerCache.podUids()) parts.devices.recover(uid, containerCache.pod(uid).containers);
+    return startStaticPods(context, { parts, manager, openNetwork: () => network.openRecorded() });
+  });
   const relist = () => metrics.relist(() => containerCache.relist(), now);
   await Promise.all([
     network.run(signal),

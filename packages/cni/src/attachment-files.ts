@@ -8,6 +8,8 @@ export interface PodAttachment extends Attachment {
   readonly podUid: string;
   /** The number of the pod's sandbox. */
   readonly attempt: number;
+  /** The addresses of the sandbox, if the record was rebuilt from it. Result and capabilities are unknown then. */
+  readonly foundAddresses?: readonly string[] | undefined;
 }
 
 /** The attachments of a kubelet. Each is written before its ADD, so that it can be deleted after any crash. */

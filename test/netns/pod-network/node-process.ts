@@ -64,6 +64,7 @@ const bridge = await BridgeNetwork.open({
   nodeNetwork: options.backend,
   rules: await openRuleWriter(rules, podCidrs.map(familyOf), dir),
   log,
+  existingSandboxes: async () => [],
 });
 void orders();
 answer({ id: 0, reply: 'ready' });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { ignoreMissing } from '../files.ts';
 import { checkValidAt, isValidAt, parseCertificate, type CertificateWithKey } from './certificate-with-key.ts';
 
-/** Number of certificates to keep, including the current one. Old certificates help to investigate problems. */
+/** Number of certificates to keep, including the current one. An old one can replace a damaged one. */
 const keptCertificates = 3;
 
 /**
@@ -42,18 +42,37 @@ export class CertificateFiles {
     const file = `${this.#name}-${time}-${randomBytes(2).toString('hex')}.pem`;
     const text = `${pair.cert.trimEnd()}\n${pair.key.trimEnd()}\n`;
     await writeFile(join(this.#dir, file), text, { mode: 0o600, flag: 'wx', flush: true });
+    await this.#linkTo(file);
+    for (const old of (await this.#newestFirst()).slice(keptCertificates))
+      await rm(join(this.#dir, old), { force: true });
+    return held;
+  }
+
+  /** If the current certificate is missing or damaged, links the newest intact one. Returns whether it did so. */
+  async repair(): Promise<boolean> {
+    if ((await this.current()) !== undefined) return false;
+    for (const file of await this.#newestFirst()) {
+      if (parseCertificateFile(await readFile(join(this.#dir, file), 'utf8')) === undefined) continue;
+      await this.#linkTo(file);
+      return true;
+    }
+    return false;
+  }
+
+  async #linkTo(file: string): Promise<void> {
     const link = `${this.path}.new`;
     await rm(link, { force: true });
     await symlink(file, link);
     await rename(link, this.path);
-    await this.#removeOld();
-    return held;
   }
 
-  async #removeOld(): Promise<void> {
+  async #newestFirst(): Promise<string[]> {
     const dated = new RegExp(`^${this.#name}-\\d.*\\.pem$`);
-    const files = (await readdir(this.#dir)).filter((file) => dated.test(file)).sort();
-    for (const file of files.slice(0, -keptCertificates)) await rm(join(this.#dir, file), { force: true });
+    const files = (await readdir(this.#dir).catch(ignoreMissing)) ?? [];
+    return files
+      .filter((file) => dated.test(file))
+      .sort()
+      .reverse();
   }
 }
 

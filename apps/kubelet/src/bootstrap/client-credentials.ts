@@ -48,6 +48,7 @@ export async function openClientCredentials(
   signal: AbortSignal,
 ): Promise<ClientCredentials> {
   const { kubeconfig, files, rotate, log, now, maxSleepMs, random = Math.random } = options;
+  if (await files.repair()) log.warn({ path: files.path }, 'lost client certificate replaced by a stored one');
   const found = await findCredentials(options);
   let config: ClientConfig;
   let held: CertificateWithKey | undefined;
@@ -121,7 +122,9 @@ async function findCredentials({
   try {
     fromKubeconfig = parseCertificate({ cert: config.cert, key: config.key });
   } catch (error) {
-    return { problem: `the client certificate of ${kubeconfig} cannot be read: ${(error as Error).message}` };
+    const isDamaged = existsSync(files.path) && (await files.current()) === undefined;
+    const reason = isDamaged ? `${files.path} is damaged` : (error as Error).message;
+    return { problem: `the client certificate of ${kubeconfig} cannot be read: ${reason}` };
   }
   const renewed = rotate ? await files.current() : undefined;
   const isForThisNode = renewed?.commonName === `system:node:${nodeName}`;

@@ -1,4 +1,5 @@
-import { readFile, stat } from 'node:fs/promises';
+import { stat } from 'node:fs/promises';
+import { readRecord } from '../files.ts';
 import { RecordFile } from '../images/record-file.ts';
 import { fullImageName } from '../images/registry-address.ts';
 import type { Logger } from '../logger.ts';
@@ -28,16 +29,12 @@ export class PulledImages {
   }
 
   static async open(service: ImageService, file: string, log: Logger, nowMs: number): Promise<PulledImages> {
-    try {
-      // The file was written after this kubelet's last pull, so later events come from other users of the runtime.
-      const images = new PulledImages(service, file, log, (await stat(file)).mtimeMs);
-      for (const image of JSON.parse(await readFile(file, 'utf8')) as PulledImage[])
-        images.#records.set(image.id, image);
-      return images;
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
-      return new PulledImages(service, file, log, nowMs);
-    }
+    // An image without a record counts as the user's, and is never removed.
+    const records = await readRecord<PulledImage[]>(file, (all) => all.every(({ id }) => typeof id === 'string'), log);
+    // The file was written after this kubelet's last pull, so later events come from other users of the runtime.
+    const images = new PulledImages(service, file, log, records === undefined ? nowMs : (await stat(file)).mtimeMs);
+    for (const image of records ?? []) images.#records.set(image.id, image);
+    return images;
   }
 
   get all(): readonly PulledImage[] {

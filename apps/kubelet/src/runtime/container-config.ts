@@ -38,6 +38,8 @@ export interface ContainerConfig {
   readonly devices?: readonly ContainerDevice[] | undefined;
   /** Names in the Container Device Interface (CDI), such as vendor.com/gpu=0. */
   readonly cdiDevices?: readonly string[] | undefined;
+  /** The device manager's record of the container's devices, which the runtime returns unchanged. */
+  readonly deviceIds?: string | undefined;
   /** Annotations of device plugins for the runtime. */
   readonly annotations?: Readonly<Record<string, string>> | undefined;
   /** Path of the file for the termination message on the host. It is one of the mounts. */

@@ -24,7 +24,7 @@ export function expandProcess({ command, args }: Container, env: Env): Pick<Cont
 
 /** Creates the labels from which the kubelet later reads the state of a container. */
 export function stateLabels(
-  config: Pick<ContainerConfig, 'container' | 'sandboxId' | 'attempt' | 'round' | 'env' | 'messageFile'>,
+  config: Pick<ContainerConfig, 'container' | 'sandboxId' | 'attempt' | 'round' | 'deviceIds' | 'env' | 'messageFile'>,
 ): Record<string, string> {
   const { container, round, env } = config;
   const budget = processBudget('the command and arguments');
@@ -36,6 +36,8 @@ export function stateLabels(
     [containerLabels.sandboxId]: config.sandboxId,
     [containerLabels.restartCount]: String(config.attempt),
     ...(round === undefined ? {} : { [containerLabels.round]: String(round) }),
+    // The label is never left out, because Docker would then copy it from the image.
+    [containerLabels.deviceIds]: config.deviceIds ?? '',
     [containerLabels.hash]: specHash(container),
     [containerLabels.image]: container.image ?? '',
     [containerLabels.firstOfCommand]: ifVariable(container.command?.[0]),

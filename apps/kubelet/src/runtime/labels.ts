@@ -21,6 +21,7 @@ export const containerLabels = {
   grace: 'annotation.io.kubernetes.pod.terminationGracePeriod',
   image: 'io.wherry.container.image',
   round: 'io.wherry.container.round',
+  deviceIds: 'io.wherry.container.device-ids',
   firstOfCommand: 'io.wherry.container.first-of-command',
   firstOfArgs: 'io.wherry.container.first-of-args',
   messageFile: 'io.wherry.container.termination-file',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { createCa, issue } from '@wherry/pki';
 import { writeFileAtomically } from '@wherry/basics';
 import { parseCertificate, type CertificateWithKey } from '../bootstrap/certificate-with-key.ts';
+import type { Logger } from '../logger.ts';
 
 export interface ServingCertificate {
   /** Serving certificate in PEM format. */
@@ -27,17 +28,19 @@ export async function readServingFiles({
 }
 
 /**
- * Reads the self-signed certificate that was created at an earlier start. If there is none, creates one and stores it.
+ * Reads the self-signed certificate that was created at an earlier start. If it is missing or damaged, stores a new one.
  */
 export async function selfSignedCertificate(
   dir: string,
   node: { readonly name: string; readonly addresses: readonly string[] },
+  log: Logger,
 ): Promise<ServingCertificate> {
   const files = { cert: join(dir, 'kubelet.crt'), key: join(dir, 'kubelet.key') };
   try {
-    return { cert: await readFile(files.cert, 'utf8'), key: await readFile(files.key, 'utf8') };
+    return parseCertificate({ cert: await readFile(files.cert, 'utf8'), key: await readFile(files.key, 'utf8') });
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT')
+      log.warn({ path: files.cert, reason: (error as Error).message }, 'damaged file will be replaced');
   }
   const created = await issue(await createCa(`${node.name}-ca`), {
     commonName: node.name,

@@ -24,7 +24,7 @@ export async function startServers(
   const renews = options.rotateServerCertificates && mayRenewServingCertificate(serving);
   const signed = renews ? await findServingCertificate(serving, serving.now()) : undefined;
   const node = { name: parts.nodeName, addresses: serving.addresses };
-  const { cert, key } = signed ?? serving.given ?? (await selfSignedCertificate(certDir, node));
+  const { cert, key } = signed ?? serving.given ?? (await selfSignedCertificate(certDir, node, log));
   const clientCa = options.clientCaFile === '' ? undefined : await readFile(options.clientCaFile, 'utf8');
   // The log is written synchronously, so a process that answers is not blocked by it.
   health.addCheck('log', () => true);

@@ -5,7 +5,7 @@ import { ignoreMissing } from '../files.ts';
 import type { Plugin } from '../plugins/plugin-handler.ts';
 import type { CsiVolumes } from './csi/csi-volumes.ts';
 import type { CsiOptions } from './csi-options.ts';
-import { csiStateFolder } from './disk/pod-paths.ts';
+import { csiStateFolder, findCsiFolders } from './disk/pod-paths.ts';
 import { ensureCsiNode } from './objects/csi-node.ts';
 import type { VolumePlugin, VolumeRequest, VolumeUsage } from './volume-plugin.ts';
 
@@ -20,7 +20,7 @@ export class CsiPlugin implements VolumePlugin {
   static async open(options: CsiOptions): Promise<CsiPlugin> {
     const plugin = new CsiPlugin(options);
     const states = await readdir(join(options.rootDir, csiStateFolder)).catch(ignoreMissing);
-    if (states?.length) await plugin.#open();
+    if (states?.length || (await findCsiFolders(options.rootDir)).length > 0) await plugin.#open();
     return plugin;
   }
 

@@ -47,7 +47,7 @@ export async function withPluginDevices(worker: PodHandle, config: ContainerConf
   const responses = await devices.prepare(pod, container).catch((error: Error) => {
     throw new DeviceError(error.message);
   });
-  return withDeviceSettings(config, responses);
+  return withDeviceSettings({ ...config, deviceIds: devices.recordOf(pod, container) }, responses);
 }
 
 /** Reports the health of a pod's devices again, and lets the containers that wait for the resource try again. */

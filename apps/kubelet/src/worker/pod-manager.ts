@@ -55,6 +55,7 @@ export class PodManager {
     }
     const worker = this.#begin(pod);
     const { sandboxes, containers } = this.#parts.containerCache.pod(uid);
+    this.#parts.devices.recover(uid, containers, pod.status);
     const isNew = sandboxes.length + containers.length === 0 && pod.metadata.deletionTimestamp === undefined;
     const tooLarge = containers.length === 0 && !isPodTerminal(pod) ? checkPodSize(pod) : undefined;
     if (tooLarge !== undefined) rejectPod(worker, pod, tooLarge);

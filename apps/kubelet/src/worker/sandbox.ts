@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import type { Pod } from '@wherry/api';
 import { inSpan } from '@wherry/basics';
@@ -130,6 +131,14 @@ async function connect({ parts, uid }: PodHandle, pod: Pod, attempt: number, id:
   const status = await parts.runtime.status(id);
   if (status?.kind !== 'sandbox') throw new Error(`sandbox ${id} was removed`);
   await parts.network()?.setUp({ podUid: uid, attempt }, { id, pid: status.sandbox.pid, pod });
+}
+
+/** Writes /etc/hosts and resolv.conf of a running sandbox again if one is lost. No container could start without them. */
+export async function restorePodFiles(worker: PodHandle, pod: Pod, addresses: readonly string[]): Promise<void> {
+  const { root, hosts, resolvConf } = new PodPaths(worker.parts.rootDir, worker.uid);
+  if (existsSync(hosts) && existsSync(resolvConf)) return;
+  await writeFiles(worker, pod, addresses);
+  worker.parts.log.warn({ path: root }, 'files of a pod rebuilt');
 }
 
 async function writeFiles(worker: PodHandle, pod: Pod, addresses: readonly string[]): Promise<void> {

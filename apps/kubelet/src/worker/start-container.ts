@@ -28,7 +28,7 @@ import { killAsGroup, setPodCgroup } from './pod-cgroup.ts';
 import { withPluginDevices } from './pod-devices.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { runtimeHandlerOf } from './sandbox-support.ts';
-import type { PendingSandbox } from './sandbox.ts';
+import { type PendingSandbox, restorePodFiles } from './sandbox.ts';
 
 type Start = Extract<PodAction, { type: 'startContainer' }>;
 /** Paths of a pod's volumes on the host, by name. */
@@ -179,6 +179,7 @@ async function createAndStart(
     if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, readOnly: false });
   }
   const sandboxId = await sandbox.id;
+  await restorePodFiles(worker, pod, await sandbox.ips);
   const config = await withPluginDevices(worker, {
     pod,
     container,

@@ -1,6 +1,8 @@
-import { mkdir, readdir, readFile, rm } from 'node:fs/promises';
+import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Cidr, familyOf, formatCidr, parseIp, writeFileAtomically } from '@wherry/basics';
+import { readRecord } from '../../files.ts';
+import type { Logger } from '../../logger.ts';
 import { type SandboxKey, sandboxKeyText } from '../network.ts';
 import { nextFreeAddress } from './pod-range.ts';
 
@@ -18,12 +20,15 @@ export class AddressAllocator {
     this.#dir = dir;
   }
 
-  static async open(dir: string): Promise<AddressAllocator> {
+  /** Removes damaged records. The caller must restore() the addresses that running sandboxes still have. */
+  static async open(dir: string, log: Pick<Logger, 'warn'>): Promise<AddressAllocator> {
     const addresses = new AddressAllocator(dir);
     await mkdir(dir, { recursive: true, mode: 0o700 });
     for (const name of await readdir(dir)) {
       if (parseIp(name) === undefined) continue;
-      addresses.#remember(name, JSON.parse(await readFile(join(dir, name), 'utf8')) as SandboxKey);
+      const key = await readRecord<SandboxKey>(join(dir, name), ({ podUid }) => typeof podUid === 'string', log);
+      if (key === undefined) await rm(join(dir, name), { force: true });
+      else addresses.#remember(name, key);
     }
     return addresses;
   }
@@ -44,10 +49,21 @@ export class AddressAllocator {
   async reserve(key: SandboxKey, cidrs: readonly Cidr[]): Promise<readonly string[]> {
     const families = this.find(key).map(familyOf);
     const added = cidrs.filter(({ family }) => !families.includes(family)).map((cidr) => this.#nextFree(cidr));
+    await this.#assign(key, added);
+    return this.find(key);
+  }
+
+  /** Records an address that a sandbox uses, unless it is taken or the sandbox has one of its family. */
+  async restore(key: SandboxKey, address: string): Promise<boolean> {
+    if (this.#taken().has(address) || this.find(key).map(familyOf).includes(familyOf(address))) return false;
+    await this.#assign(key, [address]);
+    return true;
+  }
+
+  async #assign(key: SandboxKey, added: readonly string[]): Promise<void> {
     for (const address of added) this.#remember(address, key);
     const record = JSON.stringify({ podUid: key.podUid, attempt: key.attempt });
     await Promise.all(added.map((address) => writeFileAtomically(join(this.#dir, address), record)));
-    return this.find(key);
   }
 
   async release(key: SandboxKey): Promise<void> {
@@ -55,9 +71,12 @@ export class AddressAllocator {
     this.#bySandbox.delete(sandboxKeyText(key));
   }
 
+  #taken(): Set<string> {
+    return new Set([...this.#bySandbox.values()].flatMap(({ addresses }) => addresses));
+  }
+
   #nextFree(cidr: Cidr): string {
-    const taken = new Set([...this.#bySandbox.values()].flatMap(({ addresses }) => addresses));
-    const address = nextFreeAddress(cidr, taken, this.#last.get(cidr.family));
+    const address = nextFreeAddress(cidr, this.#taken(), this.#last.get(cidr.family));
     if (address !== undefined) return address;
     throw new Error(`no free IP address in the pod CIDR range of this node (${formatCidr(cidr)})`);
   }

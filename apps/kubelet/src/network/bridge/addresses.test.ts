@@ -42,18 +42,18 @@ test.each(['10.244.0.0', '10.244.0.0/31', '10.244.0/24', 'x/24', 'fd00::/127', '
 test('an address survives a restart, is returned again for the same sandbox, and can be released', async () => {
   const cidr = mustParsePodRange('10.244.3.0/29');
   const key = { podUid: 'a', attempt: 1 };
-  const first = await AddressAllocator.open(dir);
+  const first = await AddressAllocator.open(dir, console);
   const address = await first.reserve(key, [cidr]);
   expect(await first.reserve(key, [cidr])).toEqual(address);
-  const second = await AddressAllocator.open(dir);
+  const second = await AddressAllocator.open(dir, console);
   expect(second.find(key)).toEqual(address);
   expect(await second.reserve({ podUid: 'b', attempt: 0 }, [cidr])).not.toEqual(address);
   await second.release(key);
-  expect((await AddressAllocator.open(dir)).holders()).toEqual([{ podUid: 'b', attempt: 0 }]);
+  expect((await AddressAllocator.open(dir, console)).holders()).toEqual([{ podUid: 'b', attempt: 0 }]);
 });
 
 test('a reservation fails if no address is left', async () => {
-  const addresses = await AddressAllocator.open(dir);
+  const addresses = await AddressAllocator.open(dir, console);
   const cidr = mustParsePodRange('10.244.3.0/30');
   await addresses.reserve({ podUid: 'a', attempt: 0 }, [cidr]);
   await expect(addresses.reserve({ podUid: 'b', attempt: 0 }, [cidr])).rejects.toThrow('no free IP address');
@@ -80,16 +80,16 @@ test('a sandbox gets an address of each family or none, beside the records of re
     { podUid: 'old', attempt: 0 },
     { podUid: 'new', attempt: 0 },
   ] as const;
-  const first = await AddressAllocator.open(dir);
+  const first = await AddressAllocator.open(dir, console);
   expect(first.find(old)).toEqual(['10.244.3.2']);
   await expect(first.reserve(key, cidrs)).rejects.toThrow('no free IP address');
   expect(first.holders()).toEqual([old]);
   await first.release(old);
   expect(await first.reserve(key, cidrs)).toEqual(['fd00:3::2', '10.244.3.2']);
-  const second = await AddressAllocator.open(dir);
+  const second = await AddressAllocator.open(dir, console);
   expect(second.find(key)).toEqual(['10.244.3.2', 'fd00:3::2']);
   await second.release(key);
-  expect((await AddressAllocator.open(dir)).holders()).toEqual([]);
+  expect((await AddressAllocator.open(dir, console)).holders()).toEqual([]);
 });
 
 test('a node uses its ranges in the families of the cluster', () => {

@@ -1,12 +1,13 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Cidr, familyOf, runProgram } from '@wherry/basics';
+import { type Cidr, cidrContains, familyOf, mustParseIp, runProgram } from '@wherry/basics';
 import type { Logger } from '../../logger.ts';
 import type { HostPort } from '../../pod/settings/host-ports.ts';
+import { type ExistingSandbox, readSandboxAddresses } from '../existing-sandboxes.ts';
 import { type PodNetwork, type RunningSandbox, type SandboxKey, sandboxKeyText } from '../network.ts';
 import { AddressAllocator } from './address-allocator.ts';
-import { writeCniConfiguration } from './cni-configuration.ts';
+import { restoreHostLocal, writeCniConfiguration } from './cni-configuration.ts';
 import { addressArguments, runIpBatch, runIpBatchInside } from './ip-commands.ts';
 import type { NodeNetworkBackend } from './network-settings.ts';
 import { podNetworkNames } from './pod-network-names.ts';
@@ -39,6 +40,7 @@ export interface BridgeOptions {
   readonly runtimeCni?: { configFolder(): string; problem(): string | undefined } | undefined;
   readonly rules: RuleWriter;
   readonly log: Logger;
+  existingSandboxes(): Promise<readonly ExistingSandbox[]>;
 }
 
 /**
@@ -63,13 +65,12 @@ export class BridgeNetwork implements PodNetwork {
     this.#options = options;
     this.#cidrs = this.podCidrs.map(mustParsePodRange).toSorted((a, b) => a.family - b.family);
     this.#addresses = addresses;
-    for (const key of addresses.holders())
-      if (linkExists(hostInterfaceName(key))) this.#connected.add(sandboxKeyText(key));
+    for (const key of addresses.holders()) if (isOnBridge(key)) this.#connected.add(sandboxKeyText(key));
   }
 
   /** Reads the recorded addresses, and creates missing parts of the network. */
   static async open(options: BridgeOptions): Promise<BridgeNetwork> {
-    const network = new BridgeNetwork(options, await AddressAllocator.open(join(options.dir, 'addresses')));
+    const network = new BridgeNetwork(options, await openAddresses(options));
     await network.ensure();
     return network;
   }
@@ -77,7 +78,7 @@ export class BridgeNetwork implements PodNetwork {
   /** Opens the network for static pods, before the other pods are known. It changes nothing if the bridge exists. */
   static async resume(options: BridgeOptions): Promise<BridgeNetwork> {
     if (!linkExists(bridgeName)) return BridgeNetwork.open(options);
-    const network = new BridgeNetwork(options, await AddressAllocator.open(join(options.dir, 'addresses')));
+    const network = new BridgeNetwork(options, await openAddresses(options));
     network.#hasInheritedRules = true;
     return network;
   }
@@ -189,6 +190,30 @@ export class BridgeNetwork implements PodNetwork {
   holders(): SandboxKey[] {
     return [...this.#addresses.holders(), ...[...this.#ports.values()].map(({ sandbox }) => sandbox)];
   }
+}
+
+/** Reads the records of addresses, and rebuilds those that running sandboxes lack, so that no other pod gets them. */
+async function openAddresses(options: BridgeOptions): Promise<AddressAllocator> {
+  const { dir, ranges, runtimeCni, log } = options;
+  const addresses = await AddressAllocator.open(join(dir, 'addresses'), log);
+  const sandboxes = await options.existingSandboxes();
+  if (runtimeCni) await restoreHostLocal(dir, sandboxes, log);
+  for (const sandbox of sandboxes) {
+    if (addresses.find(sandbox.key).length >= ranges.length || !isOnBridge(sandbox.key)) continue;
+    // A pod with NET_ADMIN can give itself any address, which must not reach its status.
+    const isOfNode = (address: string) =>
+      ranges.some(({ podCidr }) => cidrContains(mustParsePodRange(podCidr), mustParseIp(address)));
+    for (const address of (await readSandboxAddresses(sandbox)).filter(isOfNode)) {
+      if (await addresses.restore(sandbox.key, address))
+        log.warn({ path: join(dir, 'addresses', address) }, 'address record rebuilt');
+    }
+  }
+  return addresses;
+}
+
+/** Reports whether the kubelet has connected a sandbox to the bridge. */
+export function isOnBridge(sandbox: SandboxKey): boolean {
+  return linkExists(hostInterfaceName(sandbox));
 }
 
 /** Returns the name of a sandbox's network interface on the host, which can have at most 15 characters. */

@@ -1,7 +1,7 @@
-import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeFileAtomically } from '@wherry/basics';
-import { ignoreMissing } from '../../files.ts';
+import { readRecord } from '../../files.ts';
+import type { Logger } from '../../logger.ts';
 
 /** The settings of the bridge that come from the apiserver. Static pods need them while none answers. */
 export interface RecordedRange {
@@ -10,13 +10,8 @@ export interface RecordedRange {
   readonly mtu: number;
 }
 
-export async function readRecordedRange(dir: string): Promise<RecordedRange | undefined> {
-  const file = join(dir, 'range.json');
-  const text = await readFile(file, 'utf8').catch(ignoreMissing);
-  if (text === undefined) return undefined;
-  const record = JSON.parse(text) as RecordedRange & { readonly version: unknown };
-  if (record.version !== 1) throw new Error(`${file} has the unknown version ${JSON.stringify(record.version)}`);
-  return record;
+export function readRecordedRange(dir: string, log: Logger): Promise<RecordedRange | undefined> {
+  return readRecord<RecordedRange & { version: unknown }>(join(dir, 'range.json'), ({ version }) => version === 1, log);
 }
 
 export function recordRange(dir: string, range: RecordedRange): Promise<void> {

@@ -14,9 +14,11 @@ import {
   readNetwork,
 } from '@wherry/cni';
 import type { Logger } from '../../logger.ts';
+import type { HostPort } from '../../pod/settings/host-ports.ts';
+import { type ExistingSandbox, readSandboxAddresses } from '../existing-sandboxes.ts';
 import { type PodNetwork, type RunningSandbox, type SandboxKey, sandboxKeyText } from '../network.ts';
 import { NetworkReadiness } from './network-readiness.ts';
-import { podArguments, podCapabilities } from './pod-capabilities.ts';
+import { podArguments, podCapabilities, toPortMappings } from './pod-capabilities.ts';
 
 export interface CniOptions {
   readonly rootDir: string;
@@ -46,11 +48,17 @@ export class CniNetwork implements PodNetwork {
     this.readiness = new NetworkReadiness(() => this.#findProblem(), options.changed, options.log);
   }
 
-  static async open(options: CniOptions): Promise<CniNetwork> {
+  static async open(options: CniOptions, sandboxes: readonly ExistingSandbox[]): Promise<CniNetwork> {
     const network = new CniNetwork(options);
     const damaged = (path: string, error: Error): void =>
       options.log.error({ path, err: error }, 'attachment not read');
     for (const one of await network.#files.readAll(damaged)) network.#attachments.set(sandboxKeyText(one), one);
+    for (const sandbox of sandboxes.filter(({ key }) => !network.#attachments.has(sandboxKeyText(key)))) {
+      // After a failure, the pod gets a new sandbox.
+      await network
+        .#rebuild(sandbox)
+        .catch((err: unknown) => options.log.error({ id: sandbox.id, err }, 'attachment not rebuilt'));
+    }
     return network;
   }
 
@@ -63,17 +71,13 @@ export class CniNetwork implements PodNetwork {
   }
 
   async setUp(key: SandboxKey, { id, pid, pod }: RunningSandbox): Promise<void> {
-    const { pluginFolders, timeoutMs } = this.#options;
+    const { timeoutMs } = this.#options;
     if (this.addresses(key).length > 0) return;
     await this.tearDown(key);
     try {
-      const path = `/proc/${pid}/ns/net`;
       const attachment: PodAttachment = {
         ...key,
-        network: await this.#readNetwork(),
-        pluginFolders,
-        containerId: id,
-        netns: { path, inode: (await stat(path)).ino },
+        ...(await this.#describe(id, pid)),
         args: podArguments(pod, id),
         capabilities: podCapabilities(pod, this.#options.podCidrs()),
       };
@@ -90,8 +94,11 @@ export class CniNetwork implements PodNetwork {
     }
   }
 
-  expose(): Promise<void> {
-    return Promise.resolve();
+  /** The plugins have opened the ports. A rebuilt attachment learns them here, so that its DEL closes them. */
+  async expose(key: SandboxKey, _: readonly string[], ports: readonly HostPort[]): Promise<void> {
+    const attachment = this.#attachments.get(sandboxKeyText(key));
+    if (attachment?.foundAddresses === undefined || 'portMappings' in attachment.capabilities) return;
+    await this.#record({ ...attachment, capabilities: { portMappings: toPortMappings(ports) } });
   }
 
   async tearDown(key: SandboxKey): Promise<void> {
@@ -109,7 +116,8 @@ export class CniNetwork implements PodNetwork {
   }
 
   addresses(key: SandboxKey): readonly string[] {
-    return addressesIn(this.#attachments.get(sandboxKeyText(key))?.result);
+    const attachment = this.#attachments.get(sandboxKeyText(key));
+    return attachment?.foundAddresses ?? addressesIn(attachment?.result);
   }
 
   holders(): SandboxKey[] {
@@ -134,6 +142,32 @@ export class CniNetwork implements PodNetwork {
     const collecting = collectGarbage({ network, pluginFolders }, ids, timeoutMs);
     this.#collecting = Promise.allSettled([collecting]);
     await collecting;
+  }
+
+  /** Without a record, the garbage collection of the plugins would release the address of a running sandbox. */
+  async #rebuild(sandbox: ExistingSandbox): Promise<void> {
+    const { id, key, pid, pod } = sandbox;
+    const foundAddresses = await readSandboxAddresses(sandbox);
+    if (foundAddresses.length === 0) return;
+    await this.#record({
+      ...key,
+      ...(await this.#describe(id, pid)),
+      args: podArguments({ metadata: pod }, id),
+      capabilities: {},
+      foundAddresses,
+    });
+    this.#options.log.warn({ pod: pod.name, namespace: pod.namespace }, 'attachment rebuilt');
+  }
+
+  async #describe(containerId: string, pid: number) {
+    const path = `/proc/${pid}/ns/net`;
+    const { pluginFolders } = this.#options;
+    return {
+      network: await this.#readNetwork(),
+      pluginFolders,
+      containerId,
+      netns: { path, inode: (await stat(path)).ino },
+    };
   }
 
   /** Uses the configuration of the ADD. If that fails and the file has changed, it may have been repaired since. */

@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
 import type { Pod } from '@wherry/api';
 import { quantityValue, tryParseQuantity } from '@wherry/apimachinery';
-import { hostPorts } from '../../pod/settings/host-ports.ts';
+import { type HostPort, hostPorts } from '../../pod/settings/host-ports.ts';
 
 /** The kernel's filter needs room for the largest packet, which has 64 KiB. */
 const minBurstBits = 1 << 20;
@@ -12,10 +12,7 @@ const maxBurstBits = 2 ** 31 - 1;
  * @throws {Error} with upstream's message for an invalid limit of bandwidth
  */
 export function podCapabilities(pod: Pod, podCidrs: readonly string[]): Record<string, unknown> {
-  // The API accepts any text as a hostIP.
-  const portMappings = hostPorts(pod)
-    .filter(({ hostIp }) => hostIp === undefined || isIP(hostIp) !== 0)
-    .map(({ hostIp, ...port }) => ({ ...port, hostIP: hostIp }));
+  const portMappings = toPortMappings(hostPorts(pod));
   const bandwidth = { ...limitOf(pod, 'ingress'), ...limitOf(pod, 'egress') };
   return {
     portMappings,
@@ -24,8 +21,15 @@ export function podCapabilities(pod: Pod, podCidrs: readonly string[]): Record<s
   };
 }
 
+export function toPortMappings(ports: readonly HostPort[]): object[] {
+  // The API accepts any text as a hostIP.
+  return ports
+    .filter(({ hostIp }) => hostIp === undefined || isIP(hostIp) !== 0)
+    .map(({ hostIp, ...port }) => ({ ...port, hostIP: hostIp }));
+}
+
 /** Returns the value of CNI_ARGS. The API allows none of its separators in these names. */
-export function podArguments({ metadata: { namespace, name, uid } }: Pod, sandboxId: string): string {
+export function podArguments({ metadata: { namespace, name, uid } }: Pick<Pod, 'metadata'>, sandboxId: string): string {
   return `IgnoreUnknown=1;K8S_POD_NAMESPACE=${namespace};K8S_POD_NAME=${name};K8S_POD_INFRA_CONTAINER_ID=${sandboxId};K8S_POD_UID=${uid}`;
 }
 

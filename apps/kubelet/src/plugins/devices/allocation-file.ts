@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import type { PodStatus } from '@wherry/api';
 import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
 import { ignoreMissing } from '../../files.ts';
 
@@ -38,4 +39,38 @@ export async function readRecords(path: string): Promise<DeviceRecords | undefin
   if (!Array.isArray(resources) || !Object.values(pods).every((allocations) => allocations.every(isComplete)))
     throw new Error('the file is incomplete');
   return { resources, pods };
+}
+
+/**
+ * Returns the allocations of a container whose records are lost. They belong to no boot, so the plugin is asked for the
+ * same devices before the next start.
+ */
+export function rebuildAllocations(
+  container: string,
+  deviceIds: string | undefined,
+  status: PodStatus | undefined,
+): DeviceAllocation[] {
+  const reported = status?.containerStatuses?.find(({ name }) => name === container)?.allocatedResourcesStatus ?? [];
+  const entries =
+    deviceIds === undefined
+      ? reported.map(({ name, resources = [] }) => [name, resources.map(({ resourceID }) => resourceID)] as const)
+      : parseDeviceIds(deviceIds);
+  const response = { envs: {}, mounts: [], devices: [], annotations: {}, cdiDevices: [] };
+  return entries.map(([resource, ids]) => ({
+    container,
+    resource,
+    ids,
+    response,
+    bootId: 'unknown',
+    needsPreStart: false,
+  }));
+}
+
+function parseDeviceIds(text: string): [resource: string, ids: string[]][] {
+  try {
+    return Object.entries(JSON.parse(text) as Record<string, unknown[]>).map(([name, ids]) => [name, ids.map(String)]);
+  } catch {
+    // A container of an older kubelet can have inherited a label of this name, with any text, from its image.
+    return [];
+  }
 }

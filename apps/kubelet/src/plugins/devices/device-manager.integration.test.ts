@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Pod } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { damageCases, damages } from '../../../../../test/fixture/file-damage.ts';
 import { emptyResponse } from '../../testing/devices.ts';
 import { DeviceManager, type DeviceUse } from './device-manager.ts';
 import { type DevicePlugin, DevicesPendingError } from './device-plugin.ts';
@@ -176,5 +177,26 @@ test.each(['{"version":1,', 'null', '{"version":2}', '{"version":1,"resources":[
     expect(log.warn).toHaveBeenCalledWith(expect.anything(), 'device allocations not read');
     await addPlugin(manager, 'a');
     expect(await start(manager, 'p')).toBe('a');
+  },
+);
+
+test.each(damageCases(['label', 'status']))(
+  'a device in the %s of a container stays with it if the file is %s',
+  async (source, damage) => {
+    const before = await open();
+    await addPlugin(before, 'ab');
+    expect(await start(before, 'old')).toBe('a');
+    const pod = podOf('old');
+    const deviceIds = source === 'label' ? before.recordOf(pod, pod.spec.containers[0]!) : undefined;
+    const containerStatuses = [{ name: 'app', image: '', imageID: '', ready: true, restartCount: 0 }];
+    const status = source === 'status' ? before.withHealth(pod, { containerStatuses }) : undefined;
+    damages[damage](file);
+
+    const manager = await open();
+    manager.recover('old', [{ name: 'app', state: 'running', deviceIds }], status);
+
+    expect(manager.provides(gpu)).toBe(true);
+    await addPlugin(manager, 'ab');
+    expect([await start(manager, 'new'), await start(manager, 'old')]).toEqual(['b', 'a']);
   },
 );

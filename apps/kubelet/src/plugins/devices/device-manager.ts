@@ -3,8 +3,9 @@ import { isQualifiedName } from '@wherry/apimachinery';
 import { writeFileAtomically } from '@wherry/basics';
 import type { ContainerAllocation } from '@wherry/kubelet-plugins/devices';
 import type { Logger } from '../../logger.ts';
+import type { ObservedContainer } from '../../pod/state/observed-pod.ts';
 import type { Plugin } from '../plugin-handler.ts';
-import { type DeviceAllocation, formatRecords, readRecords } from './allocation-file.ts';
+import { type DeviceAllocation, formatRecords, readRecords, rebuildAllocations } from './allocation-file.ts';
 import {
   chooseDevices,
   containersInOrder,
@@ -54,6 +55,7 @@ export class DeviceManager {
   readonly #pods = new Map<string, readonly DeviceAllocation[]>();
   /** The last task of each queue: one for each pod, one for each resource, and one for the file. */
   readonly #queues = new Map<string, Promise<unknown>>();
+  #hasReadFile = false;
 
   private constructor(options: DeviceManagerOptions) {
     this.#options = options;
@@ -67,7 +69,37 @@ export class DeviceManager {
     );
     for (const resource of records?.resources ?? []) manager.#inventory.expect(resource);
     for (const [uid, allocations] of Object.entries(records?.pods ?? {})) manager.#pods.set(uid, allocations);
+    manager.#hasReadFile = records !== undefined;
     return manager;
+  }
+
+  /** Returns the ids of a container's devices as a text that is stored with the container. */
+  recordOf(pod: Pod, { name }: Container): string {
+    const own = this.#allocationsOf(pod).filter(({ container }) => container === name);
+    return JSON.stringify(Object.fromEntries(own.map(({ resource, ids }) => [resource, ids])));
+  }
+
+  /**
+   * Takes the allocations that the file has lost from the containers of a pod, before other pods get their devices.
+   * @param status has the ids for the containers of an older kubelet, which lack the text of recordOf()
+   */
+  recover(
+    podUid: string,
+    containers: readonly Pick<ObservedContainer, 'name' | 'state' | 'deviceIds'>[],
+    status?: PodStatus,
+  ): void {
+    const { log, file: path } = this.#options;
+    // An intact file lacks the pods that have ended.
+    for (const { name, deviceIds } of containers.filter(({ state }) => state === 'running' || !this.#hasReadFile)) {
+      const known = this.#pods.get(podUid) ?? [];
+      if (known.some(({ container }) => container === name)) continue;
+      const found = rebuildAllocations(name, deviceIds, status);
+      if (found.length === 0) continue;
+      for (const { resource } of found) this.#inventory.expect(resource);
+      this.#pods.set(podUid, [...known, ...found]);
+      log.warn({ path, podUid, container: name }, 'device allocation rebuilt');
+      this.#save().catch((err: unknown) => log.warn({ err }, 'device allocations not written'));
+    }
   }
 
   /** Connects to a plugin, and follows its devices until it ends or `gone` is aborted. */

@@ -71,6 +71,8 @@ export interface ObservedContainer {
   readonly user?: LinuxContainerUser | undefined;
   /** Number of times that a rule had restarted all containers of the pod when this one was created. Defaults to 0. */
   readonly round?: number | undefined;
+  /** The device manager's record of the container's devices. */
+  readonly deviceIds?: string | undefined;
   /** Whether the container belongs to an earlier round, so that it must be stopped and run again. */
   readonly isSuperseded?: boolean;
   /** The state to report for a container that has vanished from the runtime. */

@@ -93,6 +93,7 @@ function toObservedContainer(
     name: status.metadata?.name ?? '',
     attempt: status.metadata?.attempt ?? 0,
     round: Number(annotations[containerLabels.round] ?? 0),
+    deviceIds: annotations[containerLabels.deviceIds] || undefined,
     sandboxId: annotations[containerLabels.sandboxId] ?? '',
     state,
     pid: state === 'running' ? pid : 0,

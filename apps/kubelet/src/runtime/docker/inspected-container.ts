@@ -53,6 +53,7 @@ export function parseInspection(
     name: found[containerLabels.containerName] ?? '',
     attempt,
     round: Number(found[containerLabels.round] ?? 0),
+    deviceIds: found[containerLabels.deviceIds] || undefined,
     sandboxId: found[containerLabels.sandboxId] ?? '',
     state: running ? 'running' : neverStarted ? 'created' : 'exited',
     pid: state.Pid,

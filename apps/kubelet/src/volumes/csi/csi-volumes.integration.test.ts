@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { csiNodes, nodes, persistentVolumeClaims, persistentVolumes, secrets, serviceAccounts } from '@wherry/api';
 import { GrpcError } from '@wherry/grpc';
 import { expect, test } from 'vitest';
+import { damages } from '../../../../../test/fixture/file-damage.ts';
 import { CsiScene, driverName, eventually, namespace } from '../../testing/csi-scene.ts';
 import { csiStateFolder } from '../disk/pod-paths.ts';
 import { VolumePendingError } from '../disk/volume-error.ts';
@@ -122,6 +123,30 @@ test('a restarted kubelet undoes a call that was not answered, although a state 
   await eventually(() => expect(scene.callNames).toEqual(['Stage', 'Publish', 'Unpublish', 'Unstage']));
   expect(await attempt).toMatchObject([{ reason: expect.any(VolumePendingError) }]);
 });
+
+test.each(Object.entries(damages))(
+  'a volume whose state file is %s stays in use, and its driver removes it',
+  async (_, damage) => {
+    const { scene, pod, uid } = await startWithPod(attached);
+    await scene.startDriver();
+    await scene.attach('/dev/x');
+    await mkdir((await eventually(() => scene.setUp(pod))).get('v')!, { recursive: true });
+    const restartWithDamage = async (): Promise<void> => {
+      const folder = join(scene.rootDir, csiStateFolder);
+      for (const name of await readdir(folder)) damage(join(folder, name));
+      await scene.restartKubelet();
+    };
+
+    await restartWithDamage();
+    await eventually(() => scene.setUp(pod));
+    expect(scene.calls.at(-1)?.request).toMatchObject({ publishContext: { device: '/dev/x' } });
+    await restartWithDamage();
+    await scene.volumes.remove(uid);
+
+    expect(scene.callNames.slice(0, 5)).toEqual(['Stage', 'Publish', 'Stage', 'Publish', 'Unpublish']);
+    await eventually(() => expect(scene.callNames.at(-1)).toBe('Unstage'));
+  },
+);
 
 test('a call that the driver has refused is not undone, and the handle never becomes part of a path', async () => {
   const scene = await CsiScene.start();

@@ -7,6 +7,7 @@ import { VolumeError, VolumePendingError } from '../disk/volume-error.ts';
 import { ServiceAccountTokens } from '../objects/tokens.ts';
 import type { VolumeRequest, VolumeUsage } from '../volume-plugin.ts';
 import { Drivers } from './drivers.ts';
+import { readOrRebuildStates } from './lost-states.ts';
 import { describeVolume } from './pod-volume.ts';
 import { StateFile } from './state-file.ts';
 import { UsageCache } from './usage-cache.ts';
@@ -28,7 +29,7 @@ export class CsiVolumes {
 
   static async open(options: CsiOptions): Promise<CsiVolumes> {
     const volumes = new CsiVolumes(options);
-    for (const file of await StateFile.readAll(options.rootDir, options.log)) volumes.#addWorker(file);
+    for (const file of await readOrRebuildStates(options.rootDir, options.log)) volumes.#addWorker(file);
     return volumes;
   }
 

@@ -38,11 +38,13 @@ export function describeVolume(pod: Pod, volume: Volume, claimed: PersistentVolu
   // The handle can be any text, so paths contain only its hash.
   const [stagingPath, targetPath] = isBlock
     ? [`${blockFolder}/staging/${name}`, `${blockFolder}/publish/${name}/${uid}`]
-    : [
-        `${pluginFolder}/${source.driver}/${sha256(source.volumeHandle)}/globalmount`,
-        `pods/${uid}/volumes/kubernetes.io~csi/${name}/mount`,
-      ];
+    : [stagingPathOf(source), `pods/${uid}/volumes/kubernetes.io~csi/${name}/mount`];
   return { pod, name, source, claimed, isBlock, isReadOnly, stagingPath, targetPath };
+}
+
+/** Returns the staging path of a volume with a file system. */
+export function stagingPathOf({ driver, volumeHandle }: { driver: string; volumeHandle: string }): string {
+  return `${pluginFolder}/${driver}/${sha256(volumeHandle)}/globalmount`;
 }
 
 export function attachmentName({ source }: PodVolume, nodeName: string): string {

@@ -27,6 +27,9 @@ export interface Target {
   readonly hasSucceeded: boolean;
 }
 
+/** The `attachmentUid` of a rebuilt state. The volume counts as attached until a pod has set it up again. */
+export const unknownAttachment = 'unknown';
+
 const version = 1;
 
 /** The state of one volume, with its file. A volume that is neither staged nor published has no file. */

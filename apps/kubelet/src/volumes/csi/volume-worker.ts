@@ -16,7 +16,7 @@ import {
   type Publication,
 } from './node-calls.ts';
 import { attachmentName, lifecycleProblem, type PodVolume } from './pod-volume.ts';
-import type { StateFile } from './state-file.ts';
+import { type StateFile, unknownAttachment } from './state-file.ts';
 import { TaskQueue } from './task-queue.ts';
 import type { VolumesInUse } from './volumes-in-use.ts';
 
@@ -150,7 +150,7 @@ export class VolumeWorker {
     const driverSpec = await readDriverSpec(client, this.driver);
     const problem = lifecycleProblem(volume, driverSpec);
     if (problem !== undefined) throw new Error(`kubernetes.io/csi: ${problem}`);
-    if (this.#file.isEmpty)
+    if (this.#file.isEmpty || this.#file.state.attachmentUid === unknownAttachment)
       this.#needsAttachment = volume.claimed !== undefined && driverSpec?.attachRequired !== false;
     inUse.update();
     if (this.#needsAttachment && !inUse.mayMount(this.name)) return attachmentWaitMs;

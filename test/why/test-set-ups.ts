@@ -1,6 +1,7 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { shellWord } from '@wherry/basics';
 import type { Finding } from '@wherry/diagnosis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand, type CommandResult } from '../../apps/wherry/src/testing/run-command.ts';
@@ -67,10 +68,23 @@ export class Commands {
     }
   }
 
-  /** Runs the commands of a repair as a shell would split them. */
+  /** Returns the folder in which the repairs of a namespace save their files. */
+  folderOf(namespace: string): string {
+    const folder = join(this.#folder, namespace);
+    mkdirSync(folder, { recursive: true });
+    return folder;
+  }
+
+  /** Runs a repair in a shell. `wherry` stands in for kubectl if the stock clients are not installed. */
   async repair(namespace: string, commands: string): Promise<void> {
-    const lines = await ok('sh', ['-c', `kubectl() { printf '%s\\t' "$@"; echo; }\n${commands}`]);
-    for (const line of lines.trim().split('\n')) await this.ok(namespace, line.split('\t').filter(Boolean));
+    const stock = join(process.env['WHERRY_CLIENTS'] ?? '', 'kubectl-1.36');
+    const program = existsSync(stock) ? stock : join(import.meta.dirname, '../../apps/wherry/bin/wherry');
+    const start = [
+      `cd ${shellWord(this.folderOf(namespace))}`,
+      `export KUBECONFIG=${shellWord(this.#target.kubeconfig)} KUBECACHEDIR=${shellWord(this.#folder)}`,
+      `kubectl() { ${shellWord(program)} "$@"; }`,
+    ];
+    await ok('sh', ['-ec', [...start, commands].join('\n')]);
   }
 
   close(): void {

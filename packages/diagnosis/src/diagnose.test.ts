@@ -37,10 +37,25 @@ test('the values of a Secret are in neither the snapshot nor the findings', asyn
   expect(JSON.stringify(snapshot)).not.toContain('hunter2');
 });
 
-test('text from the cluster is quoted in a repair', async () => {
-  const message = 'configmap "a;b\'$(c)" not found';
-  const [found] = diagnose(await read({ pods: [waitingPod('p', { reason: 'CreateContainerConfigError', message })] }));
-  expect(found?.repair).toBe("kubectl create configmap 'a;b'\\''$(c)' -n shop");
+test.each([
+  ['wherry/cluster-dns:1', '# As root on the node n, build the image again:\nwherry maintain'],
+  ['wherry/mine:1', 'kubectl set image pod/p app=IMAGE -n shop'],
+])('only an image of an add-on is built again if the node lacks it: %s', async (image, repair) => {
+  const pods = [waitingPod('p', { reason: 'ErrImageNeverPull' }, { image })];
+  expect(diagnose(await read({ pods }))).toMatchObject([{ repair }]);
+});
+
+test.each([
+  [' in the namespace "shop"', 2],
+  [' in the namespace "kube-system"', 0],
+  [' at the cluster scope', 0],
+])('a log that asks for a permission%s gives %i commands that are no comments', async (scope, count) => {
+  const containerStatuses = [{ name: 'app', restartCount: 1, state: { terminated: { exitCode: 1 } } }];
+  const pods = [{ ...waitingPod('p', {}), status: { containerStatuses } }];
+  const line = `User "system:serviceaccount:shop:default" cannot list resource "secrets" in API group ""${scope}`;
+  const [found] = diagnose({ ...(await read({ pods })), logs: { 'shop/p/app': [line] } });
+  expect(found?.reason).toBe('Forbidden');
+  expect(found?.repair.match(/^kubectl/gm) ?? []).toHaveLength(count);
 });
 
 test('a claim that has its volume but not yet the phase Bound is no problem', async () => {

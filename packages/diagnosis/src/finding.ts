@@ -17,7 +17,7 @@ export interface Explanation {
   /** One or two sentences. */
   readonly cause: string;
   readonly evidence: readonly string[];
-  /** Commands, one on each line. Words in capitals are for the user to replace. */
+  /** Commands and comments, one on each line. Words in capitals are for the user to replace. */
   readonly repair: string;
 }
 

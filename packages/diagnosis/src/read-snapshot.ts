@@ -9,6 +9,7 @@ import { routesOf } from './checks/routes.ts';
 import { ClusterView } from './cluster-view.ts';
 import { keyOf, refOf } from './finding.ts';
 import { certificatesOf, gatewayGroup, gatewaysOf, servicesOf } from './gateway-api.ts';
+import { isObjectName } from './repairs/commands.ts';
 import { listKey, logKey, type Kind, type Snapshot } from './snapshot.ts';
 
 /**
@@ -39,6 +40,7 @@ const paths: Readonly<Record<Kind, readonly [group: string, plural: string]>> = 
   Service: ['api/v1', 'services'],
   PersistentVolumeClaim: ['api/v1', 'persistentvolumeclaims'],
   ResourceQuota: ['api/v1', 'resourcequotas'],
+  LimitRange: ['api/v1', 'limitranges'],
   EndpointSlice: ['apis/discovery.k8s.io/v1', 'endpointslices'],
   Deployment: ['apis/apps/v1', 'deployments'],
   ReplicaSet: ['apis/apps/v1', 'replicasets'],
@@ -71,7 +73,7 @@ const paths: Readonly<Record<Kind, readonly [group: string, plural: string]>> = 
 };
 
 const namespacedKinds: readonly Kind[] = [
-  ...(['Pod', 'Event', 'Service', 'EndpointSlice', 'PersistentVolumeClaim', 'ResourceQuota'] as const),
+  ...(['Pod', 'Event', 'Service', 'EndpointSlice', 'PersistentVolumeClaim', 'ResourceQuota', 'LimitRange'] as const),
   ...(['Deployment', 'ReplicaSet', 'StatefulSet', 'DaemonSet', 'Job', 'CronJob'] as const),
   ...(['Ingress', 'NetworkPolicy', 'HorizontalPodAutoscaler', 'PodDisruptionBudget'] as const),
 ];
@@ -214,7 +216,9 @@ class SnapshotReader {
   /** Reads the names of the ConfigMaps and Secrets of namespaces in which one may be missing. */
   async readConfiguration(view: ClusterView): Promise<void> {
     const missing = view.list('Pod').flatMap((pod) => missingConfiguration(view, pod));
-    const withoutKey = new Map(missing.filter(({ key }) => key !== undefined).map((one) => [keyOf(one), one]));
+    const withoutKey = new Map(
+      missing.filter(({ key, name }) => key !== undefined && isObjectName(name)).map((one) => [keyOf(one), one]),
+    );
     const readKeys = async ({ kind, name, namespace }: (typeof missing)[number]): Promise<void> => {
       const selector = `&fieldSelector=${encodeURIComponent(`metadata.name=${name}`)}`;
       const items = (await this.#listAll(pathOf('api/v1', namespace, paths[kind][1]), selector)) ?? [];

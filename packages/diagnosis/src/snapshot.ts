@@ -9,6 +9,7 @@ export interface Kinds {
   Service: api.Service;
   PersistentVolumeClaim: api.PersistentVolumeClaim;
   ResourceQuota: api.ResourceQuota;
+  LimitRange: api.LimitRange;
   EndpointSlice: api.EndpointSlice;
   Deployment: api.Deployment;
   ReplicaSet: api.ReplicaSet;

@@ -1,6 +1,5 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { editDistance } from '@wherry/basics/edit-distance';
-import { formatRef, refOf } from './finding.ts';
 
 const maxNames = 5;
 /** Longer names are not compared, because the time grows with the product of the lengths. */
@@ -46,52 +45,4 @@ export function suggestion(name: string, candidates: readonly string[]): string 
 export function sentence(text: string | undefined): string {
   const trimmed = (text ?? 'no message').trim();
   return /[.!?]$/.test(trimmed) ? trimmed : `${trimmed}.`;
-}
-
-/** Formats a command. Every argument is quoted as needed, because names and values come from the cluster. */
-export function kubectl(namespace: string | undefined, ...args: readonly string[]): string {
-  return ['kubectl', ...args, ...(namespace ? ['-n', namespace] : [])].map(quote).join(' ');
-}
-
-/** Formats a command whose first argument is an object, such as `kubectl set image deployment/web ...`. */
-export function commandOn(verb: string, object: KubeObject, ...args: readonly string[]): string {
-  return kubectl(object.metadata.namespace, ...verb.split(' '), formatRef(refOf(object)), ...args);
-}
-
-export function replaceCommand(object: KubeObject, path: string, value: unknown): string {
-  return commandOn('patch', object, '--type=json', '-p', JSON.stringify([{ op: 'replace', path, value }]));
-}
-
-export function removeCommand(object: KubeObject, path: string): string {
-  return commandOn('patch', object, '--type=json', '-p', JSON.stringify([{ op: 'remove', path }]));
-}
-
-export function createCommand(object: object): string {
-  return `echo ${quote(JSON.stringify(object))} | kubectl create -f -`;
-}
-
-/** Formats the commands for a change of a field that cannot be updated. */
-export function recreateCommands(object: KubeObject, change: string): string {
-  const save = `${commandOn('get', object, '-o', 'yaml')} > object.yaml`;
-  return [save, `# In object.yaml, ${change}. Then:`, 'kubectl replace --force -f object.yaml'].join('\n');
-}
-
-/** Whether the pods of a workload can be changed by an update of the workload. */
-export function hasMutableTemplate({ kind }: KubeObject): boolean {
-  return kind !== 'Pod' && kind !== 'Job';
-}
-
-/** Formats the commands for a change of the pods of a workload, or of a single pod. */
-export function editPodsCommands(workload: KubeObject, change: string): string {
-  if (!hasMutableTemplate(workload)) return recreateCommands(workload, change);
-  return `# In the editor, ${change}:\n${commandOn('edit', workload)}`;
-}
-
-/** Returns the JSON pointer to the spec of a workload's pods. */
-export function podSpecPath({ kind }: KubeObject): string {
-  return kind === 'CronJob' ? '/spec/jobTemplate/spec/template/spec' : '/spec/template/spec';
-}
-
-function quote(argument: string): string {
-  return /^[\w@%+=:,./-]+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;
 }

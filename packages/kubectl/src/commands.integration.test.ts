@@ -171,3 +171,13 @@ test('apply, patch and get keep integers beyond 2^53', async () => {
   const patch = 'patch controllerrevision large -p {"revision":9007199254740993} -o jsonpath={.revision}';
   expect(await out(patch)).toBe('9007199254740993');
 });
+
+test.each([
+  ['merge', '{"spec":{"containers":[{"name":"b"}]}}', 'b'],
+  ['strategic', '{"spec":{"containers":[{"name":"b"}]}}', 'b a'],
+  ['json', '[{"op":"add","path":"/spec/containers/-","value":{"name":"b"}}]', 'a b'],
+])('patch --local applies a %s patch to a manifest that the server does not have', async (type, patch, names) => {
+  const stdin = '{apiVersion: v1, kind: Pod, metadata: {name: local}, spec: {containers: [{name: a}]}}';
+  const line = `patch --local -f - --type=${type} -p ${patch} -o jsonpath={.spec.containers[*].name}`;
+  expect(await cluster.wherry(line, { stdin })).toEqual({ code: 0, out: names, err: '' });
+});

@@ -34,8 +34,8 @@ function formatDetails({ chain, affected, evidence, repair }: Finding, namespace
     ['Chain', chain.length === 0 ? [] : [wrap(names(chain).join(' -> '), indent.length)]],
     ['Affects', others.length === 0 ? [] : [wrap(`${others.slice(0, maxOthers).join(', ')}${more}`, indent.length)]],
     ['Evidence', evidence.map((line) => wrap(line, indent.length))],
-    // Commands are not wrapped, so that they can be copied.
-    ['Repair', repair.split('\n').map(plainText)],
+    // Commands are not wrapped, so that they can be copied. They contain no control characters.
+    ['Repair', repair.split('\n')],
   ];
   const details = rows.flatMap(([label, lines]) => {
     return lines.map((line, index) => `${index === 0 ? `  ${label}:`.padEnd(indent.length) : indent}${line}\n`);

@@ -2,7 +2,9 @@ import type { Deployment, HorizontalPodAutoscaler } from '@wherry/api';
 import { getCondition } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import { commandOn, kubectl, namesOf, replaceCommand, sentence, similarName, suggestion, titleOf } from '../wording.ts';
+import { kubectl, replaceCommand } from '../repairs/commands.ts';
+import { addResourcesCommands } from '../repairs/resources.ts';
+import { namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 
 /** The first metrics of a pod arrive after two scrapes. */
 const firstMetricsMs = 180_000;
@@ -14,7 +16,7 @@ export function* checkAutoscalers(view: ClusterView): Iterable<Observation> {
     const { namespace } = autoscaler.metadata;
     if (kind === 'Deployment' || kind === 'StatefulSet' || kind === 'ReplicaSet') {
       const target = view.get(kind, name, namespace);
-      if (target !== undefined) yield* checkRequests(autoscaler, target as Deployment);
+      if (target !== undefined) yield* checkRequests(view, autoscaler, target as Deployment);
       else if (view.hasList(kind, namespace)) yield missingTarget(autoscaler, namesOf(view.list(kind, namespace)));
       if (target !== undefined && isInactive(autoscaler)) yield symptomOf(autoscaler, target);
     }
@@ -33,7 +35,7 @@ function missingTarget(autoscaler: HorizontalPodAutoscaler, names: readonly stri
   });
 }
 
-function* checkRequests(autoscaler: HorizontalPodAutoscaler, target: Deployment): Iterable<Fault> {
+function* checkRequests(view: ClusterView, autoscaler: HorizontalPodAutoscaler, target: Deployment): Iterable<Fault> {
   const { containers, resources: ofPod } = target.spec.template.spec;
   for (const { resource } of autoscaler.spec.metrics ?? []) {
     if (resource?.target.type !== 'Utilization') continue;
@@ -46,13 +48,7 @@ function* checkRequests(autoscaler: HorizontalPodAutoscaler, target: Deployment)
       reason: 'MissingRequest',
       cause: `${titleOf(autoscaler)} cannot compute a utilization, because container ${lacking.name} of ${titleOf(target)} has no ${name} request.`,
       evidence: [`The target is ${resource.target.averageUtilization}% of the request.`],
-      repair: commandOn(
-        'set resources',
-        target,
-        '-c',
-        lacking.name,
-        `--requests=${name}=${name === 'cpu' ? '100m' : '128Mi'}`,
-      ),
+      repair: addResourcesCommands(view, target, { key: `requests.${name}` }),
     });
   }
 }

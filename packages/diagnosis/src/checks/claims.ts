@@ -2,7 +2,9 @@ import type { PersistentVolumeClaim, StorageClass } from '@wherry/api';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Explanation, type Fault } from '../finding.ts';
-import { kubectl, listNames, namesOf, recreateCommands, sentence, suggestion, titleOf } from '../wording.ts';
+import { commandOn, kubectl, note } from '../repairs/commands.ts';
+import { mergeArguments, recreateCommands } from '../repairs/recreate.ts';
+import { listNames, namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 
 /** Time in which the controller binds a claim to a volume that exists. */
 const bindMs = 5_000;
@@ -29,15 +31,13 @@ function explainClaim(view: ClusterView, claim: PersistentVolumeClaim): Explanat
     ...(event ? [`Event: ${event.message}`] : []),
     ...(view.hasList('StorageClass') ? [`The StorageClasses of the cluster: ${listNames(classes) || 'none'}.`] : []),
   ];
-  const withClass = recreateCommands(claim, `set storageClassName to ${classes[0] ?? 'a class that exists'}`);
+  const withClass = classCommands(view, claim);
   if (claim.status?.phase === 'Lost') {
     const cause = `${subject} its PersistentVolume ${volumeName} was deleted.`;
-    return {
-      reason: 'VolumeLost',
-      cause,
-      evidence,
-      repair: recreateCommands(claim, 'remove volumeName and the annotations'),
-    };
+    const advice = note(
+      `The data may still exist. Create the PersistentVolume ${volumeName} again, or use a new claim.`,
+    );
+    return { reason: 'VolumeLost', cause, evidence, repair: `${advice}\n${commandOn('describe', claim)}` };
   }
   const isClassMissing = className && view.isMissing('StorageClass', className);
   if (className && (event?.message?.includes(`"${className}" not found`) || (isClassMissing && waitedMs >= bindMs))) {
@@ -83,6 +83,21 @@ function explainClaim(view: ClusterView, claim: PersistentVolumeClaim): Explanat
         : []),
     ].join('\n'),
   };
+}
+
+/** Chooses the class with a similar name, or else the default one. */
+function classCommands(view: ClusterView, claim: PersistentVolumeClaim): string {
+  const classes = view.list('StorageClass');
+  const isDefault = ({ metadata }: StorageClass): boolean =>
+    metadata.annotations?.['storageclass.kubernetes.io/is-default-class'] === 'true';
+  const storageClassName =
+    similarName(claim.spec.storageClassName ?? '', namesOf(classes)) ??
+    (classes.find(isDefault) ?? classes[0])?.metadata.name;
+  if (storageClassName === undefined) return recreateCommands(claim, 'set storageClassName to a class that exists');
+  const patch = { spec: { storageClassName } };
+  // Only a claim without a class can get one by an update.
+  if (claim.spec.storageClassName === undefined) return commandOn('patch', claim, '-p', JSON.stringify(patch));
+  return recreateCommands(claim, [mergeArguments(patch)]);
 }
 
 function waitsForPod({ metadata }: PersistentVolumeClaim, { volumeBindingMode }: StorageClass): boolean {

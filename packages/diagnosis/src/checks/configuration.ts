@@ -1,7 +1,9 @@
 import type { Pod } from '@wherry/api';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
-import { kubectl, listNames, namesOf, suggestion, titleOf } from '../wording.ts';
+import { isObjectName, kubectl } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
+import { listNames, namesOf, suggestion, titleOf } from '../wording.ts';
 import { containersOf } from './pod-state.ts';
 
 /** A ConfigMap or Secret that a pod waits for, or one key of it. */
@@ -22,17 +24,20 @@ export function* checkConfiguration(view: ClusterView, pod: Pod): Iterable<Fault
     if (found !== undefined && (key === undefined || keys.includes(key))) continue;
     const subject = `${titleOf(view.topOf(pod))} cannot start, because`;
     const common = { part: `${kind}/${name}/${key}`, evidence: [`The kubelet reports: ${message}`] };
+    const isValid =
+      isObjectName(name) && [key ?? '', ...neededKeys(pod, kind, name)].every((one) => /^[\w.-]*$/.test(one));
+    const rename = isValid ? undefined : editPodsCommands(view.topOf(pod), `correct the reference to the ${kind}`);
     if (key === undefined) {
       const cause = `${subject} the ${kind} ${name} does not exist.${suggestion(name, namesOf(view.list(kind, namespace)))}`;
       const type = kind === 'Secret' ? ['secret', 'generic'] : ['configmap'];
       const literals = neededKeys(pod, kind, name).map((one) => `--from-literal=${one}=VALUE`);
-      const repair = kubectl(namespace, 'create', ...type, name, ...literals);
+      const repair = rename ?? kubectl(namespace, 'create', ...type, name, ...literals);
       yield faultOf(pod, { ...common, reason: `Missing${kind}`, cause, repair });
       continue;
     }
     const hint = suggestion(key, keys) || (keys.length === 0 ? '' : ` It has ${listNames(keys)}.`);
     const patch = JSON.stringify({ [kind === 'Secret' ? 'stringData' : 'data']: { [key]: 'VALUE' } });
-    const repair = kubectl(namespace, 'patch', `${kind.toLowerCase()}/${name}`, '-p', patch);
+    const repair = rename ?? kubectl(namespace, 'patch', `${kind.toLowerCase()}/${name}`, '-p', patch);
     const cause = `${subject} the ${kind} ${name} has no key ${key}.${hint}`;
     yield faultOf(pod, { ...common, reason: 'MissingKey', cause, repair });
   }

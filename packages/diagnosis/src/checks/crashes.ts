@@ -1,10 +1,13 @@
 import type { ContainerStateTerminated, Pod } from '@wherry/api';
-import { addQuantities, formatQuantity, type KubeObject } from '@wherry/apimachinery';
+import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Explanation, type Fault } from '../finding.ts';
-import { grantCommands, parseForbiddenMessage } from '../questions/access.ts';
+import { grantCommands, parseForbiddenMessage, type AccessQuestion } from '../questions/access.ts';
+import { commandOn, note } from '../repairs/commands.ts';
+import { editPodsCommands, hasMutableTemplate } from '../repairs/pod-templates.ts';
+import { raiseMemoryCommands } from '../repairs/resources.ts';
 import { logKey } from '../snapshot.ts';
-import { commandOn, countOf, editPodsCommands, hasMutableTemplate, titleOf } from '../wording.ts';
+import { countOf, titleOf } from '../wording.ts';
 import { containersOf, isFailureCurrent, type PodContainer } from './pod-state.ts';
 import { explainFatalProbe } from './probes.ts';
 
@@ -26,9 +29,8 @@ const exitCodeMeanings: Readonly<Record<number, string>> = {
 export function* checkCrashes(view: ClusterView, pod: Pod): Iterable<Fault> {
   for (const crashed of crashedContainers(view, pod)) {
     const { status, ended } = crashed;
-    const top = view.topOf(pod);
     const log = view.snapshot.logs[logKey(pod, status.name)] ?? [];
-    const found = explainFatalProbe(view, pod, crashed) ?? explainExit(top, crashed, log);
+    const found = explainFatalProbe(view, pod, crashed) ?? explainExit(view, pod, crashed, log);
     const evidence = [
       `The last run ended with exit code ${ended.exitCode} (${ended.reason}), after ${countOf(status.restartCount, 'restart')}.`,
       ...found.evidence,
@@ -63,10 +65,11 @@ function mayEndAgain(runningMs: number, { startedAt = '', finishedAt = '' }: Con
   return lastRunMs < stableMs && runningMs < 2 * lastRunMs + startUpMs;
 }
 
-function explainExit(top: KubeObject, crashed: CrashedContainer, log: readonly string[]): Explanation {
+function explainExit(view: ClusterView, pod: Pod, crashed: CrashedContainer, log: readonly string[]): Explanation {
+  const top = view.topOf(pod);
   const { container, ended, isInit } = crashed;
   const subject = `${isInit ? 'Init container' : 'Container'} ${container.name} of ${titleOf(top)}`;
-  if (ended.reason === 'OOMKilled') return explainOutOfMemory(top, subject, crashed);
+  if (ended.reason === 'OOMKilled') return explainOutOfMemory(view, top, subject, crashed);
   if (ended.reason === 'StartError' || ended.reason === 'ContainerCannotRun') {
     const [program] = container.command ?? [];
     const isMissing = program !== undefined && /executable file not found|no such file/.test(ended.message ?? '');
@@ -78,10 +81,13 @@ function explainExit(top: KubeObject, crashed: CrashedContainer, log: readonly s
     const repair = editPodsCommands(top, 'set a command that keeps running, or use a Job');
     return { reason: 'EndsAtOnce', cause, evidence: [], repair };
   }
-  const refused = log.map(parseForbiddenMessage).findLast((found) => found !== undefined);
+  // A program can log anything, so the log must not choose who gets a permission.
+  const account = `system:serviceaccount:${pod.metadata.namespace}:${pod.spec.serviceAccountName ?? 'default'}`;
+  const refused = log.map(parseForbiddenMessage).findLast((found) => found?.user === account);
   if (refused !== undefined) {
     const cause = `${subject} fails because RBAC does not allow ${refused.user} to ${refused.verb} ${refused.resource}.`;
-    return { reason: 'Forbidden', cause, evidence: [], repair: grantCommands(refused) };
+    const repair = loggedGrantCommands(refused, pod);
+    return { reason: 'Forbidden', cause, evidence: [], repair };
   }
   const meaning = exitCodeMeanings[ended.exitCode];
   const lastLine = log.length === 0 ? '' : ` Its last log line is: ${log.at(-1)}`;
@@ -89,15 +95,29 @@ function explainExit(top: KubeObject, crashed: CrashedContainer, log: readonly s
   return { reason: 'Crash', cause, evidence: [], repair: crashRepair(top, container.name, log) };
 }
 
-function explainOutOfMemory(top: KubeObject, subject: string, { container }: CrashedContainer): Explanation {
+function explainOutOfMemory(
+  view: ClusterView,
+  top: KubeObject,
+  subject: string,
+  { container }: CrashedContainer,
+): Explanation {
   const limit = container.resources?.limits?.['memory'];
   const why =
     limit === undefined ? 'its node or pod runs out of memory' : `it needs more memory than its limit of ${limit}`;
-  const change = limit ? `--limits=memory=${formatQuantity(addQuantities(limit, limit))}` : '--requests=memory=AMOUNT';
-  const repair = hasMutableTemplate(top)
-    ? commandOn('set resources', top, '-c', container.name, change)
-    : editPodsCommands(top, 'raise the memory limit');
+  const repair =
+    limit === undefined && hasMutableTemplate(top)
+      ? commandOn('set resources', top, '-c', container.name, '--requests=memory=AMOUNT')
+      : raiseMemoryCommands(view, top, container.name);
   return { reason: 'OutOfMemory', cause: `${subject} is killed because ${why}.`, evidence: [], repair };
+}
+
+/** The author of a pod may have no rights outside its namespace, so pasting the repair gives none there. */
+function loggedGrantCommands(refused: AccessQuestion, { metadata }: Pod): string {
+  const commands = grantCommands(refused);
+  if (refused.namespace === metadata.namespace)
+    return `${note('If the program should have this permission:')}\n${commands}`;
+  const warning = note('Only the log asks for this permission outside the namespace. If you trust the program, run:');
+  return `${warning}\n${commands.replaceAll(/^/gm, '# ')}`;
 }
 
 function crashRepair(top: KubeObject, container: string, log: readonly string[]): string {

@@ -1,14 +1,24 @@
-import type { Namespace, Pod } from '@wherry/api';
+import type { Namespace, PersistentVolumeClaim, Pod, StatefulSet } from '@wherry/api';
 import { getCondition, isPodTerminal } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import { commandOn, kubectl, listNames, namesOf, removeCommand, sentence, titleOf } from '../wording.ts';
+import { commandOn, irreversible, jsonPatchCommand, kubectl, note } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
+import { afterSaving } from '../repairs/recreate.ts';
+import { listNames, namesOf, sentence, titleOf } from '../wording.ts';
 import { removalMs } from './pod-state.ts';
 
 /** Finalizers of the garbage collector, which end when the owned objects are gone. */
 const waitsForOwned = new Set(['foregroundDeletion', 'orphan']);
+/** The finalizers of these kinds protect data that is not in their manifests. */
+const kindsWithData = new Set([
+  'PersistentVolumeClaim',
+  'PersistentVolume',
+  'VolumeAttachment',
+  'CustomResourceDefinition',
+]);
 
 /** Explains why objects and namespaces stay after their deletion. */
 export function* checkDeletions(view: ClusterView): Iterable<Observation> {
@@ -22,7 +32,10 @@ export function* checkDeletions(view: ClusterView): Iterable<Observation> {
     if (object.kind === 'Namespace') yield* checkNamespace(view, object as Namespace, evidence);
     if (object.kind !== 'Pod' || object.metadata.deletionGracePeriodSeconds === 0) continue;
     const cause = `${titleOf(object)} is still terminating, because the node ${(object as Pod).spec.nodeName} has not confirmed its end.`;
-    const repair = `# If you are sure that its containers do not run:\n${commandOn('delete', object, '--force', '--grace-period=0')}`;
+    const repair = irreversible(
+      'Force the deletion only if its containers do not run.',
+      commandOn('delete', object, '--force', '--grace-period=0'),
+    );
     yield faultOf(object, { reason: 'StuckTerminating', isLastResort: true, cause, evidence, repair });
   }
 }
@@ -56,7 +69,7 @@ function* checkFinalizers(view: ClusterView, object: KubeObject, evidence: reado
       reason: 'ClaimInUse',
       cause,
       evidence,
-      repair: commandOn('delete', view.topOf(staying[0])),
+      repair: releaseClaimCommands(view, object as PersistentVolumeClaim, staying),
     });
   }
   if (users.length > 0)
@@ -65,8 +78,41 @@ function* checkFinalizers(view: ClusterView, object: KubeObject, evidence: reado
     reason: 'Finalizer',
     cause: `${titleOf(object)} is not deleted, because it still has the finalizer ${finalizer}. The controller that should remove it may not be running.`,
     evidence,
-    repair: `# Start that controller. To skip its clean-up instead:\n${removeCommand(object, `/metadata/finalizers/${index}`)}`,
+    repair: finalizerCommands(object, index),
   });
+}
+
+function finalizerCommands(object: KubeObject, index: number): string {
+  const path = `/metadata/finalizers/${index}`;
+  // Without the test, a second run would remove the next finalizer.
+  const test = { op: 'test', path, value: object.metadata.finalizers?.[index] };
+  const remove = jsonPatchCommand(object, test, { op: 'remove', path });
+  if (kindsWithData.has(object.kind ?? ''))
+    return irreversible('Start that controller. Remove the finalizer only if nobody needs the data.', remove);
+  return `${note('Start that controller. To skip its clean-up instead:')}\n${afterSaving(object, remove)}`;
+}
+
+function releaseClaimCommands(view: ClusterView, claim: PersistentVolumeClaim, pods: readonly Pod[]): string {
+  const { name } = claim.metadata;
+  const stop = (pod: Pod): string => {
+    const top = view.topOf(pod);
+    if (top.kind === 'Deployment' || top.kind === 'ReplicaSet') return commandOn('scale', top, '--replicas=0');
+    // Scaling a StatefulSet down can delete its other claims. A new pod gets a new claim from the template.
+    const templates = top.kind === 'StatefulSet' ? ((top as StatefulSet).spec.volumeClaimTemplates ?? []) : [];
+    if (templates.some(({ metadata }) => `${metadata?.name}-${pod.metadata.name}` === name))
+      return commandOn('delete', pod);
+    return editPodsCommands(top, `remove the volume with the claim ${name}`);
+  };
+  const stops = [...new Set(pods.map(stop))];
+  if (claim.status?.phase !== 'Bound') return stops.join('\n');
+  const retain = '{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}';
+  const keep = kubectl(undefined, 'patch', `persistentvolume/${claim.spec.volumeName}`, '-p', retain);
+  // The last line of each repair ends the pods. It must not run if the user may not change volumes.
+  const guarded = stops.map((commands) => commands.replace(/^.*$(?!\n)/m, (last) => `${keep} && ${last}`));
+  return [
+    note('The patch keeps the volume. Leave it out if the data should be deleted with the claim.'),
+    ...guarded,
+  ].join('\n');
 }
 
 function* checkNamespace(

@@ -2,7 +2,9 @@ import type { Pod, PodDisruptionBudget } from '@wherry/api';
 import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
 import { append, type ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import { commandOn, countOf, listNames, namesOf, titleOf } from '../wording.ts';
+import { commandOn } from '../repairs/commands.ts';
+import { afterSaving } from '../repairs/recreate.ts';
+import { countOf, listNames, namesOf, titleOf } from '../wording.ts';
 
 /** Explains why pods cannot be evicted from cordoned nodes. The API has no other sign of a drain. */
 export function* checkDrains(view: ClusterView): Iterable<Observation> {
@@ -44,6 +46,6 @@ function overlap(pod: Pod, first: PodDisruptionBudget, second: PodDisruptionBudg
     reason: 'OverlappingBudgets',
     cause: `Node ${pod.spec.nodeName} cannot be drained, because ${titleOf(pod)} has two PodDisruptionBudgets, ${listNames(namesOf([first, second]))}.`,
     evidence: ['The apiserver refuses to evict a pod that more than one budget selects.'],
-    repair: commandOn('delete', second),
+    repair: afterSaving(second, commandOn('delete', second)),
   });
 }

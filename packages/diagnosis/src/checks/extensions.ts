@@ -3,7 +3,9 @@ import { getCondition } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Observation } from '../finding.ts';
-import { commandOn, replaceCommand, sentence, titleOf } from '../wording.ts';
+import { commandOn, replaceCommand } from '../repairs/commands.ts';
+import { afterSaving } from '../repairs/recreate.ts';
+import { sentence, titleOf } from '../wording.ts';
 
 type Configuration = ValidatingWebhookConfiguration | MutatingWebhookConfiguration;
 
@@ -79,7 +81,7 @@ function* checkApi(view: ClusterView, api: APIService): Iterable<Observation> {
   const found = {
     reason: 'ApiUnavailable',
     evidence: [`The condition Available of ${titleOf(api)} is False: ${sentence(message)}`],
-    repair: `# Repair the server of this API. If it was removed on purpose:\n${commandOn('delete', api)}`,
+    repair: `# Repair the server of this API. If it was removed on purpose:\n${afterSaving(api, commandOn('delete', api))}`,
   };
   yield* checkService(view, api, api.spec.service, { ...found, subject });
   if (view.ageMs(lastTransitionTime) > startMs)

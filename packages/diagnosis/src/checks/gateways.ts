@@ -11,17 +11,14 @@ import {
   type Listener,
 } from '../gateway-api.ts';
 import {
+  certificateCommands,
   commandOn,
   createCommand,
+  editCommands,
   kubectl,
-  listNames,
-  namesOf,
   replaceCommand,
-  sentence,
-  similarName,
-  suggestion,
-  titleOf,
-} from '../wording.ts';
+} from '../repairs/commands.ts';
+import { listNames, namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 
 /** A controller may still be starting, or be waiting for an address or a certificate. */
 export const setUpMs = 120_000;
@@ -120,7 +117,7 @@ function checkListener(view: ClusterView, gateway: Gateway, listener: Listener):
       part,
       cause: `The listener ${part} of ${titleOf(gateway)} has no certificate, because the Secret ${name} does not exist.${suggestion(name, namesOf(view.list('Secret', namespace)))}`,
       evidence: ['Its tls.certificateRefs names the Secret.'],
-      repair: kubectl(namespace, 'create', 'secret', 'tls', name, '--cert=FILE', '--key=FILE'),
+      repair: certificateCommands(gateway, name, namespace),
     });
   }
   const { conditions } = gateway.status?.listeners?.find(({ name }) => name === part) ?? {};
@@ -128,13 +125,13 @@ function checkListener(view: ClusterView, gateway: Gateway, listener: Listener):
   if (failed === undefined || (isNew && failed.type === 'Programmed')) return undefined;
   const { controllerName } = view.get('GatewayClass', gateway.spec.gatewayClassName)?.spec ?? {};
   const isTraefikPort = failed.reason === 'PortUnavailable' && controllerName === 'traefik.io/gateway-controller';
-  const change = isTraefikPort ? "use a port of Traefik's pod, usually 8000 or 8443" : `correct the listener ${part}`;
+  const change = isTraefikPort ? 'use a port of the Traefik pod, usually 8000 or 8443' : `correct the listener ${part}`;
   return faultOf(gateway, {
     reason: 'ListenerRefused',
     part,
     cause: `The listener ${part} of ${titleOf(gateway)} does not work. Its controller reports: ${sentence(failed.message || failed.reason)}`,
     evidence: [describeCondition(failed)],
-    repair: `# In the editor, ${change}:\n${commandOn('edit', gateway)}`,
+    repair: editCommands(gateway, change),
   });
 }
 

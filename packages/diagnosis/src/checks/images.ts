@@ -1,7 +1,9 @@
 import type { Pod } from '@wherry/api';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
-import { commandOn, editPodsCommands, kubectl, recreateCommands, titleOf } from '../wording.ts';
+import { commandOn, isObjectName, kubectl, note } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
+import { titleOf } from '../wording.ts';
 import { containersOf } from './pod-state.ts';
 
 /** The first pattern that matches the state of a container gives the reason and the words. */
@@ -19,6 +21,8 @@ const problems: readonly (readonly [pattern: RegExp, reason: string, words: stri
   ],
   [/not found|unknown|404/i, 'ImageNotFound', 'does not exist in its registry'],
 ];
+/** Each host of Wherry builds these images itself. */
+const addOnImage = /^wherry\/(cluster-dns|metrics-server|cloud-controller-manager|dashboard):1$/;
 const waitingReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName']);
 
 export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
@@ -32,26 +36,31 @@ export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
     const searched = `${state} ${detail.replaceAll(image, '')}`;
     const [, reason = 'ImagePull', words = 'cannot be pulled'] = problems.find(([one]) => one.test(searched)) ?? [];
     const top = view.topOf(pod);
+    const isLost = reason === 'ImageNotOnNode' && addOnImage.test(image);
+    const change = reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name);
+    const restore = `${note(`As root on the node ${pod.spec.nodeName}, build the image again:`)}\nwherry maintain`;
     yield faultOf(pod, {
       reason,
-      part: name,
+      part: isLost ? `${name} ${pod.spec.nodeName}` : name,
       cause: `Container ${name} of ${titleOf(top)} cannot start: the image ${image} ${words}.`,
       evidence: [`${state}: ${detail}`],
-      repair: reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name),
+      repair: isLost ? restore : change,
     });
   }
 }
 
 function imageCommands(view: ClusterView, pod: Pod, container: string): string {
   const top = view.topOf(pod);
-  if (top.kind === 'Job') return recreateCommands(top, 'correct the image');
+  if (top.kind === 'Job') return editPodsCommands(top, 'correct the image');
   return commandOn('set image', top, `${container}=IMAGE`);
 }
 
 function loginCommands(view: ClusterView, pod: Pod): string {
   const name = pod.spec.imagePullSecrets?.[0]?.name;
+  if (name !== undefined && !isObjectName(name)) return editPodsCommands(view.topOf(pod), 'correct imagePullSecrets');
   const login = ['--docker-server=REGISTRY', '--docker-username=USER', '--docker-password=PASSWORD'];
   const create = kubectl(pod.metadata.namespace, 'create', 'secret', 'docker-registry', name ?? 'registry', ...login);
-  if (name !== undefined) return create;
+  if (name !== undefined)
+    return `${note('If the Secret exists, choose another name, and add it to imagePullSecrets.')}\n${create}`;
   return `${create}\n${editPodsCommands(view.topOf(pod), 'add the Secret registry to imagePullSecrets')}`;
 }

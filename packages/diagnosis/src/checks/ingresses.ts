@@ -1,16 +1,8 @@
 import type { Ingress, IngressBackend } from '@wherry/api';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import {
-  commandOn,
-  kubectl,
-  listNames,
-  namesOf,
-  replaceCommand,
-  similarName,
-  suggestion,
-  titleOf,
-} from '../wording.ts';
+import { certificateCommands, commandOn, replaceCommand } from '../repairs/commands.ts';
+import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 
 /** A controller for certificates may create the Secret, and a controller without a class may claim the Ingress. */
 const setUpMs = 120_000;
@@ -93,7 +85,7 @@ function* checkCertificates(view: ClusterView, ingress: Ingress): Iterable<Fault
       part: name,
       cause: `${titleOf(ingress)} has no certificate, because the Secret ${name} does not exist.${suggestion(name, namesOf(view.list('Secret', namespace)))}`,
       evidence: ['Its spec.tls names the Secret.'],
-      repair: kubectl(namespace, 'create', 'secret', 'tls', name, '--cert=FILE', '--key=FILE'),
+      repair: certificateCommands(ingress, name, namespace),
     });
   }
 }

@@ -1,6 +1,7 @@
-import type { Node, Pod, Taint } from '@wherry/api';
+import type { Container, Node, Pod, Taint } from '@wherry/api';
 import { findUntoleratedTaint, isPodTerminal, matchesNodeAffinity, podRequests } from '@wherry/api/pod-logic';
 import {
+  compareQuantities,
   formatLabels,
   formatQuantity,
   quantityFromMilliValue,
@@ -10,7 +11,9 @@ import {
   type KubeObject,
 } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
-import { commandOn, editPodsCommands, hasMutableTemplate, kubectl, suggestion } from '../wording.ts';
+import { commandOn, kubectl, replaceCommand } from '../repairs/commands.ts';
+import { editPodsCommands, hasMutableTemplate, podSpecPath } from '../repairs/pod-templates.ts';
+import { similarName, suggestion } from '../wording.ts';
 
 /** A rule of the scheduler, and the nodes that it excludes. */
 export interface Exclusion {
@@ -106,8 +109,29 @@ function byLabels(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[
   const wanted = formatLabels(Object.fromEntries(lacking));
   const present = all.flatMap(({ metadata }) => Object.entries(metadata.labels ?? {}).map((pair) => pair.join('=')));
   const words = `its nodeSelector requires the label ${wanted}.${suggestion(wanted, present)}`;
-  const repair = commandOn('label', first, '--overwrite', ...lacking.map((pair) => pair.join('=')));
-  return [{ reason: 'NodeSelector', words, repair, nodes }];
+  return [{ reason: 'NodeSelector', words, repair: selectorCommands(top, pod, nodes, present), nodes }];
+}
+
+/** Corrects a typing error, or adds labels to a node. Other pods may depend on the labels that a node has. */
+function selectorCommands(top: KubeObject, pod: Pod, nodes: readonly Node[], present: readonly string[]): string {
+  const selector = Object.entries(pod.spec.nodeSelector ?? {});
+  const pairs = selector.map((pair) => pair.join('='));
+  const corrected = pairs.map((pair) => (present.includes(pair) ? pair : (similarName(pair, present) ?? pair)));
+  const nodeSelector = Object.fromEntries(corrected.map((pair) => pair.split('=') as [string, string]));
+  const usable = nodes.filter(
+    ({ spec }) => !findUntoleratedTaint(spec?.taints ?? [], pod.spec.tolerations, ['NoSchedule', 'NoExecute']),
+  );
+  const edit = editPodsCommands(top, 'correct nodeSelector');
+  if (usable.some((node) => matchesNodeAffinity({ ...pod, spec: { ...pod.spec, nodeSelector } }, node)))
+    return hasMutableTemplate(top) ? replaceCommand(top, `${podSpecPath(top)}/nodeSelector`, nodeSelector) : edit;
+  // These labels give a node a role or privileges, which the author of a pod must not choose.
+  const isReserved = (key: string): boolean => /(^|\.)node(-role|-restriction)?\.kubernetes\.io\//.test(key);
+  const node = usable.find(({ metadata: { labels = {} } }) =>
+    selector.every(([key, value]) => (Object.hasOwn(labels, key) ? labels[key] === value : !isReserved(key))),
+  );
+  if (node === undefined) return edit;
+  const added = selector.filter(([key, value]) => node.metadata.labels?.[key] !== value);
+  return commandOn('label', node, ...added.map((pair) => pair.join('=')));
 }
 
 function byTaints(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusion[] {
@@ -158,12 +182,22 @@ function byResources(view: ClusterView, pod: Pod, all: readonly Node[]): Exclusi
       name === 'pods'
         ? 'the node runs as many pods as it may'
         : `it requests ${formatAmount(name, wanted)} ${name}, and at most ${free} is free`;
+    const largest = largestRequester(pod, name);
     const repair =
-      name !== 'pods' && hasMutableTemplate(top)
-        ? commandOn('set resources', top, `--requests=${name}=AMOUNT`)
+      largest !== undefined && hasMutableTemplate(top)
+        ? commandOn('set resources', top, '-c', largest, `--requests=${name}=AMOUNT`)
         : editPodsCommands(top, name === 'pods' ? 'ask for fewer pods, unless you add a node' : `request less ${name}`);
     return { reason: 'InsufficientResources', words, repair, nodes, isFreedByPods: true };
   });
+}
+
+/** Returns the name of the container that requests the most of a resource, unless the pod has its own request. */
+function largestRequester({ spec }: Pod, resource: string): string | undefined {
+  if (spec.resources?.requests?.[resource] !== undefined) return undefined;
+  const requestOf = ({ resources }: Container): string => resources?.requests?.[resource] ?? '0';
+  return [...spec.containers, ...(spec.initContainers ?? [])]
+    .filter((container) => requestOf(container) !== '0')
+    .toSorted((a, b) => compareQuantities(requestOf(b), requestOf(a)))[0]?.name;
 }
 
 function usageOf(view: ClusterView): Map<string, Amounts> {

@@ -3,7 +3,8 @@ import { getCondition } from '@wherry/api/pod-logic';
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
-import { commandOn, countOf, kubectl, sentence, titleOf } from '../wording.ts';
+import { commandOn, irreversible, kubectl } from '../repairs/commands.ts';
+import { countOf, sentence, titleOf } from '../wording.ts';
 
 /** A new node is not ready until its network is set up. */
 const joinMs = 120_000;
@@ -36,8 +37,8 @@ export function isNodeLost(view: ClusterView, { metadata, status }: Node): boole
 /** Formats the advice for the volumes of a lost node. Two nodes that write to one volume can destroy its data. */
 export function releaseVolumesCommands(nodeName: string): string {
   const taint = 'node.kubernetes.io/out-of-service=nodeshutdown:NoExecute';
-  const condition = '# Only if the host of the node is certainly switched off, release its volumes:';
-  return `${condition}\n${kubectl(undefined, 'taint', 'node', nodeName, taint)}`;
+  const condition = 'Release the volumes only if the host is certainly switched off.';
+  return irreversible(condition, kubectl(undefined, 'taint', 'node', nodeName, taint));
 }
 
 function explainLostNode(view: ClusterView, node: Node): Fault {
@@ -56,6 +57,9 @@ function explainLostNode(view: ClusterView, node: Node): Fault {
     const repair = `# Start the host and its kubelet, if you can.\n${releaseVolumesCommands(name)}`;
     return faultOf(node, { reason: 'NodeLost', cause, evidence, repair });
   }
-  const repair = `# Start the host and its kubelet. If the host is gone for good:\n${kubectl(undefined, 'delete', 'node', name)}`;
+  const repair = irreversible(
+    'Start the host and its kubelet. If it is gone for good, delete the node with its pods.',
+    kubectl(undefined, 'delete', 'node', name),
+  );
   return faultOf(node, { reason: 'NodeLost', cause, evidence, repair });
 }

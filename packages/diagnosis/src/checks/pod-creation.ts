@@ -1,15 +1,13 @@
-import type { DaemonSet, Job, ReplicaSet, ResourceQuota, StatefulSet } from '@wherry/api';
+import type { DaemonSet, Job, ReplicaSet, StatefulSet } from '@wherry/api';
 import { getCondition, isPodActive } from '@wherry/api/pod-logic';
-import {
-  addQuantities,
-  compareQuantities,
-  formatQuantity,
-  tryParseQuantity,
-  type KubeObject,
-} from '@wherry/apimachinery';
+import { addQuantities, compareQuantities, tryParseQuantity } from '@wherry/apimachinery';
 import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Explanation, type Observation } from '../finding.ts';
-import { commandOn, editPodsCommands, hasMutableTemplate, kubectl, sentence, titleOf } from '../wording.ts';
+import { isObjectName, kubectl } from '../repairs/commands.ts';
+import { editPodsCommands, podSpecOf } from '../repairs/pod-templates.ts';
+import { Allowance, wantedPods } from '../repairs/quotas.ts';
+import { addResourcesCommands } from '../repairs/resources.ts';
+import { sentence, titleOf } from '../wording.ts';
 import { failingWebhookName, findWebhook, webhookRepair } from './extensions.ts';
 import { hasEndingPod } from './pod-state.ts';
 
@@ -24,7 +22,7 @@ export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
     if (webhook !== undefined) yield symptomOf(owner, webhook.configuration);
     const found =
       webhookName === undefined
-        ? explainRefusal(view, top, message)
+        ? explainRefusal(view, owner, message)
         : {
             reason: 'WebhookFails',
             cause: `the apiserver cannot call the webhook ${webhookName}.`,
@@ -61,33 +59,23 @@ export function refusedOwners(view: ClusterView): { owner: PodOwner; message: st
   });
 }
 
-function wantedPods(owner: PodOwner): number {
-  if (owner.kind === 'DaemonSet') return (owner as DaemonSet).status?.desiredNumberScheduled ?? 0;
-  if (owner.kind !== 'Job') return (owner as ReplicaSet).spec.replicas ?? 1;
-  const { spec, status } = owner as Job;
-  if (status?.conditions?.some((condition) => condition.status === 'True')) return 0;
-  return Math.min(spec.parallelism ?? 1, (spec.completions ?? 1) - (status?.succeeded ?? 0));
-}
-
 function explainRefusal(
   view: ClusterView,
-  top: KubeObject,
+  owner: PodOwner,
   message: string,
 ): Omit<Explanation, 'evidence'> | undefined {
+  const top = view.topOf(owner);
   const { namespace } = top.metadata;
   const exceeded = /exceeded quota: ([^,]+), requested: (\S+), used/.exec(message);
   if (exceeded) {
     const [, name = '', requested = ''] = exceeded;
-    return hasEndingPod(view, top)
-      ? undefined
-      : explainQuota(view.get('ResourceQuota', name, namespace), name, requested);
+    return hasEndingPod(view, top) ? undefined : explainQuota(view, owner, name, requested);
   }
   const [, quota, required] = /failed quota: ([^:]+): must specify (.+)/.exec(message) ?? [];
   if (required !== undefined) {
-    const amounts = 'cpu=100m,memory=128Mi';
-    const repair = hasMutableTemplate(top)
-      ? commandOn('set resources', top, `--requests=${amounts}`, `--limits=${amounts}`)
-      : editPodsCommands(top, 'set requests and limits');
+    // A Job that its CronJob has created keeps the old template.
+    const workloads = top.kind === 'CronJob' ? [top, owner] : [top];
+    const repair = workloads.map((workload) => addResourcesCommands(view, workload, { quota })).join('\n');
     return {
       reason: 'QuotaNeedsResources',
       cause: `the ResourceQuota ${quota} requires ${sentence(required.replaceAll(' for: ', ' for the container '))}`,
@@ -98,7 +86,9 @@ function explainRefusal(
   // The default account of a new namespace appears within a moment, and so does the status of a new quota.
   if (account === 'default' || message.includes('status unknown for quota')) return undefined;
   if (account !== undefined) {
-    const repair = kubectl(namespace, 'create', 'serviceaccount', account);
+    const repair = isObjectName(account)
+      ? kubectl(namespace, 'create', 'serviceaccount', account)
+      : editPodsCommands(top, 'correct serviceAccountName');
     return { reason: 'MissingServiceAccount', cause: `the ServiceAccount ${account} does not exist.`, repair };
   }
   const [, level, violations] = /violates PodSecurity "([^"]+)": (.+)/s.exec(message) ?? [];
@@ -116,14 +106,16 @@ function explainRefusal(
 }
 
 /** @param requested amounts in the form `pods=1,requests.cpu=2` */
-function explainQuota(quota: ResourceQuota | undefined, name: string, requested: string) {
+function explainQuota(view: ClusterView, owner: PodOwner, name: string, requested: string) {
+  const { namespace } = owner.metadata;
+  const quota = view.get('ResourceQuota', name, namespace);
   const { hard = {}, used = {} } = quota?.status ?? {};
   const needed = requested.split(',').flatMap((pair) => {
     const [resource = '', text = ''] = pair.split('=');
     const [amount, limit] = [tryParseQuantity(text), hard[resource]];
-    if (typeof amount === 'string' || limit === undefined) return [];
+    if (typeof amount === 'string' || typeof limit !== 'string') return [];
     const sum = addQuantities(used[resource] ?? '0', amount);
-    return compareQuantities(sum, limit) > 0 ? [{ resource, text, limit, sum: formatQuantity(sum) }] : [];
+    return compareQuantities(sum, limit) > 0 ? [{ resource, text, limit }] : [];
   });
   const [first] = needed;
   const reason = 'QuotaExceeded';
@@ -131,12 +123,16 @@ function explainQuota(quota: ResourceQuota | undefined, name: string, requested:
     return {
       reason,
       cause: `the ResourceQuota ${name} is used up.`,
-      repair: kubectl(undefined, 'describe', 'quota', name),
+      repair: kubectl(namespace, 'describe', `quota/${name}`),
     };
   // The quota has room again, and the controller will try once more.
   if (first === undefined) return undefined;
   const { resource, text, limit } = first;
   const cause = `the ResourceQuota ${name} allows ${limit} ${resource}. ${used[resource] ?? 0} are used, and each pod needs ${text}.`;
-  const patch = { spec: { hard: Object.fromEntries(needed.map((one) => [one.resource, one.sum])) } };
-  return { reason, cause, repair: commandOn('patch', quota, '-p', JSON.stringify(patch)) };
+  const workload = owner.kind === 'Job' ? owner : view.topOf(owner);
+  const isRollout = view.podsOf(workload).some((pod) => isPodActive(pod) && view.ownerOf(pod) !== owner);
+  const amounts = Object.fromEntries(needed.map((one) => [one.resource, one.text]));
+  const commands = new Allowance(view, workload, name).raiseCommands(podSpecOf(owner), isRollout, amounts);
+  // Without commands, the quota has been raised, and its status does not show it yet.
+  return commands.length === 0 ? undefined : { reason, cause, repair: commands.join('\n') };
 }

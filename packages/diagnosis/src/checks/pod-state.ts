@@ -32,6 +32,8 @@ export function containersOf({ spec, status }: Pod): PodContainer[] {
 /** Whether a failed pod still matters. Other controllers than Jobs replace their failed pods. */
 export function isFailureCurrent(view: ClusterView, pod: Pod): boolean {
   const owner = view.ownerOf(pod);
+  // The repair of a Job keeps its old pods for their logs.
+  if (owner === undefined && pod.metadata.labels?.['batch.kubernetes.io/controller-uid'] !== undefined) return false;
   if (owner === undefined) return pod.metadata.ownerReferences?.some(({ controller }) => controller) !== true;
   return owner.kind === 'Job' && isJobUnresolved(view, owner as Job);
 }

@@ -1,15 +1,9 @@
 import type { Container, Event, Pod, Probe } from '@wherry/api';
 import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, type Explanation, type Fault } from '../finding.ts';
-import {
-  editPodsCommands,
-  hasMutableTemplate,
-  listNames,
-  podSpecPath,
-  replaceCommand,
-  sentence,
-  titleOf,
-} from '../wording.ts';
+import { replaceCommand } from '../repairs/commands.ts';
+import { editPodsCommands, hasMutableTemplate, podSpecPath } from '../repairs/pod-templates.ts';
+import { listNames, sentence, titleOf } from '../wording.ts';
 import { containersOf, type PodContainer } from './pod-state.ts';
 
 type ProbeKind = 'readiness' | 'liveness' | 'startup';

@@ -2,7 +2,8 @@ import { matchesLabelSelector } from '@wherry/apimachinery';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
 import type { Gateway, Listener, Located, ParentReference, Route } from '../gateway-api.ts';
-import { commandOn, listNames, namesOf, replaceCommand, similarName, suggestion, titleOf } from '../wording.ts';
+import { editCommands, jsonPatchCommand, replaceCommand } from '../repairs/commands.ts';
+import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 import { faultsOfGateway } from './gateways.ts';
 
 type Parent = Located<ParentReference>;
@@ -61,7 +62,7 @@ function explainMissing(view: ClusterView, route: Route, { name, namespace, path
     part: path,
     cause: `${titleOf(route)} names the Gateway ${name}, which does not exist in the namespace ${namespace}.${hint}`,
     evidence: [`The Gateways of the namespace ${namespace}: ${listNames(names) || 'none'}.`],
-    repair: commandOn('patch', route, '--type=json', '-p', JSON.stringify([operation])),
+    repair: jsonPatchCommand(route, operation),
   });
 }
 
@@ -92,14 +93,14 @@ function explainRefusal(route: Route, { path }: Parent, gateway: Gateway, listen
       ...subject,
       cause: `${titleOf(gateway)} refuses ${titleOf(route)}, because it allows no routes of the kind ${kind}.`,
       evidence: [`The listeners: ${listNames(listeners.map(({ name, protocol }) => `${name} (${protocol})`))}.`],
-      repair: `# In the editor, add a listener for HTTP or HTTPS, or correct allowedRoutes.kinds:\n${commandOn('edit', gateway)}`,
+      repair: editCommands(gateway, 'add a listener for HTTP or HTTPS, or correct allowedRoutes.kinds'),
     });
   const from = listener.allowedRoutes?.namespaces?.from ?? 'Same';
   return faultOf(route, {
     ...subject,
     cause: `${titleOf(gateway)} refuses ${titleOf(route)}, because it allows no routes from the namespace ${metadata.namespace}.`,
     evidence: [`The listener ${listener.name} has allowedRoutes.namespaces.from: ${from}.`],
-    repair: `# In the editor, select the namespace ${metadata.namespace} in allowedRoutes.namespaces:\n${commandOn('edit', gateway)}`,
+    repair: editCommands(gateway, `select the namespace ${metadata.namespace} in allowedRoutes.namespaces`),
   });
 }
 
@@ -110,6 +111,6 @@ function explainHostnames(route: Route, { path }: Parent, gateway: Gateway, list
     part: path,
     cause: `${titleOf(route)} is for ${listNames(route.spec.hostnames ?? [])}, but ${titleOf(gateway)} listens only for ${listNames(offered)}.`,
     evidence: ['A route needs a host name that matches the host name of a listener.'],
-    repair: replaceCommand(route, '/spec/hostnames', [offered[0]?.replace('*', 'NAME')]),
+    repair: jsonPatchCommand(route, { op: 'add', path: '/spec/hostnames/-', value: offered[0]?.replace('*', 'NAME') }),
   });
 }

@@ -10,16 +10,8 @@ import {
   type Located,
   type Route,
 } from '../gateway-api.ts';
-import {
-  commandOn,
-  listNames,
-  namesOf,
-  replaceCommand,
-  sentence,
-  similarName,
-  suggestion,
-  titleOf,
-} from '../wording.ts';
+import { commandOn, replaceCommand } from '../repairs/commands.ts';
+import { listNames, namesOf, sentence, similarName, suggestion, titleOf } from '../wording.ts';
 import { checkGrant, setUpMs } from './gateways.ts';
 import { checkParent } from './route-parents.ts';
 

@@ -2,16 +2,9 @@ import type { Pod } from '@wherry/api';
 import { getCondition } from '@wherry/api/pod-logic';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, refOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import {
-  editPodsCommands,
-  kubectl,
-  listNames,
-  namesOf,
-  removeCommand,
-  sentence,
-  suggestion,
-  titleOf,
-} from '../wording.ts';
+import { createCommand, isObjectName, jsonPatchCommand, kubectl } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
+import { listNames, namesOf, sentence, suggestion, titleOf } from '../wording.ts';
 import { excludeNodes, ruleOfMessage } from './node-rules.ts';
 import { isNodeLost } from './nodes.ts';
 import { hasEndingPod } from './pod-state.ts';
@@ -47,13 +40,13 @@ function* checkClaimsOfPod(view: ClusterView, pod: Pod): Iterable<Observation> {
     if (volume.ephemeral || !view.isMissing('PersistentVolumeClaim', name, namespace)) continue;
     const hint = suggestion(name, namesOf(view.list('PersistentVolumeClaim', namespace)));
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
-    const manifest = JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name }, spec });
+    const manifest = { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name, namespace }, spec };
     yield faultOf(pod, {
       reason: 'MissingClaim',
       part: volume.name,
       cause: `${titleOf(view.topOf(pod))} cannot start, because the PersistentVolumeClaim ${name} does not exist.${hint}`,
       evidence: [`The volume ${volume.name} refers to the claim.`],
-      repair: `echo '${manifest.replaceAll("'", '')}' | ${kubectl(namespace, 'create', '-f', '-')}`,
+      repair: isObjectName(name) ? createCommand(manifest) : editPodsCommands(view.topOf(pod), 'correct claimName'),
     });
   }
 }
@@ -67,7 +60,7 @@ function* checkUndecided(view: ClusterView, pod: Pod): Iterable<Fault> {
       reason: 'SchedulingGate',
       cause: `${titleOf(top)} waits until the scheduling gate ${listNames(schedulingGates.map(({ name }) => name))} is removed.`,
       evidence: ['The scheduler ignores a pod that has spec.schedulingGates.'],
-      repair: removeCommand(pod, '/spec/schedulingGates'),
+      repair: jsonPatchCommand(pod, { op: 'remove', path: '/spec/schedulingGates' }),
     });
     return;
   }

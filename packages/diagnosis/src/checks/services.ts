@@ -4,7 +4,8 @@ import { formatLabels, matchesEqualitySelector, type KubeObject, type Labels } f
 import { humanDuration } from '@wherry/basics/duration';
 import type { ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import { commandOn, countOf, listNames, replaceCommand, sentence, similarName, titleOf } from '../wording.ts';
+import { commandOn, replaceCommand } from '../repairs/commands.ts';
+import { countOf, listNames, sentence, similarName, titleOf } from '../wording.ts';
 import { portOfProbe, resolvePort } from './probes.ts';
 
 /** Cloud providers take a few minutes for a load balancer. */

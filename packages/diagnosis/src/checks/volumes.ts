@@ -2,7 +2,9 @@ import type { Event, Node, Pod } from '@wherry/api';
 import { claimKeysOfPod, getCondition, isPodTerminal } from '@wherry/api/pod-logic';
 import { append, eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, symptomOf, type Fault, type Observation } from '../finding.ts';
-import { commandOn, editPodsCommands, kubectl, listNames, namesOf, sentence, titleOf } from '../wording.ts';
+import { kubectl } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
+import { listNames, namesOf, sentence, titleOf } from '../wording.ts';
 import { isNodeLost, releaseVolumesCommands } from './nodes.ts';
 import { containersOf } from './pod-state.ts';
 
@@ -91,7 +93,7 @@ function* explainMultiAttach(view: ClusterView, pod: Pod, message: string): Iter
     evidence,
     repair: isReplica
       ? editPodsCommands(top, 'use a claim with ReadWriteMany, or one replica and the strategy Recreate')
-      : `# Give each pod its own claim, or stop the other one:\n${commandOn('delete', view.topOf(holder))}`,
+      : editPodsCommands(top, 'use another claim, unless you can stop the other pod'),
   });
 }
 

@@ -3,8 +3,10 @@ import { getCondition } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
 import { eventTimeMs, type ClusterView } from '../cluster-view.ts';
 import { faultOf, type Fault } from '../finding.ts';
+import { commandOn } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
 import { listKey } from '../snapshot.ts';
-import { commandOn, recreateCommands, sentence, titleOf } from '../wording.ts';
+import { sentence, titleOf } from '../wording.ts';
 import { blocksItsReplacement, isJobUnresolved } from './pod-state.ts';
 
 const recentMs = 3_600_000;
@@ -90,7 +92,7 @@ function* checkJob(view: ClusterView, job: Job): Iterable<Fault> {
     isLastResort: !isLate,
     cause: `${titleOf(job)} has failed: ${sentence(why)}`,
     evidence: [`Its condition Failed has the reason ${failed.reason}.`],
-    repair: recreateCommands(job, isLate ? 'raise activeDeadlineSeconds' : 'correct the template'),
+    repair: editPodsCommands(view.topOf(job), isLate ? 'raise activeDeadlineSeconds' : 'correct the template'),
   });
 }
 

@@ -1,17 +1,10 @@
 import type { ClusterRoleBinding, PolicyRule, RoleBinding, Subject } from '@wherry/api';
 import { ClusterView } from '../cluster-view.ts';
 import { refOf, type Explanation, type ObjectRef } from '../finding.ts';
+import { editCommands, kubectl } from '../repairs/commands.ts';
+import { recreateCommands } from '../repairs/recreate.ts';
 import type { Snapshot } from '../snapshot.ts';
-import {
-  commandOn,
-  kubectl,
-  listNames,
-  namesOf,
-  recreateCommands,
-  similarName,
-  suggestion,
-  titleOf,
-} from '../wording.ts';
+import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 import type { Answer } from './answer.ts';
 
 export interface AccessQuestion {
@@ -68,7 +61,7 @@ export function explainAccess(snapshot: Snapshot, question: AccessQuestion): Ans
 /** Reads a request from the apiserver's message that refuses it. */
 export function parseForbiddenMessage(line: string): AccessQuestion | undefined {
   const pattern =
-    /User "([^"]+)" cannot (\w+) resource "([^"]+)" in API group "([^"]*)"(?: in the namespace "([^"]+)")?/;
+    /User "([^"]+)" cannot (\w+) resource "([\w/-]+)" in API group "([\w.-]*)"(?: in the namespace "([^"]+)")?/;
   const [, user, verb = '', resource = '', group = '', namespace] = pattern.exec(line.replaceAll('\\"', '"')) ?? [];
   return user === undefined ? undefined : { user, verb, resource, group, namespace };
 }
@@ -78,7 +71,10 @@ export function grantCommands({ user, verb, resource, group, namespace, name }: 
   const [plural, subresource] = resource.split('/');
   const qualified = `${plural}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
   const account = serviceAccountOf(user);
-  const role = `${account?.name ?? user}-${verb}-${resource}`.toLowerCase().replaceAll(/[^a-z0-9]+/g, '-');
+  const role = `${account?.name ?? user}-${verb}-${resource}`
+    .toLowerCase()
+    .replaceAll(/[^a-z0-9]+/g, '-')
+    .replace(/^-/, '');
   const kind = namespace === undefined ? 'clusterrole' : 'role';
   const subject = account ? `--serviceaccount=${account.namespace}:${account.name}` : `--user=${user}`;
   const rule = [`--verb=${verb}`, `--resource=${qualified}`, ...(name ? [`--resource-name=${name}`] : [])];
@@ -129,7 +125,7 @@ function findNearest(
       reason: 'WrongSubject',
       cause,
       grant,
-      repair: `# In the editor, correct subjects:\n${commandOn('edit', grant.binding)}`,
+      repair: editCommands(grant.binding, 'correct subjects'),
     };
   }
   return { reason: 'NoBinding', cause: `No role of ${question.user} has a rule for ${question.resource}.` };

@@ -5,8 +5,10 @@ import { hasSelector, podsOfService, targetPortOf } from '../checks/services.ts'
 import { ClusterView } from '../cluster-view.ts';
 import { diagnose, findingsAbout } from '../diagnose.ts';
 import { refOf, type Explanation, type Finding } from '../finding.ts';
+import { commandOn, kubectl } from '../repairs/commands.ts';
+import { editPodsCommands } from '../repairs/pod-templates.ts';
 import type { Snapshot } from '../snapshot.ts';
-import { commandOn, countOf, editPodsCommands, kubectl, listNames, namesOf, suggestion, titleOf } from '../wording.ts';
+import { countOf, listNames, namesOf, suggestion, titleOf } from '../wording.ts';
 import type { Answer, AnswerStep } from './answer.ts';
 import { allowCommand, applyPolicies, describePolicy, type Direction, type Traffic } from './network-policies.ts';
 

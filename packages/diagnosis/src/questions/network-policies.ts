@@ -3,7 +3,8 @@ import { formatLabelSelector, matchesLabelSelector } from '@wherry/apimachinery'
 import { cidrContains, parseCidr, parseIp } from '@wherry/basics/ip';
 import { resolvePort } from '../checks/probes.ts';
 import type { ClusterView } from '../cluster-view.ts';
-import { commandOn, listNames } from '../wording.ts';
+import { jsonPatchCommand } from '../repairs/commands.ts';
+import { listNames } from '../wording.ts';
 
 export type Direction = 'ingress' | 'egress';
 
@@ -73,7 +74,7 @@ export function allowCommand(policy: NetworkPolicy, direction: Direction, traffi
   const [path, value] = policy.spec?.[direction]?.length
     ? [`/spec/${direction}/-`, rule]
     : [`/spec/${direction}`, [rule]];
-  return commandOn('patch', policy, '--type=json', '-p', JSON.stringify([{ op: 'add', path, value }]));
+  return jsonPatchCommand(policy, { op: 'add', path, value });
 }
 
 function rulesOf({ spec }: NetworkPolicy, direction: Direction) {

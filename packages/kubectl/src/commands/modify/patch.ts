@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { deepEqual, jsonPatch, mergePatch, strategicMergePatch } from '@wherry/apimachinery';
 import { readTextFile } from '@wherry/basics';
 import { yamlToData } from '@wherry/client/yaml-data';
 import { LineCounter, parseDocument } from 'yaml';
@@ -10,6 +11,7 @@ import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
+import { readLocalObjects, setFlags } from '../set/object-changes.ts';
 
 const types: Record<string, string> = {
   json: 'application/json-patch+json',
@@ -33,6 +35,7 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     filename,
     recursive,
     'field-manager': string('Name of the manager used to track field ownership.', 'kubectl-patch'),
+    local: setFlags.local,
     patch: string('The patch to be applied to the resource JSON file.', '', { short: 'p' }),
     'patch-file': string('A file containing a patch to be applied to the resource.'),
     subresource: string('If specified, patch the subresource of the requested object.'),
@@ -54,6 +57,15 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     }
     const dryRun = parseDryRun(flags['dry-run']);
     const resultPrinter = await ResultPrinter.create(invocation);
+    if (flags.local) {
+      if (dryRun === 'server')
+        throw new CliError('cannot specify --local and --dry-run=server - did you mean --dry-run=client?');
+      for (const { info, object } of await readLocalObjects(flags, io)) {
+        const after = (await patchLocally(flags.type.toLowerCase(), info, object, body)) as Unstructured;
+        resultPrinter.print(info.resource, after, deepEqual(object, after) ? 'patched (no change)' : 'patched');
+      }
+      return;
+    }
     const errors: unknown[] = [];
     for (const info of await listTargetsFromFlags(invocation, args, 'patch')) {
       try {
@@ -82,6 +94,21 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
 function unsupported(error: unknown, contentType: string, { resource }: ResourceInfo): CliError {
   const kind = `${apiVersionOf(resource)}, Kind=${resource.kind}`;
   return new CliError(`${contentType} is not supported by ${kind}: ${(error as Error).message}`);
+}
+
+async function patchLocally(
+  type: string,
+  { resource }: ResourceInfo,
+  object: Unstructured,
+  body: unknown,
+): Promise<unknown> {
+  if (type === 'json') return jsonPatch(object, body);
+  if (type === 'merge') return mergePatch(object, body);
+  const { findResourceByKind } = await import('@wherry/api');
+  const known = findResourceByKind(resource.group, resource.version, resource.kind);
+  if (known !== undefined) return strategicMergePatch(known.schema, object, body);
+  const kind = `${apiVersionOf(resource)}, Kind=${resource.kind}`;
+  throw new CliError(`strategic merge patch is not supported for ${kind} locally, try --type merge`);
 }
 
 function parsePatch(text: string): unknown {

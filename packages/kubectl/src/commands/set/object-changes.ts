@@ -48,19 +48,25 @@ export async function readObjectsToSet(
   args: readonly string[],
 ): Promise<{ info: ResourceInfo; object: Unstructured }[]> {
   const { flags, session, io } = invocation;
-  if (flags.local) {
-    if (flags.filename.length === 0) {
-      throw new CliError(
-        `one or more files must be specified as -f when --local is set\nExample resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'`,
-      );
-    }
-    const manifests = await readManifests(flags.filename, { recursive: flags.recursive, verb: 'set' }, io);
-    return manifests.map(({ object, source }) => ({ info: localInfo(object, source), object }));
-  }
+  if (flags.local) return await readLocalObjects(flags, io);
   const infos = await listTargetsFromFlags(invocation, args, 'set');
   const objects: { info: ResourceInfo; object: Unstructured }[] = [];
   for (const info of infos) objects.push({ info, object: await getObject(session, info) });
   return objects;
+}
+
+/** Reads the objects for a command with --local, without the server. */
+export async function readLocalObjects(
+  { filename: files, recursive: isRecursive }: Pick<SetInvocation['flags'], 'filename' | 'recursive'>,
+  io: Invocation['io'],
+): Promise<{ info: ResourceInfo; object: Unstructured }[]> {
+  if (files.length === 0) {
+    throw new CliError(
+      `one or more files must be specified as -f when --local is set\nExample resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'`,
+    );
+  }
+  const manifests = await readManifests(files, { recursive: isRecursive, verb: 'set' }, io);
+  return manifests.map(({ object, source }) => ({ info: localInfo(object, source), object }));
 }
 
 function localInfo(object: Unstructured, source: string): ResourceInfo {

@@ -1,0 +1,60 @@
+import { isDns1123Subdomain, type KubeObject } from '@wherry/apimachinery';
+import { shellWord } from '@wherry/basics/shell-word';
+import { formatRef, refOf } from '../finding.ts';
+
+/**
+ * Formats a command. Every argument is quoted as needed, because names and values come from the cluster. An argument
+ * that is only a name must be the name of an existing object, or pass `isObjectName`.
+ */
+export function kubectl(namespace: string | undefined, ...args: readonly string[]): string {
+  const words = ['kubectl', ...args, ...(namespace ? ['-n', namespace] : [])];
+  // No shell word on a single line can end with a line break, so the user has to fill in such a name.
+  return words.map((word) => shellWord(word.endsWith('\n') ? 'NAME' : word)).join(' ');
+}
+
+/** Whether an object can have this name. References and messages can contain any text, such as `--server=...`. */
+export function isObjectName(text: string): boolean {
+  return isDns1123Subdomain(text).length === 0;
+}
+
+/** Formats a comment. An interactive zsh reads it as a command, so it has no character with a meaning for a shell. */
+export function note(text: string): string {
+  return `# ${text.replaceAll(/[^\w ,./:-]/g, '_')}`;
+}
+
+/** Formats a step that cannot be undone. It does not run when it is pasted. `command` must be a single command. */
+export function irreversible(condition: string, command: string): string {
+  return `${note(`${condition} This cannot be undone, so it is a comment:`)}\n# ${command}`;
+}
+
+/** Formats a command whose first argument is an object, such as `kubectl set image deployment/web ...`. */
+export function commandOn(verb: string, object: KubeObject, ...args: readonly string[]): string {
+  return kubectl(object.metadata.namespace, ...verb.split(' '), formatRef(refOf(object)), ...args);
+}
+
+export function editCommands(object: KubeObject, change: string): string {
+  return `${note(`In the editor, ${change}:`)}\n${commandOn('edit', object)}`;
+}
+
+export function jsonPatchCommand(object: KubeObject, ...operations: readonly object[]): string {
+  return commandOn('patch', object, '--type=json', '-p', asciiJson(operations));
+}
+
+export function replaceCommand(object: KubeObject, path: string, value: unknown): string {
+  return jsonPatchCommand(object, { op: 'replace', path, value });
+}
+
+export function createCommand(object: object): string {
+  return `printf %s ${shellWord(asciiJson(object))} | kubectl create -f -`;
+}
+
+/** Formats the repair for a missing certificate of an Ingress or a Gateway. */
+export function certificateCommands(user: KubeObject, name: string, namespace: string | undefined): string {
+  if (!isObjectName(name)) return editCommands(user, 'correct the name of the Secret');
+  return kubectl(namespace, 'create', 'secret', 'tls', name, '--cert=FILE', '--key=FILE');
+}
+
+/** kubectl reads a patch as YAML, in which some characters outside of ASCII end a line. */
+function asciiJson(value: object): string {
+  return JSON.stringify(value).replaceAll(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}

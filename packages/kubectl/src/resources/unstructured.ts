@@ -32,3 +32,9 @@ export function fieldAt(value: unknown, ...path: readonly string[]): unknown {
 export function isUnstructured(value: unknown): value is Unstructured {
   return typeof fieldAt(value, 'apiVersion') === 'string' && typeof fieldAt(value, 'kind') === 'string';
 }
+
+/** Returns the body with which a saved object is created again. The server refuses one with a resource version. */
+export function withoutResourceVersion(object: Unstructured): Unstructured {
+  const { resourceVersion: _, ...metadata } = object.metadata;
+  return { ...object, metadata };
+}

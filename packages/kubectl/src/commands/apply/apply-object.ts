@@ -2,7 +2,7 @@ import { CliError, isStatusReason, addSourceToError } from '@wherry/command-line
 import { sortKeys } from '../../printing/json.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { getObjectIfExists, getObject, type ResourceInfo } from '../../resources/read-objects.ts';
-import type { Unstructured } from '../../resources/unstructured.ts';
+import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { type DryRun, parseCascade, writeQuery } from '../../resources/write-options.ts';
 import type { ApplyInvocation } from './apply-flags.ts';
 import {
@@ -84,7 +84,7 @@ async function createObject(
       method: 'POST',
       path: resourcePath(info.resource, info.namespace),
       query: writeQuery(dryRun, flags['field-manager'], flags.validate),
-      body,
+      body: withoutResourceVersion(body),
     });
   } catch (error) {
     throw addSourceToError(error, 'creating', info.source);

@@ -21,7 +21,7 @@ import { toYaml } from '../../printing/yaml.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { getObjectIfExists, type ResourceInfo } from '../../resources/read-objects.ts';
 import { filterBySelector, resolveTargets, selectionFlags } from '../../resources/select.ts';
-import type { Unstructured } from '../../resources/unstructured.ts';
+import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { writeQuery } from '../../resources/write-options.ts';
 import { createApplyPatch } from './apply-patch.ts';
 import { clientSideApplyManager, lastAppliedOf, serverSideApplyManager, withoutLastApplied } from './last-applied.ts';
@@ -199,7 +199,7 @@ export async function dryRunApply(
       method: 'POST',
       path: resourcePath(info.resource, info.namespace),
       query: writeQuery('server', fieldManager),
-      body: local,
+      body: withoutResourceVersion(local),
     });
   }
   const modified = sortKeys(withoutLastApplied(local)) as Unstructured;

@@ -12,7 +12,7 @@ import { withLastApplied } from '../apply/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { resolveTargets } from '../../resources/select.ts';
-import type { Unstructured } from '../../resources/unstructured.ts';
+import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, validateFlag, writeQuery } from '../../resources/write-options.ts';
 import { createClusterRoleBinding, createRoleBinding } from './role-bindings.ts';
 import { createConfigMap } from './config-map.ts';
@@ -69,7 +69,7 @@ const fromFiles = defineCommand({
                 method: 'POST',
                 path: resourcePath(info.resource, info.namespace),
                 query: writeQuery(dryRun, 'kubectl-create', invocation.flags.validate),
-                body,
+                body: withoutResourceVersion(body),
               });
         resultPrinter.print(info.resource, created, 'created');
       } catch (error) {

@@ -1,5 +1,5 @@
 import { configMaps } from '@wherry/api';
-import { joinHostPort } from '@wherry/basics';
+import { joinHostPort, shellWord } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { parse } from 'yaml';
 import { parseEndpoint } from '../init/cluster-configuration.ts';
@@ -67,7 +67,7 @@ Your Wherry control plane has been initialized.
 
 To use the cluster, run:
 
-  export KUBECONFIG=${adminKubeconfig}
+  export KUBECONFIG=${shellWord(adminKubeconfig)}
 
 ${network}${controlPlane}
 To join workers, run this command as root on each:

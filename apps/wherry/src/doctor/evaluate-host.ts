@@ -1,4 +1,4 @@
-import { familyOf } from '@wherry/basics';
+import { familyOf, shellWord } from '@wherry/basics';
 import { liveRestoreRemedy } from '../runtimes/live-restore.ts';
 import { type HostProgram, installHint } from '../host/packages.ts';
 import { checkCri } from './check-cri.ts';
@@ -250,7 +250,7 @@ function checkHostname({ hostname: { name, addresses } }: HostFacts): Finding {
   return finding('hostname', addresses.length > 0, {
     found: `${name} resolves to ${addresses.join(', ')}`,
     problem: `the host name ${name} does not resolve, which delays programs such as sudo`,
-    remedy: `add it to /etc/hosts: echo '127.0.1.1 ${name}' >> /etc/hosts`,
+    remedy: `add it to /etc/hosts: printf '%s\\n' ${shellWord(`127.0.1.1 ${name}`)} >> /etc/hosts`,
   });
 }
 
@@ -268,7 +268,7 @@ function checkAddress({ node: { ip }, links }: HostFacts): Finding {
   return finding('address', !(mtu < minMtu + vxlanBytes), {
     found: `${ip} on ${name}, MTU ${Number.isNaN(mtu) ? 'unknown' : mtu}`,
     problem: `the MTU of ${name} is ${mtu}: with vxlan, pods have an MTU of ${mtu - vxlanBytes}, and ${minMtu} is the minimum`,
-    remedy: `increase the MTU (ip link set ${name} mtu 1500), or use the pod network backend host-gw`,
+    remedy: `increase the MTU (ip link set dev ${shellWord(name)} mtu 1500), or use the pod network backend host-gw`,
   });
 }
 

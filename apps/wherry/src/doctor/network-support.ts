@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { shellWord } from '@wherry/basics';
 import { Nftables, NftablesError } from '@wherry/nftables';
 import { whyIpv6IsOff } from '../host/ipv6.ts';
 import {
@@ -73,7 +74,7 @@ function evaluateModules(cluster: ClusterConfiguration, modules: NetworkSupport[
       found: present === true ? 'available' : 'cannot be detected from here',
       fatal: true,
       problem: `the kernel module ${name} is not available; it is needed for the proxy mode ${proxyModeOf(cluster)}`,
-      remedy: `load it with "modprobe ${name}", install a kernel that includes it, or use the proxy mode iptables`,
+      remedy: `load it with "modprobe ${shellWord(name)}", install a kernel that includes it, or use the proxy mode iptables`,
     }),
   );
 }

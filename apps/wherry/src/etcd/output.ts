@@ -19,8 +19,13 @@ export function printTable(
   const { output } = invocation.flags;
   if (output === 'json') return invocation.out(`${JSON.stringify(page.json, null, 4)}\n`);
   if (output !== '') throw new UsageError(`unable to match a printer suitable for the output format ${output}`);
-  const lines = [page.columns, ...page.rows].map((cells) => cells.join('\t'));
+  const lines = [page.columns, ...page.rows].map((cells) => cells.map(printableLine).join('\t'));
   invocation.out(`${alignColumns(lines.join('\n'), tableLayout)}\n`);
+}
+
+/** Returns a text as one line that cannot control a terminal. Spaces stay, because they can be part of a command. */
+export function printableLine(text: string): string {
+  return text.replaceAll(/[^\S ]+/g, ' ').replaceAll(/\p{C}/gu, (one) => `\\u{${one.codePointAt(0)?.toString(16)}}`);
 }
 
 /** Formats a size like etcdctl, such as `25 kB`. */

@@ -1,4 +1,5 @@
 import { rmSync } from 'node:fs';
+import { shellWord } from '@wherry/basics';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { stopRunningDaemons } from '../daemons/processes.ts';
 import { removeKubeletLink } from '../host/kubelet-link.ts';
@@ -61,6 +62,6 @@ export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', opt
   await step('data, certificates and logs', async () => {
     left = removeFiles(options);
   });
-  const home = options.customHome ? ` --home=${options.paths.home}` : '';
+  const home = options.customHome ? ` --home=${shellWord(options.paths.home)}` : '';
   process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));
 }

@@ -1,7 +1,7 @@
 import { humanDuration } from '@wherry/basics';
 import { alignColumns, tableLayout } from '@wherry/command-line';
 import type { Finding } from '../doctor/host-facts.ts';
-import { formatBytes } from '../etcd/output.ts';
+import { formatBytes, printableLine } from '../etcd/output.ts';
 import type { MemberHealth } from './check-store.ts';
 import type { ClusterStatus, StatusSection } from './cluster-status.ts';
 
@@ -65,7 +65,7 @@ export function formatClusterStatus({
       ? []
       : [table('CHECKS OF THIS HOST', checks, ['CHECK', 'RESULT', 'FOUND'], findingRow)]),
     ...(backups.items?.length === 0 ? [] : [backupsText(backups, ageText)]),
-    ...(outage === undefined ? [] : [`WHAT TO DO\n${outage.replace(/^/gm, '  ')}\n`]),
+    ...(outage === undefined ? [] : [`WHAT TO DO\n${outage.replace(/^.*/gm, (line) => `  ${printableLine(line)}`)}\n`]),
   ].join('\n');
 }
 
@@ -97,10 +97,9 @@ function table<T>(
   columns: readonly string[],
   rowOf: (item: T) => string[],
 ): string {
-  if (part.items === undefined) return `${title}\n  ${part.problem}\n`;
+  if (part.items === undefined) return `${title}\n  ${printableLine(part.problem)}\n`;
   if (part.items.length === 0) return `${title}\n  none\n`;
-  // Line breaks in error messages would break the table.
-  const lines = [columns, ...part.items.map(rowOf)].map((cells) => cells.map((cell) => cell.replace(/\s+/g, ' ')));
+  const lines = [columns, ...part.items.map(rowOf)].map((cells) => cells.map(printableLine));
   const text = alignColumns(lines.map((cells) => cells.join('\t')).join('\n'), tableLayout);
   return `${title}\n${text
     .split('\n')

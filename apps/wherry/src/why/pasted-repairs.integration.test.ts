@@ -67,7 +67,9 @@ const references: Record<string, (text: string) => Finding[]> = {
 describe.for(shells)('in %s', (shell) => {
   test.for(Object.entries(references))('%s stays text', async ([, find]) => {
     const edit = ['kubectl', 'edit', expect.stringMatching(/^\w+\/web$/), '-n', namespace];
-    const pasted = await paste(shell, printedRepairs(hostileTexts.flatMap((text) => find(text).slice(0, 1))), ['kubectl']);
+    const pasted = await paste(shell, printedRepairs(hostileTexts.flatMap((text) => find(text).slice(0, 1))), [
+      'kubectl',
+    ]);
     expect(pasted).toEqual({ calls: hostileTexts.map(() => edit), files: [] });
   });
 

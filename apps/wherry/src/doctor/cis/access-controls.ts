@@ -1,4 +1,5 @@
 import type { Pod, Subject } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
 import { ruleAllows, type RbacGrant, rbacGrantsOf, isEverybody, isSystemSubject } from './rbac-grants.ts';
 import { auditPolicyProblems } from './audit-policy.ts';
 import {
@@ -131,7 +132,7 @@ function wildcardRoles({ clusterRoles, roles }: ClusterObjects): ControlVerdict 
   );
   if (found.length === 0) return pass("only Kubernetes' own roles have wildcards");
   const names = found.map(({ metadata: { name, namespace } }) =>
-    namespace === undefined ? `clusterrole/${name}` : `role/${name} -n ${namespace}`,
+    namespace === undefined ? shellWord(`clusterrole/${name}`) : `${shellWord(`role/${name}`)} -n ${namespace}`,
   );
   return fail(`"*" allows more than a list of names: ${listNames(names)}`, `kubectl edit ${names[0]}`);
 }

@@ -63,7 +63,8 @@ function anonymousRequests(): ControlCheck {
     if (more.length === 0) return pass('they can only read the health, the version and the address of the cluster');
     return fail(
       `anonymous users have more permissions than they need: ${more.join(', ')}`,
-      `kubectl delete ${more.join(' ')}`,
+      // In one command, the last namespace would apply to all bindings.
+      more.map((binding) => `kubectl delete ${binding}`).join(' && '),
     );
   };
 }

@@ -1,3 +1,4 @@
+import { shellWord } from '@wherry/basics';
 import { authenticationControls, permissionControls } from './access-controls.ts';
 import { apiserverControls } from './apiserver-controls.ts';
 import type { CisControl, ControlVerdict } from './control.ts';
@@ -31,7 +32,7 @@ export function runCisBenchmark(facts: CisFacts, home: string | undefined): Cont
     const verdict = check(facts);
     if (verdict.status !== 'fail' || home === undefined || !verdict.remedy.startsWith('wherry '))
       return { id, title, ...verdict };
-    return { id, title, ...verdict, remedy: `${verdict.remedy} --home=${home}` };
+    return { id, title, ...verdict, remedy: `${verdict.remedy} --home=${shellWord(home)}` };
   });
 }
 

@@ -1,3 +1,4 @@
+import { shellWord } from '@wherry/basics';
 import { daemonNotRunning } from './flag-check.ts';
 import {
   type ControlCheck,
@@ -106,7 +107,7 @@ function modeCheck(select: Select, most: number): ControlCheck {
     if (wrong.length === 0) return pass(`${describe(found)}: ${octal(most)} or stricter`);
     return fail(
       wrong.map(({ path, mode }) => `${path} has mode ${octal(mode)}`).join(', '),
-      `chmod ${octal(most)} ${wrong.map(({ path }) => path).join(' ')}`,
+      `chmod ${octal(most)} ${wrong.map(({ path }) => shellWord(path)).join(' ')}`,
     );
   };
 }
@@ -120,7 +121,7 @@ function ownerCheck(select: Select): ControlCheck {
     if (wrong.length === 0) return pass(`${describe(found)}: root:root`);
     return fail(
       wrong.map(({ path, uid, gid }) => `${path} belongs to ${uid}:${gid}`).join(', '),
-      `chown root:root ${wrong.map(({ path }) => path).join(' ')}`,
+      `chown root:root ${wrong.map(({ path }) => shellWord(path)).join(' ')}`,
     );
   };
 }

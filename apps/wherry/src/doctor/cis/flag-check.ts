@@ -1,3 +1,4 @@
+import { shellWord } from '@wherry/basics';
 import type { DaemonName } from '../../settings/extra-args.ts';
 import { type ControlCheck, fail, notApplicable, pass } from './control.ts';
 import type { CisFacts, DaemonFacts } from './facts.ts';
@@ -33,7 +34,9 @@ export function flagCheck(rule: FlagRule): ControlCheck {
     const better = typeof wanted === 'string' ? wanted : wanted(value);
     return fail(
       value === '' ? `${daemon} runs without --${flag}` : `${daemon} runs with --${flag}=${value}`,
-      better === '' ? `wherry settings unset ${daemon}.${flag}` : `wherry settings set ${daemon}.${flag}=${better}`,
+      better === ''
+        ? `wherry settings unset ${daemon}.${flag}`
+        : `wherry settings set ${shellWord(`${daemon}.${flag}=${better}`)}`,
     );
   };
 }

@@ -1,4 +1,5 @@
 import type { PolicyRule, RoleRef, Subject } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
 import type { ClusterObjects } from './facts.ts';
 
 /** Permissions that a binding gives to its subjects. */
@@ -22,14 +23,14 @@ export function rbacGrantsOf(objects: ClusterObjects): RbacGrant[] {
   };
   return [
     ...clusterRoleBindings.map(({ metadata, roleRef, subjects = [] }) => ({
-      binding: `clusterrolebinding/${metadata.name}`,
+      binding: shellWord(`clusterrolebinding/${metadata.name}`),
       namespace: undefined,
       role: roleRef.name,
       subjects,
       rules: rulesOf(roleRef),
     })),
     ...roleBindings.map(({ metadata, roleRef, subjects = [] }) => ({
-      binding: `rolebinding/${metadata.name} -n ${metadata.namespace}`,
+      binding: `${shellWord(`rolebinding/${metadata.name}`)} -n ${metadata.namespace}`,
       namespace: metadata.namespace,
       role: roleRef.name,
       subjects,

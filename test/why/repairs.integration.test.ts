@@ -93,6 +93,12 @@ describe('a repair loses nothing', { timeout: 240_000 }, () => {
     expect(await run('get pods -o name')).toMatch(/^pod\/p\npod\/p-\w+\n$/);
   });
 
+  test('a missing claim is created', async () => {
+    const { repair, reaches } = await setUp('no-claim', [web(withClaim('data'))]);
+    await repair('MissingClaim');
+    await reaches('deployment/web', '.status.readyReplicas', '1');
+  });
+
   test('a claim gets a class that exists, but is not replaced once it has a volume', async () => {
     const objects = [claim('data', { storageClassName: 'absent' }), web(withClaim('data'))];
     const { advice, reaches } = await setUp('claim', objects);
@@ -122,6 +128,17 @@ describe('a repair loses nothing', { timeout: 240_000 }, () => {
     expect(await run(`create -f ${saved('.yaml')} -o jsonpath={.data.a}`)).toBe('b');
   });
 
+  test('a binding gets the role that exists', async () => {
+    const { run, saved } = await setUp('binding', []);
+    await run('create rolebinding ann --clusterrole=veiw --user=ann');
+    const ask = () => commands.why('binding', ['--as=ann', 'get', 'pods']);
+    const [save = '', , replace = ''] = (await ask())[0]!.repair.split('\n');
+    await commands.repair('binding', save);
+    writeFileSync(saved('.yaml'), readFileSync(saved('.yaml'), 'utf8').replace('veiw', 'view'));
+    await commands.repair('binding', replace);
+    await commands.eventually(async () => expect(await ask()).toEqual([]));
+  });
+
   test('a node keeps a label that a selector has misspelled', async () => {
     const { run, repair, reaches } = await setUp('label', [
       web({ pod: { nodeSelector: { 'kubernetes.io/os': 'linus' } } }),
@@ -145,6 +162,12 @@ describe('a repair of resources', { timeout: 240_000 }, () => {
       rules: [quota({ memory: '256Mi' })],
       before: [{ limits: { memory: '96Mi' } }, {}],
       after: [{ limits: { memory: '96Mi' } }, { requests: { memory: '32Mi' } }],
+    },
+    {
+      name: 'divides a small quota',
+      rules: [quota({ 'limits.cpu': '20m' })],
+      before: [{}, { requests: { cpu: '7m' } }],
+      after: [{ limits: { cpu: '3m' } }, { requests: { cpu: '7m' }, limits: { cpu: '7m' } }],
     },
     {
       name: 'satisfies two quotas',

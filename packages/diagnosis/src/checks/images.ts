@@ -21,8 +21,8 @@ const problems: readonly (readonly [pattern: RegExp, reason: string, words: stri
   ],
   [/not found|unknown|404/i, 'ImageNotFound', 'does not exist in its registry'],
 ];
-/** Each host of Wherry builds these images itself. */
-const addOnImage = /^wherry\/(cluster-dns|metrics-server|cloud-controller-manager|dashboard):1$/;
+/** Each host of Wherry builds these images itself. `wherry up` gives them other tags than `init`. */
+const addOnImage = /^wherry\/(cluster-dns|metrics-server|cloud-controller-manager|dashboard):/;
 const waitingReasons = new Set(['ErrImagePull', 'ImagePullBackOff', 'ErrImageNeverPull', 'InvalidImageName']);
 
 export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
@@ -36,7 +36,8 @@ export function* checkImages(view: ClusterView, pod: Pod): Iterable<Fault> {
     const searched = `${state} ${detail.replaceAll(image, '')}`;
     const [, reason = 'ImagePull', words = 'cannot be pulled'] = problems.find(([one]) => one.test(searched)) ?? [];
     const top = view.topOf(pod);
-    const isLost = reason === 'ImageNotOnNode' && addOnImage.test(image);
+    const isDemo = image === 'wherry/demo:1' && pod.metadata.labels?.['app'] === 'demo';
+    const isLost = reason === 'ImageNotOnNode' && (isDemo || addOnImage.test(image));
     const change = reason === 'RegistryLogin' ? loginCommands(view, pod) : imageCommands(view, pod, name);
     const restore = `${note(`As root on the node ${pod.spec.nodeName}, build the image again:`)}\nwherry maintain`;
     yield faultOf(pod, {

@@ -27,7 +27,7 @@ export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
             reason: 'WebhookFails',
             cause: `the apiserver cannot call the webhook ${webhookName}.`,
             repair: webhook
-              ? webhookRepair(webhook)
+              ? `# Check the server of the webhook. To admit the requests unchecked instead:\n${webhookRepair(webhook)}`
               : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations'),
           };
     if (found === undefined) continue;

@@ -9,7 +9,7 @@ import { recreateCommands } from './recreate.ts';
 const mebibyte = 2 ** 20;
 /** A missing amount is `usual` if there is room. With less than `least`, few programs would start. */
 const choices = [
-  { resource: 'cpu', usual: 100, least: 10, step: 1 },
+  { resource: 'cpu', usual: 100, least: 1, step: 1 },
   { resource: 'memory', usual: 128 * mebibyte, least: 16 * mebibyte, step: mebibyte },
 ] as const;
 /** Limits come first, because a limit is also the default of the request. */
@@ -71,7 +71,7 @@ function shareRoom(
   let left = room;
   for (const [index, container] of containers.toSorted((a, b) => requestOf(b) - requestOf(a)).entries()) {
     const share = Math.floor(left / (containers.length - index) / step) * step;
-    const wanted = share < least ? usual : Math.min(share, usual);
+    const wanted = share < Math.min(least, requestOf(container) || least) ? usual : Math.min(share, usual);
     const amount =
       field === 'limits'
         ? Math.max(requestOf(container), Math.min(wanted, allowance.maxLimit(spec, container, resource)), step)

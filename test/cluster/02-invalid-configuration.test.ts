@@ -1,5 +1,6 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from './host.ts';
 import { type Hosts, startHosts } from './hosts.ts';
@@ -12,7 +13,7 @@ let joinLine: string[];
 beforeAll(async () => {
   hosts = await startHosts(2);
   [first, worker] = hosts.all as [Host, Host];
-  joinLine = [...joinLines(await first.wherryOk(['init', ...first.flags])).worker, ...worker.flags];
+  joinLine = [...joinLines(await first.wherryOk(['init', ...first.flags, '--upload-certs'])).worker, ...worker.flags];
   await worker.wherryOk(joinLine);
 });
 afterAll(() => hosts?.[Symbol.asyncDispose]());
@@ -26,6 +27,16 @@ async function expectRefusal(host: Host, args: string[], message: string): Promi
   const before = await processes();
   expect(await host.wherry(args), args[0]).toMatchObject({ code: 1, stderr: expect.stringContaining(message) });
   expect(await processes(), args[0]).toEqual(before);
+}
+
+/** Replaces a certificate of the apiserver with one that `wherry maintain` renews. */
+async function makeCertificateDue({ home }: Host): Promise<void> {
+  const path = (name: string): string => join(home, 'pki', `front-proxy-${name}`);
+  const ca = { cert: readFileSync(path('ca.crt'), 'utf8'), key: readFileSync(path('ca.key'), 'utf8') };
+  const now = new Date(Date.now() - 350 * 86_400_000);
+  const { cert, key } = await issue(ca, { commonName: 'front-proxy-client', usages: ['client'], now });
+  writeFileSync(path('client.crt'), cert);
+  writeFileSync(path('client.key'), key);
 }
 
 test('no command stops the daemons of a control plane whose encryption key was replaced', async () => {
@@ -46,6 +57,8 @@ test('no command stops the daemons of a control plane whose encryption key was r
     'certs renew apiserver --restart',
   ];
   for (const command of commands) await expectRefusal(first, command.split(' '), 'needs the aesgcm key "one"');
+  await makeCertificateDue(first);
+  await expectRefusal(first, ['maintain'], 'needs the aesgcm key "one"');
   writeKey('a');
   await first.wherryOk(['restart']);
   await first.kubectl(['get', 'secret', 'precious']);

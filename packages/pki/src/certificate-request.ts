@@ -1,7 +1,8 @@
 import 'reflect-metadata';
 import { createPrivateKey, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
-import { type KeyPair, ipName, toPem, randomSerialNumber } from './certificate.ts';
+import { parseIp } from '@wherry/basics';
+import { type KeyPair, distinguishedName, ipName, nameOf, toPem, randomSerialNumber } from './certificate.ts';
 
 /** Content of a PKCS #10 certificate request. */
 export interface CertificateRequest {
@@ -25,6 +26,11 @@ export interface SignOptions {
 const maxRequestBytes = 64 * 1024;
 const wrongBlock = 'PEM block type must be CERTIFICATE REQUEST';
 const subjectAlternativeNameOid = '2.5.29.17';
+/** The attributes of a subject that upstream signs, in its order. The numbers are street and postal code. */
+const repeatedAttributes = ['C', 'ST', 'L', '2.5.4.9', '2.5.4.17', 'O', 'OU'];
+/** Only the last common name and the last serial number are signed. */
+const singleAttributes = ['CN', '2.5.4.5'];
+const signedNameTypes: readonly x509.GeneralNameType[] = ['dns', 'ip', 'email', 'url'];
 
 const { KeyUsageFlags, ExtendedKeyUsage } = x509;
 const keyUsages: Readonly<Record<string, number>> = {
@@ -61,7 +67,7 @@ const extendedUsages: Readonly<Record<string, string>> = {
  */
 export async function readCertificateRequest(text: string): Promise<CertificateRequest> {
   const request = await parseRequest(text);
-  const attributes = request.subjectName;
+  const attributes = subjectOf(request);
   const names = alternativeNames(request);
   const valuesOfType = (type: x509.GeneralNameType) =>
     names.filter((name) => name.type === type).map(({ value }) => value);
@@ -79,14 +85,18 @@ export async function readCertificateRequest(text: string): Promise<CertificateR
 export async function certificateRequestError(text: string): Promise<string | undefined> {
   if (/-----BEGIN ([A-Z ]+)-----/.exec(text)?.[1] !== 'CERTIFICATE REQUEST') return wrongBlock;
   try {
-    await parseRequest(text);
+    await readCertificateRequest(text);
     return undefined;
   } catch (error) {
     return `x509: ${(error as Error).message}`;
   }
 }
 
-/** Signs a certificate with the subject, names and key of the request. Other extensions are ignored. @returns PEM */
+/**
+ * Signs a certificate for the key of a request, with the identity that `readCertificateRequest` returns. Other kinds of
+ * names and other extensions are ignored.
+ * @returns PEM
+ */
 export async function signCertificateRequest(ca: KeyPair, text: string, options: SignOptions): Promise<string> {
   const request = await parseRequest(text);
   const authority = new x509.X509Certificate(ca.cert);
@@ -101,7 +111,7 @@ export async function signCertificateRequest(ca: KeyPair, text: string, options:
   const certificate = await x509.X509CertificateGenerator.create(
     {
       serialNumber: randomSerialNumber(),
-      subject: request.subjectName,
+      subject: subjectOf(request),
       issuer: authority.subjectName,
       publicKey: request.publicKey,
       signingKey,
@@ -136,7 +146,7 @@ export async function createCertificateRequest(
   ];
   const request = await x509.Pkcs10CertificateRequestGenerator.create(
     {
-      name: [...(subject.organizations ?? []).map((name) => ({ O: [name] })), { CN: [subject.commonName] }],
+      name: distinguishedName(subject.commonName, subject.organizations),
       keys,
       signingAlgorithm: { ...algorithm, hash: 'SHA-256' },
       extensions: alternative.length === 0 ? [] : [new x509.SubjectAlternativeNameExtension(alternative)],
@@ -150,6 +160,9 @@ export async function createCertificateRequest(
 
 async function parseRequest(text: string): Promise<x509.Pkcs10CertificateRequest> {
   if (text.length > maxRequestBytes) throw new Error('the certificate request is too large');
+  // Parsers skip different malformed blocks, so an approver could see another request than the signer.
+  if (text.split(/BEGIN (?:NEW )?CERTIFICATE REQUEST/).length > 2)
+    throw new Error('the text contains more than one certificate request');
   const block =
     /-----BEGIN (?:NEW )?CERTIFICATE REQUEST-----([A-Za-z0-9+/=\s]+)-----END (?:NEW )?CERTIFICATE REQUEST-----/.exec(
       text,
@@ -160,9 +173,24 @@ async function parseRequest(text: string): Promise<x509.Pkcs10CertificateRequest
   return request;
 }
 
+/** Encodes the subject again from its decoded values, because another parser may read the original bytes differently. */
+function subjectOf({ subjectName }: x509.Pkcs10CertificateRequest): x509.Name {
+  const attributesOf = (type: string) => subjectName.getField(type).map((value) => [type, value] as const);
+  return nameOf([
+    ...repeatedAttributes.flatMap(attributesOf),
+    ...singleAttributes.flatMap((type) => attributesOf(type).slice(-1)),
+  ]);
+}
+
 function alternativeNames(request: x509.Pkcs10CertificateRequest): readonly x509.GeneralName[] {
   const extension = request.extensions.find(({ type }) => type === subjectAlternativeNameOid);
-  return extension instanceof x509.SubjectAlternativeNameExtension ? extension.names.items : [];
+  if (!(extension instanceof x509.SubjectAlternativeNameExtension)) return [];
+  const names = extension.names.items.filter(({ type }) => signedNameTypes.includes(type));
+  for (const { type, value } of names) {
+    const isValid = type === 'ip' ? parseIp(value) !== undefined : /^[ -~]*$/.test(value);
+    if (!isValid) throw new Error(`subjectAltName ${JSON.stringify(value)} is malformed`);
+  }
+  return names;
 }
 
 function lookUp<T>(table: Readonly<Record<string, T>>, key: string): T | undefined {

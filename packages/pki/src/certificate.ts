@@ -159,8 +159,15 @@ async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
     .toString();
 }
 
-function distinguishedName(commonName: string, organizations: string[] = []): x509.JsonName {
-  return [...organizations.map((name) => ({ O: [name] })), { CN: [commonName] }];
+export function distinguishedName(commonName: string, organizations: readonly string[] = []): x509.Name {
+  return nameOf([...organizations.map((name) => ['O', name] as const), ['CN', commonName]]);
+}
+
+/** Each value gets an explicit type. In a plain string, the library interprets quotes, backslashes and a leading #. */
+export function nameOf(attributes: readonly (readonly [type: string, value: string])[]): x509.Name {
+  const typed = (text: string) =>
+    x509.Name.isPrintableString(text) ? { printableString: text } : { utf8String: text };
+  return new x509.Name(attributes.map(([type, value]) => ({ [type]: [typed(value)] })));
 }
 
 /** Creates a random serial number. RFC 5280 requires a positive number of at most 20 octets. */

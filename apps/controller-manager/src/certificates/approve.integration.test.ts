@@ -173,3 +173,14 @@ test('a certificate for an apiserver’s address is approved only for a node wit
   await label(client);
   await approved(asked[0]!);
 });
+
+test('a worker gets no certificate for an extra name or address of the apiserver', async () => {
+  const data = { ClusterConfiguration: 'apiServer: { certSANs: [Public, 192.0.2.31] }' };
+  await cluster.client
+    .resource(configMaps)
+    .create({ metadata: { name: 'wherry-config', namespace: 'kube-system' }, data });
+  await register('public', '192.0.2.30');
+  await register('s9', '192.0.2.31');
+  await notApproved([await ask(serving('public', [])), await ask(serving('s9', ['192.0.2.31']))]);
+  await approved(await ask(serving('s9', [])));
+});

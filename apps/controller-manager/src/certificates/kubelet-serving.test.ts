@@ -181,3 +181,9 @@ test('a new control plane has ten minutes to get its label before its request ca
   expect(planAfter(10, true).events).toMatchObject([{ reason: 'NotAutoApproved' }]);
   expect(planAfter(0, false).events).toMatchObject([{ reason: 'NotAutoApproved' }]);
 });
+
+test.for(['n1..', 'n1.x, DNS:localhost', 'n1.x/y'])('the malformed DNS name %j is refused', (name) => {
+  expect(refusal({ node: node('n1', [name]), request: { dnsNames: [name], ipAddresses: [] } })).toContain(
+    'is malformed',
+  );
+});

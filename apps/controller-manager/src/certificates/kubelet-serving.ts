@@ -51,6 +51,8 @@ export function kubeletServingRefusal(facts: KubeletServingFacts): string | unde
     if (facts.apiservers.has(address) && !isControlPlane)
       return `subjectAltName ${shown} is an address of the apiserver`;
   }
+  const invalid = request.dnsNames.find((dns) => !/^[\w-]+(\.[\w-]+)*\.?$/.test(dns));
+  if (invalid !== undefined) return `DNS subjectAltName ${JSON.stringify(invalid)} is malformed`;
   const foreign = request.dnsNames.map(canonicalAddress).find((dns) => dns !== name && !dns.startsWith(`${name}.`));
   if (foreign === undefined) return undefined;
   return `DNS subjectAltName ${JSON.stringify(foreign)} is not the name of node ${JSON.stringify(name)}`;

@@ -36,13 +36,14 @@ export async function readKubeletServingFacts(
 
 /**
  * Returns the addresses of the apiserver: those of the Service default/kubernetes, of its endpoints, and in the
- * ConfigMap cluster-info.
+ * ConfigMaps cluster-info and wherry-config.
  */
 async function apiserverAddresses(live: LiveReader): Promise<ReadonlySet<string>> {
-  const [service, backends, info] = await Promise.all([
+  const [service, backends, info, configuration] = await Promise.all([
     live.get(services, 'default', 'kubernetes'),
     live.get(endpoints, 'default', 'kubernetes'),
     live.get(configMaps, 'kube-public', 'cluster-info'),
+    live.get(configMaps, 'kube-system', 'wherry-config'),
   ]);
   const { clusterIP, clusterIPs = [] } = service?.spec ?? {};
   const addresses = [
@@ -50,8 +51,18 @@ async function apiserverAddresses(live: LiveReader): Promise<ReadonlySet<string>
     ...(clusterIPs ?? []),
     ...(backends?.subsets ?? []).flatMap(({ addresses: list = [] }) => (list ?? []).map(({ ip }) => ip)),
     ...announcedHosts(info),
+    ...(await extraNames(configuration)),
   ];
   return new Set(addresses.map(canonicalAddress));
+}
+
+/** Returns the names and addresses that the owner has added to the certificate of the apiserver. */
+async function extraNames(configuration: ConfigMap | undefined): Promise<string[]> {
+  const text = configuration?.data?.['ClusterConfiguration'];
+  if (text === undefined) return [];
+  const { manifestDocuments } = await import('@wherry/client/manifests');
+  const [cluster] = manifestDocuments(text, (reason) => new Error(`ConfigMap kube-system/wherry-config: ${reason}`));
+  return (cluster as { apiServer?: { certSANs?: string[] } } | undefined)?.apiServer?.certSANs ?? [];
 }
 
 function announcedHosts(info: ConfigMap | undefined): string[] {

@@ -1,6 +1,8 @@
 import {
   certificateSigningRequests,
   persistentVolumeClaims,
+  pods,
+  resourceSlices,
   serviceAccounts,
   type Pod,
   type Resource,
@@ -23,6 +25,11 @@ const signingRequest =
 const objects = new Map<string, KubeObject>();
 const registry = {
   served: { get: (id: string) => ({ cache: { get: (key: string) => ({ object: objects.get(`${id}/${key}`) }) } }) },
+  authorizer: {
+    authorize: (_: unknown, { verb, resource, namespace, name }: Record<string, string>) => ({
+      allowed: `${verb} ${resource} ${namespace}/${name}` === 'request-serviceaccounts-token-audience granted a/x',
+    }),
+  },
 } as unknown as ServerRegistry;
 
 /** Returns the error for a request from the kubelet of `node`, or undefined if the request is allowed. */
@@ -85,8 +92,11 @@ test('a kubelet gets tokens only for its own pods and for the audiences in their
   expect(await ask('n1', ['vault'], { ...bound, uid: 'old' })).toContain('does not match the UID in record');
   expect(await ask('n2', ['vault'], bound)).toBe('node requested token bound to a pod scheduled on a different node');
   expect(await ask('n1', ['vault', 'other'], bound)).toBe('node may only request 0 or 1 audiences');
-  expect(await ask('n1', ['other'], bound)).toBe('audience "other" not found in pod spec volume');
-  expect(await ask('n1', [], bound)).toBe('audience "" not found in pod spec volume');
+  expect(await ask('n1', ['other'], bound)).toBe(
+    'audience "other" not found in pod spec volume, system:node:n1 is not authorized to request tokens for this audience',
+  );
+  expect(await ask('n1', ['granted'], bound)).toBeUndefined();
+  expect(await ask('n1', [], bound)).toContain('audience "" not found in pod spec volume');
   expect(await ask('n1', ['vault'], { ...bound, name: 'gone' })).toBe('pods "gone" not found');
 });
 
@@ -123,4 +133,45 @@ test('a node user without a node name is rejected', async () => {
   expect(await refusalOf('', serviceAccounts as Resource, {})).toBe(
     'could not determine node from user "system:node:"',
   );
+});
+
+test.for([
+  ['extendedResourceClaimStatus', (resourceClaimName: string) => ({ resourceClaimName, requestMappings: [] })],
+  ['nodeAllocatableResourceClaimStatuses', (resourceClaimName: string) => [{ resourceClaimName }]],
+  ['resourceClaimStatuses', (resourceClaimName: string) => [{ name: 'c', resourceClaimName }]],
+] as const)('a kubelet cannot set, change or remove %s', async ([field, valueOf]) => {
+  const pod = (claim?: string): Pod => ({
+    metadata: { name: 'x' },
+    spec: { nodeName: 'n1', containers: [] },
+    status: { [field]: claim && valueOf(claim) },
+  });
+  const ask = (old: Pod, object: Pod) =>
+    refusalOf('n1', pods as Resource, { operation: 'UPDATE', subresource: 'status', old, object });
+  expect(await ask(pod('a'), pod('a'))).toBeUndefined();
+  for (const [before, after] of [
+    [undefined, 'a'],
+    ['a', 'b'],
+    ['a', undefined],
+  ])
+    expect(await ask(pod(before), pod(after))).toMatch(/^node "n1" cannot update .*resource claim/);
+});
+
+test('a mirror pod cannot have the token of a service account', async () => {
+  objects.set('/v1/nodes/n1', { metadata: { name: 'n1', uid: 'u' } });
+  const ownerReferences = [{ apiVersion: 'v1', kind: 'Node', name: 'n1', uid: 'u', controller: true }];
+  const volumes = [{ name: 't', projected: { sources: [{ serviceAccountToken: { path: 't' } }] } }];
+  const object: Pod = {
+    metadata: { name: 'x', annotations: { 'kubernetes.io/config.mirror': 'hash' }, ownerReferences },
+    spec: { nodeName: 'n1', containers: [], volumes },
+  };
+  expect(await refusalOf('n1', pods as Resource, { object })).toBe(
+    'node "n1" can not create pods that reference serviceaccounts (via projected volumes)',
+  );
+});
+
+test('a kubelet can delete only the ResourceSlices of its node', async () => {
+  const old = { metadata: { name: 'x' }, spec: { nodeName: 'n1' } };
+  const ask = (node: string) => refusalOf(node, resourceSlices as Resource, { operation: 'DELETE', old });
+  expect(await ask('n1')).toBeUndefined();
+  expect(await ask('n2')).toBe('can only delete ResourceSlice with the same NodeName as the requesting node');
 });

@@ -10,11 +10,12 @@ import {
   type TokenRequest,
 } from '@wherry/api';
 import { deepEqual, forbidden, notFound, type KubeObject } from '@wherry/apimachinery';
+import { resourceAttributes } from '../../access/authorization/authorizer.ts';
 import { kubeletNodeName } from '../../access/authorization/node/node-authorizer.ts';
 import { namesReferencedByPod } from '../../access/authorization/node/pod-references.ts';
 import { groupResource } from '../../registry/object-meta.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
-import type { AdmissionPlugin, AdmissionRequest } from '../plugin.ts';
+import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
 
 const mirror = 'kubernetes.io/config.mirror';
 const leases = 'kube-node-lease';
@@ -23,7 +24,7 @@ const kubeletSigners = new Set(['kubernetes.io/kubelet-serving', 'kubernetes.io/
 /** A request of a kubelet. `node` is the node name of the kubelet, and `refuse` throws a 403 error. */
 interface NodeRequest extends AdmissionRequest {
   node: string;
-  registry: Registry;
+  registry: ServerRegistry;
   refuse(why: string): never;
 }
 
@@ -106,18 +107,19 @@ function admitNewPod({ object, node, registry, refuse }: NodeRequest): void {
 function admitReferences(pod: Pod, refuse: (what: string) => never): void {
   const { secrets, configMaps } = namesReferencedByPod(pod);
   const { spec } = pod;
-  if ((spec.serviceAccountName ?? '') !== '') refuse('a service account');
+  if ((spec.serviceAccountName ?? '') !== '') refuse('serviceaccounts');
   if (secrets.size > 0) refuse('secrets');
   if (configMaps.size > 0) refuse('configmaps');
   for (const volume of spec.volumes ?? []) {
+    if (volume.projected?.sources?.some((source) => source.serviceAccountToken !== undefined))
+      refuse('serviceaccounts (via projected volumes)');
     if (volume.projected?.sources?.some((source) => source.clusterTrustBundle !== undefined))
       refuse('clustertrustbundles');
     if (volume.projected?.sources?.some((source) => source.podCertificate !== undefined)) refuse('podcertificates');
-    if (volume.csi !== undefined) refuse('csidrivers');
-    if (volume.glusterfs !== undefined) refuse('endpoints');
-  }
-  for (const volume of spec.volumes ?? []) {
-    if (volume.persistentVolumeClaim !== undefined || volume.ephemeral !== undefined) refuse('persistentvolumeclaims');
+    if (volume.csi !== undefined) refuse('csidrivers (via CSI volumes)');
+    if (volume.glusterfs !== undefined) refuse('endpoints (via glusterFS volumes)');
+    if (volume.persistentVolumeClaim !== undefined) refuse('persistentvolumeclaims');
+    if (volume.ephemeral !== undefined) refuse('persistentvolumeclaims (via ephemeral volumes)');
   }
   if ((spec.resourceClaims?.length ?? 0) > 0) refuse('resourceclaims');
 }
@@ -132,6 +134,12 @@ function admitPodStatus({ operation, node, refuse, ...request }: NodeRequest): v
     refuse(`node ${quote(node)} cannot update labels through pod status`);
   if (!deepEqual(old.status?.resourceClaimStatuses ?? [], pod.status?.resourceClaimStatuses ?? []))
     refuse(`node ${quote(node)} cannot update resource claim statues`);
+  if (!deepEqual(old.status?.extendedResourceClaimStatus, pod.status?.extendedResourceClaimStatus))
+    refuse(`node ${quote(node)} cannot update extended resource claim status`);
+  // Only a scheduler writes this field. Upstream has no such rule.
+  const allocatableClaims = ({ status }: Pod) => status?.nodeAllocatableResourceClaimStatuses ?? [];
+  if (!deepEqual(allocatableClaims(old), allocatableClaims(pod)))
+    refuse(`node ${quote(node)} cannot update node allocatable resource claim statuses`);
 }
 
 function admitNode({ operation, node, refuse, ...request }: NodeRequest): void {
@@ -189,7 +197,8 @@ function admitCsiNode({ operation, node, name, object, refuse }: NodeRequest): v
   if (own !== node) refuse('can only access CSINode with the same name as the requesting node');
 }
 
-function admitToken({ operation, subresource, namespace, node, registry, refuse, ...request }: NodeRequest): void {
+async function admitToken(request: NodeRequest): Promise<void> {
+  const { operation, subresource, namespace, name, user, node, registry, refuse } = request;
   if (operation !== 'CREATE' || subresource !== 'token') return;
   const { boundObjectRef: bound, audiences = [] } = (request.object as unknown as TokenRequest).spec;
   if (bound === undefined || bound.apiVersion !== 'v1' || bound.kind !== 'Pod' || (bound.name ?? '') === '') {
@@ -205,7 +214,12 @@ function admitToken({ operation, subresource, namespace, node, registry, refuse,
   if (pod.spec.nodeName !== node) refuse('node requested token bound to a pod scheduled on a different node');
   if (audiences.length > 1) refuse('node may only request 0 or 1 audiences');
   const audience = audiences[0] ?? '';
-  if (!wantsAudience(pod, audience, registry)) refuse(`audience ${quote(audience)} not found in pod spec volume`);
+  if (wantsAudience(pod, audience, registry)) return;
+  const permission = { verb: 'request-serviceaccounts-token-audience', resource: audience, namespace, name };
+  if ((await registry.authorizer.authorize(user, resourceAttributes(permission))).allowed) return;
+  refuse(
+    `audience ${quote(audience)} not found in pod spec volume, ${user.name} is not authorized to request tokens for this audience`,
+  );
 }
 
 /**
@@ -237,10 +251,10 @@ function driverOf(claim: string, registry: Registry): string | undefined {
   return volume?.spec?.csi?.driver;
 }
 
-function admitSlice({ operation, object, node, refuse }: NodeRequest): void {
-  if (operation !== 'CREATE') return;
-  if ((object as ResourceSlice).spec.nodeName !== node)
-    refuse('can only create ResourceSlice with the same NodeName as the requesting node');
+function admitSlice({ operation, object, old, node, refuse }: NodeRequest): void {
+  if (operation !== 'CREATE' && operation !== 'DELETE') return;
+  if (((old ?? object) as ResourceSlice).spec.nodeName !== node)
+    refuse(`can only ${operation.toLowerCase()} ResourceSlice with the same NodeName as the requesting node`);
 }
 
 async function admitSigningRequest({ operation, subresource, node, refuse, ...request }: NodeRequest): Promise<void> {

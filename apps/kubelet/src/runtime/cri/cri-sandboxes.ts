@@ -4,6 +4,7 @@ import {
   type CriListedSandbox,
   type CriSandboxConfig,
   ignoreNotFound,
+  inspectImage,
   loadImages,
   toLayer,
   writeImageArchive,
@@ -23,6 +24,14 @@ interface SandboxOptions {
   readonly podLogsDir: string;
   readonly log: Logger;
 }
+
+/**
+ * The error of containerd for a sandbox image that it cannot pull. Versions 2.0 to 2.2 begin with the id of the sandbox,
+ * and 2.3 reports only the pull. The pattern must match from the first character, because other errors quote text of the
+ * pod. containerd 2 does not report the name of the image in its status.
+ */
+const missingImageError =
+  /^(?:rpc error: code = \w+ desc = )?(?:(?:failed to start sandbox "\w+": )?failed to get sandbox|failed to pull) image "([^"@]+)": /;
 
 /**
  * The sandboxes of a CRI runtime. CRI removes a sandbox together with its containers, but the kubelet needs their logs
@@ -144,16 +153,17 @@ export class CriSandboxes {
    * needs no registry. Throws the error again if it has another cause.
    */
   async #replaceMissingImage(error: Error): Promise<void> {
-    const name = /failed to get sandbox image "([^"@]+)"/.exec(error.message)?.[1];
+    const name = missingImageError.exec(error.message)?.[1];
     if (name === undefined) throw error;
-    const load = (): Promise<unknown> => {
+    const load = async (): Promise<void> => {
       this.#options.log.warn(
         { image: name, err: error },
-        'sandbox image not pulled, so the built-in one gets its name',
+        'sandbox image not pulled, so the built-in one is used if it is missing',
       );
+      if ((await inspectImage(this.#cri, name)) !== undefined) return;
       const configuration = { Entrypoint: ['/pause'], Labels: { [containerLabels.ours]: 'true' } };
       const image = { names: [name], configuration, layers: [toLayer(createPauseLayer())] };
-      return loadImages(this.#cri, writeImageArchive([image]));
+      await loadImages(this.#cri, writeImageArchive([image]));
     };
     this.#loadingPause ??= load().finally(() => {
       this.#loadingPause = undefined;

@@ -101,7 +101,7 @@ test('init containers run one after another, and sidecars end with the app conta
   expect(timeline(podOf({ initContainers, restartPolicy: 'Never' }), { containers })).toEqual([
     '+0 Pending first: exit 0 ready side: running ready second: running app: PodInitializing',
     '+3 Running first: exit 0 ready side: running ready second: exit 0 ready app: running ready',
-    '+4 Succeeded first: exit 0 side: exit 0 second: exit 0 app: exit 0',
+    '+4 Succeeded first: exit 0 ready side: exit 0 second: exit 0 ready app: exit 0',
     'over',
   ]);
 });
@@ -173,3 +173,18 @@ function statusRunning(name: string): ContainerStatus {
     state: { running: { startedAt: formatTime(startMs - 1000) } },
   };
 }
+
+test.each([
+  ['Succeeded', ['true', 'true', 'true'], [true, true, false], undefined],
+  ['Failed', ['true', 'true', 'false'], [true, true, false], undefined],
+  ['Failed', ['true', 'false', 'true'], [true, false, false], 'containers with incomplete status: [c1]'],
+])('completed init containers stay ready in a pod that has %s with %j', (phase, programs, ready, message) => {
+  const all = programs.map((program, index) => ({ name: `c${index}`, image: 'app:1', command: [program] }));
+  const pod = podOf({ restartPolicy: 'Never', initContainers: all.slice(0, 2), containers: all.slice(2) });
+  const simulated = new SimulatedPod(pod, { ...host, objects: {} as PodHost['objects'] }, startMs);
+  const statuses = [0, 1, 2, 3, 4, 5].map((minute) => simulated.sync(pod, {}, startMs + minute * 60_000).status);
+  const { initContainerStatuses = [], containerStatuses = [], ...status } = statuses.at(-1)!;
+  expect(status.phase).toBe(phase);
+  expect([...initContainerStatuses, ...containerStatuses].map((one) => one.ready)).toEqual(ready);
+  expect(status.conditions?.find(({ type }) => type === 'Initialized')?.message).toBe(message);
+});

@@ -55,3 +55,7 @@ test('a container without limits has those of its pod', () => {
     memoryBytes: 32 * mebibyte,
   });
 });
+
+test('the share of the memory is rounded down, not the score', () => {
+  expect(score(withMemory('c', '301Mi'))).toBe(707);
+});

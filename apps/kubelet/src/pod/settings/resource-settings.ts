@@ -49,7 +49,7 @@ export function oomScore(pod: Pod, container: Container, nodeMemoryBytes: number
   const unassigned = unassignedMemory(pod);
   const scoreOf = ({ resources }: Container): number => {
     const request = quantityValue(resources?.requests?.memory ?? '0') + unassigned;
-    return Math.floor(1000 - (1000 * request) / nodeMemoryBytes);
+    return 1000 - Math.floor((1000 * request) / nodeMemoryBytes);
   };
   let score = scoreOf(container);
   // A sidecar must not be killed before the containers that depend on it.

@@ -173,8 +173,7 @@ function hasRun({ state, lastState }: ContainerStatus): boolean {
 }
 
 function settledStatus(status: ContainerStatus): ContainerStatus {
-  if (status.state?.waiting === undefined)
-    return { ...status, ready: status.state?.running !== undefined && status.ready };
+  if (status.state?.waiting === undefined) return status;
   const terminated = status.lastState?.terminated ?? unknownTermination;
   return { ...status, state: { terminated }, lastState: {}, ready: false, started: false };
 }

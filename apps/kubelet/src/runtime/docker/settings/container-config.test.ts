@@ -96,7 +96,7 @@ test('the fields of a container become Docker settings', () => {
       ReadonlyRootfs: true,
       GroupAdd: ['7'],
       SecurityOpt: ['no-new-privileges', 'seccomp=unconfined'],
-      OomScoreAdj: 937,
+      OomScoreAdj: 938,
     },
   });
   expect(config).not.toHaveProperty('Cmd');

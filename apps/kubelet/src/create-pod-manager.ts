@@ -79,6 +79,7 @@ export async function createPodManager(
     rootDir: options.rootDir,
     publicRootDir: options.publicRootDir || options.rootDir,
     ready: (uid) => manager.refreshVolumes(uid),
+    reject: (uid, rejection) => manager.reject(uid, rejection),
     observeCall: (...call) => metrics.csiCalled(...call),
   });
   const parts: KubeletComponents = {

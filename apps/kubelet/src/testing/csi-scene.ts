@@ -12,6 +12,7 @@ import {
   type CSIDriverSpec,
   type PersistentVolume,
   type Pod,
+  type VolumeAttachment,
 } from '@wherry/api';
 import { EventRecorder, Informer, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
@@ -41,6 +42,8 @@ export class CsiScene {
   readonly calls: { readonly name: string; readonly request: Record<string, unknown> }[] = [];
   /** Replaces the handling of calls after they were recorded. */
   readonly faults: Record<string, (() => Promise<object>) | undefined> = {};
+  /** The reasons for which pods were rejected, by uid. */
+  readonly rejections = new Map<string | undefined, string>();
   readonly admin: RestClient;
   readonly rootDir: string;
   volumes!: VolumeManager;
@@ -87,6 +90,8 @@ export class CsiScene {
       nodeName: 'n',
       ...paths,
       ready: ignore,
+      reject: (uid, { reason }) => void this.rejections.set(uid, reason),
+      attachWaitMs: 0,
       observeCall: ignore,
     });
     this.volumes = new VolumeManager(this.rootDir, ignore, [csi]);
@@ -171,6 +176,17 @@ export class CsiScene {
 
   /** Does the work of the controller and of the attacher. An earlier attachment is replaced. */
   async attach(device: string): Promise<void> {
+    await this.#replaceAttachment({ attached: true, attachmentMetadata: { device } });
+    const status = { volumesAttached: [{ name: `kubernetes.io/csi/${driverName}^handle`, devicePath: '' }] };
+    await this.admin.resource(nodes).patch('n', { status }, { type: 'merge', subresource: 'status' });
+  }
+
+  /** Creates an attachment for which the attacher reports a status code of gRPC. */
+  async failAttachment(errorCode: number): Promise<void> {
+    await this.#replaceAttachment({ attached: false, attachError: { errorCode, message: 'no slot' } });
+  }
+
+  async #replaceAttachment(status: VolumeAttachment['status']): Promise<void> {
     const api = this.admin.resource(volumeAttachments);
     await api.deleteCollection();
     const metadata = { name: `csi-${sha256(`handle${driverName}n`)}` };
@@ -178,9 +194,7 @@ export class CsiScene {
       metadata,
       spec: { attacher: driverName, nodeName: 'n', source: { persistentVolumeName: 'pv' } },
     });
-    await api.updateStatus({ ...created, status: { attached: true, attachmentMetadata: { device } } });
-    const status = { volumesAttached: [{ name: `kubernetes.io/csi/${driverName}^handle`, devicePath: '' }] };
-    await this.admin.resource(nodes).patch('n', { status }, { type: 'merge', subresource: 'status' });
+    await api.updateStatus({ ...created, status });
   }
 
   async volumesInUse(): Promise<readonly string[]> {

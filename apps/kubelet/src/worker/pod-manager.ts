@@ -5,7 +5,7 @@ import type { AdmissionRejection } from '../pod/admission/admission-rejection.ts
 import { admitPod, checkPodSize } from '../pod/admission/admit.ts';
 import { grantResize } from '../pod/plan/resize.ts';
 import { nodeShutdownReasons } from '../pod/state/pod-history.ts';
-import { isStaticPod, runningContainers } from '../pod/state/pod-properties.ts';
+import { isEnding, isStaticPod, runningContainers } from '../pod/state/pod-properties.ts';
 import type { KubeletComponents } from './kubelet-components.ts';
 import { allocateDevices, refreshDevices, rejectPod } from './pod-devices.ts';
 import { PodWorker } from './pod-worker.ts';
@@ -77,6 +77,15 @@ export class PodManager {
   /** Called when a ConfigMap, Secret or token has changed that the pod mounts or waits for. */
   refreshVolumes(podUid: string): void {
     this.#workers.get(podUid)?.refreshVolumes();
+  }
+
+  /** Lets a pod fail that cannot start on this node, unless one of its containers runs. */
+  reject(podUid: string, rejection: AdmissionRejection): void {
+    const worker = this.#workers.get(podUid);
+    if (worker === undefined || isEnding(worker.pod, worker.history)) return;
+    if (runningContainers(this.#parts.containerCache.pod(podUid)).length > 0) return;
+    rejectPod(worker, worker.pod, rejection);
+    worker.wake();
   }
 
   /** Called when the devices of a plugin have changed. */

@@ -73,6 +73,11 @@ export class Drivers {
     this.#updates.restart();
   }
 
+  /** Reads the volume limit of a driver again now. */
+  refresh(name: string): void {
+    this.#updates.hurry(name);
+  }
+
   #remove(name: string, driver: Driver): void {
     if (this.#drivers.get(name) !== driver) return;
     this.#drivers.delete(name);

@@ -4,6 +4,7 @@ import { GrpcError } from '@wherry/grpc';
 import { recordPodEvent } from '../../events.ts';
 import type { CsiOptions } from '../csi-options.ts';
 import type { ServiceAccountTokens } from '../objects/tokens.ts';
+import { attachLimitTask } from './attach-limit.ts';
 import { readDriverSpec, type Drivers } from './drivers.ts';
 import { Expansion } from './expansion.ts';
 import {
@@ -55,7 +56,7 @@ export class VolumeWorker {
   readonly name: string;
   readonly #parts: WorkerParts;
   readonly #file: StateFile;
-  /** Has one task for each target path, and the tasks `expand` and `unstage`. */
+  /** Has the tasks `PATH` and `limit PATH` for each target path, and the tasks `expand` and `unstage`. */
   readonly #tasks: TaskQueue;
   readonly #users = new Map<string, VolumeUser>();
   readonly #expansion: Expansion;
@@ -103,6 +104,7 @@ export class VolumeWorker {
       user.attempted.resolve();
     };
     this.#tasks.set(volume.targetPath, { run: () => this.#setUp(user), failed });
+    if (volume.claimed !== undefined) this.#tasks.set(`limit ${volume.targetPath}`, attachLimitTask(this.#parts, user));
     return user;
   }
 
@@ -123,6 +125,7 @@ export class VolumeWorker {
       };
       const step = `UnmountVolume.TearDown failed for volume "${name}"`;
       this.#tasks.set(targetPath, { run, failed: (error) => this.#report(pod, 'FailedUnmount', step, error) });
+      this.#tasks.delete(`limit ${targetPath}`);
     });
   }
 

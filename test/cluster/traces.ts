@@ -55,6 +55,8 @@ export async function tracesOf(host: Host): Promise<Traces> {
 const settings = [
   'ipv4/ip_forward',
   'ipv4/conf/all/route_localnet',
+  'netfilter/nf_conntrack_tcp_timeout_established',
+  'netfilter/nf_conntrack_tcp_timeout_close_wait',
   'bridge/bridge-nf-call-iptables',
   'bridge/bridge-nf-call-ip6tables',
   'ipv6/conf/all/forwarding',

@@ -108,6 +108,7 @@ test('on a host without iptables, the nftables mode works, repairs a flush and c
   expect(await network.outside.ask('tcp', '192.168.77.1', 30080)).toMatch(/^pod1 /);
   await expect(network.node.ask('tcp', '127.0.0.1', 30080)).rejects.toThrow('ECONNREFUSED');
   expect(network.node.run('cat', '/proc/sys/net/ipv4/conf/all/route_localnet')).toBe('0\n');
+  expect(network.node.run('cat', '/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_close_wait')).toBe('3600\n');
   expect(metricsPort('/proxyMode')).toBe('nftables');
   expect(metricsPort('/metrics')).toContain(
     'kubeproxy_sync_proxy_rules_nftables_sync_failures_total{ip_family="IPv4"}',

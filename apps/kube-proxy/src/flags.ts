@@ -61,6 +61,14 @@ export const proxyFlags = {
     32_768,
   ),
   conntrackMin: integerFlag('Minimum number of connections to track, unless --conntrack-max-per-core is 0', 131_072),
+  conntrackTcpTimeoutEstablished: durationFlag(
+    'Idle timeout for established TCP connections; 0 leaves it as it is',
+    86_400_000,
+  ),
+  conntrackTcpTimeoutCloseWait: durationFlag(
+    'Idle timeout for TCP connections in the state CLOSE_WAIT; 0 leaves it as it is',
+    3_600_000,
+  ),
   networkPolicies: booleanFlag(
     'Enforce NetworkPolicies; disable this if another program enforces them (not in upstream kube-proxy)',
     true,

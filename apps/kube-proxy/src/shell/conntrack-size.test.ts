@@ -19,6 +19,7 @@ function emptyRoot(): string {
 test.each([
   ['raises a small table to the minimum', {}, 1, [8_192, 8_192], [131_072, 32_768]],
   ['scales the table with the cores', {}, 16, [262_144, 262_144], [524_288, 262_144]],
+  ['stops scaling at 2 ** 20 entries', {}, 256, [262_144, 262_144], [1_048_576, 262_144]],
   ['keeps a larger table', {}, 2, [1_000_000, 250_000], [1_000_000, 250_000]],
   ['keeps a table without a limit', {}, 2, [0, 65_536], [0, 65_536]],
   ['changes nothing with --conntrack-max-per-core=0', { conntrackMaxPerCore: 0 }, 2, [8_192, 1_024], [8_192, 1_024]],

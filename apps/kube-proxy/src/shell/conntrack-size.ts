@@ -6,6 +6,8 @@ import type { ProxyFlags } from '../flags.ts';
 type SizeFlags = Pick<ProxyFlags, 'conntrackMaxPerCore' | 'conntrackMin'>;
 
 const entriesPerBucket = 4;
+/** Upstream's limit for hosts with many cores. */
+const maxScaledEntries = 2 ** 20;
 
 /**
  * Raises the size of the kernel's connection tracking table to that of the flags. A larger table stays, because the
@@ -18,7 +20,7 @@ export async function sizeConntrackTable(
   { cores, root } = { cores: cpus().length, root: '/proc/sys' },
 ): Promise<void> {
   if (conntrackMaxPerCore === 0) return;
-  const entries = Math.max(conntrackMaxPerCore * cores, conntrackMin);
+  const entries = Math.max(Math.min(conntrackMaxPerCore * cores, maxScaledEntries), conntrackMin);
   const sizes = [
     { sysctl: 'net/netfilter/nf_conntrack_max', value: entries },
     { sysctl: 'net/netfilter/nf_conntrack_buckets', value: Math.floor(entries / entriesPerBucket) },

@@ -5,7 +5,6 @@ import { requestMetrics } from '@wherry/daemon/metrics';
 import { poolAddresses } from '../announcer/pool-addresses.ts';
 import { Announcer } from '../announcer/announcer.ts';
 import { isNodeEligible } from '../core/node.ts';
-import type { IpFamily } from '../core/family.ts';
 import {
   checkProxyFlags,
   configuredFamilies,
@@ -21,7 +20,7 @@ import { ProxyMetrics } from './metrics.ts';
 import { findMode } from './modes.ts';
 import { requireSameCluster } from './same-cluster.ts';
 import { serveMetrics, serveProxyHealth } from './servers.ts';
-import { checkIpv6IsOn, ensureSysctl, requiredSysctls } from './sysctls.ts';
+import { checkIpv6IsOn, conntrackSysctls, ensureSysctl, requiredSysctls, type Sysctl } from './sysctls.ts';
 
 /**
  * Runs kube-proxy until the signal is aborted. The rules stay when it ends, so that connections continue during a
@@ -62,7 +61,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     addresses: () => poolAddresses(cluster.serviceViews(), nodeNameOf(flags), cluster.node),
     log,
   });
-  let tableSized: Promise<void> | undefined;
+  let conntrackPrepared: Promise<unknown> | undefined;
   const proxies: FamilyProxies = new FamilyProxies(families, {
     flags,
     mode,
@@ -71,12 +70,15 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     log,
     openBackend: async (family) => {
       const backend = await mode.open(family, context.metrics, log, flags);
-      await prepareKernel(family, hasLocalhostNodePorts(flags), log);
+      await setSysctls(requiredSysctls(family, hasLocalhostNodePorts(flags)), log);
       return backend;
     },
     afterSync: async () => {
       announcer.notify();
-      await (tableSized ??= sizeConntrackTable(flags, log));
+      await (conntrackPrepared ??= Promise.all([
+        sizeConntrackTable(flags, log),
+        setSysctls(conntrackSysctls(flags), log),
+      ]));
     },
   });
   await servers.use(proxies).open();
@@ -95,8 +97,8 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   await Promise.all([cluster.run(signal), syncRules(), announcer.run(signal)]);
 }
 
-async function prepareKernel(family: IpFamily, localhostNodePorts: boolean, log: Logger): Promise<void> {
-  for (const sysctl of requiredSysctls(family, localhostNodePorts)) {
+async function setSysctls(sysctls: readonly Sysctl[], log: Logger): Promise<void> {
+  for (const sysctl of sysctls) {
     const outcome = await ensureSysctl(sysctl);
     const facts = { sysctl: sysctl.path, value: sysctl.value };
     if (outcome.kind === 'set') log.info({ ...facts, before: outcome.before }, 'sysctl set');

@@ -2,7 +2,8 @@ import { mkdtemp, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { checkIpv6IsOn, ensureSysctl, requiredSysctls } from './sysctls.ts';
+import { proxyFlags } from '../flags.ts';
+import { checkIpv6IsOn, conntrackSysctls, ensureSysctl, requiredSysctls } from './sysctls.ts';
 
 const forward = { path: 'net/ipv4/ip_forward', value: '1', needed: 'all' };
 
@@ -38,4 +39,15 @@ describe('neededSysctls', () => {
     expect(requiredSysctls(4, false).map(({ path }) => path)).not.toContain('net/ipv4/conf/all/route_localnet');
     expect(requiredSysctls(4, true).map(({ path }) => path)).toContain('net/ipv4/conf/all/route_localnet');
   });
+});
+
+test('the timeouts of connection tracking are those of upstream, and 0 leaves one as it is', () => {
+  const defaults = {
+    conntrackTcpTimeoutEstablished: proxyFlags.conntrackTcpTimeoutEstablished.default,
+    conntrackTcpTimeoutCloseWait: proxyFlags.conntrackTcpTimeoutCloseWait.default,
+  };
+  const established = { path: 'net/netfilter/nf_conntrack_tcp_timeout_established', value: '86400' };
+  const closeWait = { path: 'net/netfilter/nf_conntrack_tcp_timeout_close_wait', value: '3600' };
+  expect(conntrackSysctls(defaults)).toMatchObject([established, closeWait]);
+  expect(conntrackSysctls({ ...defaults, conntrackTcpTimeoutEstablished: 0 })).toMatchObject([closeWait]);
 });

@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import type { IpFamily } from '../core/family.ts';
+import type { ProxyFlags } from '../flags.ts';
 
 /** A sysctl with the value that kube-proxy needs. */
 export interface Sysctl {
@@ -40,6 +41,23 @@ export function requiredSysctls(family: IpFamily, localhostNodePorts: boolean): 
       ? [{ path: 'net/ipv4/conf/all/route_localnet', value: '1', needed: 'NodePorts on 127.0.0.1' }]
       : []),
   ];
+}
+
+/** Returns the timeouts of connection tracking. They exist after the first rule has loaded the module nf_conntrack. */
+export function conntrackSysctls(
+  flags: Pick<ProxyFlags, 'conntrackTcpTimeoutEstablished' | 'conntrackTcpTimeoutCloseWait'>,
+): Sysctl[] {
+  const timeouts = {
+    established: flags.conntrackTcpTimeoutEstablished,
+    close_wait: flags.conntrackTcpTimeoutCloseWait,
+  };
+  return Object.entries(timeouts)
+    .filter(([, timeoutMs]) => timeoutMs > 0)
+    .map(([state, timeoutMs]) => ({
+      path: `net/netfilter/nf_conntrack_tcp_timeout_${state}`,
+      value: String(Math.ceil(timeoutMs / 1000)),
+      needed: 'idle connections to Services',
+    }));
 }
 
 /** @throws {Error} with a remedy if this host cannot use IPv6 */

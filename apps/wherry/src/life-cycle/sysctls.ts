@@ -6,12 +6,18 @@ import { readJsonOrWarn } from '../host/record-file.ts';
 import type { Family } from '../init/cluster-ranges.ts';
 import { forwardingSetting, handOverForwarding, isForwardingBorrowed } from '../named-clusters/forwarding.ts';
 
+/** Timeouts that kube-proxy changes, with the kernel's defaults. They exist only while nf_conntrack is loaded. */
+const conntrackDefaults = {
+  'net/netfilter/nf_conntrack_tcp_timeout_established': '432000',
+  'net/netfilter/nf_conntrack_tcp_timeout_close_wait': '60',
+};
 /** Kernel settings that the kubelet and kube-proxy change. */
 const settings = [
   forwardingSetting,
   'net/ipv4/conf/all/route_localnet',
   'net/bridge/bridge-nf-call-iptables',
   'net/bridge/bridge-nf-call-ip6tables',
+  ...Object.keys(conntrackDefaults),
 ];
 const ipv6Devices = 'net/ipv6/conf';
 /** The kubelet turns on IPv6 forwarding, and changes accept_ra so that the host still accepts router advertisements. */
@@ -20,13 +26,14 @@ const ipv6Setting = /^net\/ipv6\/conf\/[^/]+\/(forwarding|accept_ra)$/;
 /** Saves the kernel settings before the first start, so that `restoreSysctls` can restore them. */
 export function saveSysctls(paths: ClusterPaths, families: readonly Family[]): void {
   const file = recordFile(paths);
-  if (readJsonOrWarn(file, 'the current kernel settings are saved instead') !== undefined) return;
-  const names = families.includes(6) ? [...settings, ...ipv6Settings()] : settings;
-  const found = names.filter((name) => existsSync(`/proc/sys/${name}`));
-  const values = Object.fromEntries(found.map((name) => [name, readFileSync(`/proc/sys/${name}`, 'utf8').trim()]));
-  if (isForwardingBorrowed()) values[forwardingSetting] = '0';
+  const saved = readJsonOrWarn<Record<string, string>>(file, 'the current kernel settings are saved instead');
+  // The records of older versions lack the timeouts, which these versions did not change.
+  const timeouts = Object.keys(conntrackDefaults);
+  if (saved !== undefined && timeouts.every((name) => name in saved)) return;
+  const values = saved ?? readSysctls(families.includes(6) ? [...settings, ...ipv6Settings()] : settings);
+  if (saved === undefined && isForwardingBorrowed()) values[forwardingSetting] = '0';
   mkdirSync(dirname(file), { recursive: true });
-  writeFileAtomicallySync(file, JSON.stringify(values));
+  writeFileAtomicallySync(file, JSON.stringify({ ...conntrackDefaults, ...readSysctls(timeouts), ...values }));
 }
 
 /** Restores the kernel settings that `saveSysctls` saved. */
@@ -39,6 +46,11 @@ export async function restoreSysctls(paths: ClusterPaths): Promise<void> {
     const isKnown = settings.includes(name) || ipv6Setting.test(name);
     if (isKnown && existsSync(path) && readFileSync(path, 'utf8').trim() !== value) writeFileSync(path, value);
   }
+}
+
+function readSysctls(names: readonly string[]): Record<string, string> {
+  const found = names.filter((name) => existsSync(`/proc/sys/${name}`));
+  return Object.fromEntries(found.map((name) => [name, readFileSync(`/proc/sys/${name}`, 'utf8').trim()]));
 }
 
 /**

@@ -273,7 +273,7 @@ rules:
   - apiGroups: ['']
     resources: [events]
     verbs: [create, patch]
-  # The program makes a certificate at its start, and writes the CA.
+  # The program makes a certificate and a secret path at its start, and writes the CA and the path.
   - apiGroups: [admissionregistration.k8s.io]
     resources: [mutatingwebhookconfigurations]
     resourceNames: [vpa-webhook-config]
@@ -387,6 +387,7 @@ webhooks:
   - name: vpa.k8s.io
     admissionReviewVersions: [v1]
     clientConfig: &service
+      # The program replaces the path. This one is for an older program, on a node that is not upgraded yet.
       service: { name: vpa-webhook, namespace: kube-system, path: /mutate }
     failurePolicy: Ignore
     sideEffects: None

@@ -1,4 +1,5 @@
-import { deployments, pods } from '@wherry/api';
+import { deployments, mutatingWebhookConfigurations, pods } from '@wherry/api';
+import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster, type Cluster } from '../index.ts';
 
@@ -58,6 +59,19 @@ test('a pod is evicted if its resize does not fit on its node', { timeout }, asy
     return items.map(({ status }) => status?.phase);
   };
   await expect.poll(phasesAfterRound, { timeout }).toContain('Pending');
+});
+
+test('the webhook answers only clients that know its configuration', async () => {
+  const { webhooks } = await cluster.client.resource(mutatingWebhookConfigurations).get('vpa-webhook-config');
+  const { origin, pathname } = new URL(webhooks?.[0]?.clientConfig.url ?? '');
+  await using client = new RestClient({ servers: [origin], ca: cluster.config.ca });
+  const object = { metadata: web, spec: { containers: [] } };
+  const body = JSON.stringify({ request: { uid: 'u', namespace: 'default', kind: { kind: 'Pod' }, object } });
+  await client.raw({ method: 'POST', path: pathname, body });
+  for (const path of ['/mutate', '/mutate/', '/metrics', pathname.slice(0, -1), `${pathname.slice(0, -1)}x`])
+    await expect(client.raw({ method: 'POST', path, body })).rejects.toMatchObject({
+      code: path === '/metrics' ? 405 : 404,
+    });
 });
 
 test('the option needs metrics, and an interval in milliseconds', async () => {

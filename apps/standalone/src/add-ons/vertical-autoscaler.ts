@@ -47,8 +47,10 @@ export async function runVerticalAutoscaler(
   });
   const text = await readFile(new URL(`${deployFolder}/addons/vertical-autoscaler.yaml`, import.meta.url), 'utf8');
   // The apiserver ignores a slow webhook, and the results of tests must not depend on the speed of their machine.
-  const patient = text.replaceAll(/timeoutSeconds: \d+/g, 'timeoutSeconds: 30');
-  const objects = [...manifestDocuments(patient, (reason) => new Error(reason))] as Required<KubeObject>[];
+  const manifest = text
+    .replaceAll(/timeoutSeconds: \d+/g, 'timeoutSeconds: 30')
+    .replace('path: /mutate', `path: ${server.path}`);
+  const objects = [...manifestDocuments(manifest, (reason) => new Error(reason))] as Required<KubeObject>[];
   await apply(
     admin,
     objects.filter(({ kind }) => kind !== 'Deployment' && kind !== 'Service'),

@@ -5,7 +5,7 @@ import { createCa, issue } from '@wherry/pki';
 import type { autoscalerFlags } from '../flags.ts';
 import { ClusterCache } from './cluster-cache.ts';
 import { runController } from './controller.ts';
-import { publishCa } from './publish-ca.ts';
+import { publishWebhook } from './publish-webhook.ts';
 import { serveWebhook } from './webhook.ts';
 
 const serviceName = 'vpa-webhook.kube-system.svc';
@@ -31,5 +31,9 @@ export async function runAutoscaler(context: DaemonContext<typeof autoscalerFlag
     const observer = queueMetrics(metrics)('namespaces');
     await runController({ client, cache, settings: flags, clock: systemClock, log, observer }, signal);
   };
-  await Promise.all([cache.run(signal), publishCa(client, ca.cert, log, signal), control()]);
+  await Promise.all([
+    cache.run(signal),
+    publishWebhook(client, { ca: ca.cert, path: server.path }, log, signal),
+    control(),
+  ]);
 }

@@ -1,3 +1,4 @@
+import { hash, randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Pod } from '@wherry/api';
 import type { JsonPatchOperation, KubeObject } from '@wherry/apimachinery';
@@ -15,6 +16,10 @@ export interface WebhookOptions extends Pick<ServeHealthOptions, 'host' | 'port'
   readonly log: Logger;
 }
 
+export interface WebhookServer extends HealthServer {
+  readonly path: string;
+}
+
 interface AdmissionRequest {
   readonly uid: string;
   readonly namespace: string;
@@ -26,14 +31,22 @@ const maxBodyBytes = 3 * 2 ** 20;
 /** Label of the checkpoint with which `isWebhookCalled` tests the webhook. */
 const probeLabel = 'wherry.io/webhook-probe';
 
-/** Serves the admission webhook at /mutate, with health checks and metrics. The webhook never rejects a request. */
-export function serveWebhook({ identity, cache, log, ...options }: WebhookOptions): Promise<HealthServer> {
+/**
+ * Serves the admission webhook, with health checks and metrics. The webhook never rejects a request.
+ *
+ * Its responses contain the recommendations of any namespace, and the apiserver sends no credentials to webhooks. So the
+ * path is a secret, which the caller writes into the configuration of the webhook.
+ */
+export async function serveWebhook({ identity, cache, log, ...options }: WebhookOptions): Promise<WebhookServer> {
+  const path = `/mutate/${randomBytes(16).toString('hex')}`;
   const pathOf = ({ url = '' }: IncomingMessage): string => url.split('?', 1)[0] ?? '';
+  // The time of a comparison of hashes reveals nothing about the path.
+  const isWebhook = (request: IncomingMessage): boolean => hash('sha256', pathOf(request)) === hash('sha256', path);
   const notFound = { status: 404, contentType: 'text/plain', body: '404 page not found\n' };
   const authorize = (request: IncomingMessage) =>
-    Promise.resolve(['/mutate', '/metrics'].includes(pathOf(request)) ? undefined : notFound);
+    Promise.resolve(isWebhook(request) || pathOf(request) === '/metrics' ? undefined : notFound);
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<boolean> => {
-    if (pathOf(request) !== '/mutate' || request.method !== 'POST') return false;
+    if (!isWebhook(request) || request.method !== 'POST') return false;
     try {
       const review = JSON.parse(await readBody(request)) as { request: AdmissionRequest };
       const body = JSON.stringify(await answer(review.request, cache));
@@ -44,7 +57,7 @@ export function serveWebhook({ identity, cache, log, ...options }: WebhookOption
     }
     return true;
   };
-  return serveHealth({ ...options, tls: { ...identity, authorize }, handle });
+  return { ...(await serveHealth({ ...options, tls: { ...identity, authorize }, handle })), path };
 }
 
 /**

@@ -8,6 +8,7 @@ import {
   type Deployment,
   deployments,
   ingresses,
+  mutatingWebhookConfigurations,
   pods,
   type Service,
   serviceAccounts,
@@ -88,6 +89,18 @@ test('a disabled add-on leaves its definitions and their objects, and can be ena
   expect(definitions.items.map(({ metadata }) => metadata.deletionTimestamp)).toEqual([undefined, undefined]);
   expect(await setEnabled(true)).toMatchObject([{ state: 'updated', messages: [] }]);
   expect(await find(`${path}/web`)).toMatchObject({ spec });
+});
+
+test('an update keeps the secret path of the vertical autoscaler, and does not report it', async () => {
+  await recordAddOnChoice(cluster.client, 'vertical-autoscaler', true);
+  const apply = () => keepAddOnsCurrent(cluster.client, { names: ['vertical-autoscaler'], progress: silent });
+  await apply();
+  const configurations = cluster.client.resource(mutatingWebhookConfigurations);
+  const webhook = { name: 'vpa.k8s.io', clientConfig: { service: { path: '/mutate/secret' } } };
+  const options = { type: 'strategic', fieldManager: 'vertical-pod-autoscaler' } as const;
+  await configurations.patch('vpa-webhook-config', { webhooks: [webhook] }, options);
+  expect(await apply()).toMatchObject([{ state: 'updated', messages: [] }]);
+  expect((await configurations.get('vpa-webhook-config')).webhooks?.[0]).toMatchObject(webhook);
 });
 
 test('a field that a user changed or removed is reported and kept', async () => {

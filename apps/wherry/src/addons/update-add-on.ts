@@ -20,6 +20,8 @@ import { addOnResourceOf } from './manifest.ts';
 
 /** Maximum number of attempts if other clients change an object at the same time. */
 const maxAttempts = 5;
+/** The vertical autoscaler replaces the path of its webhook, which is no change of a user. */
+const autoscalerFieldManager = 'vertical-pod-autoscaler';
 const deletionTimeoutMs = 60_000;
 const pollMs = 100;
 
@@ -108,7 +110,7 @@ async function applyObject(
     } catch (error) {
       const conflicts = fieldConflictsOf(error);
       if (conflicts.length === 0 || attempt === maxAttempts) throw error;
-      kept.push(...conflicts);
+      kept.push(...conflicts.filter((conflict) => conflict.owner !== autoscalerFieldManager));
       const paths = conflicts.map(({ field }) => field);
       configuration = omitFields(resource.schema, configuration, fieldsAtPaths(resource.schema, configuration, paths));
     }

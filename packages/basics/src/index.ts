@@ -18,5 +18,5 @@ export * from './shared-mount.ts';
 export * from './shell-word.ts';
 export { decodeText, readTextFile, readTextFileSync, TextEncodingError } from './text-file.ts';
 export * from './tracing-hook.ts';
-export { trustAnchors, type TrustAnchors } from './trust-anchors.ts';
+export { checkServerIdentity, trustAnchors, type TrustAnchors } from './trust-anchors.ts';
 export * from './varint.ts';

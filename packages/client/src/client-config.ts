@@ -1,5 +1,5 @@
-import { createSecureContext, type SecureContext } from 'node:tls';
-import { trustAnchors } from '@wherry/basics';
+import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
+import { checkServerIdentity, trustAnchors } from '@wherry/basics';
 
 /** Addresses and credentials for connecting to an apiserver. Certificates and keys are PEM texts, never paths. */
 export interface ClientConfig {
@@ -46,6 +46,7 @@ export interface Impersonation {
 export interface TlsIdentity {
   readonly secureContext: SecureContext;
   readonly rejectUnauthorized: boolean;
+  readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined;
   readonly servername?: string;
 }
 
@@ -62,6 +63,7 @@ export function tlsIdentity(config: ClientConfig): TlsIdentity {
       minVersion: 'TLSv1.2',
     }),
     rejectUnauthorized: config.insecureSkipTlsVerify !== true,
+    checkServerIdentity,
     ...(config.tlsServerName === undefined ? {} : { servername: config.tlsServerName }),
   };
 }

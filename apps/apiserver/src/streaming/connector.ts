@@ -1,7 +1,7 @@
 import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
-import { joinHostPort, trustAnchors, type TrustAnchors } from '@wherry/basics';
+import { checkServerIdentity, joinHostPort, trustAnchors, type TrustAnchors } from '@wherry/basics';
 
 export interface KubeletIdentity {
   cert: string;
@@ -70,7 +70,7 @@ export class BackendConnector {
     };
     const kept = { keepAlive: true, maxFreeSockets: maxIdleSockets, timeout: 60_000 };
     this.#kubelets = new Agent({ ...kept, ...this.#tls });
-    this.#trusting = new Agent(kept);
+    this.#trusting = new Agent({ ...kept, checkServerIdentity });
     this.#insecureKubelets = new Agent({ ...this.#tls, rejectUnauthorized: false });
   }
 

@@ -20,25 +20,25 @@ async function serve(identity: KeyPair): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-const urlOf = (port: number): string => `https://127.0.0.1:${port}`;
+const urlOf = (port: number, host = '127.0.0.1'): string => `https://${host}:${port}`;
 
 /** Each client sends a request to a port, and trusts the certificates of a bundle. */
-const clients: Record<string, (port: number, bundle: string) => Promise<unknown>> = {
-  'a webhook': (port, bundle) =>
+const clients: Record<string, (port: number, bundle: string, host?: string) => Promise<unknown>> = {
+  'a webhook': (port, bundle, host) =>
     callWebhook(
       {} as Registry,
-      { url: urlOf(port), caBundle: btoa(bundle) },
+      { url: urlOf(port, host), caBundle: btoa(bundle) },
       { body: '{}', timeoutSeconds: 30, signal: undefined },
     ),
-  'an OIDC provider': (port, bundle) => fetchJson(urlOf(port), bundle),
-  async 'the server of a kubeconfig'(port, bundle) {
-    await using client = new RestClient({ servers: [urlOf(port)], ca: bundle });
+  'an OIDC provider': (port, bundle, host) => fetchJson(urlOf(port, host), bundle),
+  async 'the server of a kubeconfig'(port, bundle, host) {
+    await using client = new RestClient({ servers: [urlOf(port, host)], ca: bundle });
     return await client.raw({ method: 'POST', path: '/' });
   },
-  async 'a kubelet'(port, bundle) {
+  async 'a kubelet'(port, bundle, host = '127.0.0.1') {
     const connector = new BackendConnector({ ...(await certificate({ usages: ['client'] })), ca: bundle });
     onTestFinished(() => connector.close());
-    const to = { scheme: 'https', address: '127.0.0.1', host: '127.0.0.1', port, kubelet: true } as const;
+    const to = { scheme: 'https', address: '127.0.0.1', host, port, kubelet: true } as const;
     const request = { method: 'GET', path: '/', headers: {}, signal: new AbortController().signal };
     for (const upgrade of [false, true]) await once(connector.open(to, { ...request, upgrade }).end(), 'response');
   },
@@ -55,6 +55,14 @@ describe.for(Object.entries(clients))('the bundle for %s', ([, send]) => {
     const signed = await issue(own, { commonName: 'signed', ipAddresses: ['127.0.0.1'], usages: ['server'] });
     for (const other of [await certificate(), signed])
       await expect(send(await serve(other), own.cert)).rejects.toThrow(/certificate/);
+  });
+
+  test('does not make the common name count as a name of the server', async () => {
+    await send(await serve(await certificate({ dnsNames: ['localhost'] })), ca.cert, 'localhost');
+    for (const ipAddresses of [[], ['127.0.0.1']]) {
+      const port = await serve(await certificate({ commonName: 'localhost', ipAddresses }));
+      await expect(send(port, ca.cert, 'localhost')).rejects.toThrow('does not match');
+    }
   });
 
   test('does not make a certificate with a wrong name or an expired one valid', async () => {

@@ -18,8 +18,8 @@ export class KubeletClient {
 
   constructor(config: ClientConfig, flags: MetricsFlags) {
     const kubeletConfig = configForKubelets(config, flags);
-    const { secureContext, rejectUnauthorized } = tlsIdentity(kubeletConfig);
-    this.#agent = new Agent({ secureContext, rejectUnauthorized, keepAlive: true });
+    const { secureContext, rejectUnauthorized, checkServerIdentity } = tlsIdentity(kubeletConfig);
+    this.#agent = new Agent({ secureContext, rejectUnauthorized, checkServerIdentity, keepAlive: true });
     this.#credentials = new Credentials(kubeletConfig);
     this.#addressOptions = {
       addressTypes: flags.kubeletPreferredAddressTypes,

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
+import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, connectivityState, credentials, type ServiceError, status } from '@grpc/grpc-js';
-import { hostOfUrl, requirePemFiles, trustAnchors } from '@wherry/basics';
+import { checkServerIdentity, hostOfUrl, requirePemFiles, trustAnchors } from '@wherry/basics';
 import type { GrpcMethod } from '@wherry/store/etcd-proto';
 import { CliError, duration, list, string } from '@wherry/command-line';
 import { etcdClientUrls } from '../daemons/control-plane.ts';

@@ -40,8 +40,7 @@ function handshake(server: URL, tls: TlsIdentity, timeoutMs: number): Promise<TL
     const socket = connectTls({
       host,
       port: server.port === '' ? 443 : Number(server.port),
-      secureContext: tls.secureContext,
-      rejectUnauthorized: tls.rejectUnauthorized,
+      ...tls,
       ALPNProtocols: ['h2', 'http/1.1'],
       ...(servername === undefined ? {} : { servername }),
     });

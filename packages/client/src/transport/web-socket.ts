@@ -18,7 +18,8 @@ export function openWebSocket(
   return new Promise((resolve, reject) => {
     if (signal?.aborted) return reject(signal.reason);
     const socket = new WebSocket(url, [...protocols], {
-      ...options.tls,
+      // ws passes checkServerIdentity to Node, but declares another type for it.
+      ...(options.tls as Omit<TlsIdentity, 'checkServerIdentity'>),
       headers: options.headers,
       handshakeTimeout: handshakeTimeoutMs,
       perMessageDeflate: false,

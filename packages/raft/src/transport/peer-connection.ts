@@ -1,7 +1,7 @@
-import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
+import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, credentials, ServerCredentials } from '@grpc/grpc-js';
 import { isIP } from 'node:net';
-import { trustAnchors } from '@wherry/basics';
+import { checkServerIdentity, trustAnchors } from '@wherry/basics';
 import { grpcClientOptions } from './peer-service.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkServerIdentity, createSecureContext, type PeerCertificate } from 'node:tls';
+import { createSecureContext, type PeerCertificate } from 'node:tls';
 import {
   Client,
   connectivityState,
@@ -10,7 +10,7 @@ import {
   type ClientDuplexStream,
   type ServiceError,
 } from '@grpc/grpc-js';
-import { hostOfUrl, trustAnchors } from '@wherry/basics';
+import { checkServerIdentity, hostOfUrl, trustAnchors } from '@wherry/basics';
 import { kvService, type EtcdId } from '../etcd-proto/index.ts';
 import { StorageError } from '../interface/storage.ts';
 import { toStorageError } from './errors.ts';

@@ -43,6 +43,7 @@ export function registryFromOptions(
   const { log } = options;
   return buildRegistry({
     storage: options.storage,
+    isSimulatedAddress: options.isSimulatedAddress,
     capacity: options.capacity,
     history: { retentionMs: options.compactionRetentionMs, recentMs: options.compactionIntervalMs || Infinity },
     serviceIps,
@@ -84,6 +85,7 @@ interface RegistryOptions {
    */
   now: (() => number) | undefined;
   tracing: ApiserverTracing | undefined;
+  isSimulatedAddress: ApiserverOptions['isSimulatedAddress'];
   log: Logger;
   /** Called when the watch caches lose their connection to the store. They reconnect by themselves. */
   onError(error: unknown): void;
@@ -129,6 +131,8 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
   const lookUpKey = (id: string, key: string) => served.get(id)?.cache.get(key)?.object;
   const authenticator = new Authenticator(options.authentication, lookUpKey, Date.now, nowMs);
   const authorization = createAuthorization(options.authorizers, served);
+  const { isSimulatedAddress } = options;
+  const list = (id: string) => (served.get(id)?.cache.list() ?? []).map(({ object }) => object);
   return {
     hub,
     served,
@@ -137,6 +141,7 @@ function buildRegistry(options: RegistryOptions): ServerRegistry {
     capacity: options.capacity && new Capacity(options.capacity, options.storage, () => hub.memoryBytes, options.log),
     revisionTimestamps,
     tracing: options.tracing,
+    isSimulatedAddress: isSimulatedAddress && ((address) => isSimulatedAddress(address, list)),
     authenticator,
     ...authorization,
     log: options.log,

@@ -46,6 +46,11 @@ export interface ApiserverOptions {
   allowLoopbackNodes: boolean;
   /** Whether all nodes are simulated, without kubelets. Requests that need a kubelet are then rejected. */
   withoutKubelets?: boolean | undefined;
+  /**
+   * Whether an IP address exists only in a simulation, so that the apiserver must not connect to it. `list` returns all
+   * objects of a resource (`group/version/plural`).
+   */
+  isSimulatedAddress?: ((address: string, list: (resource: string) => readonly object[]) => boolean) | undefined;
   /** Port on 127.0.0.1 of the server that has the logs of all simulated nodes. */
   simulatedLogsPort?: number | undefined;
   /** Whether a request for a custom resource waits until its new definition is established, instead of failing. */

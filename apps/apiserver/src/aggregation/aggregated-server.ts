@@ -3,7 +3,7 @@ import type { APIService, Service } from '@wherry/api';
 import { trustAnchors } from '@wherry/basics';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { findCachedObject } from '../registry/registry.ts';
-import { resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
+import { checkNotSimulated, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
 import { endpointSlicesOf } from '../registry/services/endpoints.ts';
 import type { User } from '../request/context.ts';
 import type { BackendConnector, BackendEndpoint, BackendTls } from '../streaming/connector.ts';
@@ -74,6 +74,7 @@ export class AggregatedServer {
 
   async #endpoint({ address, port }: HostAndPort): Promise<BackendEndpoint> {
     const { namespace, name } = this.#reference;
+    checkNotSimulated(this.#options.registry, address);
     return {
       scheme: 'https',
       address: await resolveProxyableAddress(address, this.#options),

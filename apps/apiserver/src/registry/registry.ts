@@ -19,6 +19,8 @@ export interface Registry {
   readonly revisionTimestamps: RevisionTimestamps;
   /** Undefined while distributed tracing is off. */
   readonly tracing?: ApiserverTracing | undefined;
+  /** Undefined unless the cluster is simulated. */
+  readonly isSimulatedAddress?: ((address: string) => boolean) | undefined;
   readonly log: Logger;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;

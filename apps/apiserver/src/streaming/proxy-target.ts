@@ -4,7 +4,7 @@ import { remoteAddress } from '../audit/source-ips.ts';
 import type { Service } from '@wherry/api';
 import { badRequest, notFound, serviceUnavailable } from '@wherry/apimachinery';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
-import { resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
+import { checkNotSimulated, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
 import { pickReadyEndpoint } from '../registry/services/endpoints.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { hostAndPort, type BackendEndpoint } from './connector.ts';
@@ -35,6 +35,7 @@ export async function resolveProxyTarget(
 ): Promise<ProxyTarget> {
   await registry.hub.sync();
   const endpoint = await endpointOf(registry, info, options);
+  checkNotSimulated(registry, endpoint.host);
   const { prefix, rest, query } = splitProxyUrl(url);
   return { endpoint, path: `${rest === '' ? '/' : rest}${query}`, prefix, bare: rest === '' };
 }

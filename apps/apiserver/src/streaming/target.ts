@@ -1,7 +1,7 @@
 import type { Node, Pod } from '@wherry/api';
 import { badRequest, notFound, serviceUnavailable, statusError, type StatusError } from '@wherry/apimachinery';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
-import { resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
+import { checkNotSimulated, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
 import type { BackendEndpoint } from './connector.ts';
 
 /** A pod, or one of its containers, and the address of its kubelet. */
@@ -85,6 +85,7 @@ export async function findKubelet(
   if (options.withoutKubelets === true)
     throw serviceUnavailable(`the node ${nodeName} is simulated and has no kubelet`);
   const host = addressOf(node);
+  checkNotSimulated(registry, host);
   const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || kubeletPort;
   return { scheme: 'https', address: await resolveProxyableAddress(host, options), host, port, kubelet: true };
 }

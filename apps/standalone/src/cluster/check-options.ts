@@ -42,6 +42,7 @@ const apiserverRules: Record<keyof ApiserverOptions, Rule> = {
   externalAccess: 'object',
   faults: 'object',
   health: 'object',
+  isSimulatedAddress: 'function',
   isStoreLeader: 'function',
   kubelet: 'object',
   log: 'object',

@@ -20,6 +20,7 @@ import { ClusterFaults, type Faults } from '../faults/faults.ts';
 import { apply, type ApplyOptions } from '../kit/apply.ts';
 import type { ManifestSource } from '../kit/read-manifests.ts';
 import { waitFor, type AbsenceCondition, type WaitCondition, type WaitOptions } from '../kit/wait-for.ts';
+import { advertisedAddress, isSimulatedAddress } from '../nodes/simulated-addresses.ts';
 import { SimulatedNodes } from '../nodes/simulated-nodes.ts';
 import { SimulatedClock, type ClusterClock } from '../time/cluster-clock.ts';
 import { createClusterIdleWaiter } from '../time/cluster-idle-waiter.ts';
@@ -300,8 +301,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
     ...defaults,
     bindAddress: '127.0.0.1',
     securePort: options.port ?? 0,
-    // Endpoints must not be loopback addresses. Nothing connects to this documentation address (RFC 5737).
-    advertiseAddress: addressIn(familiesOf(options)[0]!, '192.0.2.1'),
+    advertiseAddress: addressIn(familiesOf(options)[0]!, advertisedAddress),
     tlsCert: credentials.serving.cert,
     tlsKey: credentials.serving.key,
     clientCa: credentials.clientCa.cert,
@@ -322,6 +322,7 @@ function startServer(options: ClusterOptions, context: ServerContext): Promise<A
     proxyClient: credentials.frontProxy.client,
     allowLoopbackNodes: true,
     withoutKubelets: true,
+    isSimulatedAddress,
     ...(nodeServer && {
       simulatedLogsPort: nodeServer.port,
       kubelet: { ...credentials.frontProxy.client, ca: credentials.servingCa },

@@ -1,6 +1,7 @@
 import { lookup } from 'node:dns/promises';
 import { badRequest, serviceUnavailable } from '@wherry/apimachinery';
 import { cidrContains, mustParseCidr, parseIp, unmapIp } from '@wherry/basics';
+import type { Registry } from '../registry.ts';
 
 /**
  * Addresses of the apiserver's host, link-local addresses and multicast groups. The apiserver does not connect to them
@@ -26,6 +27,15 @@ export async function resolveProxyableAddress(host: string, options: { allowLoop
   const found = parseIp(host) !== undefined ? [host] : await addressesOf(host);
   if (!options.allowLoopback && !found.every(isProxyableAddress)) throw badRequest('address not allowed');
   return found[0]!;
+}
+
+/**
+ * A simulated address may belong to another machine in the real network of the user.
+ * @throws {StatusError} 503 if the host is such an address
+ */
+export function checkNotSimulated({ isSimulatedAddress }: Registry, host: string): void {
+  if (isSimulatedAddress?.(host))
+    throw serviceUnavailable(`the address ${host} is simulated, so no program listens there`);
 }
 
 async function addressesOf(host: string): Promise<string[]> {

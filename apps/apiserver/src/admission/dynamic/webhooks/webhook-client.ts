@@ -2,9 +2,17 @@ import type { IncomingMessage } from 'node:http';
 import { Agent, request } from 'node:https';
 import type { Service, WebhookClientConfig } from '@wherry/api';
 import { parseExactJson, type JsonMap } from '@wherry/apimachinery';
-import { tracing, trustAnchors, type TraceHeaders, type TrustAnchors } from '@wherry/basics';
+import {
+  checkServerIdentity,
+  hostOfUrl,
+  tracing,
+  trustAnchors,
+  type TraceHeaders,
+  type TrustAnchors,
+} from '@wherry/basics';
 import { findCachedObject, type Registry } from '../../../registry/registry.ts';
 import { pickReadyEndpoint } from '../../../registry/services/endpoints.ts';
+import { checkNotSimulated } from '../../../registry/services/proxyable-addresses.ts';
 
 const maxAnswerBytes = 3 * 1024 * 1024;
 const maxShownLetters = 2_048;
@@ -12,7 +20,7 @@ const maxShownLetters = 2_048;
 /**
  * Every request uses a new connection, because the server may have just closed an idle one. TLS sessions are resumed.
  */
-const agent = new Agent({ keepAlive: false });
+const agent = new Agent({ keepAlive: false, checkServerIdentity });
 
 interface Call {
   readonly body: string;
@@ -32,7 +40,8 @@ export async function callWebhook(registry: Registry, config: WebhookClientConfi
   url.searchParams.set('timeout', `${call.timeoutSeconds}s`);
   const late = AbortSignal.timeout(call.timeoutSeconds * 1_000);
   try {
-    const address = config.service ? endpointOf(registry, config.service) : {};
+    const address = config.service && endpointOf(registry, config.service);
+    checkNotSimulated(registry, address?.hostname ?? hostOfUrl(url));
     return await post(url, { ...address, ...trustAnchors(authorities(config)) }, call, late);
   } catch (error) {
     const why = late.aborted ? 'context deadline exceeded' : (error as Error).message;

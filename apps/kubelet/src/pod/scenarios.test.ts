@@ -259,6 +259,20 @@ const scenarios: Readonly<Record<string, Scenario>> = {
     observed: { sandboxes: [sandbox()], containers: [instance('app')] },
     removed: true,
   },
+  'a pod that gets no slot for its volume has no waiting containers': {
+    pod: pod(
+      {},
+      {
+        status: {
+          containerStatuses: [
+            { name: 'app', state: { waiting: {} }, ready: false, restartCount: 0, image: '', imageID: '' },
+          ],
+        },
+      },
+    ),
+    observed: { sandboxes: [sandbox()], containers: [] },
+    history: { failed: { reason: 'VolumeAttachmentLimitExceeded', message: 'Pod was rejected' } },
+  },
   'a rejected pod fails and gets no sandbox': {
     pod: pod({}),
     observed: nothing,

@@ -54,6 +54,9 @@ export interface PodHistory {
 /** The reasons of pods that fail because their node shuts down. */
 export const nodeShutdownReasons = { stopped: 'Terminated', rejected: 'NodeShutdown' } as const;
 
+/** The reason of a pod whose node cannot attach another volume. */
+export const attachLimitReason = 'VolumeAttachmentLimitExceeded';
+
 /** The reason for evicting a pod, and how it is evicted. */
 export interface Eviction {
   readonly message: string;

@@ -22,6 +22,7 @@ import {
   readySandbox,
   runningContainers,
 } from '../state/pod-properties.ts';
+import { attachLimitReason } from '../state/pod-history.ts';
 import { podPhase } from './phase.ts';
 import { resizeConditions } from '../plan/resize.ts';
 import { restartAllConditions } from '../state/restart-all.ts';
@@ -184,6 +185,11 @@ function refused({ pod, history, nowMs }: PodStatusInput, host: HostAddresses): 
     ...pod.status,
     phase: 'Failed',
     ...history.failed,
+    // kubectl would show the reason of the waiting containers instead of that of the pod.
+    ...(history.failed?.reason === attachLimitReason && {
+      initContainerStatuses: undefined,
+      containerStatuses: undefined,
+    }),
     ...hostFields(host),
     observedGeneration: pod.metadata.generation,
     startTime: pod.status?.startTime ?? formatTime(nowMs),

@@ -1,5 +1,6 @@
 import { volumeAttachments } from '@wherry/api';
 import { isNotFound, StatusError } from '@wherry/apimachinery';
+import { attachLimitReason } from '../../pod/state/pod-history.ts';
 import type { CsiOptions } from '../csi-options.ts';
 import { readDriverSpec, type Drivers } from './drivers.ts';
 import { attachmentName, type PodVolume } from './pod-volume.ts';
@@ -27,7 +28,7 @@ export function attachLimitTask(
     if (!(await isLimitExceeded(parts, volume))) return checkMs;
     parts.drivers.refresh(volume.source.driver);
     const message = `Node has reached its volume attachment limit, rejecting pod. unattached volumes=[${volume.name}]`;
-    parts.reject(volume.pod.metadata.uid ?? '', { reason: 'VolumeAttachmentLimitExceeded', message });
+    parts.reject(volume.pod.metadata.uid ?? '', { reason: attachLimitReason, message });
     return undefined;
   };
   return { run, failed: (err) => parts.log.warn({ volume: volume.name, err }, 'attachment limit not checked') };

@@ -130,7 +130,7 @@ test('a kubelet can create mirror pods and delete pods only on its own node', as
     'node "n1" can not create pods that reference secrets',
   );
   expect(await words(mirror({ volumes: [{ name: 'v', csi: { driver: 'd' } }] }))).toBe(
-    'node "n1" can not create pods that reference csidrivers',
+    'node "n1" can not create pods that reference csidrivers (via CSI volumes)',
   );
   await n1.resource(pods).create(mirror());
   await n1.resource(pods).delete('mirror', { namespace, gracePeriodSeconds: 0 });

@@ -58,7 +58,7 @@ export async function startApiserver(options: ApiserverOptions): Promise<Apiserv
   const limits = createRequestLimits(options, registry);
   metrics.addGauges(gaugeSources(registry, limits));
   addApiServiceMetrics(options.metrics, registry);
-  const done = addStartupChecks(options.health, registry, rbac, stopping);
+  const done = addStartupChecks(options, registry, rbac, stopping);
 
   let port = options.securePort;
   const handlers = createRequestHandlers({

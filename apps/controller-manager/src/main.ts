@@ -4,6 +4,7 @@ import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { runDaemon } from '@wherry/daemon';
 import { queueMetrics, requestMetrics } from '@wherry/daemon/metrics';
 import { checkStart } from './check-start.ts';
+import { addControllerChecks } from './controller-checks.ts';
 import { selectControllers, createControllers } from './controllers.ts';
 import { runAsLeader } from './leader-election.ts';
 import { ManifestsController } from './manifests/controller.ts';
@@ -31,9 +32,8 @@ runDaemon({
     // Each time this process becomes the leader, it creates new controllers, because their state may be outdated.
     const wanted = () => selectControllers(createControllers(options, files), options.controllers);
     // Unknown names are reported at the start, and not only by the leader.
-    // As in upstream, the check of a controller only shows that it is enabled.
-    for (const { name } of wanted()) context.health.addCheck(name, () => true);
-    const observeQueue = queueMetrics(metrics);
+    const names = wanted().map(({ name }) => name);
+    const observeQueue = addControllerChecks(context.health, names, queueMetrics(metrics));
     await using _server = await serveHealthAndMetrics(context, client);
     const work = (leading: AbortSignal): Promise<void> =>
       runControllers({ client, controllers: wanted(), log, observeQueue }, leading);

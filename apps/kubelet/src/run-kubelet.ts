@@ -30,6 +30,7 @@ import { watchPlugins } from './plugins/watch-plugins.ts';
 import { reclaimNodeResources, type NodeReclaimOptions } from './reclaim-node-resources.ts';
 import { startStaticPods } from './run-static-pods.ts';
 import { followRuntime } from './runtime/follow-runtime.ts';
+import { runRelistLoop } from './runtime/relist-loop.ts';
 import { RuntimeAvailability } from './runtime/runtime-availability.ts';
 import { isConnectionError } from './runtime/runtime-error.ts';
 import { readServingFiles } from './server/serving-certificate.ts';
@@ -38,7 +39,6 @@ import { followShutdown } from './shutdown/follow-shutdown.ts';
 import { Logind } from './shutdown/logind.ts';
 import { podShutdown } from './shutdown/pod-shutdown.ts';
 import { isMirrorPod } from './static-pods/mirror-pods.ts';
-import { runPeriodically } from './timers.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
 import type { KubeletComponents } from './worker/kubelet-components.ts';
@@ -93,7 +93,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
     acceptDevicePlugins(context, parts.devices),
     started.then((followManifests) => followManifests()),
     started.then(() => followRuntime({ runtime, containerCache, availability, nodeName, log, changed }, signal)),
-    runPeriodically(options.relistPeriod, relist, (error) => log.warn({ err: error }, 'containers not listed'), signal),
+    runRelistLoop(relist, { periodMs: options.relistPeriod, health: context.health, log }, signal),
     runInCluster(context, { ...nodePods, observer, agent, serviceInformer, network, started, renewCertificates }),
   ]);
 }
@@ -116,7 +116,7 @@ interface ClusterParts extends NodePods {
 
 /** Runs everything that needs an apiserver: registers the node, and runs the pods that are bound to it. */
 async function runInCluster(context: KubeletContext, cluster: ClusterParts): Promise<void> {
-  const { flags, log, signal, health } = context;
+  const { flags, log, signal } = context;
   const { parts, manager, mirrors, observer, agent, serviceInformer, csi } = cluster;
   const { client, nodeName, now } = parts;
   const changed = (): void => agent.changed();
@@ -149,7 +149,6 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   await podInformer.waitForSync(signal);
   await manager.synced();
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
-  health.addCheck('syncloop', () => true);
   await Promise.all(running);
 }
 

@@ -14,7 +14,7 @@ export {
 export type { HealthResponse } from './health/health-response.ts';
 export { Health, type HealthCheck } from './health/health.ts';
 export { listenHost } from './listen-host.ts';
-export { createLogger, type Logger, type LoggerOptions } from './logger.ts';
+export { checkLog, createLogger, type Logger, type LoggerOptions } from './logger.ts';
 export { commonFlags, flagDefaultText, FlagError, parseFlags } from './parse-flags.ts';
 export { runDaemon, type DaemonContext, type DaemonSpec } from './run-daemon.ts';
 export { serveHealth, type HealthServer, type ServeHealthOptions, type ServingTls } from './health/serve-health.ts';

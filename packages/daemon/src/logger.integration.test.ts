@@ -1,10 +1,11 @@
 import { spawnSync } from 'node:child_process';
+import fs from 'node:fs';
 import { mkdtempDisposable, open, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, test } from 'vitest';
-import { createLogger } from './logger.ts';
+import { expect, test, vi } from 'vitest';
+import { checkLog, createLogger } from './logger.ts';
 
 const fakeDaemon = fileURLToPath(new URL('testing/fake-daemon.ts', import.meta.url));
 
@@ -41,4 +42,22 @@ test.each([
   const line = await readFile(file, 'utf8');
   expect(line).toContain('"message":"refused"');
   expect(line.includes('"stack"')).toBe(hasStack);
+});
+
+test('the check of the log fails while its disk is full, and only whole lines are lost', async () => {
+  await using folder = await mkdtempDisposable(join(tmpdir(), 'wherry-log-'));
+  const file = join(folder.path, 'log');
+  const log = createLogger('test', { file });
+  {
+    using _ = vi.spyOn(fs, 'writeSync').mockImplementation(() => {
+      throw Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+    });
+    log.info('first');
+    log.info('dropped');
+    expect(checkLog(log)).toBe('the log cannot be written: no space left on device');
+  }
+  expect(checkLog(log)).toBe(true);
+  log.info('last');
+  const lines = (await readFile(file, 'utf8')).trimEnd().split('\n');
+  expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([{ msg: 'first' }, { msg: 'last' }]);
 });

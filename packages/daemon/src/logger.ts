@@ -15,21 +15,46 @@ const priorities: Readonly<Record<string, number>> = { 1: 7, 2: 7, 3: 6, 4: 4, 5
 const levelOffset = '{"level":'.length;
 /** Errors that indicate a bug. Others, such as a refused connection, are explained by their message. */
 const bugs = new Set(['TypeError', 'RangeError', 'ReferenceError', 'AssertionError']);
+/** For each logger, a function that repeats a failed write, and returns the error if it fails again. */
+const retries = new WeakMap<Logger, () => Error | undefined>();
 
 /**
  * Creates a logger that writes JSON lines. Writes are synchronous, so that the last messages before a crash are not
- * lost.
+ * lost. While the log cannot be written, as on a full disk, further lines are dropped and `checkLog` fails.
  */
 export function createLogger(name: string, options: LoggerOptions = {}): Logger {
   const v = options.v ?? 0;
   const level = v >= 6 ? 'trace' : v >= 4 ? 'debug' : 'info';
   const to = destination({ dest: options.file ?? 2, append: true, mkdir: true, sync: true });
-  const toJournal = { write: (line: string) => to.write(`<${priorities[line.charAt(levelOffset)] ?? 6}>${line}`) };
+  let failure: Error | undefined;
+  to.on('error', (error: NodeJS.ErrnoException) => {
+    // A reader that has closed its pipe wants no log.
+    if (error.code !== 'EPIPE') failure = error;
+  });
+  const retry = (): Error | undefined => {
+    if (failure === undefined) return undefined;
+    failure = undefined;
+    // The stream has kept the rest of the failed line.
+    to.write('');
+    return failure;
+  };
+  const hasPriorities = options.file === undefined && isJournal();
+  const write = (line: string): void => {
+    if (retry() === undefined) to.write(hasPriorities ? `<${priorities[line.charAt(levelOffset)] ?? 6}>${line}` : line);
+  };
   const serializers = { err: (error: unknown) => serializeError(error, v >= 4) };
-  return pino(
+  const log: Logger = pino(
     { name, level, serializers, timestamp: stdTimeFunctions.isoTime, base: { name, pid: process.pid } },
-    options.file === undefined && isJournal() ? toJournal : to,
+    { write },
   );
+  retries.set(log, retry);
+  return log;
+}
+
+/** The health check `log`, for a logger of `createLogger`. */
+export function checkLog(log: Logger): true | string {
+  const failure = retries.get(log)?.();
+  return failure === undefined || `the log cannot be written: ${failure.message}`;
 }
 
 /** Returns whether standard error is systemd's journal, which reads a priority from the start of each line. */

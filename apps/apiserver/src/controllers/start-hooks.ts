@@ -1,4 +1,4 @@
-import type { Health, HealthCheck } from '@wherry/daemon';
+import { checkLog, type Health, type HealthCheck, type Logger } from '@wherry/daemon';
 
 /** Upstream's hooks whose work is done here when the caches are filled, before the port opens. */
 const cacheHooks = [
@@ -32,9 +32,8 @@ const objectHooks = [
 ];
 
 /** Adds the names of upstream's health checks, which probes and tools request or exclude. Wherry's start has fewer steps. */
-export function addUpstreamChecks(health: Health, hasCaches: HealthCheck, hasObjects: HealthCheck): void {
-  // The log is written synchronously, so a process that answers is not blocked by it.
-  health.addCheck('log', () => true);
+export function addUpstreamChecks(health: Health, log: Logger, hasCaches: HealthCheck, hasObjects: HealthCheck): void {
+  health.addCheck('log', () => checkLog(log));
   // For liveness, it is enough that the store was read. A restart would not restore the leader of the store.
   health.addCheck('etcd', hasCaches, { health: false, ready: false });
   health.addCheck('informer-sync', hasCaches, { health: false, live: false });

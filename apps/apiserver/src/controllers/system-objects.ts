@@ -108,7 +108,7 @@ interface StartupProgress {
  * @returns the progress that the checks read
  */
 export function addStartupChecks(
-  health: Health,
+  { health, log }: { readonly health: Health; readonly log: Logger },
   registry: Registry,
   rbac: boolean,
   stopping: AbortSignal,
@@ -118,7 +118,7 @@ export function addStartupChecks(
   const hasObjects: HealthCheck = () => done.systemObjects || 'not finished';
   health.addCheck('caches-synced', hasCaches);
   health.addCheck('poststarthook/start-system-namespaces', hasObjects, { live: false });
-  addUpstreamChecks(health, hasCaches, hasObjects);
+  addUpstreamChecks(health, log, hasCaches, hasObjects);
   if (rbac) health.addCheck('poststarthook/rbac/bootstrap-roles', () => done.roles || 'not finished');
   health.addCheck('shutdown', () => !stopping.aborted || 'process is shutting down', { live: false });
   return done;

@@ -4,6 +4,8 @@ import { parseListenAddress, type DnsFlags } from '../flags.ts';
 export interface HealthEndpointsOptions {
   readonly flags: DnsFlags;
   readonly context: Pick<DaemonContext<object>, 'health' | 'metrics'>;
+  /** Whether the sockets for DNS are open. */
+  readonly isListening: () => boolean;
   readonly isReady: () => boolean;
 }
 
@@ -11,10 +13,13 @@ export interface HealthEndpointsOptions {
 export async function serveHealthEndpoints({
   flags,
   context,
+  isListening,
   isReady,
 }: HealthEndpointsOptions): Promise<AsyncDisposable> {
   await using servers = new AsyncDisposableStack();
   const { health } = context;
+  health.addCheck('listening', () => isListening() || 'the DNS port is not open');
+  health.addCheck('informer-sync', () => isReady() || 'caches have not synced', { health: false, live: false });
   const serve = async (
     flag: string,
     text: string,
@@ -24,7 +29,7 @@ export async function serveHealthEndpoints({
     if (listen !== undefined)
       servers.use<HealthServer>(await serveHealth({ ...listen, host: listenHost(listen.host), health, ...options }));
   };
-  await serve('--health-bind-address', flags.healthBindAddress, { handle: statusHandler('/health', () => true) });
+  await serve('--health-bind-address', flags.healthBindAddress, { handle: statusHandler('/health', isListening) });
   await serve('--ready-bind-address', flags.readyBindAddress, { handle: statusHandler('/ready', isReady) });
   await serve('--metrics-bind-address', flags.metricsBindAddress, { metrics: context.metrics });
   return servers.move();

@@ -58,13 +58,16 @@ export async function runDns(context: Context): Promise<void> {
     isLoopProbe: settings.isLoopProbe,
   });
   await using servers = new AsyncDisposableStack();
-  servers.use(await serveHealthEndpoints({ flags, context, isReady: () => index.synced && settings.isLoaded }));
+  let isListening = false;
+  const isReady = (): boolean => index.synced && settings.isLoaded;
+  servers.use(await serveHealthEndpoints({ flags, context, isListening: () => isListening, isReady }));
   const listen = {
     host: listenHost(flags.bindAddress),
     port: flags.port,
     onError: (error: Error) => log.warn({ err: error }, 'response not sent'),
   };
   const { port } = servers.use(await listenUdpAndTcp(resolver, listen));
+  isListening = true;
   log.info({ port, domain: zone.domain, upstreams }, 'serving DNS');
   // The informers have their own signal, because they must continue during the lameduck time.
   const stop = new AbortController();

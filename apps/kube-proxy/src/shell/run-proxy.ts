@@ -84,6 +84,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   await servers.use(proxies).open();
 
   const health = () => ({ ...proxies.health(), nodeEligible: isNodeEligible(cluster.node) });
+  context.health.addCheck('rules', () => health().healthy || 'the rules are not written in time');
   if (healthListen !== undefined)
     servers.use(await serveProxyHealth(healthListen, context, health, proxies.primary.hostPorts));
   if (metricsListen !== undefined) servers.use(await serveMetrics(metricsListen, context, mode.name));

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { familyOf } from '@wherry/basics';
-import { serveHealth } from '@wherry/daemon';
+import { checkLog, serveHealth } from '@wherry/daemon';
 import {
   findServingCertificate,
   mayRenewServingCertificate,
@@ -26,8 +26,7 @@ export async function startServers(
   const node = { name: parts.nodeName, addresses: serving.addresses };
   const { cert, key } = signed ?? serving.given ?? (await selfSignedCertificate(certDir, node, log));
   const clientCa = options.clientCaFile === '' ? undefined : await readFile(options.clientCaFile, 'utf8');
-  // The log is written synchronously, so a process that answers is not blocked by it.
-  health.addCheck('log', () => true);
+  health.addCheck('log', () => checkLog(log));
   // Upstream's 0.0.0.0 means all addresses of both families.
   const servesIpv6 = options.address === '0.0.0.0' && parts.hostIPs.map(familyOf).includes(6);
   const server = new KubeletServer({

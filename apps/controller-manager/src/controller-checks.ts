@@ -10,7 +10,11 @@ const maxReconcileMinutes = 15;
  * Adds a health check for each controller, which fails while one of its reconciles hangs.
  * @returns observers that feed both the checks and those of `observeQueue`
  */
-export function addControllerChecks(health: Health, names: readonly string[], observeQueue: ObserveQueue): ObserveQueue {
+export function addControllerChecks(
+  health: Health,
+  names: readonly string[],
+  observeQueue: ObserveQueue,
+): ObserveQueue {
   /** The start times of the running reconciles, by controller and key. */
   const running = new Map<string, Map<string, number>>();
   for (const name of names) {

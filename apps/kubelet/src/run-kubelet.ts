@@ -41,6 +41,7 @@ import { podShutdown } from './shutdown/pod-shutdown.ts';
 import { isMirrorPod } from './static-pods/mirror-pods.ts';
 import { LocalPathCleaner } from './volumes/disk/local-path.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
+import { keepVolumesExpanded } from './volumes/expand-volumes.ts';
 import type { KubeletComponents } from './worker/kubelet-components.ts';
 import type { PodManager } from './worker/pod-manager.ts';
 
@@ -149,6 +150,7 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   await podInformer.waitForSync(signal);
   await manager.synced();
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
+  running.push(keepVolumesExpanded(parts, () => manager.activePods, signal));
   await Promise.all(running);
 }
 

@@ -4,17 +4,17 @@ import { Registry } from '@wherry/daemon/metrics';
 import { expect, test } from 'vitest';
 import type { StatsSources } from '../stats/stats-sources.ts';
 import { emptyDirPlugin } from '../volumes/empty-dir.ts';
-import { localPlugin } from '../volumes/local.ts';
+import { LocalPlugin } from '../volumes/local.ts';
 import { nfsPlugin } from '../volumes/nfs.ts';
 import { VolumeManager } from '../volumes/volume-manager.ts';
 import { registerVolumeMetrics } from './volume-metrics.ts';
 
 test('the volumes of claims are measured, except those of a file server', async () => {
   const ready = new Map([
-    ['data', { path: tmpdir(), plugin: localPlugin }],
+    ['data', { path: tmpdir(), plugin: new LocalPlugin() }],
     ['cache', { path: tmpdir(), plugin: emptyDirPlugin }],
     ['shared', { path: tmpdir(), plugin: nfsPlugin }],
-    ['gone', { path: '/does/not/exist', plugin: localPlugin }],
+    ['gone', { path: '/does/not/exist', plugin: new LocalPlugin() }],
   ]);
   const manager = Object.assign(new VolumeManager(tmpdir()), { readyVolumes: () => ready });
   const claim = (name: string): Volume => ({ name, persistentVolumeClaim: { claimName: `${name}-claim` } });

@@ -15,7 +15,11 @@ const minStaleMs = 5 * 60_000;
  * Lists the containers periodically. Pods cannot be synced without this list, so the health check `syncloop` fails while
  * the loop hangs or keeps failing. As in upstream, one slow pod or a missing apiserver does not affect the check.
  */
-export function runRelistLoop(relist: () => Promise<void>, { periodMs, health, log }: RelistOptions, signal: AbortSignal): Promise<void> {
+export function runRelistLoop(
+  relist: () => Promise<void>,
+  { periodMs, health, log }: RelistOptions,
+  signal: AbortSignal,
+): Promise<void> {
   let listedAtMs = performance.now();
   health.addCheck('syncloop', () => {
     const ageMs = performance.now() - listedAtMs;

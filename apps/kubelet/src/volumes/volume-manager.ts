@@ -24,7 +24,7 @@ import { VolumeRecords } from './disk/volume-records.ts';
 import { downwardApiPlugin } from './downward-api.ts';
 import { emptyDirPlugin } from './empty-dir.ts';
 import { createMissingHostPath, hostPathPlugin } from './host-path.ts';
-import { localPlugin } from './local.ts';
+import { LocalPlugin } from './local.ts';
 import { nfsPlugin } from './nfs.ts';
 import type { PersistentVolumeLookup } from './objects/claim-resolver.ts';
 import { projectedPlugin } from './projected.ts';
@@ -36,7 +36,6 @@ import type { VolumePlugin, VolumeObjects, VolumeInputs } from './volume-plugin.
 const simplePlugins: readonly VolumePlugin[] = [
   emptyDirPlugin,
   hostPathPlugin,
-  localPlugin,
   nfsPlugin,
   configMapPlugin,
   secretPlugin,
@@ -70,6 +69,7 @@ export type VolumeObserver = (kind: string, seconds: number, hasFailed: boolean)
 export interface ReadyVolume {
   readonly path: string;
   readonly plugin: VolumePlugin;
+  readonly claimed?: PersistentVolume | undefined;
   readonly isBlock: boolean;
   readonly isUntypedHostPath: boolean;
 }
@@ -79,13 +79,14 @@ export class VolumeManager {
   readonly #rootDir: string;
   readonly #records: VolumeRecords;
   readonly #mounted: VolumeObserver;
+  readonly #local = new LocalPlugin();
   readonly #plugins: readonly VolumePlugin[];
   /** The volumes of each pod, by uid and by name of the volume. */
   readonly #pods = new Map<string, Map<string, ReadyVolume>>();
 
   /** @param mounted called after each attempt to set up a volume */
   constructor(rootDir: string, mounted: VolumeObserver = () => undefined, otherPlugins: readonly VolumePlugin[] = []) {
-    this.#plugins = [...simplePlugins, ...otherPlugins];
+    this.#plugins = [...simplePlugins, this.#local, ...otherPlugins];
     this.#rootDir = rootDir;
     this.#mounted = mounted;
     this.#records = new VolumeRecords(rootDir);
@@ -144,7 +145,7 @@ export class VolumeManager {
   /** Returns the name of upstream's volume plugin for a volume, for metrics. */
   pluginName(pod: Pod, volume: Volume): string {
     const known = this.readyVolumes(pod.metadata.uid).get(volume.name)?.plugin ?? this.#findPlugin(volume);
-    return (known ?? (volumeClaimNameOf(pod, volume) === undefined ? projectedPlugin : localPlugin)).name;
+    return (known ?? (volumeClaimNameOf(pod, volume) === undefined ? projectedPlugin : this.#local)).name;
   }
 
   #findPlugin(volume: Volume, claimed?: PersistentVolume): VolumePlugin | undefined {
@@ -167,6 +168,7 @@ export class VolumeManager {
     return {
       path: await plugin.setUp(source, { ...inputs, volume, claimed, dir, records: this.#records }),
       plugin,
+      claimed,
       isBlock,
       isUntypedHostPath: isUntypedHostPath(volume, claimed),
     };

@@ -36,6 +36,8 @@ export interface VolumePlugin<Source = unknown> {
   setUp(source: Source, request: VolumeRequest): Promise<string>;
   /** Undoes setUp() for all volumes of a pod, also for those of an earlier kubelet. It waits as long as that takes. */
   tearDown?(podUid: string): Promise<void>;
+  /** Lets the volume at a path use the space that an administrator has added. CSI volumes have their own steps. */
+  expand?(source: Source, path: string): Promise<void>;
   /** Returns the pods that need tearDown(), even if their directory is lost. */
   podUids?(): Promise<string[]>;
   /** Measures the volume at a path. Without this method, the kubelet measures the path itself. */

@@ -108,13 +108,9 @@ const volumeFields: readonly Unsupported<PersistentVolume>[] = [
   ],
   [
     'spec.mountOptions',
-    'Wherry uses mount options only for NFS and CSI volumes',
-    ({ spec }) => hasItems(spec.mountOptions) && spec.nfs === undefined && spec.csi === undefined,
-  ],
-  [
-    'spec.local.fsType',
-    'Wherry does not format or mount devices; with volumeMode Filesystem, the path must be a directory',
-    ({ spec }) => Boolean(spec.local?.fsType),
+    'Wherry uses mount options only for NFS and CSI volumes, and for local volumes on a device',
+    ({ spec }) =>
+      hasItems(spec.mountOptions) && (spec.nfs ?? spec.csi) === undefined && !spec.local?.path.startsWith('/dev/'),
   ],
   metadataKey('annotations', 'volume.beta.kubernetes.io/mount-options', 'Wherry ignores it; use spec.mountOptions'),
   metadataKey('annotations', 'pv.beta.kubernetes.io/gid', 'Wherry ignores it; use supplementalGroups in the pod'),

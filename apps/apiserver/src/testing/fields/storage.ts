@@ -9,6 +9,9 @@ const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integra
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
+const onDevice = testsIn('test/netns/kubelet-local-devices.test.ts')(
+  'a device gets its fsType and mount options, and grows while it is in use',
+);
 const bestFit = binder('prefers the volume with the fewest extra access modes, then the smallest');
 const reclaimed = volumes(
   'a released volume follows its reclaim policy, and a claim whose volume is deleted becomes Lost',
@@ -60,7 +63,7 @@ const persistentVolume: Table = {
       path: hostPath,
       type: { '"" BlockDevice CharDevice Directory DirectoryOrCreate File FileOrCreate Socket': hostPath },
     },
-    local: { fsType: warns('ext4', local), path: kubelet('the directory of a local volume must exist') },
+    local: { fsType: onDevice, path: kubelet('the directory of a local volume must exist') },
     mountOptions: nfs.and(reachesDriver).and(warns(['noatime'], local)),
     nfs: { 'path readOnly server': nfs },
     nodeAffinity: { required: scheduler('lets a pod wait for its claims and puts it where their volumes are') },

@@ -5,8 +5,8 @@ import { formatTime } from '@wherry/client';
 import type { GrpcStatus } from '@wherry/grpc';
 import { recordPodEvent } from '../../events.ts';
 import type { CsiOptions } from '../csi-options.ts';
+import { failedPatch, finishedPatch, startedPatch, waitsForNode } from '../objects/claim-status.ts';
 import { readSecret } from './call-inputs.ts';
-import { failedPatch, finishedPatch, startedPatch, waitsForNode } from './claim-status.ts';
 import { isFinal, publicStagingPath, type CallScope } from './node-calls.ts';
 import { capabilityOf, type PodVolume } from './pod-volume.ts';
 

@@ -1,0 +1,74 @@
+import { persistentVolumeClaims, persistentVolumes, type PersistentVolume, type Pod } from '@wherry/api';
+import { compareQuantities } from '@wherry/apimachinery';
+import { type EventRecorder, formatTime, type RestClient } from '@wherry/client';
+import { recordPodEvent } from '../events.ts';
+import type { Logger } from '../logger.ts';
+import { pause } from '../timers.ts';
+import { failedPatch, finishedPatch, waitsForNode } from './objects/claim-status.ts';
+import type { VolumeManager } from './volume-manager.ts';
+
+interface ExpansionParts {
+  readonly client: RestClient;
+  readonly recorder: EventRecorder;
+  readonly volumes: VolumeManager;
+  readonly nodeName: string;
+  readonly log: Logger;
+}
+
+/** A kubelet may not watch claims. */
+const checkEveryMs = 10_000;
+
+/** Completes the expansions of the volumes whose plugin has `expand`, until the signal is aborted. */
+export async function keepVolumesExpanded(
+  parts: ExpansionParts,
+  pods: () => readonly Pod[],
+  signal: AbortSignal,
+): Promise<void> {
+  for (; !signal.aborted; await pause(checkEveryMs, signal)) {
+    for (const pod of pods()) {
+      for (const [name, { plugin, claimed, path }] of parts.volumes.readyVolumes(pod.metadata.uid)) {
+        if (claimed === undefined || plugin.expand === undefined) continue;
+        const expand = async () => plugin.expand?.(plugin.sourceOf({ name }, claimed), path);
+        await expandIfGrown(parts, pod, claimed, expand).catch((err: unknown) =>
+          parts.log.warn({ volume: claimed.metadata.name, err }, 'size of a volume not updated'),
+        );
+      }
+    }
+  }
+}
+
+/** No controller grows such a volume. Its administrator does, and then raises the capacity of the PersistentVolume. */
+async function expandIfGrown(
+  parts: ExpansionParts,
+  pod: Pod,
+  { metadata, spec }: PersistentVolume,
+  expand: () => Promise<void>,
+): Promise<void> {
+  const claims = parts.client.resource(persistentVolumeClaims);
+  const { name = '', namespace } = spec.claimRef ?? {};
+  const claim = await claims.get(name, { namespace });
+  const isDue = (size = '0'): boolean =>
+    waitsForNode(claim) || compareQuantities(size, claim.status?.capacity?.['storage'] ?? size) > 0;
+  if (!isDue(claim.spec.resources?.requests?.['storage'])) return;
+  const size = (await parts.client.resource(persistentVolumes).get(metadata.name)).spec.capacity?.['storage'] ?? '0';
+  if (!isDue(size)) return;
+  const report = async (status: object, ...event: ['Normal' | 'Warning', string, string]): Promise<void> => {
+    const patch = { metadata: { resourceVersion: claim.metadata.resourceVersion }, status };
+    await claims.patch(name, patch, { namespace, type: 'merge', subresource: 'status' });
+    recordPodEvent(parts, pod, ...event);
+  };
+  try {
+    await expand();
+  } catch (error) {
+    const reason = (error as Error).message;
+    const message = `MountVolume.NodeExpandVolume failed for volume "${metadata.name}" : ${reason}`;
+    return report(
+      failedPatch(claim.status, reason, false, formatTime(Date.now())),
+      'Warning',
+      'FileSystemResizeFailed',
+      message,
+    );
+  }
+  const message = `MountVolume.NodeExpandVolume succeeded for volume "${metadata.name}" ${parts.nodeName}`;
+  await report(finishedPatch(claim.status, size), 'Normal', 'FileSystemResizeSuccessful', message);
+}

@@ -6,9 +6,12 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { findNodeAddresses } from '../../apps/kubelet/src/node/node-addresses.ts';
 import { anyOwnAddress, hasAddress } from '../../apps/wherry/src/host/host-address.ts';
 import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
+import { Progress } from '../../apps/wherry/src/host/progress.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
 import { firstControlPlane } from '../../apps/wherry/src/init/init.ts';
+import { checkClusterNetwork } from '../../apps/wherry/src/life-cycle/check-host.ts';
 import { followAddress } from '../../apps/wherry/src/maintenance/follow-address.ts';
+import { runCommand } from '../../apps/wherry/src/testing/run-command.ts';
 import { checkUpHost } from '../../apps/wherry/src/up/up.ts';
 
 // The host of these tests is the sandbox itself.
@@ -23,6 +26,7 @@ const host = firstControlPlane({
   cluster,
 });
 const setPeer = (state: string): void => void execSync(`nsenter --net=/run/gateway ip link set eth0 ${state}`);
+const doctor = async (): Promise<string> => (await runCommand(['doctor'], { folder: paths.home })).out;
 
 async function setCarrier(isOn: boolean): Promise<void> {
   setPeer(isOn ? 'up' : 'down');
@@ -64,4 +68,25 @@ test('a host whose link is late does not move to its other interface', async () 
   const print = vi.fn();
   expect(await followAddress(paths, host, print, { isStarting: true })).toBe(false);
   expect(print).toHaveBeenCalledWith(expect.stringContaining('eth0 has no carrier; this host keeps the address'));
+});
+
+test('doctor names a link without a carrier', async () => {
+  await setCarrier(false);
+  expect(await doctor()).toMatch(/^address +FAIL +eth0 has no carrier/m);
+});
+
+test.each([
+  ['10.244.0.0/16 dev eth0', true],
+  ['10.96.5.0/24 dev eth0 table 52', true],
+  ['blackhole 10.0.0.0/8', true],
+  ['10.244.1.0/24 dev eth0 proto 201', false],
+  ['local 10.96.0.10 dev eth0', false],
+])('doctor and the commands that set up a host agree on the route %s', async (route, isConflict) => {
+  execSync(`ip route add ${route}`);
+  onTestFinished(() => void execSync(`ip route delete ${route}`));
+  const progress = new Progress();
+  const warn = vi.spyOn(progress, 'warn').mockReturnValue();
+  await checkClusterNetwork(host, [], progress);
+  expect(warn.mock.calls.join().includes('overlaps')).toBe(isConflict);
+  expect(await doctor()).toMatch(isConflict ? /^ranges +warn +the route to/m : /^ranges +ok/m);
 });

@@ -3,6 +3,9 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { wantedImages } from '../../apps/wherry/src/addons/image-record.ts';
+import { lockHost } from '../../apps/wherry/src/host/host-lock.ts';
+import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { effectiveCapabilities } from '../../apps/wherry/src/host/proc.ts';
 import { anyOwnAddress } from '../../apps/wherry/src/host/host-address.ts';
 import { eventually, kubectl, ok, run, wherry } from '../e2e/run.ts';
@@ -49,6 +52,23 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
       runtime === 'docker' ? /^Docker +ok/m : /^containerd +ok[^]*^CNI plugins +ok/m,
     );
   }, 600_000);
+
+  test('doctor names images that were removed, and maintain builds them again', async () => {
+    const paths = clusterPaths();
+    const names = wantedImages(paths).filter((image) => /dashboard|demo/.test(image));
+    expect(names).toHaveLength(3);
+    const doctor = async (): Promise<string> => (await run(wherry, ['doctor'], options)).stdout;
+    {
+      // The lock delays the repair by the watchdog.
+      using _lock = await lockHost(paths);
+      if (runtime === 'docker') await ok('docker', ['rmi', '--force', ...names]);
+      else await ok('ctr', ['-n', 'k8s.io', 'images', 'rm', ...names.map((image) => `docker.io/${image}`)], options);
+      await expect.poll(doctor, { timeout: 120_000 }).toMatch(new RegExp(`${names.join(', ')}\\n +-> wherry maintain`));
+    }
+    await ok(wherry, ['maintain'], options);
+    expect(await doctor()).toMatch(/^images +ok/m);
+    await runs('rebuilt', 'wherry/demo:1');
+  });
 
   test('an archive is loaded once, and its image runs', async () => {
     const load = ['image', 'load', '-f', await writeTestImage(dir, 'shop/web:1')];

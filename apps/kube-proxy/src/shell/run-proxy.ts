@@ -61,6 +61,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     addresses: () => poolAddresses(cluster.serviceViews(), nodeNameOf(flags), cluster.node),
     log,
   });
+  const sysctls = new Set<Sysctl>();
   let conntrackPrepared: Promise<unknown> | undefined;
   const proxies: FamilyProxies = new FamilyProxies(families, {
     flags,
@@ -70,14 +71,17 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     log,
     openBackend: async (family) => {
       const backend = await mode.open(family, context.metrics, log, flags);
-      await setSysctls(requiredSysctls(family, hasLocalhostNodePorts(flags)), log);
+      for (const sysctl of requiredSysctls(family, hasLocalhostNodePorts(flags))) sysctls.add(sysctl);
+      await setSysctls(sysctls, log);
       return backend;
     },
     afterSync: async () => {
       announcer.notify();
+      // `sysctl --system` may have reset the sysctls.
+      await setSysctls(sysctls, log);
       await (conntrackPrepared ??= Promise.all([
         sizeConntrackTable(flags, log),
-        setSysctls(conntrackSysctls(flags), log),
+        setSysctls(new Set(conntrackSysctls(flags)), log),
       ]));
     },
   });
@@ -98,12 +102,13 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   await Promise.all([cluster.run(signal), syncRules(), announcer.run(signal)]);
 }
 
-async function setSysctls(sysctls: readonly Sysctl[], log: Logger): Promise<void> {
+/** A sysctl that cannot be set leaves the set, so that it is reported only once. */
+async function setSysctls(sysctls: Set<Sysctl>, log: Logger): Promise<void> {
   for (const sysctl of sysctls) {
     const outcome = await ensureSysctl(sysctl);
     const facts = { sysctl: sysctl.path, value: sysctl.value };
     if (outcome.kind === 'set') log.info({ ...facts, before: outcome.before }, 'sysctl set');
-    if (outcome.kind === 'failed')
+    if (outcome.kind === 'failed' && sysctls.delete(sysctl))
       log.warn({ ...facts, reason: outcome.reason, needed: sysctl.needed }, 'could not set sysctl');
   }
 }

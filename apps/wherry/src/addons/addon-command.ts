@@ -10,6 +10,7 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { adminClient, homeFlag } from '../bootstrap/admin-client.ts';
+import { requireApi } from '../host/api-problem.ts';
 import { type AddOn, addOns, withNeededAddOn } from './add-on-list.ts';
 import { readGatewayProblem } from './gateway/gateway-status.ts';
 import { installDefinitions, pinnedRelease } from './gateway/install-definitions.ts';
@@ -32,6 +33,7 @@ const listCommand = defineCommand({
     if (!['text', 'json'].includes(flags.output))
       throw new UsageError(`invalid output format: ${JSON.stringify(flags.output)}; allowed formats are: text, json`);
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     const recordOf = await readAddOnRecords(client);
     const items = await Promise.all(
       addOns.map(async (addOn) => {
@@ -79,6 +81,7 @@ wherry addon enable dns --force-conflicts`,
     const { definitions: source, 'force-conflicts': force } = flags;
     if (source !== '' && addOn.name !== 'gateway') throw new UsageError('--definitions is only for the add-on gateway');
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     if (addOn.name === 'gateway') {
       const { release, warnings } = await installDefinitions(client, { source, force, io });
       for (const warning of warnings) err(`Warning: ${warning}\n`);
@@ -108,6 +111,7 @@ The definitions of Gateway API, and your routes and Gateways, are never deleted.
     const { flags, err, out } = invocation;
     const addOn = findAddOn(invocation.args);
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     const recordOf = await readAddOnRecords(client);
     const dependent = addOns.find(({ name, needs }) => needs === addOn.name && recordOf(name).enabled === true);
     if (dependent !== undefined)

@@ -10,13 +10,12 @@ import { podPrograms } from '../daemons/pod-programs.ts';
 import { daemonEnvironment } from '../daemons/processes.ts';
 import { installationFolder, isBundle, programPath } from '../daemons/program-path.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { runInBackground } from '../host/progress.ts';
+import { allOf, runInBackground } from '../host/progress.ts';
 import type { HostRuntime } from '../runtimes/host-runtime.ts';
 import { requireHostRuntime } from '../runtimes/open-runtime.ts';
+import { appOfImage, recordImage, sharedTag } from './image-record.ts';
 import { ensureBaseImage, ensureNodeImage, licenseFolder } from './node-image.ts';
 
-/** Tag of images in the manifests of deploy/addons. */
-const sharedTag = '1';
 /**
  * Text that is hashed together with an app to identify its image. Change it when other files of the images change, such
  * as the licenses, so that existing images are rebuilt.
@@ -45,9 +44,15 @@ export function buildAppImages(endpoint: string, paths: ClusterPaths, tag: 'cont
     }),
   );
   const programs = runInBackground(loadPrograms());
-  const images = new Map(
-    podPrograms.map((app) => [app, runInBackground(buildAppImage({ app, paths, tag, base, programs }))]),
-  );
+  const build = async (app: string): Promise<string> => {
+    // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
+    const shared = `wherry/${app}:${sharedTag}`;
+    const built = await buildAppImage({ app, paths, aliases: [shared], base, programs });
+    if (tag === 'shared') return shared;
+    recordImage(paths, built);
+    return built;
+  };
+  const images = new Map(podPrograms.map((app) => [app, runInBackground(build(app))]));
   return {
     base,
     of: async (app) => {
@@ -64,16 +69,32 @@ export function buildAppImages(endpoint: string, paths: ClusterPaths, tag: 'cont
   };
 }
 
+/**
+ * Builds images of apps under the names that pods use, even if the installed programs have changed since. The runtime
+ * must have the base image.
+ */
+export async function rebuildAppImages(
+  runtime: HostRuntime,
+  paths: ClusterPaths,
+  names: readonly string[],
+): Promise<void> {
+  const [base, programs] = [() => Promise.resolve(runtime), runInBackground(loadPrograms())];
+  const apps = podPrograms.map((app) => ({ app, aliases: names.filter((name) => appOfImage(name) === app) }));
+  await allOf(
+    apps.filter(({ aliases }) => aliases.length > 0).map((app) => buildAppImage({ ...app, paths, base, programs })),
+  );
+}
+
 interface AppImage {
   app: string;
   paths: ClusterPaths;
-  tag: 'content' | 'shared';
+  aliases: readonly string[];
   base(): Promise<HostRuntime>;
   programs(): Promise<ReadonlyMap<string, BundledProgram>>;
 }
 
 /** Builds an image with Node.js, the bundled app, and the licenses of the code in it. */
-async function buildAppImage({ app, paths, tag, base, programs }: AppImage): Promise<string> {
+async function buildAppImage({ app, paths, aliases, base, programs }: AppImage): Promise<string> {
   const { program, notices } = (await programs()).get(app)!;
   // The notices of a bundle are those of all programs. A change of another program must not replace this app's pods.
   const hash = createHash('sha256').update(imageLayout).update(program).update(process.version);
@@ -84,11 +105,9 @@ async function buildAppImage({ app, paths, tag, base, programs }: AppImage): Pro
   writeFileSync(source, program);
   writeFileSync(noticesSource, notices);
   const license = ownLicense();
-  const repo = `wherry/${app}`;
-  const built = await ensureNodeImage(await base(), {
-    name: `${repo}:${content}`,
-    // An add-on that is enabled later uses the name in its manifest, until the next `wherry up`.
-    alias: `${repo}:${sharedTag}`,
+  return await ensureNodeImage(await base(), {
+    name: `wherry/${app}:${content}`,
+    aliases,
     content,
     script: { source, target: `/srv/${app}.mjs` },
     files: [
@@ -99,7 +118,6 @@ async function buildAppImage({ app, paths, tag, base, programs }: AppImage): Pro
     env: daemonEnvironment([]),
     hasBase: true,
   });
-  return tag === 'content' ? built : `${repo}:${sharedTag}`;
 }
 
 async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {

@@ -22,8 +22,8 @@ interface ImageFile {
 export interface NodeImage {
   /** Name of the image, as `repository:tag`. */
   name: string;
-  /** A second name. */
-  alias?: string;
+  /** Further names. */
+  aliases?: readonly string[];
   /** Hash of the image's content. An existing image with the same name and hash is used again. */
   content: string;
   /** Script that the image runs. Without a script, it runs Node.js. */
@@ -72,9 +72,9 @@ function nodeLicense(): string | undefined {
 }
 
 function recipeOf(image: NodeImage): ImageRecipe {
-  const { name, alias, content, script, env } = image;
+  const { name, aliases = [], content, script, env } = image;
   return {
-    names: alias === undefined ? [name] : [name, alias],
+    names: [...new Set([name, ...aliases])] as [string, ...string[]],
     base: image.hasBase === true ? recipeOf(baseImage()) : undefined,
     configuration: {
       Env: Object.entries({ PATH: '/usr/local/bin:/usr/bin:/bin', ...env }).map(([key, value]) => `${key}=${value}`),

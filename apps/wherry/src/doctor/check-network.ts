@@ -1,21 +1,27 @@
 import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
-import type { Endpoints, Node } from '@wherry/api';
-import { addressAt, familyOf, formatIp, joinHostPort, parseCidr } from '@wherry/basics';
-import type { RestClient } from '@wherry/client';
+import type { Endpoints, EndpointSlice, NetworkPolicy, Node } from '@wherry/api';
+import { addressAt, cidrContains, familyOf, formatIp, joinHostPort, parseCidr, parseIp } from '@wherry/basics';
+import { loadKubeconfig, RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
+import { kubeconfigPath } from '../daemons/components.ts';
 import { hasAddress } from '../host/host-address.ts';
 import { type Host, kubeletPort } from '../host/host.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 import { dnsServiceIp } from '../init/cluster-configuration.ts';
 import { type Family, familiesOf } from '../init/cluster-ranges.ts';
 import { isNodeReady } from '../life-cycle/start-node.ts';
 import { versionAnnotation } from '../upgrade/versions.ts';
+import { asWarning } from './finding.ts';
 import type { Finding } from './host-facts.ts';
 
 const timeoutMs = 4_000;
 /** All nodes are tried at the same time, so their number needs a limit. */
 const maxNodes = 200;
+const maxPodsPerRange = 2;
+/** The kernel of a pod refuses connections to this port, so its program does not notice the check. */
+const discardPort = 9;
 
 export function internalIpOf({ status }: Node): string | undefined {
   return status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
@@ -23,11 +29,7 @@ export function internalIpOf({ status }: Node): string | undefined {
 
 /** Connects to the kubelet of each other ready node: at the address of its host, and through the pod network. */
 export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promise<Finding[]> {
-  const others = nodes
-    .filter((node) => node.metadata.name !== host.nodeName && isNodeReady(node))
-    // Simulated nodes and those of upstream's kubelet have no such annotation, and not Wherry's pod network.
-    .filter(({ metadata }) => metadata.annotations?.[versionAnnotation] !== undefined)
-    .slice(0, maxNodes);
+  const others = otherNodes(host, nodes);
   if (others.length === 0) return [];
   const own = nodes.find(({ metadata }) => metadata.name === host.nodeName);
   const families = familiesOf(host.cluster.networking);
@@ -52,6 +54,41 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
     }),
   ];
   return await Promise.all(checks.filter((check) => check !== undefined));
+}
+
+/**
+ * Connects from this host to pods of each other node, as a NodePort does. Unlike packets to a node's bridge, these
+ * must pass its rules for forwarding. A failure is only a warning, because the pods may just have ended.
+ */
+export async function checkOtherPods(paths: ClusterPaths, host: Host, nodes: readonly Node[]): Promise<Finding[]> {
+  const others = otherNodes(host, nodes);
+  if (others.length === 0 || host.cluster.podNetwork.backend === 'none') return [];
+  // Only kube-proxy may list these resources on every host.
+  await using client = new RestClient(loadKubeconfig({ path: kubeconfigPath(paths, 'kube-proxy') }).config);
+  const list = async <T>(path: string): Promise<T[]> =>
+    (await client.request<{ items: T[] }>({ method: 'GET', path, timeoutMs })).items;
+  const [slices, policies] = await Promise.all([
+    list<EndpointSlice>('/apis/discovery.k8s.io/v1/endpointslices'),
+    list<NetworkPolicy>('/apis/networking.k8s.io/v1/networkpolicies'),
+  ]);
+  const guarded = new Set(policies.map(({ metadata }) => metadata.namespace));
+  const ready = slices
+    .filter(({ metadata }) => !guarded.has(metadata.namespace))
+    .flatMap(({ endpoints }) => (endpoints ?? []).filter(({ conditions }) => conditions?.ready === true));
+  const byNode = Map.groupBy(ready, ({ nodeName }) => nodeName);
+  const podsOf = (node: Node): string[][] =>
+    podAddressesOf(
+      node,
+      (byNode.get(node.metadata.name) ?? []).flatMap(({ addresses }) => addresses),
+    );
+  const withPods = others.filter((node) => podsOf(node).length > 0);
+  if (withPods.length === 0) return [];
+  const attempt = async (node: Node): Promise<string | undefined> =>
+    (await Promise.all(podsOf(node).map(tryAnyPod))).find((problem) => problem !== undefined);
+  const effect = 'this host and its NodePorts cannot reach their pods';
+  const remedy =
+    'let these nodes forward packets from the other hosts to pods; "wherry doctor" there checks their firewall';
+  return [asWarning(await tryNodes('traffic to pods', withPods, attempt, { effect, remedy }))];
 }
 
 /** Asks the cluster's DNS Service for a name. Returns no finding if the add-on is disabled. */
@@ -80,6 +117,31 @@ export async function checkClusterDns({ cluster }: Host, client: RestClient): Pr
   }
 }
 
+function otherNodes(host: Host, nodes: readonly Node[]): Node[] {
+  const ready = nodes.filter((node) => node.metadata.name !== host.nodeName && isNodeReady(node));
+  // Simulated nodes and those of upstream's kubelet have no such annotation, and not Wherry's pod network.
+  return ready.filter(({ metadata }) => metadata.annotations?.[versionAnnotation] !== undefined).slice(0, maxNodes);
+}
+
+/** Returns a few addresses for each range of a node. Users can write any address into an EndpointSlice. */
+function podAddressesOf({ spec }: Node, addresses: readonly string[]): string[][] {
+  const ips = [...new Set(addresses)].flatMap((address) => parseIp(address) ?? []);
+  return (spec.podCIDRs ?? [])
+    .flatMap((text) => parseCidr(text) ?? [])
+    .map((range) =>
+      ips
+        .filter((ip) => cidrContains(range, ip))
+        .slice(0, maxPodsPerRange)
+        .map(formatIp),
+    )
+    .filter((found) => found.length > 0);
+}
+
+async function tryAnyPod(addresses: readonly string[]): Promise<string | undefined> {
+  const problems = await Promise.all(addresses.map((host) => tryConnection({ host, port: discardPort }, true)));
+  return problems.includes(undefined) ? undefined : problems[0];
+}
+
 async function tryNodes(
   check: string,
   nodes: readonly Node[],
@@ -99,15 +161,22 @@ async function tryNodes(
 async function tryPort(address: string | undefined, node: Node, localAddress?: string): Promise<string | undefined> {
   if (address === undefined) return 'it has no address';
   const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port ?? kubeletPort;
-  const socket = connect({ host: address, port, localAddress });
+  // A refusal has also come through the pod network, from a kubelet that listens only on the address of its host.
+  return await tryConnection({ host: address, port, localAddress }, localAddress !== undefined);
+}
+
+async function tryConnection(
+  target: { host: string; port: number; localAddress?: string | undefined },
+  isRefusalAnAnswer: boolean,
+): Promise<string | undefined> {
+  const socket = connect(target);
   try {
     await once(socket, 'connect', { signal: AbortSignal.timeout(timeoutMs) });
     return undefined;
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // A refusal has also come through the pod network, from a kubelet that listens only on the address of its host.
-    if (code === 'ECONNREFUSED' && localAddress !== undefined) return undefined;
-    return `${joinHostPort(address, port)}, ${code === 'ABORT_ERR' ? 'no answer' : code}`;
+    if (code === 'ECONNREFUSED' && isRefusalAnAnswer) return undefined;
+    return `${joinHostPort(target.host, target.port)}, ${code === 'ABORT_ERR' ? 'no answer' : code}`;
   } finally {
     socket.destroy();
   }

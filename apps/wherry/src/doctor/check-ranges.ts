@@ -8,6 +8,7 @@ import {
   parseIp,
   runProgram,
 } from '@wherry/basics';
+import { whyIpv6IsOff } from '../host/ipv6.ts';
 import { isOnPath } from '../host/packages.ts';
 import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
 import { type Family, parseRanges } from '../init/cluster-ranges.ts';
@@ -18,16 +19,28 @@ export interface Route {
   dst: string;
   dev?: string;
   protocol?: string;
+  /** Absent for the main table. */
+  table?: string;
+  /** Absent for ordinary routes. */
+  type?: string;
 }
 
 /** Routing protocol number that marks the routes to the pods of other nodes. */
 export const routeProtocol = '201';
 
+/** Routes of these types lead to the host's own addresses, among them those of Services with IPVS, or to another table. */
+const ignoredTypes = ['local', 'broadcast', 'anycast', 'multicast', 'throw'];
+
+/** Reads all tables, because VPNs such as Tailscale and strongSwan have their own. */
 export async function gatherRoutes(families: readonly Family[]): Promise<Route[]> {
   if (!isOnPath('ip')) return [];
   const env = { PATH: `${process.env['PATH'] ?? ''}:/usr/sbin:/sbin` };
-  const show = (family: Family): Promise<string> => runProgram('ip', ['-json', `-${family}`, 'route', 'show'], { env });
-  return (await Promise.all(families.map(show))).flatMap((text) => JSON.parse(text || '[]') as Route[]);
+  const show = (family: Family): Promise<string> =>
+    runProgram('ip', ['-json', `-${family}`, 'route', 'show', 'table', 'all'], { env });
+  const texts = await Promise.all(families.filter((family) => family === 4 || whyIpv6IsOff() === undefined).map(show));
+  return texts
+    .flatMap((text) => JSON.parse(text || '[]') as Route[])
+    .filter(({ type = '' }) => !ignoredTypes.includes(type));
 }
 
 /**
@@ -36,6 +49,8 @@ export async function gatherRoutes(families: readonly Family[]): Promise<Route[]
  */
 export function checkRanges({ networking, podNetwork }: ClusterConfiguration, routes: readonly Route[]): Finding[] {
   const check = 'ranges';
+  const remedy =
+    'give that network or VPN another range, or remove its route; a new cluster can avoid it with --pod-network-cidr and --service-cidr';
   const foreign = routes.filter(({ dev = '', protocol }) => protocol !== routeProtocol && !dev.startsWith('wherry'));
   const ranges = [
     ['pods', networking.podSubnet],
@@ -54,9 +69,7 @@ export function checkRanges({ networking, podNetwork }: ClusterConfiguration, ro
       const fatal = cidrContains(range, target);
       const effect = fatal ? `it takes traffic from ${owners}` : `machines with addresses in ${text} cannot be reached`;
       const problem = `the route to ${dst} on ${dev} overlaps with ${text}, the range of ${owners}: ${effect}`;
-      return [
-        { check, ok: false, fatal, problem, remedy: `give that network or VPN another range, or remove its route` },
-      ];
+      return [{ check, ok: false, fatal, problem, remedy }];
     }),
   );
   return problems.length > 0

@@ -17,17 +17,14 @@ import { failOnProblems } from '../init/host-checks.ts';
 import { withNetworkFlags } from '../init/network-flags.ts';
 import { givenRuntime, listeningRuntime, readUpRuntime, runtimeFlags } from '../runtimes/choose-runtime.ts';
 import { proxyModeProblems } from '../settings/proxy-mode.ts';
-import { checkCniPlugins } from './check-cri.ts';
+import type { Settings } from '../settings/settings.ts';
 import { checkBackups } from '../status/check-backups.ts';
+import { checkMachine, checkMachineForCluster } from './check-list.ts';
 import { checkMembership } from './check-membership.ts';
-import { checkResolver } from './check-resolver.ts';
 import { checkCisBenchmark } from './cis/check-benchmark.ts';
-import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
-import { checkFirewall } from './firewall.ts';
+import { evaluateClocks } from './evaluate-host.ts';
 import { gatherClocks } from './gather-clocks.ts';
-import { gatherHost } from './gather-host.ts';
 import type { Finding } from './host-facts.ts';
-import { checkNetworkSupport } from './network-support.ts';
 
 export const doctorCommand: CommandSpec = defineCommand({
   name: 'doctor',
@@ -58,30 +55,36 @@ each host.`,
     const paths = clusterPaths(flags.home || undefined);
     if (flags.cis) return await checkCisBenchmark(invocation, paths);
     const { host, findings: recordFindings } = readKnownHost(paths);
-    const cluster = withNetworkFlags(knownCluster(paths, host), { proxyMode: flags['proxy-mode'] || undefined });
+    const { settings, findings: settingsFindings } = readKnownSettings(paths, host);
+    recordFindings.push(...settingsFindings);
+    const cluster = withNetworkFlags(settings.cluster, { proxyMode: flags['proxy-mode'] || undefined });
     failOnProblems(proxyModeProblems(cluster));
     const defaults = hostOrDefaults(host, cluster, splitAddresses(flags['node-ip'] || undefined));
     const role = host?.role ?? 'control-plane';
-    const facts = await gatherHost({
+    const machine = await checkMachine({
       paths,
+      role,
+      kubeletExtraArgs: settings.kubeletExtraArgs,
       nodeName: flags['node-name'] || defaults.nodeName,
       nodeIp: defaults.nodeIp,
       runtimeEndpoint: givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await runtimeWithoutRecord(paths)),
       ports: requiredPorts(role),
       evictsForDisk: host !== undefined || countControlPlanes(paths) === 0,
     });
+    const localControlPlanes = (host === undefined && countControlPlanes(paths)) || undefined;
+    const forCluster = await checkMachineForCluster({ ...defaults, role, cluster, localControlPlanes }, machine.engine);
+    const asMember = (
+      await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])
+    ).flat();
     const findings = [
       ...recordFindings,
-      ...evaluateHost(facts, role),
-      ...(await checkNetworkSupport(cluster)),
-      ...checkCniPlugins(facts.engine, host?.cluster.podNetwork.backend ?? 'vxlan'),
+      ...machine.findings,
+      ...forCluster.filter(({ check }) => !asMember.some((stricter) => stricter.check === check)),
       checkKubeletLink(
         paths,
         findRunningDaemons(paths).some(({ app }) => app === 'kubelet'),
       ),
-      ...(await checkFirewall({ ...defaults, role, cluster })),
-      ...(await checkKubeletResolver(paths, host, defaults.nodeIp)),
-      ...(await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])).flat(),
+      ...asMember,
       ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
     ];
     printTable(invocation, { columns: ['CHECK', '', 'FOUND'], rows: findings.flatMap(tableRows), json: findings });
@@ -107,13 +110,14 @@ function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings:
   }
 }
 
-/** Returns the configuration of this host's cluster, or the default one. */
-function knownCluster(paths: ClusterPaths, host: Host | undefined): ClusterConfiguration {
+/** Returns the settings of this host's cluster, or the default ones. */
+function readKnownSettings(paths: ClusterPaths, host: Host | undefined): { settings: Settings; findings: Finding[] } {
   try {
-    return (host ?? readUpSettings(paths)).cluster;
-  } catch {
-    // Only root can read the settings of `up`. For root, the check of the resolver reports a damaged file.
-    return defaultClusterConfiguration();
+    return { settings: host ?? readUpSettings(paths), findings: [] };
+  } catch (error) {
+    const damage = { check: 'settings', ok: false, fatal: true, problem: (error as Error).message };
+    // Only root can read the settings of `up`.
+    return { settings: { cluster: defaultClusterConfiguration() }, findings: process.getuid?.() === 0 ? [damage] : [] };
   }
 }
 
@@ -142,20 +146,8 @@ async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
     const access = clusterClientConfig(paths);
     return access === undefined ? [] : evaluateClocks(await gatherClocks(access));
   } catch (error) {
-    const remedy = 'run "wherry doctor" as root; if the kubeconfig is damaged, run "wherry reset" and join again';
+    const remedy = 'run "wherry doctor" as root; if the kubeconfig is damaged, run "wherry maintain"';
     return [{ check: 'kubeconfig', ok: false, fatal: false, problem: (error as Error).message, remedy }];
-  }
-}
-
-/** Checks the resolver that the kubelet's settings name. Only root can read them, so other users get no findings. */
-async function checkKubeletResolver(paths: ClusterPaths, host: Host | undefined, nodeIp: string): Promise<Finding[]> {
-  if (process.getuid?.() !== 0) return [];
-  try {
-    return await checkResolver(nodeIp, (host ?? readUpSettings(paths)).kubeletExtraArgs);
-  } catch (error) {
-    return [
-      { check: 'resolver', ok: false, fatal: false, problem: (error as Error).message, remedy: 'repair the file' },
-    ];
   }
 }
 

@@ -14,3 +14,7 @@ export function finding(check: string, ok: boolean, details: FindingDetails): Fi
   const { found, fatal = false, problem, remedy } = details;
   return ok ? { check, ok, found, fatal } : { check, ok, fatal, problem, remedy };
 }
+
+export function asWarning(found: Finding): Finding {
+  return { ...found, fatal: false };
+}

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { evaluateFirewall, parseFirewalldZone, parseUfwStatus } from './firewall.ts';
+import { describeUfw, evaluateFirewall, parseFirewalldZone, parseUfwStatus } from './firewall.ts';
 
 const ranges = { podRange: '10.244.0.0/16', hostRange: '192.0.2.0/24' };
 
@@ -90,4 +90,28 @@ Anywhere (v6)   ALLOW IN  fd00:10:244::/56`;
   expect(evaluateFirewall({ program: 'firewalld', allowed, ...ipv6 }, 'worker').remedy).toContain(
     'rule family="ipv6" source address="2001:db8::/64" port port="8472"',
   );
+});
+
+test('with host-gw, firewalld must also forward packets from the hosts to pods', () => {
+  const allowed = ['10250/tcp', '8472/udp', ranges.podRange];
+  const firewall = { program: 'firewalld', allowed, podPolicy: 'absent', ...ranges } as const;
+  expect(evaluateFirewall(firewall, 'worker').problem).toMatch(/: from 192.0.2.0\/24 to pods$/);
+  expect(evaluateFirewall({ ...firewall, podPolicy: 'incomplete' }, 'worker').remedy).not.toContain('--new-policy');
+  expect(evaluateFirewall({ ...firewall, allowed: [...allowed, ranges.hostRange] }, 'worker').ok).toBe(true);
+});
+
+test.each([
+  ['10250/tcp ALLOW IN 203.0.113.0/24', false],
+  ['10250/tcp ALLOW IN 192.0.2.7', true],
+  ['10000:11000/tcp DENY IN Anywhere\n10250/tcp ALLOW IN Anywhere', false],
+  ['10250/tcp ALLOW IN Anywhere\n10000:11000/tcp DENY IN Anywhere', true],
+  ['Default: allow (incoming)\n10250 REJECT IN Anywhere', false],
+])('the sources and the order of the rules %j count', (rules, ok) => {
+  const status = `${rules}\n8472/udp ALLOW IN Anywhere\nAnywhere ALLOW IN 10.244.0.0/16`;
+  expect(evaluateFirewall(describeUfw(status, ranges), 'worker').ok).toBe(ok);
+});
+
+test('the only host of a cluster needs no open port', () => {
+  const { remedy } = evaluateFirewall({ program: 'ufw', allowed: [], isAlone: true, ...ranges }, 'control-plane');
+  expect(remedy).toBe('ufw allow from 10.244.0.0/16');
 });

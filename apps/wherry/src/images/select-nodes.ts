@@ -1,8 +1,10 @@
 import type { Node } from '@wherry/api';
 import { CliError, type Session } from '@wherry/command-line';
+import { requireApi } from '../host/api-problem.ts';
 
 /** Returns the named nodes, or all that match the label selector. @throws {CliError} if there is none */
 export async function selectNodes(session: Session, names: readonly string[], selector: string): Promise<Node[]> {
+  await requireApi(await session.client());
   const query = selector === '' ? {} : { labelSelector: selector };
   const { items } = await session.request<{ items: Node[] }>({ method: 'GET', path: '/api/v1/nodes', query });
   const unknown = names.filter((name) => !items.some(({ metadata }) => metadata.name === name));

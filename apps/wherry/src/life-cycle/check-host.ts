@@ -1,12 +1,9 @@
-import { checkCniPlugins } from '../doctor/check-cri.ts';
-import { checkResolver } from '../doctor/check-resolver.ts';
-import { evaluateHost } from '../doctor/evaluate-host.ts';
-import { checkFirewall } from '../doctor/firewall.ts';
+import { checkMachine, checkMachineForCluster } from '../doctor/check-list.ts';
+import { asWarning } from '../doctor/finding.ts';
 import { gatherRuntime } from '../doctor/gather-engine.ts';
-import { gatherHost } from '../doctor/gather-host.ts';
 import { checkNetworkSupport } from '../doctor/network-support.ts';
 import { hasAddress } from '../host/host-address.ts';
-import { type Host, isSingleHost, readHost, requiredPorts } from '../host/host.ts';
+import { type Host, readHost, requiredPorts } from '../host/host.ts';
 import { listAddresses, type NodeAddresses } from '../host/node-addresses.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import type { Progress } from '../host/progress.ts';
@@ -34,7 +31,7 @@ type CheckedHost = NodeAddresses &
  * @throws {CliError} if the command cannot succeed
  */
 export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Promise<string[]> {
-  const { paths, role, nodeName, nodeIp, runtimeEndpoint } = options;
+  const { paths, role, nodeName } = options;
   const existing = readHost(paths);
   requireStore(paths);
   failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
@@ -47,13 +44,16 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
   const ports = existing === undefined ? requiredPorts(role) : [];
   const thresholds = options.kubeletExtraArgs?.findLast(({ name }) => name === 'eviction-hard')?.value;
   const evictsForDisk = thresholds?.includes('fs.') ?? true;
-  const facts = await gatherHost({ paths, nodeName, nodeIp, runtimeEndpoint, ports, evictsForDisk });
-  const findings = [
-    ...evaluateHost(facts, role).filter(({ check }) => check !== 'live-restore' || !options.liveRestore),
-    ...(await checkResolver(nodeIp, options.kubeletExtraArgs)),
-  ];
+  const machine = await checkMachine({ ...options, ports, evictsForDisk });
+  const findings = machine.findings.filter(({ check }) => check !== 'live-restore' || !options.liveRestore);
   failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
   return warningTexts(findings);
+}
+
+/** Runs the checks of `checkHost` for `up`, which only warns: it has no flag to ignore a check. */
+export async function warnAboutHost(paths: ClusterPaths, host: Host, progress: Progress): Promise<void> {
+  const { findings } = await checkMachine({ ...host, paths, ports: requiredPorts(host.role), evictsForDisk: false });
+  for (const warning of warningTexts(findings.map(asWarning))) progress.warn(warning);
 }
 
 /**
@@ -61,11 +61,7 @@ export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Pr
  * @throws {CliError} if pods or Services cannot work
  */
 export async function checkClusterNetwork(host: Host, ignored: readonly string[], progress: Progress): Promise<void> {
-  const findings = [
-    ...(await checkNetworkSupport(host.cluster)),
-    ...checkCniPlugins(await gatherRuntime(host.runtimeEndpoint), host.cluster.podNetwork.backend),
-    ...(isSingleHost(host) ? [] : await checkFirewall(host)),
-  ];
+  const findings = await checkMachineForCluster(host, await gatherRuntime(host.runtimeEndpoint));
   failOnProblems(blockingProblems(findings, ignored));
   for (const warning of warningTexts(findings)) progress.warn(warning);
 }

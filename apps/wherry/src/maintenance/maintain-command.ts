@@ -7,10 +7,11 @@ import { hasPendingWork } from './pending-work.ts';
 
 export const maintainCommand: CommandSpec = defineCommand({
   name: 'maintain',
-  summary: 'Renew the certificates of this host that are due, and follow a new address',
+  summary: 'Renew the certificates of this host that are due, restore its images, and follow a new address',
   usage: '[flags]',
   description: `Renew the certificates of this host that have less than four months left, and restart the daemons that use them. If the
-address of this host is gone and no flag gave it, move to the new one. Pods keep running.
+address of this host is gone and no flag gave it, move to the new one. Build the images of add-ons again if they were
+removed, and restore the link /var/lib/kubelet. Pods keep running.
 
 Each host runs this command by itself, at its start and regularly afterwards. It prints nothing if there is nothing to do.`,
   flags: homeFlag,

@@ -4,6 +4,7 @@ import { renewCertificate } from '../certs/renew-certificates.ts';
 import { checkRestart } from '../daemon-managers/check-restart.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
+import { findApiProblem, withHostClient } from '../host/api-problem.ts';
 import { repairFiles } from '../host-files/repair-files.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -16,13 +17,14 @@ import {
   mustMove,
   runsProgram,
 } from './pending-work.ts';
+import { restoreLostParts } from './restore-parts.ts';
 import { followSecondaryAddress } from './secondary-address.ts';
 
 type Print = (text: string) => void;
 
 /**
- * Renews the certificates that are due, restarts the daemons that use them, and follows a new address. Daemons that the
- * owner has stopped stay stopped. The caller must hold the lock of the host.
+ * Renews the certificates that are due, restarts the daemons that use them, restores lost images, and follows a new
+ * address. Daemons that the owner has stopped stay stopped. The caller must hold the lock of the host.
  */
 export async function maintainHost(paths: ClusterPaths, print: Print, now: Date): Promise<void> {
   const host = findCompleteHost(paths);
@@ -37,16 +39,23 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date)
     failures.push(new CliError((error as Error).message));
     return false;
   };
+  await restoreLostParts(paths, host, print).catch(collect);
   if (isRunning && mustMove(host) && (await followAddress(paths, host, print, { isStarting: false }).catch(collect)))
     return throwCollected(failures);
   if (isRunning && hasLostSecondaryAddress(host) && (await isAddressGone(host.secondaryNodeIp!, print)))
     await followSecondaryAddress(paths, host).then(print, collect);
   const old = daemonsWithOldCertificates(paths, states, now);
   const stale = states.filter((one) => old.includes(one) || programs.some((program) => runsProgram(one, program)));
+  let isApiDown: boolean | undefined;
   for (const daemon of stale.filter(({ state }) => state !== 'stopped')) {
     if ((await checkRestart(paths, daemons, [daemon]).catch(collect)) === false) continue;
     await daemons.restart(daemon.name);
     print(`${daemon.name} restarted\n`);
+    // Without the API, only an apiserver can become healthy.
+    if (!runsProgram(daemon, 'apiserver')) {
+      isApiDown ??= (await withHostClient(paths, findApiProblem).catch(collect)) !== undefined;
+      if (isApiDown) continue;
+    }
     // The wait is short, because a daemon may need others that have not got their new certificates yet.
     await waitUntilHealthy(daemons, daemon, { idleTimeoutMs: 30_000, maxRestarts: Infinity }).catch(collect);
   }

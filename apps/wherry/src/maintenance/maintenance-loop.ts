@@ -1,14 +1,17 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runProgram } from '@wherry/basics';
 import { wherryCommandLine } from '../daemons/processes.ts';
-import { readHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { findCompleteHost } from '../host/single-host.ts';
+import { hasLostParts } from './lost-parts.ts';
 import { hasLostSecondaryAddress, hasPendingWork, mustMove } from './pending-work.ts';
 
 const firstPauseMs = 5_000;
 const maxPauseMs = 120_000;
 /** Certificates are read when the clock has changed by this time, which also happens at once after a suspension. */
 const certificateCheckMs = 120_000;
+/** The runtime is asked for its images every ten seconds. */
+const roundsPerPartCheck = 2;
 const runTimeoutMs = 30 * 60_000;
 
 /**
@@ -23,11 +26,12 @@ export async function keepHostMaintained(
   const [program = '', ...args] = wherryCommandLine(paths, 'maintain');
   let idleSinceMs = Number.NEGATIVE_INFINITY;
   let attempts = 0;
-  while (!signal.aborted) {
+  for (let round = 0; !signal.aborted; round++) {
     try {
-      const host = readHost(paths);
+      const host = findCompleteHost(paths);
       const needsAddress = host !== undefined && (mustMove(host) || hasLostSecondaryAddress(host));
-      const isDue = needsAddress || Math.abs(Date.now() - idleSinceMs) >= certificateCheckMs;
+      let isDue = needsAddress || attempts > 0 || Math.abs(Date.now() - idleSinceMs) >= certificateCheckMs;
+      if (host !== undefined && round % roundsPerPartCheck === 0) isDue ||= await hasLostParts(paths, host);
       const now = new Date();
       if (isDue && (await hasPendingWork(paths, now))) {
         attempts++;

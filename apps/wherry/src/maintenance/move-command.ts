@@ -1,6 +1,7 @@
 import { familyOf, readAddressState } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { homeFlag } from '../bootstrap/admin-client.ts';
+import { requireApi, withHostClient } from '../host/api-problem.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, isSingleHost } from '../host/host.ts';
@@ -54,6 +55,7 @@ async function move(paths: ClusterPaths, host: Host, given: readonly string[]): 
   const preferred = listAddresses(host).filter(hasAddress);
   if (![...given, ...preferred].some((address) => familyOf(address) === familyOf(host.nodeIp))) {
     const found = await findNewAddress(paths, host);
+    if (found === undefined && host.role === 'worker') await withHostClient(paths, requireApi);
     if (found === undefined) throw new CliError('the new address of this host was not found; use --node-ip');
     preferred.push(found);
   }

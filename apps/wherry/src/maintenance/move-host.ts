@@ -6,8 +6,9 @@ import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { apiserverDataFolder } from '../daemons/control-plane.ts';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { listEtcdMembers } from '../etcd/members.ts';
+import { apiRemedy, requireApi, withHostClient } from '../host/api-problem.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
-import { type Host, hostControlPlane, storeClientPort, writeHost } from '../host/host.ts';
+import { type Host, hostControlPlane, knownStoreEndpoints, storeClientPort, writeHost } from '../host/host.ts';
 import { changeServers } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -17,10 +18,13 @@ import { checkDaemons, startDaemons } from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
 import { leavingMember, removeApiserverRecord } from '../reset/leave-store.ts';
 import { openHostClient } from '../settings/host-target.ts';
+import { checkStore } from '../status/check-store.ts';
 
 const storePatience = { timeoutMs: 20_000, intervalMs: 200 };
 /** An apiserver that fails at each start has its data directory open most of the time. */
 const openPatience = { timeoutMs: 120_000, intervalMs: 200 };
+
+const majorityRemedy = `they need a majority without this host. Let this host keep its old address, or ${apiRemedy}`;
 
 export interface MoveOptions {
   /** Whether the owner has asked for the move. One of several control planes does not move otherwise. */
@@ -41,14 +45,21 @@ export async function moveHost(paths: ClusterPaths, host: Host, nodeIp: string, 
     initialCluster: host.store.initialCluster.map((member) => (member === before ? after! : member)),
   };
   const moved: Host = { ...host, nodeIp, store, movedFrom: host.nodeIp };
-  await checkDaemons({ paths, host: moved, daemons: chooseServiceManager(paths), mustRestart: () => true });
+  await checkMove(paths, moved);
+  if (host.role === 'control-plane' && options.isRequested) await requireOtherMembers(paths, host);
   if (host.role === 'control-plane') await tellOtherMembers(paths, moved, options);
   writeHost(paths, moved);
-  return await completeMove(paths, moved);
+  return await applyMove(paths, moved);
+}
+
+/** Continues a move that was interrupted. */
+export async function completeMove(paths: ClusterPaths, host: Host): Promise<string> {
+  await checkMove(paths, host);
+  return await applyMove(paths, host);
 }
 
 /** Does all steps that follow the change of the host's record. Each of them can be repeated. */
-export async function completeMove(paths: ClusterPaths, host: Host): Promise<string> {
+async function applyMove(paths: ClusterPaths, host: Host): Promise<string> {
   const old = { ...host, nodeIp: host.movedFrom ?? host.nodeIp };
   const progress = new Progress();
   const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
@@ -89,6 +100,24 @@ export function workerInstructions({ cluster, nodeIp }: Host): string {
 `;
 }
 
+/** @throws {CliError} if the daemons would not become healthy after a restart */
+async function checkMove(paths: ClusterPaths, host: Host): Promise<void> {
+  if (host.role === 'worker') await withHostClient(paths, requireApi);
+  await checkDaemons({ paths, host, daemons: chooseServiceManager(paths), mustRestart: () => true });
+}
+
+/** Refuses a move that the other members cannot accept, before the apiserver is stopped. @throws {CliError} */
+async function requireOtherMembers({ pki }: ClusterPaths, host: Host): Promise<void> {
+  // If no member answers, only the data directory shows whether there are others. `tellOtherMembers` reads it.
+  const members = await checkStore(pki, knownStoreEndpoints(host)).catch(() => []);
+  const voters = members.filter(({ learner }) => !learner);
+  const answering = voters.filter(({ name, term }) => name !== host.nodeName && term !== undefined);
+  if (voters.length > 1 && answering.length <= voters.length / 2)
+    throw new CliError(
+      `${answering.length} of the ${voters.length - 1} other control planes answer; ${majorityRemedy}`,
+    );
+}
+
 /** Gives the new address to the other members of the store first, because a member may start only if they know it. */
 async function tellOtherMembers(paths: ClusterPaths, moved: Host, options: MoveOptions): Promise<void> {
   const services = chooseServiceManager(paths);
@@ -105,7 +134,7 @@ async function tellOtherMembers(paths: ClusterPaths, moved: Host, options: MoveO
     const endpoints = others.map((url) => `https://${new URL(url).hostname}:${storeClientPort}`);
     await updateMember(paths, moved, endpoints).catch((error: unknown) => {
       throw new CliError(
-        `the other control planes did not accept the new address: ${(error as Error).message}; they need a majority without this host. Give this host its old address back, or use "wherry restore"`,
+        `the other control planes did not accept the new address: ${(error as Error).message}; ${majorityRemedy}`,
       );
     });
   } finally {

@@ -9,6 +9,7 @@ import { hasAddress } from '../host/host-address.ts';
 import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
+import { hasLostParts } from './lost-parts.ts';
 
 /** Time that the owner has to restart a daemon after changing its certificate. */
 const restartGraceMs = 86_400_000;
@@ -20,7 +21,8 @@ export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<bo
   if (needsRepair(paths, host)) return true;
   if (await isBackupDue(paths, host, now)) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
-  return daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now).length > 0;
+  const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
+  return old.length > 0 || (await hasLostParts(paths, host));
 }
 
 export function mustMove({ movedFrom, followsAddress, nodeIp }: Host): boolean {

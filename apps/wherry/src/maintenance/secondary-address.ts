@@ -1,6 +1,7 @@
 import { familyOf } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
+import { requireApi, withHostClient } from '../host/api-problem.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
 import { hasAddress, ownAddresses } from '../host/host-address.ts';
 import { type Host, writeHost } from '../host/host.ts';
@@ -31,6 +32,7 @@ export async function followSecondaryAddress(paths: ClusterPaths, host: Host): P
  * @returns a message for the user
  */
 export async function useSecondaryAddress(paths: ClusterPaths, host: Host): Promise<string> {
+  await withHostClient(paths, requireApi);
   if (host.role === 'control-plane') await ensureControlPlaneCertificates(paths, host, new Date());
   const daemons = chooseServiceManager(paths);
   const context = { paths, host, daemons, progress: new Progress(), mustRestart: () => true };

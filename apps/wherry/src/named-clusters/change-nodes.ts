@@ -4,6 +4,7 @@ import { CliError } from '@wherry/command-line';
 import { type Host, hostControlPlane, readHost } from '../host/host.ts';
 import { Progress } from '../host/progress.ts';
 import { requireHost } from '../host/single-host.ts';
+import { familiesOf } from '../init/cluster-ranges.ts';
 import { failOnProblems } from '../init/host-checks.ts';
 import { findNode } from '../life-cycle/start-node.ts';
 import { leaveStore, leavingMember } from '../reset/leave-store.ts';
@@ -18,6 +19,7 @@ import { addTaint, outOfService, removeTaint } from './node-objects.ts';
 import { countControlPlanes, memoryProblems, planNextNode } from './plan.ts';
 import { clearDisk } from './remove-disk.ts';
 import { startNodes, thisInstallation } from './start-nodes.ts';
+import { electionMs, explainApiDown, findWorkingPlane, hasQuorum, requireWorkingPlane } from './working-api.ts';
 
 // The functions of this file need the lock of the cluster, and return the text for the user.
 
@@ -25,7 +27,7 @@ const storeTimeoutMs = 30_000;
 
 export async function addNode(cluster: NamedCluster, role: Host['role']): Promise<string> {
   const record = planNextNode(cluster.record.nodes, role);
-  await requireQuorum(cluster);
+  await requireWorkingPlane(cluster, electionMs);
   await checkStart(cluster, record);
   const node = cluster.node(record);
   clearDisk(node);
@@ -38,7 +40,9 @@ export async function addNode(cluster: NamedCluster, role: Host['role']): Promis
 export async function startNode(cluster: NamedCluster, record: NodeRecord): Promise<string> {
   const node = cluster.node(record);
   await checkStart(cluster, record);
-  if (await hasQuorum(cluster, record)) await startNodes(cluster, [record], new Progress());
+  const canBeReady =
+    record.role === 'worker' ? (await findApi(cluster)) !== undefined : await hasQuorum(cluster, record);
+  if (canBeReady) await startNodes(cluster, [record], new Progress());
   else {
     await cluster.startNode(record);
     if (record.hasJoined) node.startDaemons();
@@ -66,15 +70,18 @@ export async function removeNode(cluster: NamedCluster, record: NodeRecord, dele
     throw new CliError(
       `${node.name} is the only control plane; "wherry down --name ${name}" removes the whole cluster`,
     );
-  await requireQuorum(cluster);
-  const plane = await cluster.requireControlPlane(record);
+  // The disk is cleared only if another control plane has shown that it has the store.
+  const plane = await requireWorkingPlane(cluster, electionMs, record);
+  await checkRemainingMajority(cluster, record);
   await using admin = cluster.adminClient(plane);
   const progress = new Progress();
   if (record.hasJoined && (await node.state()) === 'running' && (await findNode(admin, node.name)) !== undefined)
     await progress.step('drain', () => drain(cluster, node, plane));
-  const host = readHost(node.paths);
+  // If the files of the node are lost, its member is found by its address.
+  const nodeIp = cluster.fabric.address(node.number, familiesOf(cluster.record.settings.cluster.networking)[0]);
+  const host = readHost(node.paths) ?? { ...requireHost(plane.paths), role: record.role, nodeName: node.name, nodeIp };
   let members: string[] = [];
-  if (host?.role === 'control-plane')
+  if (host.role === 'control-plane')
     await progress.step('store', async () => {
       const access = {
         pki: plane.paths.pki,
@@ -86,8 +93,7 @@ export async function removeNode(cluster: NamedCluster, record: NodeRecord, dele
       return left.done;
     });
   await node.host.powerOff();
-  if (host !== undefined && members.length > 0)
-    await progress.step('cluster-info', () => removeFromClusterInfo(plane.paths, host, members));
+  if (members.length > 0) await progress.step('cluster-info', () => removeFromClusterInfo(plane.paths, host, members));
   if ((await findNode(admin, node.name)) !== undefined) await admin.resource(nodes).delete(node.name);
   cluster.record.nodes = others;
   writeCluster(cluster.record);
@@ -106,8 +112,9 @@ export function requireRunning(node: LocalNode): LocalNode {
  * @returns a remark for the user if the API does not work
  */
 async function publishStates(cluster: NamedCluster): Promise<string> {
-  const plane = await cluster.routeApi();
-  if (plane === undefined || !(await hasQuorum(cluster))) return `; ${noQuorum(cluster)}`;
+  await cluster.routeApi();
+  const plane = await findApi(cluster);
+  if (plane === undefined) return `; ${await explainApiDown(cluster)}`;
   await using admin = cluster.adminClient(plane);
   for (const node of cluster.record.nodes.map((record) => cluster.node(record))) {
     const state = await node.state();
@@ -115,6 +122,21 @@ async function publishStates(cluster: NamedCluster): Promise<string> {
     if (state === 'running') await removeTaint(admin, node.name, outOfService.key);
   }
   return '';
+}
+
+async function findApi(cluster: NamedCluster): Promise<LocalNode | undefined> {
+  return (await hasQuorum(cluster)) ? await findWorkingPlane(cluster, electionMs) : undefined;
+}
+
+/** @throws {CliError} if the store needs this node for its majority */
+async function checkRemainingMajority(cluster: NamedCluster, record: NodeRecord): Promise<void> {
+  const node = cluster.node(record);
+  if (record.role === 'worker' || !record.hasJoined || (await node.state()) !== 'running') return;
+  const remaining = countControlPlanes(cluster.record.nodes.filter(({ hasJoined }) => hasJoined)) - 1;
+  if ((await cluster.runningPlanes(record)).length <= remaining / 2)
+    throw new CliError(
+      `the store would have no majority without ${node.name}; first start or remove the control planes that are not running`,
+    );
 }
 
 async function drain(cluster: NamedCluster, node: LocalNode, plane: LocalNode): Promise<void> {
@@ -141,24 +163,4 @@ async function checkStart(cluster: NamedCluster, record: NodeRecord): Promise<vo
       `the cluster ${name} runs another installation of Wherry; upgrade it with "wherry up --name ${name}"`,
     );
   if (!cluster.node(record).host.isOn) failOnProblems(memoryProblems([record], process.availableMemory()));
-}
-
-/**
- * Returns whether most control planes are running and connected, so that the API can answer.
- * @param starting a node that counts as running
- */
-async function hasQuorum(cluster: NamedCluster, starting?: NodeRecord): Promise<boolean> {
-  const planes = cluster.record.nodes.filter(({ role, hasJoined }) => role === 'control-plane' && hasJoined);
-  const states = await Promise.all(
-    planes.map(async (one) => (one === starting ? 'running' : cluster.node(one).state())),
-  );
-  return states.filter((state) => state === 'running').length > planes.length / 2;
-}
-
-async function requireQuorum(cluster: NamedCluster): Promise<void> {
-  if (!(await hasQuorum(cluster))) throw new CliError(noQuorum(cluster));
-}
-
-function noQuorum({ record: { name } }: NamedCluster): string {
-  return `the API does not work until most control planes are running and connected; "wherry up --name ${name}" starts all nodes`;
 }

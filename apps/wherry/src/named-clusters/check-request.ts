@@ -2,7 +2,6 @@ import { CliError } from '@wherry/command-line';
 import { countControlPlanes as countOwnControlPlanes } from '../daemons/control-plane.ts';
 import { gatherRoutes, parseDestination } from '../doctor/check-ranges.ts';
 import { readHost } from '../host/host.ts';
-import { whyIpv6IsOff } from '../host/ipv6.ts';
 import { contextOfCluster } from '../host/kubeconfigs.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { readUpSettings } from '../host/single-host.ts';
@@ -111,7 +110,7 @@ function ownClusterRanges(): UsedRange[] {
 }
 
 async function routedRanges(): Promise<UsedRange[]> {
-  const routes = await gatherRoutes(whyIpv6IsOff() === undefined ? [4, 6] : [4]);
+  const routes = (await gatherRoutes([4, 6])).filter(({ table }) => table === undefined);
   return routes.flatMap(({ dst, dev = 'no device' }) => {
     const range = parseDestination(dst);
     const isForeign = range !== undefined && range.prefix >= minRoutePrefix && !dev.startsWith(linkPrefix);

@@ -22,7 +22,7 @@ import { familiesOf } from '../init/cluster-ranges.ts';
 import { readIptables } from '../reset/clean-host.ts';
 import { Fabric } from '../virtual-hosts/fabric.ts';
 import type { ClusterRecord } from './cluster-record.ts';
-import { linkPrefix, releaseForwarding, requireForwarding } from './forwarding.ts';
+import { isForwarding, linkPrefix, releaseForwarding, requireForwarding } from './forwarding.ts';
 import { nodePrefixes, nodeRange } from './plan.ts';
 
 /** Returns the network of a cluster's nodes. The name alone is enough to remove it. */
@@ -40,11 +40,18 @@ export function fabricOf({ name, number = 0, settings }: Pick<ClusterRecord, 'na
 
 /** Creates the network of a cluster and its way out through this machine, or repairs them. */
 export async function startNetwork(cluster: ClusterRecord): Promise<string> {
-  const range = formatCidr(nodeRange(cluster.number));
   await fabricOf(cluster).create();
-  await changeRules(await Iptables.open(), cluster.name, wayOutRules(cluster.name, range));
+  await openWayOut(cluster);
+  return formatCidr(nodeRange(cluster.number));
+}
+
+export async function openWayOut(cluster: ClusterRecord): Promise<void> {
+  await changeRules(await Iptables.open(), cluster.name, wayOutRules(cluster));
   await requireForwarding();
-  return range;
+}
+
+export async function isWayOutIntact(cluster: ClusterRecord): Promise<boolean> {
+  return isForwarding() && (await ruleChanges(await Iptables.open(), cluster.name, wayOutRules(cluster))) === '';
 }
 
 export async function removeNetwork(name: string): Promise<void> {
@@ -63,7 +70,8 @@ export function linkOf(name: string): string {
 }
 
 /** Nodes may connect to everything. Only this machine and its clusters may connect to nodes, and not its neighbours. */
-function wayOutRules(name: string, range: string): RuleSet {
+function wayOutRules({ name, number }: ClusterRecord): RuleSet {
+  const range = formatCidr(nodeRange(number));
   const [link, chain] = [linkOf(name), chainOf(name)];
   const toChain = rule(comment(`wherry: nodes of the cluster ${name}`), jump(chain));
   const forward = [
@@ -84,7 +92,11 @@ function wayOutRules(name: string, range: string): RuleSet {
 }
 
 async function changeRules(iptables: Iptables, name: string, wanted: RuleSet): Promise<void> {
-  await iptables.restore(diff(wanted, await iptables.save(), { names: [chainOf(name)], prefixes: [] }).input);
+  await iptables.restore(await ruleChanges(iptables, name, wanted));
+}
+
+async function ruleChanges(iptables: Iptables, name: string, wanted: RuleSet): Promise<string> {
+  return diff(wanted, await iptables.save(), { names: [chainOf(name)], prefixes: [] }).input;
 }
 
 /** `wherry down` without a name removes all chains that begin with `WHERRY-`, so this one has an underscore. */

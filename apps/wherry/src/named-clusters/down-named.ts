@@ -12,6 +12,7 @@ import { fabricOf, removeNetwork } from './cluster-network.ts';
 import { clusterFolder, forgetCluster, unknownCluster } from './cluster-record.ts';
 import { LocalNode } from './local-node.ts';
 import { kubeconfigOf, lockCluster, withMachineLock } from './named-cluster.ts';
+import { stopNetworkKeeper } from './network-keeper.ts';
 import { nameProblems } from './plan.ts';
 import { clearDisk } from './remove-disk.ts';
 
@@ -39,6 +40,7 @@ export async function downNamed({ name, keepData, deleteVolumes }: DownRequest):
     return `${nodes.length} stopped`;
   });
   await withMachineLock(async () => {
+    await stopNetworkKeeper(name);
     await progress.step('network', () => removeNetwork(name));
     await progress.step('kubeconfig', async () => removeFromUserKubeconfig(kubeconfigOf(name)));
     rmSync(runFolder, { recursive: true, force: true });

@@ -15,8 +15,12 @@ const settingPath = `/proc/sys/${forwardingSetting}`;
  */
 const markPath = join(namedClustersRunFolder, 'forwarding.json');
 
+export function isForwarding(): boolean {
+  return readFileSync(settingPath, 'utf8').trim() === '1';
+}
+
 export async function requireForwarding(): Promise<void> {
-  if (readFileSync(settingPath, 'utf8').trim() === '1') return;
+  if (isForwarding()) return;
   await writeMark();
   writeFileSync(settingPath, '1');
 }

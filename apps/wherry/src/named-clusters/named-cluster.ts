@@ -55,21 +55,28 @@ export class NamedCluster {
   /**
    * Routes the address of the API to a control plane that is running and connected, and returns that node. The route
    * changes only if it must, because a change resets the connections of clients.
-   * @param except a node that is about to leave
    */
-  async routeApi(except?: NodeRecord): Promise<LocalNode | undefined> {
-    const planes = this.record.nodes.filter((one) => one.role === 'control-plane' && one.hasJoined && one !== except);
-    const running: LocalNode[] = [];
-    for (const node of planes.map((one) => this.node(one))) if ((await node.state()) === 'running') running.push(node);
+  async routeApi(): Promise<LocalNode | undefined> {
+    return await this.routeApiAmong(await this.runningPlanes());
+  }
+
+  async routeApiAmong(running: readonly LocalNode[]): Promise<LocalNode | undefined> {
     const routes = JSON.parse(await run(['ip', '-json', 'route', 'show', this.apiAddress])) as { gateway?: string }[];
     const chosen = running.find(({ address }) => address === routes[0]?.gateway) ?? running[0];
     if (chosen !== undefined) await ip([], [`route replace ${this.apiAddress} via ${chosen.address}`]);
     return chosen;
   }
 
+  async runningPlanes(except?: NodeRecord): Promise<LocalNode[]> {
+    const planes = this.record.nodes.filter((one) => one.role === 'control-plane' && one.hasJoined && one !== except);
+    const running: LocalNode[] = [];
+    for (const node of planes.map((one) => this.node(one))) if ((await node.state()) === 'running') running.push(node);
+    return running;
+  }
+
   /** Like `routeApi`. @throws {CliError} if no control plane is running */
-  async requireControlPlane(except?: NodeRecord): Promise<LocalNode> {
-    const plane = await this.routeApi(except);
+  async requireControlPlane(): Promise<LocalNode> {
+    const plane = await this.routeApi();
     if (plane !== undefined) return plane;
     const { name } = this.record;
     throw new CliError(`no control plane of the cluster ${name} is running; start it with "wherry up --name ${name}"`);

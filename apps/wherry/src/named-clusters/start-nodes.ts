@@ -1,4 +1,5 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { recordImage } from '../addons/image-record.ts';
 import { rejoinRemedy } from '../certs/check-certificates.ts';
 import { findCertificates } from '../certs/find-certificates.ts';
 import { programPath } from '../daemons/program-path.ts';
@@ -6,10 +7,16 @@ import type { Damage } from '../host-files/damage.ts';
 import { findDamagedCredentials } from '../host-files/damaged-credentials.ts';
 import { readHost } from '../host/host.ts';
 import { allOf, type Progress } from '../host/progress.ts';
+import { demoImage } from '../up/demo.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import { joinNode, joinNodes } from './join-nodes.ts';
 import type { NamedCluster } from './named-cluster.ts';
 import { outOfService, removeTaint, waitUntilReady } from './node-objects.ts';
+import { requireWorkingPlane } from './working-api.ts';
+
+/** Time for the API after a control plane was turned on, and otherwise for a supervisor that had ended. */
+const apiStartMs = 180_000;
+const apiRestartMs = 30_000;
 
 /** Identifies the programs that a node gets from this command. */
 export async function thisInstallation(): Promise<string> {
@@ -38,6 +45,7 @@ export async function startNodes(
     records.filter(({ hasJoined }) => !hasJoined),
     progress,
   );
+  for (const record of records) recordImage(cluster.node(record).paths, demoImage);
 }
 
 async function startDaemons(
@@ -75,7 +83,8 @@ async function waitForNodes(
   records: readonly NodeRecord[],
   readySince: (record: NodeRecord) => number,
 ): Promise<string> {
-  await using admin = cluster.adminClient(await cluster.requireControlPlane());
+  const isStarting = records.some((record) => record.role === 'control-plane' && readySince(record) > 0);
+  await using admin = cluster.adminClient(await requireWorkingPlane(cluster, isStarting ? apiStartMs : apiRestartMs));
   for (const record of records) {
     const node = cluster.node(record);
     await renewExpiredCertificates(cluster, record);

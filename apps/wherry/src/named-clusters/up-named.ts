@@ -17,6 +17,7 @@ import { checkExistingCluster, type ClusterRequest, planCluster } from './check-
 import { startNetwork } from './cluster-network.ts';
 import { type ClusterRecord, readCluster, writeCluster } from './cluster-record.ts';
 import { kubeconfigOf, lockCluster, NamedCluster, withMachineLock } from './named-cluster.ts';
+import { startNetworkKeeper } from './network-keeper.ts';
 import { memoryProblems, nameProblems } from './plan.ts';
 import { clearDisk } from './remove-disk.ts';
 import { startNodes, thisInstallation } from './start-nodes.ts';
@@ -64,6 +65,7 @@ async function claim(request: ClusterRequest, progress: Progress): Promise<Named
     writeCluster(record);
   }
   await progress.step('network', () => startNetwork(record));
+  await startNetworkKeeper(record.name);
   return cluster;
 }
 

@@ -1,6 +1,7 @@
 import { existsSync, globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isTemporaryName } from '@wherry/basics';
+import { imageRecordPath } from '../addons/image-record.ts';
 import { hostRecordPath } from '../host/host.ts';
 import { kubeconfigFiles } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -39,6 +40,7 @@ export function removeFiles({ paths, customHome, deleteVolumes, root }: RemovalO
   for (const folder of [paths.config, paths.state, kubelet].filter((one) => existsSync(one)))
     for (const name of readdirSync(folder).filter(isTemporaryName)) removeFolder(join(folder, name));
   removeFolder(upRuntimePath(paths));
+  removeFolder(imageRecordPath(paths));
   removeFolder(paths.pki);
   if (!customHome) removeFolder(paths.config);
   else if (existsSync(paths.config)) {

@@ -66,10 +66,10 @@ export async function listeningRuntime(endpoints: Iterable<string> = named.value
  * Returns undefined if nothing listens on the socket.
  * @throws {Error} if a runtime accepts the connection and does not answer
  */
-export async function protocolAt(endpoint: string): Promise<RuntimeProtocol | undefined> {
+export async function protocolAt(endpoint: string, timeoutMs = 60_000): Promise<RuntimeProtocol | undefined> {
   try {
     // systemd may only now start the runtime behind the socket.
-    return await findRuntimeProtocol(endpoint, 60_000);
+    return await findRuntimeProtocol(endpoint, timeoutMs);
   } catch (error) {
     if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
     throw new Error(`the container runtime on ${endpoint} does not answer: ${(error as Error).message}`, {

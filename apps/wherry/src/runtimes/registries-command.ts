@@ -3,7 +3,7 @@ import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
-import { requireHost } from '../host/single-host.ts';
+import { findCompleteHost, requireHost } from '../host/single-host.ts';
 import { withPlainErrors } from '../init/host-checks.ts';
 import { applyRegistries } from './apply-registries.ts';
 import { registriesPath } from './registries-file.ts';
@@ -20,7 +20,7 @@ export const registriesCommand: CommandSpec = defineCommand({
     if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
     requireRoot('wherry registries');
     const paths = clusterPaths(flags.home || undefined);
-    const { runtimeEndpoint } = requireHost(paths);
+    const { runtimeEndpoint } = findCompleteHost(paths) ?? requireHost(paths);
     using _lock = await lockHost(paths);
     if (!(await withPlainErrors(() => applyRegistries(new Progress(), paths, runtimeEndpoint))))
       throw new CliError(`there is no file ${registriesPath(paths)}`);

@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
 import type { DaemonManager } from '../daemon-managers/daemon-manager.ts';
 import { etcdClientUrls } from '../daemons/control-plane.ts';
+import { checkLateLink } from '../doctor/check-link.ts';
 import { checkMembership } from '../doctor/check-membership.ts';
-import { checkFirewall } from '../doctor/firewall.ts';
+import { checkFirewall } from '../doctor/check-firewall.ts';
 import type { Finding } from '../doctor/host-facts.ts';
 import { hasAddress } from '../host/host-address.ts';
 import { isSingleHost, readHost, knownStoreEndpoints } from '../host/host.ts';
@@ -80,9 +81,19 @@ async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]>
   if (isSingleHost(host)) return findings;
   const gone = listAddresses(host)
     .filter((address) => !hasAddress(address))
-    .map((address) => `${address} is no longer an address of this host`)
-    .map((problem) => ({ check: 'address', ok: false, fatal: true, problem, remedy: 'run "wherry move"' }));
-  return [...gone, ...findings, ...(await checkFirewall(host))];
+    .map(async (address) => {
+      const problem = `${address} is no longer an address of this host`;
+      return (
+        (await checkLateLink(address)) ?? {
+          check: 'address',
+          ok: false,
+          fatal: true,
+          problem,
+          remedy: 'run "wherry move"',
+        }
+      );
+    });
+  return [...(await Promise.all(gone)), ...findings, ...(await checkFirewall(host))];
 }
 
 async function checkHostStore(paths: ClusterPaths): Promise<MemberHealth[]> {

@@ -30,9 +30,12 @@ supervisor is killed, the daemons keep running, and the next supervisor takes th
       livenessTimeoutMs,
     ),
     'only-hanging': bool('Restart only the hanging daemons of "wherry up"', false, { hidden: true }),
+    'network-of': string('Only restore the rules of this machine for a named cluster', '', { hidden: true }),
     'exit-when-empty': bool('Exit if there are no daemons to run at the start', false, { hidden: true }),
   },
   run: async ({ flags }) => {
+    if (flags['network-of'] !== '')
+      return (await import('../named-clusters/network-keeper.ts')).keepNetwork(flags['network-of'], writeLogLine);
     const paths = clusterPaths(flags.home || undefined);
     const stop = new AbortController();
     const withMaintenance = async (running: Promise<void>): Promise<void> => {

@@ -1,4 +1,5 @@
 import { addOns } from '../addons/add-on-list.ts';
+import { recordImage } from '../addons/image-record.ts';
 import { waitForAddOn } from '../addons/wait-for-add-on.ts';
 import { allowCertificateRotation } from '../bootstrap/bootstrap-objects.ts';
 import { checkHostFlags } from '../daemons/check-flags.ts';
@@ -26,7 +27,7 @@ import {
 import { familiesOf } from '../init/cluster-ranges.ts';
 import { blockingProblems, failOnProblems, multiHostConflict } from '../init/host-checks.ts';
 import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../init/network-flags.ts';
-import { checkClusterNetwork } from '../life-cycle/check-host.ts';
+import { checkClusterNetwork, warnAboutHost } from '../life-cycle/check-host.ts';
 import { describeStoreStatus } from '../life-cycle/join-store.ts';
 import {
   hostAdminClient,
@@ -50,7 +51,7 @@ import type { Settings } from '../settings/settings.ts';
 import { requireFurtherStores } from '../store/local-members.ts';
 import { requireStore } from '../store/missing-store.ts';
 import { startWatchdog } from '../supervisor/watchdog.ts';
-import { buildDemoImage, curlDemo, deployDemo } from './demo.ts';
+import { buildDemoImage, curlDemo, demoImage, deployDemo } from './demo.ts';
 import { rangeChangeProblems } from './read-up-configuration.ts';
 import { playHint, requireRootOnLinux } from './requirements.ts';
 
@@ -101,6 +102,7 @@ export async function up(options: UpOptions): Promise<void> {
     throw new Error(`${(error as Error).message}\n${playHint()}`);
   }
   writeUpRuntime(paths, runtime);
+  await warnAboutHost(paths, host, progress);
   await checkClusterNetwork(host, [], progress);
   await applyRegistries(progress, paths, runtime);
   // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
@@ -153,6 +155,7 @@ function chooseSettings(paths: ClusterPaths, { settings, network = {} }: UpOptio
 async function runDemo({ paths, host, images, progress }: SetupContext): Promise<void> {
   const runtime = await images.base();
   await progress.step('demo image', () => buildDemoImage(runtime));
+  recordImage(paths, demoImage);
   await progress.step('demo', () => deployDemo(paths));
   await progress.step('demo answers', async () => {
     const { clusterUrl, nodeUrl, answer } = await curlDemo(paths, host.nodeIp);

@@ -1,0 +1,38 @@
+import { once } from 'node:events';
+import { get, type IncomingMessage } from 'node:http';
+import { protocolAt } from './choose-runtime.ts';
+
+const timeoutMs = 10_000;
+
+/**
+ * Returns the names for which the runtime has no image, or undefined if nothing listens on its socket. The supervisor
+ * calls this all the time, so it does not load the client for Docker, which needs much memory.
+ */
+export async function findMissingImages(endpoint: string, names: readonly string[]): Promise<string[] | undefined> {
+  const protocol = await protocolAt(endpoint, timeoutMs);
+  if (protocol === undefined) return undefined;
+  const isPresent = await (protocol === 'cri'
+    ? askCri(endpoint, names)
+    : Promise.all(names.map((name) => askDocker(endpoint, name))));
+  return names.filter((_, index) => !isPresent[index]);
+}
+
+async function askCri(endpoint: string, names: readonly string[]): Promise<boolean[]> {
+  const { connectCri, inspectImage } = await import('@wherry/cri');
+  using cri = connectCri(endpoint, timeoutMs);
+  return await Promise.all(names.map(async (name) => (await inspectImage(cri, `docker.io/${name}`)) !== undefined));
+}
+
+async function askDocker(endpoint: string, name: string): Promise<boolean> {
+  const socketPath = endpoint.replace(/^unix:\/\//, '');
+  const request = get({
+    socketPath,
+    path: `/images/${name}/json`,
+    agent: false,
+    signal: AbortSignal.timeout(timeoutMs),
+  });
+  const [response] = (await once(request, 'response')) as [IncomingMessage];
+  await Promise.all([once(request, 'close'), response.toArray()]);
+  if (response.statusCode === 200 || response.statusCode === 404) return response.statusCode === 200;
+  throw new Error(`Docker answered the request for the image ${name} with the status ${response.statusCode}`);
+}

@@ -1,0 +1,60 @@
+import { execSync, spawn } from 'node:child_process';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { checkFirewall } from '../../apps/wherry/src/doctor/check-firewall.ts';
+import { anyOwnAddress } from '../../apps/wherry/src/host/host-address.ts';
+import { isOnPath } from '../../apps/wherry/src/host/packages.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
+
+// The sandbox is a worker with one pod, and its gateway is another node. No script installs the firewalls, because
+// their packages would start them on the developer's machine.
+const nodeIp = anyOwnAddress()!;
+const podIp = '10.244.9.2';
+const cluster = { ...defaultClusterConfiguration(), podNetwork: { backend: 'host-gw' as const } };
+const onOtherNode = 'nsenter --net=/run/gateway';
+const timeout = 300_000;
+const sh = (script: string): string => execSync(`set -e; ${script}`, { encoding: 'utf8', stdio: 'pipe' });
+const check = async () => (await checkFirewall({ nodeIp, role: 'worker', cluster }))[0];
+/** Nothing listens, so a packet that arrives is refused. */
+const arrives = (address: string, port: number): boolean =>
+  sh(`LC_ALL=C ${onOtherNode} timeout 5 bash -c ': < /dev/tcp/${address}/${port}' 2>&1 || true`).includes('refused');
+
+beforeAll(() => {
+  sh(`ip netns add guarded-pod
+    ip link add guarded up type veth peer name eth0 netns guarded-pod
+    ip address add 10.244.9.1/24 dev guarded
+    ip -n guarded-pod address add ${podIp}/24 dev eth0
+    ip -n guarded-pod link set eth0 up
+    ip -n guarded-pod route add default via 10.244.9.1
+    ${onOtherNode} ip route add ${podIp} via ${nodeIp}
+    echo 1 > /proc/sys/net/ipv4/ip_forward`);
+});
+afterAll(() => void sh(`ip link delete guarded; ip netns delete guarded-pod; ${onOtherNode} ip route delete ${podIp}`));
+
+test.runIf(isOnPath('firewalld'))(
+  'the remedy for firewalld opens pods and ports of the cluster only',
+  { timeout },
+  async () => {
+    const bus = sh('mkdir -p /run/dbus; dbus-daemon --system --fork --print-pid');
+    const firewalld = spawn('firewalld', ['--nofork'], { stdio: 'ignore' });
+    const ended = new Promise((resolve) => firewalld.once('exit', resolve));
+    onTestFinished(async () => {
+      firewalld.kill();
+      await ended;
+      process.kill(Number(bus));
+    });
+    await expect.poll(() => sh('firewall-cmd --state'), { timeout: 90_000 }).toBe('running\n');
+    expect(arrives(podIp, 80)).toBe(false);
+    sh((await check())!.remedy!);
+    expect(await check()).toMatchObject({ ok: true });
+    expect([arrives(podIp, 80), arrives(nodeIp, 10_250), arrives(nodeIp, 5432)]).toEqual([true, true, false]);
+  },
+);
+
+test.runIf(isOnPath('ufw'))('the remedy for ufw takes precedence over rules that deny', { timeout }, async () => {
+  onTestFinished(() => void sh('ufw --force reset'));
+  sh('ufw logging off; ufw deny 10000:11000/tcp; ufw allow 10250/tcp; ufw deny from 10.244.0.0/16; ufw --force enable');
+  expect(arrives(nodeIp, 10_250)).toBe(false);
+  sh((await check())!.remedy!);
+  expect(await check()).toMatchObject({ ok: true });
+  expect(arrives(nodeIp, 10_250)).toBe(true);
+});

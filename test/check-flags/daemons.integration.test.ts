@@ -1,4 +1,4 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type DaemonSpec, FlagError, type FlagTable, parseFlags } from '@wherry/daemon';
@@ -16,7 +16,7 @@ import { readConfiguration } from '../../apps/scheduler/src/configuration/read-c
 import { flags as schedulerFlags } from '../../apps/scheduler/src/options.ts';
 import { hostDaemon } from '../../apps/wherry/src/daemons/host-daemons.ts';
 import { ensureControlPlaneCertificates } from '../../apps/wherry/src/host/certificates.ts';
-import { writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs.ts';
+import { writeKubeconfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs.ts';
 import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { singleHost } from '../../apps/wherry/src/host/single-host.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
@@ -159,4 +159,18 @@ describe.each(daemonNames)('%s --check-flags', (daemon) => {
       expect(await check(daemon, args)).toContain(path);
     }
   });
+});
+
+test('the kubelet accepts a lost link to its certificate only if its start would restore the link', async () => {
+  const file = join(paths.home, 'kubelet-client-current.pem');
+  const pki = (name: string): string => readFileSync(join(paths.pki, name), 'utf8');
+  writeKubeconfig(paths, 'linked', pki('ca.crt'), ['https://127.0.0.1:1'], {
+    'client-certificate': file,
+    'client-key': file,
+  });
+  const args = [`--kubeconfig=${paths.config}/linked.kubeconfig`, `--cert-dir=${paths.home}`];
+  expect(await check('kubelet', args)).toContain(file);
+  writeFileSync(join(paths.home, 'kubelet-client-1.pem'), `${pki('kubelet-client.crt')}\n${pki('kubelet-client.key')}`);
+  expect(await check('kubelet', args)).toBe('accepted');
+  expect(existsSync(file)).toBe(false);
 });

@@ -50,13 +50,19 @@ export class CertificateFiles {
 
   /** If the current certificate is missing or damaged, links the newest intact one. Returns whether it did so. */
   async repair(): Promise<boolean> {
-    if ((await this.current()) !== undefined) return false;
+    const replacement = await this.findReplacement();
+    if (replacement !== undefined) await this.#linkTo(replacement.file);
+    return replacement !== undefined;
+  }
+
+  /** Returns the certificate that `repair` would link. */
+  async findReplacement(): Promise<{ file: string; notAfterMs: number } | undefined> {
+    if ((await this.current()) !== undefined) return undefined;
     for (const file of await this.#newestFirst()) {
-      if (parseCertificateFile(await readFile(join(this.#dir, file), 'utf8')) === undefined) continue;
-      await this.#linkTo(file);
-      return true;
+      const held = parseCertificateFile(await readFile(join(this.#dir, file), 'utf8'));
+      if (held !== undefined) return { file, notAfterMs: held.notAfterMs };
     }
-    return false;
+    return undefined;
   }
 
   async #linkTo(file: string): Promise<void> {

@@ -96,6 +96,8 @@ export async function openClientCredentials(
 export async function checkClientCredentials(options: ClientCredentialsOptions): Promise<void> {
   const found = await findCredentials(options);
   if (!('problem' in found)) return new RestClient(found.config).close();
+  const replacement = found.problem.includes(options.files.path) && (await options.files.findReplacement());
+  if (replacement && replacement.notAfterMs > options.now()) return;
   if (bootstrapConfig(options) === undefined) throw new Error(`${found.problem}${nextSteps(options)}`);
 }
 

@@ -52,7 +52,7 @@ export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress):
 }
 
 /** Checks the running daemons that `runDaemon` would restart. @throws {CliError} if one would not start again */
-export async function checkDaemons({
+export async function checkPendingRestarts({
   paths,
   host,
   daemons,

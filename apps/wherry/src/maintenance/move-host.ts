@@ -14,7 +14,7 @@ import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { joinEndpoint } from '../life-cycle/start-control-plane.ts';
-import { checkDaemons, startDaemons } from '../life-cycle/start-daemons.ts';
+import { checkPendingRestarts, startDaemons } from '../life-cycle/start-daemons.ts';
 import { waitForNode } from '../life-cycle/start-node.ts';
 import { leavingMember, removeApiserverRecord } from '../reset/leave-store.ts';
 import { openHostClient } from '../settings/host-target.ts';
@@ -63,7 +63,7 @@ async function applyMove(paths: ClusterPaths, host: Host): Promise<string> {
   const old = { ...host, nodeIp: host.movedFrom ?? host.nodeIp };
   const progress = new Progress();
   const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
-  await checkDaemons(context);
+  await checkPendingRestarts(context);
   const isControlPlane = host.role === 'control-plane';
   const [oldPlane, plane] = [hostControlPlane(old), hostControlPlane(host)];
   if (isControlPlane) {
@@ -103,7 +103,7 @@ export function workerInstructions({ cluster, nodeIp }: Host): string {
 /** @throws {CliError} if the daemons would not become healthy after a restart */
 async function checkMove(paths: ClusterPaths, host: Host): Promise<void> {
   if (host.role === 'worker') await withHostClient(paths, requireApi);
-  await checkDaemons({ paths, host, daemons: chooseServiceManager(paths), mustRestart: () => true });
+  await checkPendingRestarts({ paths, host, daemons: chooseServiceManager(paths), mustRestart: () => true });
 }
 
 /** Refuses a move that the other members cannot accept, before the apiserver is stopped. @throws {CliError} */

@@ -8,7 +8,7 @@ import { type Host, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { isClusterAddress } from '../init/cluster-configuration.ts';
-import { checkDaemons, startDaemons } from '../life-cycle/start-daemons.ts';
+import { checkPendingRestarts, startDaemons } from '../life-cycle/start-daemons.ts';
 
 /** Returns the recorded secondary address of a host, or if that is gone, another one of its family if there is one. */
 export function currentSecondaryAddress({ secondaryNodeIp: recorded, cluster }: Host): string | undefined {
@@ -36,7 +36,7 @@ export async function useSecondaryAddress(paths: ClusterPaths, host: Host): Prom
   if (host.role === 'control-plane') await ensureControlPlaneCertificates(paths, host, new Date());
   const daemons = chooseServiceManager(paths);
   const context = { paths, host, daemons, progress: new Progress(), mustRestart: () => true };
-  await checkDaemons(context);
+  await checkPendingRestarts(context);
   await startDaemons(context, ['kubelet', 'kube-proxy']);
   writeHost(paths, host);
   return `This host now uses ${host.nodeIp} and ${host.secondaryNodeIp}.\n`;

@@ -36,7 +36,7 @@ import {
   hasStoreData,
 } from '../life-cycle/start-control-plane.ts';
 import {
-  checkDaemons,
+  checkPendingRestarts,
   type SetupContext,
   beginSetup,
   startDaemons,
@@ -114,7 +114,7 @@ export async function up(options: UpOptions): Promise<void> {
     writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
   await prepareControlPlane(context);
   await progress.step('compile cache', () => warmCompileCache(paths, hostDaemons(paths, host)));
-  await checkDaemons(context);
+  await checkPendingRestarts(context);
   await startControlPlane(context);
   await startDaemons(context, ['kubelet', 'kube-proxy']);
   await startWatchdog(options.home);

@@ -17,7 +17,7 @@ import { failOnProblems } from '../init/host-checks.ts';
 import { updateClusterInfo } from '../join/update-cluster-info.ts';
 import { checkProxyChange } from '../life-cycle/check-host.ts';
 import {
-  checkDaemons,
+  checkPendingRestarts,
   type SetupContext,
   beginSetup,
   startDaemons,
@@ -80,7 +80,7 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
     await progress.step('certificates', async () => {
       await ensureControlPlaneCertificates(paths, host, new Date());
     });
-  await checkDaemons(context);
+  await checkPendingRestarts(context);
   writeHost(paths, host);
   await services.replaceSupervisor({ always: true });
   await startDaemons(context, daemonNames);

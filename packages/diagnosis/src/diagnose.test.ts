@@ -180,3 +180,22 @@ test.each([
   const nodes = [{ metadata: { name: 'n' }, spec: {}, status }];
   expect(diagnose(await read({ pods, nodes }))).toMatchObject([{ reason }]);
 });
+
+const failedCall = 'Internal error occurred: failed calling webhook "policy.example.com": timeout';
+
+test.each([
+  ['the apiserver reports', true, failedCall],
+  ['only an event reports', false, 'admission webhook "policy.example.com" denied the request'],
+  ['a denial quotes', false, `admission webhook "policy.example.com" denied the request: bad label ${failedCall}`],
+])('if %s a failed call, the repair lets requests pass the webhook: %s', async (_, isOffered, message) => {
+  const status = { conditions: [{ type: 'ReplicaFailure', status: 'True', message }] };
+  const involvedObject = { kind: 'ReplicaSet', namespace: 'shop', name: 'web', uid: 'web' };
+  const webhooks = [{ name: 'policy.example.com', clientConfig: { url: 'https://policy.example.com' } }];
+  const snapshot = await read({
+    replicasets: [object('web', { spec: { replicas: 1, template: { spec: { containers: [] } } }, status })],
+    events: [object('e', { involvedObject, type: 'Warning', reason: 'FailedCreate', message: failedCall })],
+    validatingwebhookconfigurations: [{ metadata: { name: 'policy', uid: 'policy' }, webhooks }],
+  });
+  const found = diagnose(snapshot).find(({ reason }) => reason === 'WebhookFails');
+  expect(found?.repair.includes('failurePolicy')).toBe(isOffered);
+});

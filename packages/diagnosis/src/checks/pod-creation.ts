@@ -26,9 +26,10 @@ export function* checkPodCreation(view: ClusterView): Iterable<Observation> {
         : {
             reason: 'WebhookFails',
             cause: `the apiserver cannot call the webhook ${webhookName}.`,
-            repair: webhook
-              ? `# Check the server of the webhook. To admit the requests unchecked instead:\n${webhookRepair(webhook)}`
-              : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations'),
+            repair:
+              webhook && isFailedCallConfirmed(owner, webhookName)
+                ? `# Check the server of the webhook. To admit the requests unchecked instead:\n${webhookRepair(webhook)}`
+                : kubectl(undefined, 'get', 'validatingwebhookconfigurations,mutatingwebhookconfigurations'),
           };
     if (found === undefined) continue;
     const cause = `${titleOf(top)} cannot create pods, because ${found.cause}`;
@@ -46,10 +47,7 @@ export function refusedOwners(view: ClusterView): { owner: PodOwner; message: st
     const pods = view.ownedBy(owner, 'Pod');
     if (owner.metadata.deletionTimestamp !== undefined || pods.filter(isPodActive).length >= wantedPods(owner))
       return [];
-    const failure = getCondition<{ type: string; message?: string | undefined }>(
-      owner.status?.conditions,
-      'ReplicaFailure',
-    );
+    const failure = replicaFailureOf(owner);
     const event = view.lastEvent(owner, 'FailedCreate');
     const isCurrent =
       event && pods.every(({ metadata }) => Date.parse(metadata.creationTimestamp ?? '') <= eventTimeMs(event));
@@ -57,6 +55,21 @@ export function refusedOwners(view: ClusterView): { owner: PodOwner; message: st
       owner.kind === 'ReplicaSet' ? failure && (event?.message ?? failure.message) : isCurrent && event.message;
     return message ? [{ owner, message: message.replace(/^\(combined from similar events\): /, '') }] : [];
   });
+}
+
+/**
+ * A tenant can write events, and errors quote its text. So only the start of a controller's condition is a reason to
+ * weaken a webhook for the whole cluster.
+ */
+function isFailedCallConfirmed(owner: PodOwner, webhookName: string): boolean {
+  return (
+    replicaFailureOf(owner)?.message?.startsWith(`Internal error occurred: failed calling webhook "${webhookName}"`) ===
+    true
+  );
+}
+
+function replicaFailureOf({ status }: PodOwner) {
+  return getCondition<{ type: string; message?: string | undefined }>(status?.conditions, 'ReplicaFailure');
 }
 
 function explainRefusal(

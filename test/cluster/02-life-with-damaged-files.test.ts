@@ -66,6 +66,16 @@ test('restart stops no daemon for a lost key, and its remedy brings the key back
   expect(await plane.wherryOk(['maintain'])).toBe('');
 });
 
+test('a damaged store is refused, and a backup repairs it in place', async () => {
+  await plane.wherryOk(['stop', 'apiserver']);
+  damage(plane, globSync('state/apiserver/log/MANIFEST-*', { cwd: plane.home }));
+  await plane.wherry(['restart', 'apiserver', '--timeout=1s']);
+  const log = (): string => readFileSync(join(plane.home, 'log/apiserver.log'), 'utf8');
+  await eventually('the remedy is named', async () => /log\/MANIFEST.*restore --in-place/.test(log()), 120_000);
+  damage(plane, ['scheduler.kubeconfig']);
+  await plane.wherryOk(['restore', '--in-place', join(plane.folder, 'backup')]);
+});
+
 test('certificates are renewed while the apiserver is down', async () => {
   await plane.wherryOk(['stop', 'apiserver']);
   expect((await worker.wherry(['certs', 'renew', 'all'])).stderr).toContain('does not answer');

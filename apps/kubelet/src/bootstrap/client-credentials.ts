@@ -116,7 +116,8 @@ async function findCredentials({
   try {
     ({ config } = loadKubeconfig({ path: kubeconfig }));
   } catch (error) {
-    return { problem: (error as Error).message };
+    const { message } = error as Error;
+    return { problem: message.includes(kubeconfig) ? message : `${kubeconfig}: ${message}` };
   }
   // The kubelet does not renew tokens and the credentials of exec plugins.
   if (config.cert === undefined || config.key === undefined) return { config, held: undefined };
@@ -142,7 +143,7 @@ function bootstrapConfig({ bootstrapKubeconfig: path }: ClientCredentialsOptions
 
 function nextSteps({ bootstrapKubeconfig: path }: ClientCredentialsOptions): string {
   const missing = path === '' ? 'no --bootstrap-kubeconfig is given' : `${path} does not exist`;
-  return `, and ${missing}, so no new certificate can be requested. Run "wherry token create --print-join-command" on a control-plane host, and then the printed command on this host`;
+  return `, and ${missing}, so no new certificate can be requested. Run "wherry token create --print-join-command" on a control-plane host, and then the printed command on this host. If this host is a control plane, run "wherry maintain" instead`;
 }
 
 /**

@@ -10,6 +10,7 @@ import { kubeconfigPath } from '../daemons/components.ts';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import { openSnapshot } from '../etcd/snapshot.ts';
+import { lockAndRepair } from '../host-files/repair-files.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths, commandFor } from '../host/paths.ts';
@@ -34,6 +35,7 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   if (!existsSync(file)) throw new CliError(`there is no file ${file}`);
   const snapshot = await openSnapshot(file);
   const { revision, members } = await snapshotStatus(snapshot());
+  await lockAndRepair(paths);
   const authority = await authorityOf(file, snapshot);
   if (authority?.includes(readCaCertificate(paths).trim()) === false)
     throw new CliError(

@@ -1,6 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { addBackup, recordBackupError } from '@wherry/store/backup';
+import { checkHostFlags } from '../daemons/check-flags.ts';
 import { controlPlanesOf, type Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -12,21 +13,21 @@ import { type BackupSchedule, isBackupDue, scheduleOf } from './schedule.ts';
 
 export async function backUpIfDue(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
   if (!(await isBackupDue(paths, host, new Date()))) return;
-  const path = await makeScheduledBackup(paths, scheduleOf(paths, host)!, controlPlanesOf(host)[0]!.clientUrl);
+  const path = await makeScheduledBackup(paths, host, scheduleOf(paths, host)!);
   print(`backup saved at ${path}\n`);
 }
 
-/**
- * Adds a complete backup to the folder of a schedule, and deletes the oldest ones. Returns its path.
- * @param endpoint the URL of the store's etcd v3 API
- */
-async function makeScheduledBackup(paths: ClusterPaths, schedule: BackupSchedule, endpoint: string): Promise<string> {
-  const store = readStore({ pki: paths.pki, endpoints: [endpoint] });
+/** Adds a complete backup to the folder of a schedule, and deletes the oldest ones. Returns its path. */
+async function makeScheduledBackup(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
+  const store = readStore({ pki: paths.pki, endpoints: [controlPlanesOf(host)[0]!.clientUrl] });
   const warn = (message: string): void => new Progress().warn(message);
   const content = makeBackup(paths, { store, near: join(schedule.directory, 'snapshot'), now: new Date(), warn });
   const verify = (path: string) => verifyRestorable(path, paths);
   try {
     await mkdir(schedule.directory, { recursive: true, mode: 0o700 });
+    // Backups with damaged keys of encryption must not replace those with the only intact copies.
+    if (host.cluster.apiServer?.extraArgs?.some(({ name }) => name === 'encryption-provider-config'))
+      await checkHostFlags(paths, host);
     return await addBackup({ ...schedule, verify, readSnapshot: readStoreSnapshot }, content);
   } catch (error) {
     await recordBackupError(schedule, error);

@@ -2,6 +2,7 @@ import { CliError } from '@wherry/command-line';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
 import type { Finding } from '../doctor/host-facts.ts';
+import { lockHost } from '../host/host-lock.ts';
 import { type Host, isSingleHost } from '../host/host.ts';
 import { type ClusterPaths, commandFor } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
@@ -68,6 +69,12 @@ export async function repairBeforeStart(paths: ClusterPaths, names: readonly str
   if (daemons.some(({ args }) => readsAny(args, left)))
     throw new CliError(left.map(({ message }) => message).join('\n'));
   for (const { message } of left) process.stderr.write(`  warn ${message}\n`);
+}
+
+/** Like `repairBeforeStart`, for a command that takes the lock only later. */
+export async function lockAndRepair(paths: ClusterPaths): Promise<void> {
+  using _lock = await lockHost(paths);
+  await repairBeforeStart(paths);
 }
 
 /** Whether the flags of a daemon name one of the damaged files. */

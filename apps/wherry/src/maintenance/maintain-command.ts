@@ -13,6 +13,8 @@ export const maintainCommand: CommandSpec = defineCommand({
 address of this host is gone and no flag gave it, move to the new one. Build the images of add-ons again if they were
 removed, and restore the link /var/lib/kubelet. Pods keep running.
 
+Missing and damaged files of this host are rebuilt. For those that cannot be, the command prints the remedy.
+
 Each host runs this command by itself, at its start and regularly afterwards. It prints nothing if there is nothing to do.`,
   flags: homeFlag,
   run: async ({ flags, args, out, io }) => {

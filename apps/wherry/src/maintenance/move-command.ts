@@ -1,6 +1,7 @@
 import { familyOf, readAddressState } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { homeFlag } from '../bootstrap/admin-client.ts';
+import { repairBeforeStart } from '../host-files/repair-files.ts';
 import { requireApi, withHostClient } from '../host/api-problem.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { lockHost } from '../host/host-lock.ts';
@@ -42,6 +43,7 @@ planes needs this command, and a majority of the others. Move them one at a time
     if (isSingleHost(requireHost(paths)))
       throw new CliError('this cluster was started by "wherry up", which uses the current address; run it again');
     using _lock = await lockHost(paths);
+    await repairBeforeStart(paths);
     out(await withPlainErrors(() => move(paths, requireHost(paths), splitAddresses(flags['node-ip'] || undefined))));
   },
 });

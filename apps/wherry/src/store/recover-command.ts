@@ -1,5 +1,6 @@
 import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { homeFlag } from '../bootstrap/admin-client.ts';
+import { lockAndRepair } from '../host-files/repair-files.ts';
 import { confirm } from '../host/confirm.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { clusterPaths } from '../host/paths.ts';
@@ -41,6 +42,7 @@ wherry recover --from=10.0.0.2`,
     await withPlainErrors(async () => {
       const host = requireHost(paths);
       if (host.role === 'worker') throw new CliError('this host is a worker; run the command on a control plane');
+      await lockAndRepair(paths);
       if (changed('from')) out(await replaceMember(paths, host, flags.from));
       else out(await recover(paths, host, { home, confirm: ask }));
     });

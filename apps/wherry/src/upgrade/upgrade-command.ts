@@ -1,8 +1,7 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
-import { repairBeforeStart } from '../host-files/repair-files.ts';
+import { lockAndRepair } from '../host-files/repair-files.ts';
 import { requireRoot } from '../host/host-defaults.ts';
-import { lockHost } from '../host/host-lock.ts';
 import { isSingleHost } from '../host/host.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { requireHost } from '../host/single-host.ts';
@@ -36,10 +35,7 @@ the disk is already too full.`,
     requireRoot('wherry upgrade');
     const paths = clusterPaths(flags.home || undefined);
     const host = requireHost(paths);
-    {
-      using _lock = await lockHost(paths);
-      await repairBeforeStart(paths);
-    }
+    await lockAndRepair(paths);
     if (!isSingleHost(host)) return out(await withPlainErrors(() => upgradeHost({ paths, host, force: flags.force })));
     const before = await versionOfUp(paths);
     await up({ home: flags.home || undefined, demo: false, controlPlanes: undefined, renew: true });

@@ -33,7 +33,11 @@ export async function checkPemFiles(table: FlagTable, values: Readonly<Record<st
  * @throws {Error} with the files and the remedy
  */
 export function requirePemFlags(flags: Readonly<Record<string, unknown>>): void {
-  const values = Object.entries(flags).flatMap(([key, value]) => (certificateFlag.test(key) || keyFlag.test(key) ? value : []));
+  // A daemon without an HTTPS port does not read the files for it.
+  if (flags['securePort'] === 0) return;
+  const values = Object.entries(flags).flatMap(([key, value]) =>
+    certificateFlag.test(key) || keyFlag.test(key) ? value : [],
+  );
   requirePemFiles(values.filter((value): value is string => typeof value === 'string' && value !== ''));
 }
 

@@ -4,7 +4,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secrets } from '@wherry/api';
 import { loadKubeconfig } from '@wherry/client';
-import { createCa, ensureClusterPki, ensureEtcdPki, issue, type KeyPair, readKeyPair } from '@wherry/pki';
+import {
+  createCa,
+  ensureClusterPki,
+  ensureEtcdPki,
+  ensureLeafCertificate,
+  issue,
+  type KeyPair,
+  readKeyPair,
+} from '@wherry/pki';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../../../test/fixture/simulated-cluster.ts';
 import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
@@ -32,6 +40,8 @@ async function makeControlPlane(): Promise<KeyPair> {
   const { ca } = await ensureClusterPki({ dir: paths.pki, dnsNames: ['a'], ipAddresses: ['192.0.2.1'], now: made });
   await ensureEtcdPki({ dir: paths.pki, commonName: 'a', dnsNames: ['a'], ipAddresses: ['192.0.2.1'], now: made });
   await writeKubeconfigs(paths, { ca, nodeName: 'a', servers: ['https://a:6443'], now: made });
+  for (const name of ['controller-manager', 'scheduler', 'kubelet'])
+    await ensureLeafCertificate(paths.pki, name, ca, made, { commonName: name, usages: ['server'] });
   return ca;
 }
 
@@ -55,15 +65,16 @@ test('all certificates and CAs of a control plane are listed with their expirati
     `apiserver | ${end} | ca | no`,
     `apiserver-etcd-client | ${end} | etcd-ca | no`,
     `apiserver-kubelet-client | ${end} | ca | no`,
-    '!MISSING! controller-manager',
+    `controller-manager | ${end} | ca | no`,
     `controller-manager.kubeconfig | ${end} | ca | no`,
     `etcd-healthcheck-client | ${end} | etcd-ca | no`,
     '!MISSING! etcd-peer',
     `etcd-server | ${end} | etcd-ca | no`,
     expect.stringMatching(/^!INVALID! front-proxy-client \| .*PEM/) as string,
     `kube-proxy.kubeconfig | ${end} | ca | no`,
+    `kubelet | ${end} | ca | no`,
     `kubelet.kubeconfig | ${end} | ca | no`,
-    '!MISSING! scheduler',
+    `scheduler | ${end} | ca | no`,
     `scheduler.kubeconfig | ${end} | ca | no`,
     '',
     'CERTIFICATE AUTHORITY | EXPIRES | RESIDUAL TIME | EXTERNALLY MANAGED',
@@ -80,7 +91,6 @@ test('renewed certificates keep their subjects and are valid for a year, and the
   const { code, out, err } = await certs('renew', 'all');
   expect([code, err]).toEqual([0, '']);
   expect(out).toContain('the certificate for serving the Kubernetes API renewed\n');
-  expect(out).toContain('MISSING! the certificate the scheduler serves with\n');
   expect(out).toContain(
     'You must restart apiserver, controller-manager, kube-proxy, kubelet and scheduler on this host, so that they',
   );
@@ -144,13 +154,13 @@ test('invalid requests are rejected with a reason', async () => {
   expect((await certs('renew', 'apiservr')).err).toContain(
     'unknown certificate "apiservr"; valid names are: all, admin',
   );
-  // A kubeconfig that cannot be parsed stays unchanged, and the other certificates are renewed.
+});
+
+test('a damaged kubeconfig is written again before the renewal', async () => {
+  await makeControlPlane();
   await writeFile(join(paths.config, 'scheduler.kubeconfig'), 'clusters: [');
   const { code, err, out } = await certs('renew', 'scheduler.kubeconfig', 'apiserver');
-  expect([code, err]).toEqual([
-    1,
-    expect.stringContaining('error: scheduler.kubeconfig: the certificate cannot be read: Flow'),
-  ]);
+  expect([code, err]).toEqual([0, expect.stringContaining('scheduler.kubeconfig is damaged; written again')]);
   expect(out).toContain('the certificate for serving the Kubernetes API renewed');
 });
 

@@ -22,10 +22,10 @@ export async function repairBeforeUp(
   paths: ClusterPaths,
   given: { settings?: Settings | undefined; runtimeEndpoint?: string | undefined },
 ): Promise<void> {
-  using _lock = await lockHost(paths);
   if (given.runtimeEndpoint !== undefined && readRecord(recordFile(paths, upRuntimePath(paths))).isMissing === false)
     writeUpRuntime(paths, given.runtimeEndpoint);
   if (!hasHadKeys(paths)) return;
+  using _lock = await lockHost(paths);
   const record = recordFile(paths, upSettingsPath(paths));
   const { problem } = readRecord(record);
   const settings = given.settings ?? readUpSettings(paths);

@@ -117,7 +117,7 @@ test('a restore in place changes nothing for a damaged backup, or for that of an
   await expect(restoreInPlace(file, (await prepare('other')).home)).rejects.toThrow('backup of another cluster');
   truncateSync(file, lstatSync(file).size >> 1);
   await expect(restoreInPlace(file, paths.home)).rejects.toThrow('is damaged');
-  expect(readdirSync(paths.state)).toEqual(['apiserver']);
+  expect(readdirSync(paths.state)).toEqual(['apiserver', 'copies']);
   expect((await readStoppedMember(store)).revision).toBe(2);
 });
 

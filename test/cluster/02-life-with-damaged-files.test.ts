@@ -78,7 +78,7 @@ test('a damaged store is refused, and a backup repairs it in place', async () =>
 
 test('certificates are renewed while the apiserver is down', async () => {
   await plane.wherryOk(['stop', 'apiserver']);
-  expect((await worker.wherry(['certs', 'renew', 'all'])).stderr).toContain('does not answer');
+  expect((await worker.wherry(['certs', 'renew', 'all'])).stderr).toContain('does not work');
   expect(await plane.wherryOk(['certs', 'renew', 'apiserver', '--restart'])).toContain('was not ready before');
   await isHealthy(plane);
 });

@@ -201,7 +201,7 @@ test("certificates are uploaded for other control planes, and a worker's kube-pr
   expect(new X509Certificate(config.cert ?? '').subject).toBe('CN=system:kube-proxy');
 
   await cluster.stop();
-  const advice = { code: 1, err: expect.stringMatching(/does not answer .*"wherry status"/) as string };
+  const advice = { code: 1, err: expect.stringMatching(/does not work .*"wherry status"/) as string };
   expect(await certs('renew', 'kube-proxy.kubeconfig')).toMatchObject(advice);
   writeKubeconfig(paths, 'admin', caPem, [cluster.url], certificateUser(other));
   expect(await certs('upload')).toMatchObject(advice);

@@ -16,6 +16,7 @@ import { chooseDaemonManager, chooseServiceManager } from '../daemon-managers/ch
 import { healthProblem, waitUntilHealthy } from '../daemon-managers/health.ts';
 import { hasHadKeys, requireClusterKeys } from '../host-files/lost-keys.ts';
 import { checkFiles, repairFiles } from '../host-files/repair-files.ts';
+import { requireApi } from '../host/api-problem.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
@@ -25,7 +26,6 @@ import { findCertificates, type FoundCertificate, type HostCertificates } from '
 import { knownCertificates } from './known-certificates.ts';
 import { renewCertificate } from './renew-certificates.ts';
 import { isValidAt } from './renewal-plan.ts';
-import { requireCluster } from './require-cluster.ts';
 
 const checkCommand = defineCommand({
   name: 'check-expiration',
@@ -103,7 +103,7 @@ is not stored in the cluster; pass it to "wherry join --control-plane" with --ce
     const key = flags['certificate-key'] || generateCertificateKey();
     await using client = await adminClient(invocation, flags.home);
     if (hasHadKeys(paths)) requireClusterKeys(paths);
-    await requireCluster(client, 'the certificates are stored in the cluster');
+    await requireApi(client);
     await uploadCertificates(client, paths.pki, key);
     out(`${key}\n`);
   },

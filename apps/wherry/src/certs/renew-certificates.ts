@@ -6,12 +6,12 @@ import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import { type KeyPair, readKeyPair, renew, writeKeyPair } from '@wherry/pki';
 import { kubeProxyIdentity, requestClientCertificate } from '../bootstrap/request-client-certificate.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
+import { requireApi } from '../host/api-problem.ts';
 import { certificateUser, editKubeconfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { certificatePath, type FoundCertificate } from './find-certificates.ts';
 import { certificateAuthorities, type KnownCertificate } from './known-certificates.ts';
 import { isValidAt } from './renewal-plan.ts';
-import { requireCluster } from './require-cluster.ts';
 
 export type RenewalResult =
   | { readonly outcome: 'renewed' }
@@ -68,6 +68,6 @@ export async function saveCertificate(paths: ClusterPaths, known: KnownCertifica
 /** Requests the certificate of kube-proxy with the credentials of the kubelet. */
 export async function requestAsNode(paths: ClusterPaths): Promise<KeyPair> {
   await using client = new RestClient(loadHostKubeconfig({ path: kubeconfigPath(paths, 'kubelet') }));
-  await requireCluster(client, 'only the cluster can sign the certificates of a worker');
+  await requireApi(client);
   return await requestClientCertificate(client, kubeProxyIdentity);
 }

@@ -10,7 +10,7 @@ export interface RecordFile {
   readonly copyPath: string;
 }
 
-export type ReadRecord<T> =
+type ReadRecord<T> =
   | { readonly value: T; readonly text: string; readonly problem?: undefined; readonly isMissing?: undefined }
   | { readonly value?: undefined; readonly text?: undefined; readonly problem: string; readonly isMissing: boolean };
 

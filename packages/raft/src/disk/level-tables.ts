@@ -18,7 +18,7 @@ export async function findDamagedTable(path: string): Promise<string | undefined
   }
   if (damaged.length === 0) return undefined;
   // A table that was being written when the process ended is incomplete and not in use. LevelDB removes it.
-  const live = await tablesInUse(path);
+  const live = (await readManifest(path))?.live;
   return damaged.find((name) => live === undefined || live.has(Number.parseInt(name, 10)));
 }
 
@@ -91,14 +91,6 @@ function readHandles(table: Buffer, from: number, to: number, count: number): Bl
 const blockBytes = 32 << 10;
 const headerBytes = 7;
 
-/**
- * Returns the numbers of the tables that the LevelDB at `path` uses, or undefined if its manifest is unreadable. The
- * format is described in LevelDB's doc/log_format.md.
- */
-export async function tablesInUse(path: string): Promise<Set<number> | undefined> {
-  return (await readManifest(path))?.live;
-}
-
 interface Manifest {
   /** The numbers of the tables in use. */
   live: Set<number>;
@@ -106,7 +98,7 @@ interface Manifest {
   logNumber?: number;
 }
 
-/** Returns the content of the manifest, or undefined if it is unreadable. */
+/** Returns the manifest, or undefined if it is unreadable. The format is described in LevelDB's doc/log_format.md. */
 export async function readManifest(path: string): Promise<Manifest | undefined> {
   try {
     const current = (await readFile(join(path, 'CURRENT'), 'utf8')).trim();

@@ -11,8 +11,8 @@ import type { NodeRecord } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';
 
-/** Time for the store to elect a leader. */
-export const electionMs = 10_000;
+/** Time for the store to elect a leader, also on a busy machine. */
+export const electionMs = 20_000;
 
 /**
  * Routes the address of the API to a control plane whose apiserver can read the store, and returns that node.

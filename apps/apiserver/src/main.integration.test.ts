@@ -21,6 +21,8 @@ test('with --require-store, an apiserver creates a store only at its first start
   mkdirSync(join(folder.path, 'lost+found'));
   expect(start()).toContain(`has had a store, but ${folder.path} contains none`);
   expect(readdirSync(folder.path)).toEqual(['lost+found']);
+  allowFirstStart(folder.path, 'existing');
+  expect(start()).toContain('has had a store');
   allowFirstStart(folder.path);
   expect(start()).toContain('opened store');
   expect(readdirSync(folder.path)).not.toContain('first-start');

@@ -1,17 +1,18 @@
-import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 
 /*
- * An empty data directory may be the mount point of a missing disk. So the command that creates a member puts an empty
+ * An empty data directory may be the mount point of a missing disk. So the command that creates a member puts a
  * file there, and the member removes it when it has created its store. The file is on the same disk as the store, so
  * no loss of files can make a later start look like the first.
  */
 const firstStartFile = 'first-start';
 
-export function allowFirstStart(dataDirectory: string): void {
+/** @param clusterState with `existing`, the member may join a store, but not create one */
+export function allowFirstStart(dataDirectory: string, clusterState?: 'existing'): void {
   mkdirSync(dataDirectory, { recursive: true, mode: 0o700 });
-  writeFileAtomicallySync(join(dataDirectory, firstStartFile), '');
+  writeFileAtomicallySync(join(dataDirectory, firstStartFile), clusterState ?? '');
 }
 
 export function endFirstStart(dataDirectory: string): void {
@@ -25,6 +26,8 @@ export function containsStore(dataDirectory: string): boolean {
 }
 
 /** Whether a directory has no store, and no command has allowed a new one. */
-export function isStoreMissing(dataDirectory: string): boolean {
-  return !existsSync(join(dataDirectory, firstStartFile)) && !containsStore(dataDirectory);
+export function isStoreMissing(dataDirectory: string, clusterState = 'existing'): boolean {
+  const path = join(dataDirectory, firstStartFile);
+  const isAllowed = existsSync(path) && ['', clusterState].includes(readFileSync(path, 'utf8'));
+  return !isAllowed && !containsStore(dataDirectory);
 }

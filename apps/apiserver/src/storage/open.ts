@@ -61,7 +61,8 @@ export async function readMemberFlags(
 }
 
 async function openMember(flags: Flags, log: Logger, metrics: Registry): Promise<OpenedStore> {
-  if (flags.requireStore && isStoreMissing(flags.dataDir)) throw missingStoreError(flags.dataDir);
+  if (flags.requireStore && isStoreMissing(flags.dataDir, flags.etcdInitialClusterState))
+    throw missingStoreError(flags.dataDir);
   const { cluster, listenClient, name, clientUrls, peerTls, tls } = await readMemberFlags(flags);
   const failure = Promise.withResolvers<never>();
   // Prevents an unhandled rejection when the member fails before a caller waits for this promise.

@@ -161,7 +161,10 @@ async function fetchClusterInfo(
       throw new Error(identityError + failed + clocks, { cause: error });
     }
     if (error instanceof ConnectionError || limit.aborted)
-      throw new RetryableError(`${failed}. Check the address, and that no firewall blocks the connection`, false);
+      throw new RetryableError(
+        `${failed}. Check the address, and that no firewall blocks the connection. "wherry status" on a control plane shows whether the cluster works`,
+        false,
+      );
     throw new RetryableError(failed, true);
   }
 }

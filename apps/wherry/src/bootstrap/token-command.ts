@@ -11,6 +11,7 @@ import {
   string,
   UsageError,
 } from '@wherry/command-line';
+import { requireApi } from '../host/api-problem.ts';
 import { adminClient, homeFlag } from './admin-client.ts';
 import { validateCertificateKey } from './certificates-secret.ts';
 import {
@@ -64,6 +65,7 @@ wherry token create --print-join-command --certificate-key=KEY`,
     const requestedToken = args[0] ?? generateBootstrapToken();
     parseBootstrapToken(requestedToken);
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     const token = await createBootstrapToken(client, {
       token: requestedToken,
       ttlMs: flags.ttl,
@@ -86,6 +88,7 @@ const listCommand = defineCommand({
     if (!['text', 'json', 'yaml'].includes(output))
       throw new UsageError(`invalid output format: ${JSON.stringify(output)}; allowed formats are: text, json, yaml`);
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     const fieldSelector = `type=${bootstrapTokenType}`;
     const { items } = await client.resource(secrets).list({ namespace: bootstrapTokenNamespace, fieldSelector });
     const tokens = items.flatMap((secret) => {
@@ -124,6 +127,7 @@ const deleteCommand = defineCommand({
       return id;
     });
     await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
     for (const id of ids) {
       try {
         await client.resource(secrets).delete(bootstrapTokenSecretName(id), { namespace: bootstrapTokenNamespace });

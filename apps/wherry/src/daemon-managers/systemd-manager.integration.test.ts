@@ -231,6 +231,12 @@ describe('daemons as systemd units', () => {
     expect(calls.slice(-2)).toEqual([`disable --now ${unitName(paths, 'kubelet')}`, 'daemon-reload']);
   });
 
+  test('can be stopped although the disk with their service files is lost', async () => {
+    await services.ensure(component('apiserver'));
+    rmSync(paths.state, { recursive: true });
+    expect([await services.stop('apiserver'), active.size]).toEqual([true, 0]);
+  });
+
   test('are maintained by a timer, which leaves no files either', async () => {
     const service = unitName(paths, 'maintenance');
     const timer = service.replace('.service', '.timer');

@@ -84,9 +84,10 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     ...maintenanceTimer(paths, host),
     stop: async (name) => {
       const service = readServiceFile(paths, name);
-      if (!service) return false;
+      // The unit outlives a lost disk, which has the service file.
+      if (!service && !existsSync(unitFile(name))) return false;
       const active = await isActive(name);
-      writeServiceFile(paths, { ...service, wanted: false });
+      if (service) writeServiceFile(paths, { ...service, wanted: false });
       await systemctl('disable', '--now', unitName(paths, name));
       return active;
     },

@@ -46,8 +46,11 @@ const timeoutMessage = 'no answer in time';
  */
 const maxMessageBytes = 64 << 20;
 
+/** The store cannot serve a request, for example because it has no leader. */
+export class StoreUnavailableError extends CliError {}
+
 /** No endpoint has accepted a connection, so no request was sent. */
-export class NoMemberError extends CliError {}
+export class NoMemberError extends StoreUnavailableError {}
 
 export class EtcdClient implements Disposable {
   readonly endpoints: readonly string[];
@@ -183,9 +186,10 @@ function waitUntilReady(client: Client, timeoutMs: number): Promise<void> {
 
 /** Converts a gRPC error to a CLI error. It names the endpoint if the user chose it or the connection failed. */
 function toCliError(error: ServiceError, endpoint: string, isNamed: boolean): CliError {
-  if (error.code === status.DEADLINE_EXCEEDED) return new CliError(`${endpoint}: ${timeoutMessage}`);
+  if (error.code === status.DEADLINE_EXCEEDED) return new StoreUnavailableError(`${endpoint}: ${timeoutMessage}`);
   const details = error.details || error.message;
-  return new CliError(isNamed || error.code === status.UNAVAILABLE ? `${endpoint}: ${details}` : details);
+  if (error.code === status.UNAVAILABLE) return new StoreUnavailableError(`${endpoint}: ${details}`);
+  return new CliError(isNamed ? `${endpoint}: ${details}` : details);
 }
 
 function parseEndpointUrl(text: string): string {

@@ -1,4 +1,6 @@
-import type { CommandSpec } from '@wherry/command-line';
+import { CliError, type CommandSpec } from '@wherry/command-line';
+import { apiRemedy } from '../host/api-problem.ts';
+import { StoreUnavailableError } from './etcd-client.ts';
 import { alarmCommand, compactCommand, defragCommand, moveLeaderCommand, etcdStatusCommand } from './maintenance.ts';
 import { memberCommand } from './members.ts';
 import { rewriteCommand } from './rewrite.ts';
@@ -22,5 +24,20 @@ host.`,
     defragCommand,
     alarmCommand,
     rewriteCommand,
-  ],
+  ].map(withRemedy),
 };
+
+/** Adds the next step to the error of a command that finds no working store. */
+function withRemedy(command: CommandSpec): CommandSpec {
+  if (command.subcommands !== undefined) return { ...command, subcommands: command.subcommands.map(withRemedy) };
+  return {
+    ...command,
+    run: async (invocation) => {
+      try {
+        await command.run?.(invocation);
+      } catch (error) {
+        throw error instanceof StoreUnavailableError ? new CliError(`${error.message}; ${apiRemedy}`) : error;
+      }
+    },
+  };
+}

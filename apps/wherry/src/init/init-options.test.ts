@@ -14,7 +14,7 @@ test('works without any flags', () => {
     nodeName: 'host',
     givenIps: [],
     runtimeEndpoint: 'unix:///var/run/docker.sock',
-    cluster,
+    cluster: { ...cluster, backup: { interval: '24h' } },
     certificateKey: undefined,
     token: undefined,
     tokenTtlMs: 86_400_000,

@@ -29,7 +29,7 @@ export async function runAsMember(
   const folder = apiserverDataFolder(paths, plane);
   const hasData = containsStore(folder);
   const { member, others } = await joinStore(access, plane, hasData);
-  if (!hasData) allowFirstStart(folder);
+  if (!hasData) allowFirstStart(folder, 'existing');
   const result = await run(others);
   if (member.isLearner) await promoteStoreMember(access, member);
   return `${result}, member ${formatMemberId(member.id)}`;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runProgram } from '@wherry/basics';
+import { isBackupDue } from '../backup/schedule.ts';
 import { wherryCommandLine } from '../daemons/processes.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findCompleteHost } from '../host/single-host.ts';
@@ -33,6 +34,7 @@ export async function keepHostMaintained(
       let isDue = needsAddress || attempts > 0 || Math.abs(Date.now() - idleSinceMs) >= certificateCheckMs;
       if (host !== undefined && round % roundsPerPartCheck === 0) isDue ||= await hasLostParts(paths, host);
       const now = new Date();
+      if (host !== undefined) isDue ||= await isBackupDue(paths, host, now);
       if (isDue && (await hasPendingWork(paths, now))) {
         attempts++;
         const output = await runProgram(program, args, { timeoutMs: runTimeoutMs, signal });

@@ -19,10 +19,9 @@ export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<bo
   const host = findCompleteHost(paths);
   if (host === undefined) return false;
   if (needsRepair(paths, host)) return true;
-  if (await isBackupDue(paths, host, now)) return true;
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
-  return old.length > 0 || (await hasLostParts(paths, host));
+  return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));
 }
 
 export function mustMove({ movedFrom, followsAddress, nodeIp }: Host): boolean {

@@ -1,12 +1,10 @@
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
-import { configMaps, secrets } from '@wherry/api';
-import { joinHostPort, poll } from '@wherry/basics';
-import type { RestClient } from '@wherry/client';
+import { secrets } from '@wherry/api';
+import { joinHostPort } from '@wherry/basics';
 import { ensureBaseImage } from '../addons/node-image.ts';
 import { caCertHash } from '../bootstrap/ca-cert-hash.ts';
-import { clusterInfoName, clusterInfoNamespace } from '../bootstrap/cluster-info.ts';
 import {
   bootstrapTokenNamespace,
   bootstrapTokenSecretName,
@@ -15,6 +13,7 @@ import {
   defaultBootstrapTokenGroup,
   parseBootstrapToken,
 } from '../bootstrap/token.ts';
+import { waitForSignature } from '../bootstrap/wait-for-signature.ts';
 import { controlPlaneLabel, readHost } from '../host/host.ts';
 import { allOf, type Progress, runInBackground } from '../host/progress.ts';
 import { apiPort, configurationVersion } from '../init/cluster-configuration.ts';
@@ -30,7 +29,6 @@ import { removeTaint } from './node-objects.ts';
 import { evictionFlag } from './record-from-nodes.ts';
 
 const tokenTtlMs = 3_600_000;
-const signatureTimeoutMs = 300_000;
 const configurationFile = '/run/wherry-setup.yaml';
 
 /** Runs `init` or `join` on running nodes that have not joined yet. It is safe to run it again if it was interrupted. */
@@ -106,16 +104,6 @@ export async function joinNode(cluster: NamedCluster, node: LocalNode, { role }:
   const secret = bootstrapTokenSecretName(parseBootstrapToken(token).id);
   await admin.resource(secrets).delete(secret, { namespace: bootstrapTokenNamespace });
   return warnings;
-}
-
-/** After a restart, the controller that signs cluster-info waits for its old lease, which is longer than `join` waits. */
-async function waitForSignature(admin: RestClient, token: string): Promise<void> {
-  const isSigned = async (): Promise<boolean> => {
-    const { data } = await admin.resource(configMaps).get(clusterInfoName, { namespace: clusterInfoNamespace });
-    return data?.[`jws-kubeconfig-${parseBootstrapToken(token).id}`] !== undefined;
-  };
-  if (!(await poll(isSigned, { timeoutMs: signatureTimeoutMs, intervalMs: 100 })))
-    throw new Error('the controller-manager has not signed the ConfigMap cluster-info for a new bootstrap token');
 }
 
 /** The configuration is a file, because all users of the machine can read a token on a command line. */

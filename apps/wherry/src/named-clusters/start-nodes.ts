@@ -1,4 +1,5 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { CliError } from '@wherry/command-line';
 import { recordImage } from '../addons/image-record.ts';
 import { rejoinRemedy } from '../certs/check-certificates.ts';
 import { findCertificates } from '../certs/find-certificates.ts';
@@ -7,9 +8,11 @@ import type { Damage } from '../host-files/damage.ts';
 import { findDamagedCredentials } from '../host-files/damaged-credentials.ts';
 import { readHost } from '../host/host.ts';
 import { allOf, type Progress } from '../host/progress.ts';
+import { missingStoreProblem } from '../store/missing-store.ts';
 import { demoImage } from '../up/demo.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import { joinNode, joinNodes } from './join-nodes.ts';
+import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';
 import { outOfService, removeTaint, waitUntilReady } from './node-objects.ts';
 import { requireWorkingPlane } from './working-api.ts';
@@ -38,6 +41,7 @@ export async function startNodes(
   const planesFirst = records.toSorted((a, b) => Number(a.role === 'worker') - Number(b.role === 'worker'));
   const joined = planesFirst.filter(({ hasJoined }) => hasJoined);
   if (joined.length > 0) await progress.step('daemons', () => startDaemons(cluster, joined, stopped));
+  for (const record of joined) requireStoreOf(cluster.node(record));
   const readySince = (record: NodeRecord): number => (stopped.includes(record) ? startMs : 0);
   if (joined.length > 0) await progress.step('nodes', () => waitForNodes(cluster, joined, readySince));
   await joinNodes(
@@ -46,6 +50,11 @@ export async function startNodes(
     progress,
   );
   for (const record of records) recordImage(cluster.node(record).paths, demoImage);
+}
+
+function requireStoreOf({ name, paths }: LocalNode): void {
+  const problem = missingStoreProblem(paths, undefined, (args) => `wherry node exec ${name} -- wherry ${args}`);
+  if (problem !== undefined) throw new CliError(`${name}: ${problem}`);
 }
 
 async function startDaemons(

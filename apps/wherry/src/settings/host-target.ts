@@ -1,11 +1,12 @@
 import { configMaps, nodes } from '@wherry/api';
-import { RestClient, isTemporaryFailure } from '@wherry/client';
+import { RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../bootstrap/bootstrap-objects.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import type { Component } from '../daemons/components.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
+import { findApiProblem, withHostClient } from '../host/api-problem.ts';
 import { controlPlaneLabel, type Host, writeHost, isSingleHost } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -47,16 +48,18 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
   const manager = chooseDaemonManager(paths, host);
   const progress = new Progress();
   let isClusterDown = false;
-  const readCluster = (): Promise<ClusterConfiguration> =>
-    orWithoutCluster(readClusterConfiguration(paths), () => {
-      isClusterDown = true;
-      progress.warn('the cluster does not answer, so these are the settings in the files of this host');
-      return host.cluster;
-    });
+  const readIfAnswering = async (): Promise<ClusterConfiguration | undefined> => {
+    isClusterDown = (await withHostClient(paths, findApiProblem)) !== undefined;
+    return isClusterDown ? undefined : await readClusterConfiguration(paths);
+  };
   return {
     paths,
     host,
-    read: async () => ({ ...settingsOf(host), cluster: isSingleHost(host) ? host.cluster : await readCluster() }),
+    read: async () => {
+      const cluster = isSingleHost(host) ? host.cluster : await readIfAnswering();
+      if (isClusterDown) progress.warn('the cluster does not answer, so the settings come from the files of this host');
+      return { ...settingsOf(host), cluster: cluster ?? host.cluster };
+    },
     daemons: (settings) => hostDaemons(paths, { ...host, ...settingsOf(settings) }),
     run: async (component) => {
       await manager.ensure(component);
@@ -69,14 +72,14 @@ export function openSettingsTarget(paths: ClusterPaths): SettingsTarget {
       if (!isClusterDown) return await saveClusterConfiguration(paths, settings.cluster);
       if (isSameSettings(settings.cluster, host.cluster)) return;
       // The change may have repaired the apiserver. Settings that this host has not seen yet are not overwritten.
-      const stored = await orWithoutCluster(readClusterConfiguration(paths), () => undefined);
+      const stored = await readIfAnswering();
       if (isSameSettings(stored, host.cluster)) await saveClusterConfiguration(paths, settings.cluster);
       else progress.warn('only this host has the change; run the command again when the cluster answers');
     },
     otherHosts: async (daemons) => {
-      if (isSingleHost(host)) return [];
+      if (isSingleHost(host) || isClusterDown) return [];
       await using client = openHostClient(paths);
-      const { items } = await orWithoutCluster(client.resource(nodes).list(), () => ({ items: [] }));
+      const { items } = await client.resource(nodes).list();
       const isEverywhere = daemons.includes('kube-proxy');
       return items
         .filter(({ metadata }) => isEverywhere || metadata.labels?.[controlPlaneLabel] !== undefined)
@@ -90,16 +93,6 @@ export async function readClusterConfiguration(paths: ClusterPaths): Promise<Clu
   await using client = openHostClient(paths);
   const { data } = await client.resource(configMaps).get(clusterConfigurationMapName, { namespace: namespace });
   return parseClusterConfiguration(data?.[clusterConfigurationKey]);
-}
-
-/** Returns the result of a request, or the alternative if no apiserver can serve it. */
-export async function orWithoutCluster<T, U>(request: Promise<T>, alternative: () => U): Promise<T | U> {
-  try {
-    return await request;
-  } catch (error) {
-    if (!isTemporaryFailure(error)) throw error;
-    return alternative();
-  }
 }
 
 export async function saveClusterConfiguration(paths: ClusterPaths, cluster: ClusterConfiguration): Promise<void> {

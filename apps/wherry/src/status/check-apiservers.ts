@@ -82,6 +82,7 @@ async function checkReadiness(client: RestClient): Promise<Pick<ApiserverHealth,
     const { headers } = await client.raw(request);
     return { ready: true, clock: compareClock(headers['date'], requestedAt, Date.now()) };
   } catch (error) {
-    return { ready: false, problem: `/readyz: ${(error as Error).message.split('\n')[0]}` };
+    const { message } = error as Error;
+    return { ready: false, problem: `/readyz: ${/\[-\](\S+ failed)/.exec(message)?.[1] ?? message.split('\n')[0]}` };
   }
 }

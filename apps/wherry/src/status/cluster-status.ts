@@ -60,7 +60,7 @@ export async function clusterStatus(
     };
   }
   await using client = new RestClient(access);
-  const [local, apiservers, store, leaders, nodes, backups, checks] = await Promise.all([
+  const [local, apiservers, firstTry, leaders, nodes, backups, checks] = await Promise.all([
     toSection(checkDaemons(services)),
     toSection(checkApiservers(access)),
     toSection(checkHostStore(paths)),
@@ -69,6 +69,9 @@ export async function clusterStatus(
     toSection(checkBackups(paths, services, at)),
     toSection(checkThisHost(paths, at)),
   ]);
+  // On a busy host, the other checks can delay the connection to a member that runs.
+  const hasMember = local.items?.some(({ name, state }) => name === 'apiserver' && state === 'running') === true;
+  const store = firstTry.items === undefined && hasMember ? await toSection(checkHostStore(paths)) : firstTry;
   const isServed = apiservers.items?.some(({ ready }) => ready) === true;
   const outage = missingStoreProblem(paths) ?? (isServed ? undefined : explainOutage(paths, store.items));
   return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };

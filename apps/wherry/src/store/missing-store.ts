@@ -13,15 +13,22 @@ export function requireStore(paths: ClusterPaths, plane?: Plane): void {
   if (problem !== undefined) throw new CliError(problem);
 }
 
-/** Returns a message with the ways out if an apiserver has lost its store. By default it is the first apiserver. */
-export function missingStoreProblem(paths: ClusterPaths, plane: Plane = { name: 'apiserver' }): string | undefined {
+/**
+ * Returns a message with the ways out if an apiserver has lost its store. By default it is the first apiserver.
+ * @param command returns the line with which the user runs a command on the host
+ */
+export function missingStoreProblem(
+  paths: ClusterPaths,
+  plane: Plane = { name: 'apiserver' },
+  command = (args: string) => commandFor(paths, args),
+): string | undefined {
   const folder = apiserverDataFolder(paths, plane);
   if (!hasHadStore(paths) || !isStoreMissing(folder)) return undefined;
   const [start, copy, remove] =
     readHost(paths) === undefined ? ['up', 'recover', 'down'] : ['restart', 'recover --from=ADDRESS', 'reset'];
   return `this control plane has had a store, but ${shellWord(folder)} contains none. Choose one:
-  mount its disk, and start the daemons:     ${commandFor(paths, start)}
-  copy the data from another control plane:  ${commandFor(paths, copy)}
-  restore a backup:                          ${commandFor(paths, 'restore --in-place FILE')}
-  give up the cluster on this host:          ${commandFor(paths, remove)}`;
+  mount its disk, and start the daemons:     ${command(start)}
+  copy the data from another control plane:  ${command(copy)}
+  restore a backup:                          ${command('restore --in-place FILE')}
+  give up the cluster on this host:          ${command(remove)}`;
 }

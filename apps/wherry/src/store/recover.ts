@@ -1,4 +1,4 @@
-import { shellWord } from '@wherry/basics';
+import { shellWord, retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { readStoppedMember } from '@wherry/store/backup';
 import { containsStore } from '@wherry/store/first-start';
@@ -18,6 +18,12 @@ import { hasMajority, namesOf, recoveryRefusal } from './majority.ts';
 import { missingStoreProblem } from './missing-store.ts';
 import { replaceStore, startReplacedStore, type StoreData } from './replace-store.ts';
 
+/** A process that exits frees its memory before it releases its lock of the store. */
+const untilUnlocked = {
+  timeoutMs: 30_000,
+  isTemporary: (error: unknown) => (error as { code?: string }).code === 'unavailable',
+};
+
 export interface RecoverOptions {
   home: string | undefined;
   /** Rejects unless the owner agrees. */
@@ -25,10 +31,13 @@ export interface RecoverOptions {
 }
 
 /** Makes the survivor of a lost majority a cluster again, with its newest data. Returns a message for the user. */
-export async function recover(paths: ClusterPaths, host: Host, options: RecoverOptions): Promise<string> {
-  const survivors = controlPlanesOf(host).filter((plane) => containsStore(apiserverDataFolder(paths, plane)));
+export async function recover(paths: ClusterPaths, found: Host, options: RecoverOptions): Promise<string> {
+  const survivors = controlPlanesOf(found).filter((plane) => containsStore(apiserverDataFolder(paths, plane)));
   if (survivors[0] === undefined) throw new CliError(missingStoreProblem(paths) ?? 'this host has no store');
   const former = await readKnownMembers(paths, survivors[0]);
+  // The control planes of `up` are counted by their folders, and the last of these may be gone.
+  const count = Math.max(controlPlanesOf(found).length, former.length);
+  const host = isSingleHost(found) ? { ...found, localControlPlanes: count } : found;
   const lost = await findLostMembers(paths, host, survivors, former);
   await checkHostFlags(paths, host);
   await options.confirm(
@@ -88,7 +97,7 @@ async function replaceByNewestData(
     for (const plane of survivors)
       await new Progress().step(`data of ${plane.member}`, async () => {
         if (await daemons.stop(plane.name)) stopped.push(plane.name);
-        const found = await readStoppedMember(apiserverDataFolder(paths, plane));
+        const found = await retry(() => readStoppedMember(apiserverDataFolder(paths, plane)), untilUnlocked);
         if (data === undefined || found.revision > data.revision) data = found;
         return `verified, revision ${found.revision}`;
       });

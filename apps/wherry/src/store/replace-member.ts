@@ -1,6 +1,7 @@
 import { parseIp } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { checkHostFlags } from '../daemons/check-flags.ts';
+import { repairBeforeStart } from '../host-files/repair-files.ts';
 import { lockHost } from '../host/host-lock.ts';
 import {
   controlPlaneLabel,
@@ -31,13 +32,13 @@ export async function replaceMember(paths: ClusterPaths, before: Host, address: 
   if (isSingleHost(before)) throw new CliError('all control planes of "wherry up" are on this host, so omit --from');
   if (parseIp(address) === undefined || address === before.nodeIp)
     throw new CliError(`--from: ${JSON.stringify(address)} is not the IP address of another control plane`);
+  using _lock = await lockHost(paths);
   const access = { pki: paths.pki, endpoints: [httpsUrl(address, storeClientPort)] };
   const members = await checkStore(access.pki, access.endpoints);
   const others = members.filter(({ endpoint }) => endpoint !== hostControlPlane(before).clientUrl);
   if (!hasMajority(members) || !hasMajority(others))
     throw new CliError(`the store at ${address} has no majority without this host; run "wherry status" there`);
   await checkHostFlags(paths, before);
-  using _lock = await lockHost(paths);
   const progress = new Progress();
   await progress.step('old member', async () => (await leaveStore(access, leavingMember(before))).done);
   await retireStores(paths, before, 'recover');
@@ -46,6 +47,8 @@ export async function replaceMember(paths: ClusterPaths, before: Host, address: 
   const { host } = context;
   await using admin = hostAdminClient(paths);
   await updateClusterInfo(admin, paths, host, { with: host.nodeIp });
+  // On a new disk, the kubelet has no certificate.
+  await repairBeforeStart(paths);
   // The Node may have been deleted, and a kubelet registers only at its start.
   await startDaemons({ ...context, mustRestart: () => true }, ['kubelet', 'kube-proxy']);
   await waitForNode(context, admin);

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { hostOfUrl } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
 import { generateBootstrapToken } from '../bootstrap/token.ts';
+import { waitForSignature } from '../bootstrap/wait-for-signature.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { apiserverDataFolder } from '../daemons/control-plane.ts';
 import type { EtcdMember } from '../etcd/members.ts';
@@ -11,6 +12,7 @@ import { controlPlanesOf, type Host, hostControlPlane, isSingleHost, writeHost }
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { firstControlPlane, startFirstControlPlane } from '../init/init.ts';
+import { hostAdminClient } from '../life-cycle/start-control-plane.ts';
 import { leavingMember, removeApiserverRecord } from '../reset/leave-store.ts';
 import { up } from '../up/up.ts';
 import { keptPath, moveFolder, setStoreAside } from './move-store.ts';
@@ -84,9 +86,12 @@ export async function startReplacedStore(
   if (isSingleHost(host)) return up({ home, demo: false, controlPlanes: undefined });
   const alone = { ...host, store: firstControlPlane(host).store };
   writeHost(paths, alone);
+  const token = generateBootstrapToken();
   const description = 'The bootstrap token for the kubelet of a restored control plane.';
-  await startFirstControlPlane(paths, alone, { token: generateBootstrapToken(), ttlMs: tokenTtlMs, description });
+  await startFirstControlPlane(paths, alone, { token, ttlMs: tokenTtlMs, description });
   const access = { pki: paths.pki, endpoints: [hostControlPlane(host).clientUrl] };
   for (const nodeIp of former.flatMap(({ peerUrls }) => peerUrls.map((url) => hostOfUrl(new URL(url)))))
     if (nodeIp !== host.nodeIp) await removeApiserverRecord(access, leavingMember({ ...host, nodeIp }));
+  await using admin = hostAdminClient(paths);
+  await new Progress().step('controllers', () => waitForSignature(admin, token));
 }

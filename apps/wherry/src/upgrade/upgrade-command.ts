@@ -1,6 +1,7 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../host-files/repair-files.ts';
+import { requireApi } from '../host/api-problem.ts';
 import { requireRoot } from '../host/host-defaults.ts';
 import { isSingleHost } from '../host/host.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
@@ -47,6 +48,7 @@ the disk is already too full.`,
 async function versionOfUp(paths: ClusterPaths): Promise<string | undefined> {
   await using client = hostAdminClient(paths);
   try {
+    await requireApi(client);
     return [...(await hostVersions(client)).values()][0];
   } catch {
     // The apiserver may be stopped. The upgrade starts it again.

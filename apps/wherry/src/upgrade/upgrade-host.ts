@@ -1,13 +1,13 @@
 import { nodes } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
-import { isTemporaryFailure, type RestClient } from '@wherry/client';
-import { statusOf } from '@wherry/command-line';
+import type { RestClient } from '@wherry/client';
 import { chooseServiceManager } from '../daemon-managers/choose-manager.ts';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { hostDaemon } from '../daemons/host-daemons.ts';
 import { gatherRuntime } from '../doctor/gather-engine.ts';
 import { gatherDisks } from '../doctor/gather-host.ts';
+import { apiRemedy, findApiProblem } from '../host/api-problem.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';
 import { lockHost } from '../host/host-lock.ts';
 import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../host/host.ts';
@@ -34,6 +34,7 @@ import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 import { type HostVersions, hostVersions, installedVersion, formatUpgradeResult } from './versions.ts';
 
 const versionTimeoutMs = 60_000;
+const apiTimeoutMs = 15_000;
 const pollMs = 250;
 
 export interface UpgradeOptions {
@@ -54,12 +55,10 @@ export async function upgradeHost({ paths, host: before, force }: UpgradeOptions
   await using client = openHostClient(paths);
   // If an earlier upgrade has failed, the apiserver may not respond. Then the configuration stored on this host is
   // used.
-  const cluster = await withoutAnswer(readClusterConfiguration(paths), before.cluster);
-  const versionsBefore = await withoutAnswer(hostVersions(client), new Map<string, undefined>());
-  if (!isControlPlane && !force && versionsBefore.size === 0)
-    failOnProblems([
-      'no apiserver answers, so nothing was changed; run "wherry status" on a control plane, or use --force',
-    ]);
+  const hasApi = (await findApiProblem(client, apiTimeoutMs)) === undefined;
+  if (!hasApi && !isControlPlane && !force) failOnProblems([`the API does not work; ${apiRemedy}, or use --force`]);
+  const cluster = hasApi ? await readClusterConfiguration(paths) : before.cluster;
+  const versionsBefore = hasApi ? await hostVersions(client) : new Map<string, undefined>();
   const host: Host = { ...before, cluster };
   const oldVersion = versionsBefore.get(host.nodeName) ?? installedVersion(await services.list());
   // A newer version may have removed a flag.
@@ -109,19 +108,9 @@ async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext
   for (const problem of problems) progress.warn(problem);
 }
 
-/** Returns the result of a request, or the alternative if no server answers. */
-async function withoutAnswer<T>(request: Promise<T>, alternative: T): Promise<T> {
-  try {
-    return await request;
-  } catch (error) {
-    if (statusOf(error) !== undefined && !isTemporaryFailure(error)) throw error;
-    return alternative;
-  }
-}
-
 async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]> {
   // If no member responds, the store has no quorum that it could lose.
-  const members = await withoutAnswer(checkStore(paths.pki, knownStoreEndpoints(host)), []);
+  const members = await checkStore(paths.pki, knownStoreEndpoints(host)).catch(() => []);
   const lost = members.length === 0 ? undefined : lostMajorityProblem(paths, members);
   if (lost !== undefined) return [lost];
   const problem = quorumProblem(members, hostControlPlane(host).clientUrl);

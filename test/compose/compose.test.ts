@@ -106,6 +106,23 @@ describe('docker-compose.yml', () => {
     upTimeoutMs,
   );
 
+  test('does not start an apiserver whose volume is empty', async () => {
+    await host.compose('stop', 'apiserver-1');
+    await host.compose(
+      'run',
+      '--rm',
+      '--no-deps',
+      'apiserver-1',
+      '-e',
+      "fs.rmSync('/var/lib/wherry/apiserver', { recursive: true })",
+    );
+    await host.compose('up', '--detach', '--no-build');
+    await eventually('the apiserver refuses', async () =>
+      (await host.compose('logs', 'apiserver-1')).includes('has had a store'),
+    );
+    await eventually('the others answer', () => host.kubectl('get', 'configmap', 'two'));
+  });
+
   test('leaves no container, volume, network, interface or mount after `down`', async () => {
     await host.compose('down', '--volumes');
     expect(await host.left()).toEqual([]);

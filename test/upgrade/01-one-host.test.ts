@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, realpathSync } from 'node:fs';
+import { existsSync, mkdtempSync, realpathSync, renameSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readMountTable } from '@wherry/basics';
@@ -6,7 +6,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { loadPeerImage } from '../cluster/cluster.ts';
 import { HttpLoad } from '../cluster/load.ts';
 import { Agent } from '../cluster/peers.ts';
-import { eventually, kubectl as program, ok, checkoutRoot, wherry } from '../e2e/run.ts';
+import { eventually, kubectl as program, ok, checkoutRoot, wherry, run } from '../e2e/run.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { changes, type Kubectl, recordAll } from './recorded.ts';
 import { releasedVersion, startWithRetries } from './released.ts';
@@ -66,4 +66,12 @@ test('a backup of the released version can be restored', async () => {
   const own = ['kubernetes', 'extension-apiserver-authentication'];
   const others = upgraded.before.objects.filter(({ metadata }) => !own.includes(metadata.name));
   expect(changes(others, objects)).toEqual([]);
+});
+
+test('the cluster does not start empty when its disk is missing', async () => {
+  await ok(wherry, ['down', '--keep-data']);
+  renameSync('/var/lib/wherry', '/var/lib/wherry.away');
+  const result = await run(wherry, ['up', '--no-demo']);
+  renameSync('/var/lib/wherry.away', '/var/lib/wherry');
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('has had a store') });
 });

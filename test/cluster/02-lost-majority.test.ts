@@ -89,6 +89,8 @@ test('the lost control planes are stopped when they return, although they would 
   await second.powerOff();
   await first.wherryOk(['stop']);
   expect(await first.wherryFails(['recover', '--yes'])).toContain(`recover --from=${survivor.address}`);
+  // Their kubelets may have registered again.
+  await survivor.kubectl(['delete', 'node', '--ignore-not-found', first.name, second.name]);
   await expectThreeMembers();
 });
 

@@ -51,7 +51,7 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   if (!isSingleHost(host)) await saveClusterConfiguration(paths, host.cluster);
   const done = `\nThe cluster is restored from ${file}.\n`;
   if (former.every(({ name }) => name === host.nodeName)) return done;
-  return `${done}Run this command on the other control planes, one at a time:\n  ${commandFor(paths, `recover --from=${host.nodeIp}`)}\n`;
+  return `${done}Run this command on the other control planes, one at a time:\n  wherry recover --from=${host.nodeIp}\n`;
 }
 
 /** Returns the certificate of the cluster's authority. It is unknown for a snapshot whose ConfigMaps are encrypted. */

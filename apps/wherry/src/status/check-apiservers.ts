@@ -21,26 +21,32 @@ export async function checkApiservers(config: ClientConfig): Promise<ApiserverHe
   const known = [...new Set(config.servers.map((server) => new URL(server).origin))];
   const checkAll = (servers: readonly string[]): Promise<ApiserverHealth[]> =>
     Promise.all(servers.map((server) => checkApiserver({ ...config, servers: [server] }, server)));
+  const endpoints = registeredApiservers(config);
   const others = async (): Promise<ApiserverHealth[]> =>
-    await checkAll([...new Set(await registeredApiservers(config))].filter((server) => !known.includes(server)));
+    await checkAll([...new Set(await endpoints)].filter((server) => !known.includes(server)));
   const [own, registered, announced] = await Promise.all([checkAll(known), others(), announcedApiservers(config)]);
+  // A single address in cluster-info may be that of a load balancer.
+  const isComplete = announced.length > 1 || (await endpoints).some((server) => announced.includes(server));
   // A kubeconfig keeps the address of a control plane that has left or moved.
-  const isCurrent = ({ server, ready }: ApiserverHealth): boolean =>
-    ready || announced === undefined || announced.includes(server);
+  const isCurrent = ({ server, ready }: ApiserverHealth): boolean => ready || !isComplete || announced.includes(server);
   return [...own.filter(isCurrent), ...registered];
 }
 
-/** Returns the servers in cluster-info, or undefined if it cannot be read or names only one, which may be a load balancer. */
-async function announcedApiservers(config: ClientConfig): Promise<string[] | undefined> {
-  await using client = new RestClient(config);
+/** Returns the servers in cluster-info, if it can be read. */
+async function announcedApiservers(config: ClientConfig): Promise<string[]> {
+  const path = `/api/v1/namespaces/${clusterInfoNamespace}/configmaps/${clusterInfoName}`;
+  const read = async (access: ClientConfig): Promise<ConfigMap> => {
+    await using client = new RestClient(access);
+    return await client.request<ConfigMap>({ method: 'GET', path, timeoutMs });
+  };
+  const { servers, ca, tlsServerName } = config;
   try {
-    const path = `/api/v1/namespaces/${clusterInfoNamespace}/configmaps/${clusterInfoName}`;
-    const { data } = await client.request<ConfigMap>({ method: 'GET', path, timeoutMs });
-    const servers = parseClusterInfo(data?.['kubeconfig'] ?? '').servers.map((server) => new URL(server).origin);
-    return servers.length > 1 ? servers : undefined;
+    // Anonymous clients may read it, but kubelets may not.
+    const { data } = await Promise.any([read(config), read({ servers, ca, tlsServerName })]);
+    return parseClusterInfo(data?.['kubeconfig'] ?? '').servers.map((server) => new URL(server).origin);
   } catch {
     // Clusters of `wherry up` have none. Then all servers of the kubeconfig count.
-    return undefined;
+    return [];
   }
 }
 

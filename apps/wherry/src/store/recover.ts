@@ -55,7 +55,7 @@ export async function recover(paths: ClusterPaths, found: Host, options: Recover
   return `
 The cluster is recovered. This host is its only control plane, ${host.nodeName}.
   to replace the pods of the lost hosts:       kubectl delete node --ignore-not-found -- ${names.join(' ')}
-  on a lost control plane that returns:        ${commandFor(paths, `recover --from=${host.nodeIp}`)}
+  on a lost control plane that returns:        wherry recover --from=${host.nodeIp}
   on a worker that is not Ready in a minute:   wherry join ${shellWord(joinEndpoint(host.cluster, host.nodeIp))}
 `;
 }

@@ -55,7 +55,7 @@ test.each([
   ['token list', 1, /wherry status/],
   ['token create', 1, /wherry status/],
   ['certs upload', 1, /wherry status/],
-  ['etcd compact 2', 1, /wherry status/],
+  ['etcd compact', 1, /wherry status/],
   ['etcd member list', 0, /host3/],
   ['settings', 0, /ClusterConfiguration/],
   ['settings set kubelet.max-pods=100', 0, /Restarted kubelet/],

@@ -1,9 +1,8 @@
 import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { hostOfUrl } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { readOldestValue, snapshotStatus } from '@wherry/store/backup';
+import { snapshotStatus } from '@wherry/store/backup';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { checkHostFlags } from '../daemons/check-flags.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
@@ -16,12 +15,10 @@ import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } 
 import { type ClusterPaths, clusterPaths, commandFor } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
 import { requireHost } from '../host/single-host.ts';
-import { readCaCertificate } from '../life-cycle/start-control-plane.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { readKnownMembers } from '../store/local-members.ts';
-import { replaceStore, startReplacedStore, type StoreData } from '../store/replace-store.ts';
-import { readBackupFiles } from './archive.ts';
-import { isBackupFile } from './backup-head.ts';
+import { replaceStore, startReplacedStore } from '../store/replace-store.ts';
+import { requireKeysOfBackup } from './keys-of-backup.ts';
 
 /**
  * Replaces the store of this control plane by the one in a backup or snapshot. Keys and settings stay as they are.
@@ -36,11 +33,7 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   const snapshot = await openSnapshot(file);
   const { revision, members } = await snapshotStatus(snapshot());
   await lockAndRepair(paths);
-  const authority = await authorityOf(file, snapshot);
-  if (authority?.includes(readCaCertificate(paths).trim()) === false)
-    throw new CliError(
-      `${file} is a backup of another cluster: its authority is not ${join(paths.pki, 'ca.crt')}. Restore it on an empty host, without --in-place`,
-    );
+  await requireKeysOfBackup(paths, host, file);
   const former = isSingleHost(host) ? [] : await requireOthersStopped(paths, host, members);
   await checkHostFlags(paths, host);
   {
@@ -52,14 +45,6 @@ export async function restoreInPlace(file: string, home: string | undefined): Pr
   const done = `\nThe cluster is restored from ${file}.\n`;
   if (former.every(({ name }) => name === host.nodeName)) return done;
   return `${done}Run this command on the other control planes, one at a time:\n  wherry recover --from=${host.nodeIp}\n`;
-}
-
-/** Returns the certificate of the cluster's authority. It is unknown for a snapshot whose ConfigMaps are encrypted. */
-async function authorityOf(file: string, snapshot: StoreData['snapshot']): Promise<string | undefined> {
-  if (await isBackupFile(file)) return (await readBackupFiles(file)).get('config/pki/ca.crt')?.toString();
-  const text = (await readOldestValue(snapshot(), '/registry/configmaps/kube-system/kube-root-ca.crt'))?.toString();
-  if (text?.startsWith('{') !== true) return undefined;
-  return (JSON.parse(text) as { data?: Record<string, string> }).data?.['ca.crt'];
 }
 
 /**

@@ -16,6 +16,7 @@ import {
   serverResources,
   type Unstructured,
 } from '@wherry/kubectl/resources';
+import { requireApi } from '../host/api-problem.ts';
 
 const flags = {
   'chunk-size': int('Number of objects to list with each request', 500),
@@ -51,6 +52,7 @@ wherry etcd rewrite secrets,configmaps`,
     const { session, args } = invocation;
     if (args.length === 0) throw new CliError('at least one type is required');
     if (invocation.flags['chunk-size'] < 1) throw new CliError('--chunk-size must be positive');
+    await requireApi(await session.client());
     const resources = await serverResources(session);
     const types = args.flatMap((list) => requireResourceTypes(resources, list));
     const errors: unknown[] = [];

@@ -17,6 +17,7 @@ import { join } from 'node:path';
 import { readStoppedMember, readStoredMembers, restoreStore } from '@wherry/store/backup';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
+import { requireKeysOfBackup } from '../backup/keys-of-backup.ts';
 import { restoreInPlace } from '../backup/restore-in-place.ts';
 import { verifyRestorable } from '../backup/restore-plan.ts';
 import { countControlPlanes } from '../daemons/control-plane.ts';
@@ -119,6 +120,21 @@ test('a restore in place changes nothing for a damaged backup, or for that of an
   await expect(restoreInPlace(file, paths.home)).rejects.toThrow('is damaged');
   expect(readdirSync(paths.state)).toEqual(['apiserver', 'copies']);
   expect((await readStoppedMember(store)).revision).toBe(2);
+});
+
+test('a restore in place needs the keys of encryption that the backup had', async () => {
+  const [file, value] = [join(folder, 'backup'), join(folder, 'encryption.yaml')];
+  const useKeys = (...secrets: string[]) =>
+    writeFileSync(value, JSON.stringify({ keys: secrets.map((secret) => ({ secret })) }));
+  const apiServer = { extraArgs: [{ name: 'encryption-provider-config', value }] };
+  const encrypting = { ...host, cluster: { ...host.cluster, apiServer } };
+  writeHost(paths, encrypting);
+  useKeys('old');
+  await runCommand(['backup', file, `--home=${paths.home}`, '--command-timeout=100ms'], { folder });
+  useKeys('new');
+  await expect(restoreInPlace(file, paths.home)).rejects.toThrow('keys of encryption that this host lacks');
+  useKeys('new', 'old');
+  await expect(requireKeysOfBackup(paths, encrypting, file)).resolves.toBeUndefined();
 });
 
 test('a snapshot is restored with the peer URL of its host', async () => {

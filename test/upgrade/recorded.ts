@@ -45,6 +45,11 @@ const exceptions: readonly Exception[] = [
     changes: /^(count|series|lastTimestamp|deprecatedCount|deprecatedLastTimestamp)/,
     why: 'an event that happens again is counted',
   },
+  {
+    objects: ({ apiVersion }) => apiVersion === 'events.k8s.io/v1',
+    changes: /^reporting(Instance|Controller): "" -> undefined/,
+    why: 'this API leaves out empty fields, as in upstream',
+  },
   // A readiness probe may fail once on a busy machine.
   {
     objects: isOne('Pod'),

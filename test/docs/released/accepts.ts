@@ -71,7 +71,8 @@ export async function refusedDaemonFlags(released: FlagTable, present: FlagTable
   };
   for (const [key, spec] of Object.entries(released)) {
     const flag = spec.flag ?? key.replaceAll(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-    for (const value of valuesOf(spec)) {
+    // The parser reads the file of this flag, unless its name is empty.
+    for (const value of key === 'tracingConfigFile' ? [''] : valuesOf(spec)) {
       await attempt(`--${flag}=${value}`, [`--${flag}=${value}`], '');
       if (spec.short !== undefined) await attempt(`-${spec.short} ${value}`, [`-${spec.short}`, value], '');
       if (key !== 'config') await attempt(`${key}: ${value}`, ['--config=file'], stringify({ [key]: value }));
@@ -80,12 +81,18 @@ export async function refusedDaemonFlags(released: FlagTable, present: FlagTable
   return refused;
 }
 
-function valuesOf({ type, choices, default: initial, separator = '=' }: FlagTable[string]): readonly string[] {
+function valuesOf({
+  type,
+  choices,
+  default: initial,
+  min = -Infinity,
+  separator = '=',
+}: FlagTable[string]): readonly string[] {
   if (choices !== undefined) return choices;
   const given = typeof initial === 'object' || initial === undefined ? undefined : String(initial);
   const samples = {
     string: given ?? 'a',
-    integer: given ?? '1',
+    integer: String(Math.max(Number(given ?? 1), min)),
     boolean: given ?? 'true',
     duration: `${Number(initial)}ms`,
     list: Array.isArray(initial) && initial.length > 0 ? initial.join(',') : 'a,b',

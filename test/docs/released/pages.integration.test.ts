@@ -16,6 +16,8 @@ const timeoutMs = 300_000;
  */
 const host =
   /docker|curl|iptables|etcdctl|scripts\/|\b(exec|logs|kill|nsenter)\b|wherry (etcd|certs|status)|\/(etc|run|log)\/wherry|:6443|10\.244/;
+/** This block shows the restart of a container that the block before it has killed. */
+const afterDockerKill = 'kubectl get pod "$pod"';
 
 interface Chosen {
   page: string;
@@ -85,7 +87,7 @@ describeReleased('commands from the documents of a released version, on a standa
   test.each(pages)('$page does what it says', { timeout: timeoutMs }, async ({ page, sections, before }) => {
     if (before !== undefined) await run(before);
     const includes = ({ section, text, output = '' }: Block): boolean =>
-      sections?.includes(section) !== false && !host.test(text + output);
+      sections?.includes(section) !== false && !host.test(text + output) && text.trim() !== afterDockerKill;
     await runPage(files.path(page), { reader: () => reader, includes });
   });
 });

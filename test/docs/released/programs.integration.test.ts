@@ -57,12 +57,13 @@ describeReleased('tests from the documents of a released version', (commit) => {
 
 /**
  * Writes the examples of a page that are not files of the repository as modules, each with the imports of those before
- * it.
+ * it. Excerpts that use a cluster without starting it are left out.
  */
 function writeExamples(files: ReleasedFiles, page: string): string[] {
   const imports: string[] = [];
   return parsePage(readFileSync(files.path(page), 'utf8'))
     .blocks.filter(({ language, text }) => language === 'ts' && !text.startsWith('// docs/'))
+    .filter(({ text }) => !/\bcluster\./.test(text) || text.includes('startCluster('))
     .map(({ line, text }) => {
       const file = `docs/examples/${page.replaceAll('/', '-')}-${line}.ts`;
       const path = files.write(file, [...imports, text, ''].join('\n'));

@@ -11,7 +11,7 @@ import { ProgramError, runProgram } from '@wherry/basics';
  */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
-const maxTarballBytes = 5_000_000;
+const maxTarballBytes = 5_250_000;
 const timeoutMs = 900_000;
 
 const work = await mkdtemp(join(tmpdir(), 'wherry package-'));

@@ -2,7 +2,8 @@ import 'reflect-metadata';
 import { createPrivateKey, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { parseIp } from '@wherry/basics';
-import { type KeyPair, distinguishedName, ipName, nameOf, toPem, randomSerialNumber } from './certificate.ts';
+import { type KeyPair, ipName, toPem, randomSerialNumber } from './certificate.ts';
+import { distinguishedName, nameOf } from './names.ts';
 
 /** Content of a PKCS #10 certificate request. */
 export interface CertificateRequest {

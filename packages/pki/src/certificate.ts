@@ -2,6 +2,7 @@ import 'reflect-metadata';
 import { type KeyObject, X509Certificate, createPrivateKey, webcrypto } from 'node:crypto';
 import * as x509 from '@peculiar/x509';
 import { formatIp, parseIp } from '@wherry/basics';
+import { distinguishedName } from './names.ts';
 
 /** A certificate and its private key, both PEM. */
 export interface KeyPair {
@@ -157,17 +158,6 @@ async function exportKey(key: webcrypto.CryptoKey): Promise<string> {
   return createPrivateKey({ key: der, format: 'der', type: 'pkcs8' })
     .export({ type: 'sec1', format: 'pem' })
     .toString();
-}
-
-export function distinguishedName(commonName: string, organizations: readonly string[] = []): x509.Name {
-  return nameOf([...organizations.map((name) => ['O', name] as const), ['CN', commonName]]);
-}
-
-/** Each value gets an explicit type. In a plain string, the library interprets quotes, backslashes and a leading #. */
-export function nameOf(attributes: readonly (readonly [type: string, value: string])[]): x509.Name {
-  const typed = (text: string) =>
-    x509.Name.isPrintableString(text) ? { printableString: text } : { utf8String: text };
-  return new x509.Name(attributes.map(([type, value]) => ({ [type]: [typed(value)] })));
 }
 
 /** Creates a random serial number. RFC 5280 requires a positive number of at most 20 octets. */

@@ -11,13 +11,14 @@ import { ProgramError, runProgram } from '@wherry/basics';
  */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
+const newestNpm = 'npm@12.2.3';
 const maxTarballBytes = 5_250_000;
 const timeoutMs = 900_000;
+const quiet = ['--no-audit', '--no-fund', '--loglevel=error'];
 
 const work = await mkdtemp(join(tmpdir(), 'wherry package-'));
 try {
-  // The installation from git contains only committed files.
-  const forms = await Promise.allSettled([install('git', `git+${pathToFileURL(root).href}`), testTarball()]);
+  const forms = await Promise.allSettled([testGit(), testTarball()]);
   for (const form of forms) if (form.status === 'rejected') throw form.reason;
 } catch (error) {
   if (!(error instanceof ProgramError)) throw error;
@@ -25,6 +26,13 @@ try {
   process.exitCode = 1;
 } finally {
   await rm(work, { recursive: true, force: true, maxRetries: 5 });
+}
+
+/** Installs the committed files with the newest npm, which refuses packages from git by default. */
+async function testGit(): Promise<void> {
+  await npm(work, 'install', '--prefix', 'npm', newestNpm);
+  const program = join(work, 'npm/node_modules/npm/bin/npm-cli.js');
+  await install('git', `git+${pathToFileURL(root).href}`, (cwd, ...args) => node(cwd, program, ...quiet, ...args));
 }
 
 async function testTarball(): Promise<void> {
@@ -43,7 +51,7 @@ async function testTarball(): Promise<void> {
   });
 }
 
-async function install(form: string, source: string): Promise<string> {
+async function install(form: string, source: string, installer = npm): Promise<string> {
   const folder = join(work, form);
   await step(`installation from ${form}`, async () => {
     await mkdir(folder);
@@ -51,7 +59,7 @@ async function install(form: string, source: string): Promise<string> {
     const readme = await readFile(join(root, 'README.md'), 'utf8');
     const command = /^npm (install.*) git\+file:/m.exec(readme)?.[1];
     assert.ok(command, 'README.md contains no command that installs the package');
-    await npm(folder, ...command.split(' '), source);
+    await installer(folder, ...command.split(' '), source);
     const example = /^```js\n(.*?)^```/ms.exec(readme)?.[1];
     assert.ok(example, 'README.md contains no JavaScript example');
     await writeFile(join(folder, 'example.mjs'), example);
@@ -92,7 +100,7 @@ function node(cwd: string, ...args: string[]): Promise<string> {
 
 /** On Windows, the command `npm` is a batch file, which only a shell can start. */
 function npm(cwd: string, ...args: string[]): Promise<string> {
-  const all = ['--no-audit', '--no-fund', '--loglevel=error', ...args];
+  const all = [...quiet, ...args];
   if (process.platform !== 'win32') return runProgram('npm', all, { cwd, timeoutMs });
   return node(cwd, join(dirname(process.execPath), 'node_modules/npm/bin/npm-cli.js'), ...all);
 }

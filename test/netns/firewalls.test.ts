@@ -2,11 +2,9 @@ import { execSync, spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { checkFirewall } from '../../apps/wherry/src/doctor/check-firewall.ts';
 import { anyOwnAddress } from '../../apps/wherry/src/host/host-address.ts';
-import { isOnPath } from '../../apps/wherry/src/host/packages.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
 
-// The sandbox is a worker with one pod, and its gateway is another node. No script installs the firewalls, because
-// their packages would start them on the developer's machine.
+// The sandbox is a worker with one pod, and its gateway is another node.
 const nodeIp = anyOwnAddress()!;
 const podIp = '10.244.9.2';
 const cluster = { ...defaultClusterConfiguration(), podNetwork: { backend: 'host-gw' as const } };
@@ -17,6 +15,14 @@ const check = async () => (await checkFirewall({ nodeIp, role: 'worker', cluster
 /** Nothing listens, so a packet that arrives is refused. */
 const arrives = (address: string, port: number): boolean =>
   sh(`LC_ALL=C ${onOtherNode} timeout 5 bash -c ': < /dev/tcp/${address}/${port}' 2>&1 || true`).includes('refused');
+
+// The firewalls are installed only in the sandbox, and only for this file.
+beforeAll(() => {
+  sh(`mount -t overlay overlay -o "lowerdir=$WHERRY_CLIENTS/firewalls/usr:/usr" /usr
+    cp -a "$WHERRY_CLIENTS/firewalls/etc" /
+    cp /usr/share/ufw/ufw.conf /usr/share/ufw/iptables/*.rules /etc/ufw/`);
+  return () => void sh('umount --lazy /usr');
+});
 
 beforeAll(() => {
   sh(`ip netns add guarded-pod
@@ -30,27 +36,25 @@ beforeAll(() => {
 });
 afterAll(() => void sh(`ip link delete guarded; ip netns delete guarded-pod; ${onOtherNode} ip route delete ${podIp}`));
 
-test.runIf(isOnPath('firewalld'))(
-  'the remedy for firewalld opens pods and ports of the cluster only',
-  { timeout },
-  async () => {
-    const bus = sh('mkdir -p /run/dbus; dbus-daemon --system --fork --print-pid');
-    const firewalld = spawn('firewalld', ['--nofork'], { stdio: 'ignore' });
-    const ended = new Promise((resolve) => firewalld.once('exit', resolve));
-    onTestFinished(async () => {
-      firewalld.kill();
-      await ended;
-      process.kill(Number(bus));
-    });
-    await expect.poll(() => sh('firewall-cmd --state'), { timeout: 90_000 }).toBe('running\n');
-    expect(arrives(podIp, 80)).toBe(false);
-    sh((await check())!.remedy!);
-    expect(await check()).toMatchObject({ ok: true });
-    expect([arrives(podIp, 80), arrives(nodeIp, 10_250), arrives(nodeIp, 5432)]).toEqual([true, true, false]);
-  },
-);
+test('the remedy for firewalld opens pods and ports of the cluster only', { timeout }, async () => {
+  // With the settings of a session, the bus needs neither its own user nor polkit.
+  const bus = sh(`mkdir -p /run/dbus
+    dbus-daemon --session --address=unix:path=/run/dbus/system_bus_socket --fork --print-pid`);
+  const firewalld = spawn('firewalld', ['--nofork'], { stdio: 'ignore' });
+  const ended = new Promise((resolve) => firewalld.once('exit', resolve));
+  onTestFinished(async () => {
+    firewalld.kill();
+    await ended;
+    process.kill(Number(bus));
+  });
+  await expect.poll(() => sh('firewall-cmd --state'), { timeout: 90_000 }).toBe('running\n');
+  expect(arrives(podIp, 80)).toBe(false);
+  sh((await check())!.remedy!);
+  expect(await check()).toMatchObject({ ok: true });
+  expect([arrives(podIp, 80), arrives(nodeIp, 10_250), arrives(nodeIp, 5432)]).toEqual([true, true, false]);
+});
 
-test.runIf(isOnPath('ufw'))('the remedy for ufw takes precedence over rules that deny', { timeout }, async () => {
+test('the remedy for ufw takes precedence over rules that deny', { timeout }, async () => {
   onTestFinished(() => void sh('ufw --force reset'));
   sh('ufw logging off; ufw deny 10000:11000/tcp; ufw allow 10250/tcp; ufw deny from 10.244.0.0/16; ufw --force enable');
   expect(arrives(nodeIp, 10_250)).toBe(false);

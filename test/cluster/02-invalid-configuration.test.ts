@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -15,6 +15,8 @@ beforeAll(async () => {
   [first, worker] = hosts.all as [Host, Host];
   joinLine = [...joinLines(await first.wherryOk(['init', ...first.flags, '--upload-certs'])).worker, ...worker.flags];
   await worker.wherryOk(joinLine);
+  await first.wherryOk(['settings', 'set', `apiserver.encryption-provider-config=${writeKey('a')}`]);
+  await first.kubectl(['create', 'secret', 'generic', 'precious']);
 });
 afterAll(() => hosts?.[Symbol.asyncDispose]());
 
@@ -39,16 +41,23 @@ async function makeCertificateDue({ home }: Host): Promise<void> {
   writeFileSync(path('client.key'), key);
 }
 
-test('no command stops the daemons of a control plane whose encryption key was replaced', async () => {
+function writeKey(letter: string): string {
   const file = join(first.home, 'encryption.json');
-  const writeKey = (letter: string): void => {
-    const providers = [{ aesgcm: { keys: [{ name: 'one', secret: btoa(letter.repeat(32)) }] } }, { identity: {} }];
-    const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
-    writeFileSync(file, JSON.stringify({ ...type, resources: [{ resources: ['secrets'], providers }] }));
-  };
-  writeKey('a');
-  await first.wherryOk(['settings', 'set', `apiserver.encryption-provider-config=${file}`]);
-  await first.kubectl(['create', 'secret', 'generic', 'precious']);
+  const providers = [{ aesgcm: { keys: [{ name: 'one', secret: btoa(letter.repeat(32)) }] } }, { identity: {} }];
+  const type = { apiVersion: 'apiserver.config.k8s.io/v1', kind: 'EncryptionConfiguration' };
+  writeFileSync(file, JSON.stringify({ ...type, resources: [{ resources: ['secrets'], providers }] }));
+  return file;
+}
+
+/** Makes a backup due, and returns those that exist after the maintenance. */
+async function runScheduledBackup(): Promise<string[]> {
+  const folder = join(first.home, 'state/backups');
+  rmSync(folder, { recursive: true, force: true });
+  await first.wherry(['maintain']);
+  return globSync(join(folder, '*.backup'));
+}
+
+test('no command stops the daemons of a control plane whose encryption key was replaced', async () => {
   writeKey('b');
   const commands = [
     'restart',
@@ -62,6 +71,21 @@ test('no command stops the daemons of a control plane whose encryption key was r
   writeKey('a');
   await first.wherryOk(['restart']);
   await first.kubectl(['get', 'secret', 'precious']);
+}, 600_000);
+
+test('a scheduled backup fails if its keys could not decrypt it', async () => {
+  writeKey('b');
+  expect(await runScheduledBackup()).toEqual([]);
+  expect(await first.wherryFails(['status'])).toContain('needs the aesgcm key "one"');
+}, 600_000);
+
+test('a scheduled backup is made although the file of another daemon is broken', async () => {
+  writeKey('a');
+  const file = join(first.home, 'kubelet.yaml');
+  writeFileSync(file, 'maxPods: 50');
+  await first.wherryOk(['settings', 'set', `kubelet.config=${file}`]);
+  writeFileSync(file, 'maxPods: many');
+  expect(await runScheduledBackup()).toHaveLength(1);
 }, 600_000);
 
 test("no command stops the daemons of a worker whose kubelet's file was broken", async () => {

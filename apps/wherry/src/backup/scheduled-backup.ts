@@ -1,7 +1,9 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { addBackup, recordBackupError } from '@wherry/store/backup';
-import { checkHostFlags } from '../daemons/check-flags.ts';
+import { findReplacementProblems } from '../daemon-managers/check-restart.ts';
+import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
+import { hostDaemon } from '../daemons/host-daemons.ts';
 import { controlPlanesOf, type Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { Progress } from '../host/progress.ts';
@@ -25,12 +27,19 @@ async function makeScheduledBackup(paths: ClusterPaths, host: Host, schedule: Ba
   const verify = (path: string) => verifyRestorable(path, paths);
   try {
     await mkdir(schedule.directory, { recursive: true, mode: 0o700 });
-    // Backups with damaged keys of encryption must not replace those with the only intact copies.
-    if (host.cluster.apiServer?.extraArgs?.some(({ name }) => name === 'encryption-provider-config'))
-      await checkHostFlags(paths, host);
+    await requireWorkingKeys(paths, host);
     return await addBackup({ ...schedule, verify, readSnapshot: readStoreSnapshot }, content);
   } catch (error) {
     await recordBackupError(schedule, error);
     throw new Error(`the scheduled backup failed: ${(error as Error).message}`, { cause: error });
   }
+}
+
+/** Backups whose keys of encryption cannot decrypt them must not replace those that can. Other flags do not matter. */
+async function requireWorkingKeys(paths: ClusterPaths, host: Host): Promise<void> {
+  const apiserver = hostDaemon(paths, host, 'apiserver');
+  const args = apiserver.args.filter((arg) => arg.startsWith('--encryption-provider-config='));
+  if (args.length === 0) return;
+  const [problem] = await findReplacementProblems(paths, chooseDaemonManager(paths, host), { ...apiserver, args });
+  if (problem !== undefined) throw new Error(problem);
 }

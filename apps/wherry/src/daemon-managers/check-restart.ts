@@ -29,14 +29,22 @@ export async function checkReplacements(
 ): Promise<void> {
   const problems = new Set<string>();
   // One at a time, because each check needs as much memory as an idle daemon.
-  for (const component of components) {
-    const [old] = await manager.list([component.name]);
-    const stored =
-      old?.state === 'running' ? await valuesToDecrypt(paths, [...old.command, ...component.args]) : undefined;
-    for (const problem of await findStartProblems(component, stored)) problems.add(problem);
-  }
+  for (const component of components)
+    for (const problem of await findReplacementProblems(paths, manager, component)) problems.add(problem);
   if (problems.size > 0)
     throw new CliError(['restart refused because of an invalid configuration:', ...problems].join('\n  - '));
+}
+
+/** Returns the reasons why a daemon would not start with the given flags, or could not decrypt the store. */
+export async function findReplacementProblems(
+  paths: ClusterPaths,
+  manager: Pick<DaemonManager, 'list'>,
+  component: Component,
+): Promise<string[]> {
+  const [old] = await manager.list([component.name]);
+  const stored =
+    old?.state === 'running' ? await valuesToDecrypt(paths, [...old.command, ...component.args]) : undefined;
+  return await findStartProblems(component, stored);
 }
 
 /** Returns samples of the store if an apiserver uses encryption, given its old flags followed by the new ones. */

@@ -9,19 +9,25 @@ const rememberMs = 120_000;
  * kubelets run the same pods, and overwrite each other's status.
  */
 export class OtherHostDetector {
-  #hasSeenOwnStatus = false;
-  #other: { address: string; since: string; seenAtMs: number } | undefined;
+  #isOwnStatus = false;
+  #replacedAtMs = Number.NEGATIVE_INFINITY;
+  #other: { address: string; since: string } | undefined;
 
-  /** Receives each stored status. A foreign one counts only after an own one, because a host may reboot or move. */
+  /**
+   * Receives each stored status. A foreign one counts only if it replaces an own one for the second time, because a
+   * host may reboot or move, and a restored backup brings the status from before back.
+   */
   observe(stored: NodeStatus | undefined, own: { address: string; bootId: string }, nowMs: number): void {
     const address = stored?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
     if (address === undefined) return;
-    if (address === own.address && stored?.nodeInfo?.bootID === own.bootId) this.#hasSeenOwnStatus = true;
-    else if (this.#hasSeenOwnStatus) {
+    const isOwn = address === own.address && stored?.nodeInfo?.bootID === own.bootId;
+    if (this.#isOwnStatus && !isOwn) {
       const since = this.#other?.since ?? new Date(nowMs).toISOString().replace(/\.\d+/, '');
-      this.#other = { address, since, seenAtMs: nowMs };
+      if (nowMs - this.#replacedAtMs <= rememberMs) this.#other = { address, since };
+      this.#replacedAtMs = nowMs;
     }
-    if (this.#other !== undefined && nowMs - this.#other.seenAtMs > rememberMs) this.#other = undefined;
+    this.#isOwnStatus = isOwn;
+    if (nowMs - this.#replacedAtMs > rememberMs) this.#other = undefined;
   }
 
   /** Returns the entries of a strategic merge patch that add or remove the condition. */

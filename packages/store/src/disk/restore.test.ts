@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { afterAll, describe, expect, test } from 'vitest';
 import { openMemoryStore, openStore } from '../member/open.ts';
 import { dump, put, write } from '../testing/contract/shorthand.ts';
@@ -33,7 +34,7 @@ describe('a store restored from a backup', () => {
     const path = join(folder, 'raised');
     const skipped = 2 ** 33;
     await restoreStore(() => once(backup), { path, skipRevisions: skipped });
-    for (const expected of [revision + skipped + 2, revision + skipped + 3]) {
+    for (const expected of [revision + skipped + 4, revision + skipped + 5]) {
       await using store = await openStore({ path });
       expect(await dump(store, '/')).toEqual(['/a=2', '/b=1']);
       for (const old of [revision, revision + skipped])
@@ -41,6 +42,21 @@ describe('a store restored from a backup', () => {
       expect((await store.get('restored_rev_key')).kv).toMatchObject({ createRevision: revision + skipped + 1 });
       expect(await write(store, put('/b', '1'))).toMatchObject({ revision: expected });
     }
+  });
+
+  test('with skipped revisions gives each key a revision that no client has seen, in the old order', async () => {
+    await using old = await openMemoryStore();
+    const { id: lease } = await old.grantLease(600);
+    const keys = Array.from({ length: 250 }, (_, index) => `/${1000 - index}`);
+    for (const key of [...keys, '/deleted']) await write(old, { ...put(key, key), lease });
+    const { revision } = await write(old, { type: 'delete', key: '/deleted' });
+    const backup = await buffer((await old.backup()).chunks);
+    const path = join(folder, 'renumbered');
+    await restoreStore(() => once(backup), { path, skipRevisions: 1000 });
+    await using store = await openStore({ path });
+    expect(await dump(store, '/')).toEqual(await dump(old, '/'));
+    for (const [index, key] of keys.entries())
+      expect((await store.get(key)).kv).toMatchObject({ modRevision: revision + 1002 + index, lease });
   });
 
   test('shows its members while it is closed, and its only member can start at another address', async () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { type Disk, type DiskOperation, openDataDirectory } from '@wherry/raft/disk';
 import { applyCommand } from '../core/apply.ts';
 import { clusterIdOf, memberIdOf } from '../core/cluster.ts';
+import { type KeyVersion, newestLiveVersion } from '../core/key-index.ts';
 import { trimCompactedVersions } from '../core/state.ts';
 import { containsStore } from '../first-start.ts';
 import type { Member } from '../interface/etcd-store.ts';
@@ -12,6 +13,7 @@ import type { LoadedState } from './load.ts';
 import { summaryKey } from './record.ts';
 import { restoreBackup, snapshotStatus, type SnapshotStatus } from './snapshot.ts';
 import { readSummary } from './summary.ts';
+import { ValueReader } from './values.ts';
 
 export interface RestoreOptions {
   /** The data directory to create. It must be absent or empty. */
@@ -24,7 +26,7 @@ export interface RestoreOptions {
   initialClusterToken?: string;
   /**
    * The number of revisions to skip. The history of the backup is then compacted, so a client that has seen later
-   * revisions than the backup cannot resume its watch, and lists again.
+   * revisions than the backup cannot resume its watch, and lists again. All keys get new revisions.
    */
   skipRevisions?: number;
   /** The ids of members that the old cluster got after the backup. They count as removed, like those in the backup. */
@@ -34,6 +36,7 @@ export interface RestoreOptions {
 /** The key that is written at the first revision after skipped ones. Its value is the revision of the backup. */
 const restoredKey = 'restored_rev_key';
 
+const keysPerBatch = 100;
 const singleMember = { default: ['http://localhost:2380'] };
 
 /**
@@ -104,16 +107,29 @@ export async function readStoredMembers(path: string): Promise<Member[]> {
   }
 }
 
-/** The disk format allows a gap only below the trimmed revision, and needs a record at the last revision. */
+/**
+ * Skips revisions, and writes all keys again. A client such as the kubelet ignores an object that has a lower revision
+ * than the one that it knows, so it would never correct a restored status.
+ */
 async function raiseRevision({ state, journal }: LoadedState, disk: Disk, count: number): Promise<void> {
-  const put = { type: 'put', key: restoredKey, value: Buffer.from(String(state.revision)), lease: 0 } as const;
-  const readValue = (): never => {
-    throw new Error('a put without compares reads no value');
-  };
+  const values = new ValueReader(disk, 0);
+  const context = { timeMs: state.timeMs, readValue: (version: KeyVersion) => values.read(version) };
   const operations: DiskOperation[] = [];
+  const put = (key: string, value: Uint8Array, lease: number): void => {
+    const request = { compares: [], success: [{ type: 'put', key, value, lease } as const], failure: [] };
+    journal.write(applyCommand(state, { type: 'txn', request }, context), operations);
+  };
+  const live = [...state.index.all()]
+    .filter((history) => history.key !== restoredKey && newestLiveVersion(history) !== undefined)
+    .sort((a, b) => a.newest.mod - b.newest.mod || a.newest.sub - b.newest.sub);
+  const before = state.revision;
+  // The disk format allows a gap only below the trimmed revision, and needs a record at the last revision.
   state.revision += count;
-  const request = { compares: [], success: [put], failure: [] };
-  journal.write(applyCommand(state, { type: 'txn', request }, { timeMs: state.timeMs, readValue }), operations);
+  put(restoredKey, Buffer.from(String(before)), 0);
+  for (const { key, newest } of live) {
+    put(key, values.read(newest), newest.lease);
+    if (operations.length >= keysPerBatch) await disk.batch(operations.splice(0), { sync: true });
+  }
   state.compactedRevision = state.revision;
   const { removed, doneTo } = trimCompactedVersions(state, state.revision, Number.POSITIVE_INFINITY);
   for (const version of removed) journal.deleteVersion(version, operations);

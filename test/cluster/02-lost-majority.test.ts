@@ -105,7 +105,7 @@ test('three control planes go back to a backup in place', { timeout: slow }, asy
   await survivor.wherryOk(['backup', file]);
   await survivor.kubectl(['delete', 'configmap', 'newest']);
   expect(await survivor.wherryFails(['restore', '--in-place', file])).toContain('wherry stop apiserver');
-  for (const host of spares) await host.wherryOk(['stop', 'apiserver']);
+  for (const host of spares) await host.wherryOk(['stop', 'apiserver', 'controller-manager', 'scheduler']);
   const [, flag] = /wherry recover (\S+)/.exec(await survivor.wherryOk(['restore', '--in-place', file]))!;
   for (const host of spares) expect(await host.wherryOk(['recover', flag!])).toContain('The old store is kept');
   expect(await spares[0]!.kubectl(['get', 'configmaps'])).toContain('newest');

@@ -1,7 +1,7 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { wherry } from '../e2e/run.ts';
+import { eventually, wherry } from '../e2e/run.ts';
 import type { Host } from './host.ts';
 import { type Hosts, startHosts } from './hosts.ts';
 
@@ -27,6 +27,32 @@ beforeAll(async () => {
 });
 afterAll(async () => {
   await hosts?.[Symbol.asyncDispose]();
+});
+
+test('the garbage collector keeps the restored dependents of owners that it has seen deleted', slow, async () => {
+  const create = (kind: string, metadata: object) =>
+    host.kubectl(['create', '-f', '-', '-o=jsonpath={.metadata.uid}'], {
+      input: JSON.stringify({ apiVersion: 'v1', kind, metadata }),
+    });
+  // Whichever kind is listed again first, one dependent comes before its owner.
+  for (const [kind, other] of [
+    ['ConfigMap', 'Secret'],
+    ['Secret', 'ConfigMap'],
+  ] as const) {
+    const uid = await create(kind, { name: 'owner' });
+    const ownerReferences = [{ apiVersion: 'v1', kind, name: 'owner', uid }];
+    for (const name of ['dependent', 'collected']) await create(other, { name, ownerReferences });
+  }
+  const find = (name: string) => host.kubectl(['get', 'configmap,secret', name, '--ignore-not-found', '-o=name']);
+  await host.wherryOk(['backup', file]);
+  // The collector would leave the objects that it has deleted itself alone for five minutes.
+  for (const name of ['dependent', 'owner']) await host.kubectl(['delete', 'configmap,secret', name]);
+  await eventually('the collector misses the owners', async () => (await find('collected')) === '');
+  await host.wherryOk(['restore', '--in-place', file]);
+  const gone = { apiVersion: 'v1', kind: 'Secret', name: 'gone', uid: 'gone' };
+  await create('ConfigMap', { name: 'orphan', ownerReferences: [gone] });
+  await eventually('the garbage collector works again', async () => !(await configMaps()).includes('orphan'));
+  expect(await find('dependent')).toBe('configmap/dependent\nsecret/dependent\n');
 });
 
 test('up refuses to start without its disk, but accepts a data directory that was restored by hand', slow, async () => {

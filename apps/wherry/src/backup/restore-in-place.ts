@@ -72,6 +72,6 @@ async function requireOthersStopped(paths: ClusterPaths, host: Host, inBackup: E
   );
   if (running.length === 0) return members;
   throw new CliError(
-    `other control planes still run: ${running.join(', ')}. To take the whole cluster back to the backup, first run "wherry stop apiserver" on them. To repair only this host, run "${commandFor(paths, 'recover --from=ADDRESS')}"`,
+    `other control planes still run: ${running.join(', ')}. To take the whole cluster back to the backup, first run "wherry stop apiserver controller-manager scheduler" on them. To repair only this host, run "${commandFor(paths, 'recover --from=ADDRESS')}"`,
   );
 }

@@ -7,6 +7,7 @@ import { generateBootstrapToken } from '../bootstrap/token.ts';
 import { waitForSignature } from '../bootstrap/wait-for-signature.ts';
 import { chooseDaemonManager } from '../daemon-managers/choose-manager.ts';
 import { apiserverDataFolder } from '../daemons/control-plane.ts';
+import { hostDaemons } from '../daemons/host-daemons.ts';
 import type { EtcdMember } from '../etcd/members.ts';
 import { controlPlanesOf, type Host, hostControlPlane, isSingleHost, writeHost } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -52,11 +53,18 @@ export async function replaceStore(
     await new Progress().step('new store', async () => {
       for (const { name } of planes) await restoreStore(data.snapshot, { ...options, path: join(staging, name) });
     });
+    await stopControllers(paths, host);
     await retireStores(paths, host, command);
     for (const plane of planes) moveFolder(join(staging, plane.name), apiserverDataFolder(paths, plane));
   } finally {
     rmSync(staging, { recursive: true, force: true });
   }
+}
+
+/** Their memory would not fit the new store. The garbage collector, for one, takes a deleted owner as gone for good. */
+async function stopControllers(paths: ClusterPaths, host: Host): Promise<void> {
+  for (const { name, app = name } of hostDaemons(paths, host))
+    if (app === 'controller-manager' || app === 'scheduler') await chooseDaemonManager(paths, host).stop(name);
 }
 
 /** Stops the apiservers of this host, moves their data directories away, and prints the new paths. */

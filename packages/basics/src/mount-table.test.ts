@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isSelfBind, parseMountTable } from './mount-table.ts';
+import { isCovered, isSelfBind, parseMountTable } from './mount-table.ts';
 
 const table = parseMountTable(`1 1 8:1 / / rw shared:1 - ext4 /dev/sda1 rw
 2 1 8:2 /@var /var rw master:1 - btrfs shared:2 rw
@@ -20,4 +20,14 @@ test('mounts are listed in an order in which they can be unmounted', () => {
 
 test('only a folder that is mounted onto itself is a self bind', () => {
   expect(table.filter((mount) => isSelfBind(mount, table)).map(({ id }) => id)).toEqual(['3']);
+});
+
+test('a disk that is mounted late covers the earlier mounts below it', () => {
+  const late = parseMountTable(`1 1 8:1 / / rw - ext4 /dev/sda1 rw
+2 1 8:1 /data/kubelet /data/kubelet rw shared:1 - ext4 /dev/sda1 rw
+3 1 8:2 / /data rw - ext4 /dev/sda2 rw
+4 3 8:2 /kubelet /data/kubelet rw shared:2 - ext4 /dev/sda2 rw
+5 1 8:3 / /database rw - ext4 /dev/sda3 rw
+`);
+  expect(late.filter((mount) => isCovered(mount, late)).map(({ id }) => id)).toEqual(['2']);
 });

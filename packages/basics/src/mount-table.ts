@@ -38,6 +38,11 @@ export function isSelfBind(mount: MountEntry, table: readonly MountEntry[]): boo
   return parent?.device === mount.device && join(parent.root, relative(parent.path, mount.path)) === mount.root;
 }
 
+/** Returns whether no path leads to a mount, because a disk was mounted later on a folder above it. */
+export function isCovered(mount: MountEntry, table: readonly MountEntry[]): boolean {
+  return table.some(({ parentId, path }) => parentId === mount.parentId && mount.path.startsWith(`${path}/`));
+}
+
 /** The kernel writes white space and backslashes as octal numbers. */
 function unescapePath(path: string): string {
   return path.replaceAll(/\\([0-7]{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));

@@ -1,6 +1,6 @@
 import { mkdir, realpath, rmdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readMountTable } from './mount-table.ts';
+import { isCovered, readMountTable } from './mount-table.ts';
 import { runProgram } from './run-program.ts';
 
 /** Subfolder in which `makeShared` prepares the new mount. It has mounts only if the function was interrupted. */
@@ -17,7 +17,9 @@ export const sharedMountDraft = '.shared-mount';
  */
 export async function makeShared(folder: string): Promise<boolean> {
   const dir = await realpath(folder);
-  const holder = readMountTable().find(({ path }) => path === '/' || `${dir}/`.startsWith(`${path}/`));
+  const holder = readMountTable()
+    .filter(({ path }) => path === '/' || `${dir}/`.startsWith(`${path}/`))
+    .find((one, _, above) => !isCovered(one, above));
   if (holder?.isShared === true) return false;
   if (holder?.path !== dir) await bindOntoItself(dir);
   await mount('--make-rshared', dir);

@@ -1,5 +1,5 @@
 import { realpathSync } from 'node:fs';
-import { isSelfBind, type MountEntry, readMountTable, runProgram, sharedMountDraft } from '@wherry/basics';
+import { isCovered, isSelfBind, type MountEntry, readMountTable, runProgram, sharedMountDraft } from '@wherry/basics';
 import type { ClusterPaths } from '../host/paths.ts';
 
 /** Folders of the kubelet's root directory below which the kubelet and CSI drivers mount volumes. */
@@ -42,6 +42,7 @@ export async function unmountVolumes(paths: ClusterPaths): Promise<string> {
   // Nested mounts of a driver's container can add bind mounts of subfolders. One with a disk of the user below it stays.
   for (const mount of readMountTable().filter(({ path }) => `${path}/`.startsWith(`${root}/`))) {
     const table = readMountTable();
+    if (isCovered(mount, table)) continue;
     if (isSelfBind(mount, table) && !table.some(({ parentId }) => parentId === mount.id)) await unmount(mount);
   }
   return `${volumes.length} unmounted`;

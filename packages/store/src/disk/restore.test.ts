@@ -48,7 +48,7 @@ describe('a store restored from a backup', () => {
     await using old = await openMemoryStore();
     const { id: lease } = await old.grantLease(600);
     const keys = Array.from({ length: 250 }, (_, index) => `/${1000 - index}`);
-    for (const key of [...keys, '/deleted']) await write(old, { ...put(key, key), lease });
+    for (const key of [...keys, '/deleted']) await write(old, { type: 'put', key, value: Buffer.from(key), lease });
     const { revision } = await write(old, { type: 'delete', key: '/deleted' });
     const backup = await buffer((await old.backup()).chunks);
     const path = join(folder, 'renumbered');

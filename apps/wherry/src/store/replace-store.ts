@@ -61,7 +61,7 @@ export async function replaceStore(
   }
 }
 
-/** Their memory would not fit the new store. The garbage collector, for one, takes a deleted owner as gone for good. */
+/** Controllers remember the old store. For example, the garbage collector assumes that no deleted owner returns. */
 async function stopControllers(paths: ClusterPaths, host: Host): Promise<void> {
   for (const { name, app = name } of hostDaemons(paths, host))
     if (app === 'controller-manager' || app === 'scheduler') await chooseDaemonManager(paths, host).stop(name);

@@ -64,7 +64,7 @@ const settings = [
 ];
 
 /** Scheduled backups stay after a reset, so they and their folders do not count. */
-function filesBelow(folder: string): string[] {
+export function filesBelow(folder: string): string[] {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .map(({ parentPath, name }) => relative(folder, join(parentPath, name)))
     .filter((path) => !/^state(\/backups(\/wherry-.*\.backup)?)?$/.test(path))

@@ -9,6 +9,7 @@ import type { Host } from '../cluster/host.ts';
 import { type Hosts, startHosts } from '../cluster/hosts.ts';
 import { joinLines } from '../cluster/join-lines.ts';
 import { type Peer, peerPod } from '../cluster/peers.ts';
+import { filesBelow } from '../cluster/traces.ts';
 import { eventually } from '../e2e/run.ts';
 import { downloaded } from '../fixture/containerd.ts';
 
@@ -147,7 +148,7 @@ describe.each(['vxlan', 'none'])(
     test('reset leaves no container, image, address or mount', async () => {
       for (const host of hosts.all.toReversed()) {
         await host.wherryOk(['reset', '--force']);
-        expect([readdirSync(host.home), await host.ok(['iptables-save'])]).toEqual([
+        expect([filesBelow(host.home), await host.ok(['iptables-save'])]).toEqual([
           [],
           expect.not.stringMatching(/KUBE-|WHERRY-|CNI-DN/),
         ]);

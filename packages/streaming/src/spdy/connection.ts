@@ -228,10 +228,12 @@ export class SpdyStream extends Duplex {
   }
 
   /**
-   * @internal Called after the connection is lost. If the peer has sent all its data, the rest of it can still be read.
+   * @internal Called after the connection is lost. If the peer has sent all its data, the stream closes only after
+   * that data is read.
    */
   connectionLost(): void {
-    if (!this.#allReceived) this.destroy();
+    if (this.#allReceived && !this.readableEnded) this.once('end', () => this.destroy());
+    else this.destroy();
   }
 
   /** @internal Closes the stream as soon as the data that has arrived is read. */

@@ -226,6 +226,18 @@ test('data that was received completely can be read after the connection is lost
   expect((await text(stream)).length).toBe(100_000);
 });
 
+test.each(['before', 'after'])('a half-closed stream that is read %s the connection is lost closes', async (when) => {
+  const accepted = Promise.withResolvers<SpdyStream>();
+  const { client, wires } = pair(accepted.resolve);
+  const sent = await client.open({});
+  await once(sent.end('all'), 'finish');
+  const stream = await accepted.promise;
+  if (when === 'before') await once(stream.resume(), 'end');
+  await once(wires[1].destroy(), 'close');
+  if (when === 'after') await once(stream.resume(), 'end');
+  expect(stream.destroyed).toBe(true);
+});
+
 test('a client can read the data that the server has sent before it reset the stream', async () => {
   const { client, wires } = pair((stream) => stream.end('y'.repeat(100_000), () => stream.destroy()));
   const sentByClient = vi.spyOn(wires[0], 'write');

@@ -99,6 +99,21 @@ async function run(version: string, args: string[], input = ''): Promise<Said> {
   return said;
 }
 
+/**
+ * Attaches, and sends a line until its answer arrives. containerd reads the input before it connects the outputs, so
+ * it can drop an early answer, and never end a session whose input ends early.
+ */
+async function attachUntilAnswered(version: string, line: string): Promise<ReturnType<typeof kubectl>> {
+  const attached = kubectl(version, ['attach', '-i', 'app']);
+  let out = '';
+  attached.child.stdout!.on('data', (chunk: Buffer) => (out += chunk.toString()));
+  await eventually('the answer', async () => {
+    attached.child.stdin!.write(`${line}\n`);
+    expect(out).toContain(`got ${line}\n`);
+  });
+  return attached;
+}
+
 describe.each(versions)('kubectl %s', (version) => {
   test('exec returns output, error output and exit code', async () => {
     const command = ['exec', 'app', '--', 'sh', '-c', 'echo out; echo err >&2; exit 7'];
@@ -126,21 +141,16 @@ describe.each(versions)('kubectl %s', (version) => {
   });
 
   test('attach connects to the running process', async () => {
-    const { child, said } = kubectl(version, ['attach', '-i', 'app']);
-    let out = '';
-    child.stdout!.on('data', (chunk: Buffer) => (out += chunk.toString()));
-    child.stdin!.write(`from ${version}\n`);
-    await eventually('the answer', () =>
-      out.includes(`got from ${version}`) ? Promise.resolve() : Promise.reject(new Error(out)),
-    );
+    const { child, said } = await attachUntilAnswered(version, `from ${version}`);
     child.kill('SIGKILL');
     await said;
   });
 
   test('attach ends with its input, and the container can read more', async () => {
     for (const line of [`first of ${version}`, `second of ${version}`]) {
-      expect(await run(version, ['attach', '-i', 'app'], `${line}\n`)).toMatchObject({ code: 0 });
-      await eventually('the answer', async () => expect(await node.logs('app')).toContain(`got ${line}\n`));
+      const { child, said } = await attachUntilAnswered(version, line);
+      child.stdin!.end();
+      expect(await said).toMatchObject({ code: 0 });
     }
   });
 

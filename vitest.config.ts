@@ -9,8 +9,8 @@ class ByName extends BaseSequencer {
 }
 
 const integration =
-  '{apps/*/src,packages/*/src,test/check-flags,test/docs,test/cost,test/why}/**/*.integration.test.ts';
-const setupFiles = ['test/fixture/seed.ts'];
+  '{apps/*/src,packages/*/src,test/api,test/manual,test/api/cost,test/cluster/why}/**/*.integration.test.ts';
+const setupFiles = ['test/harness/seed.ts'];
 
 /**
  * `fast` has the tests without servers, processes and files; `integration` has those with them, beside the sources too.
@@ -21,7 +21,7 @@ const everywhere: TestProjectInlineConfiguration[] = [
     test: {
       name: 'fast',
       setupFiles,
-      include: ['{apps,packages}/*/src/**/*.test.ts', 'apps/dashboard/page/**/*.test.ts', 'test/docs/*.test.ts'],
+      include: ['{apps,packages}/*/src/**/*.test.ts', 'apps/dashboard/page/**/*.test.ts', 'test/manual/*.test.ts'],
       exclude: [integration],
       isolate: false,
       testTimeout: 60_000,
@@ -70,7 +70,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'netns',
-      include: ['test/netns/**/*.test.ts'],
+      include: ['test/network/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 60_000,
       hookTimeout: 60_000,
@@ -79,7 +79,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'runtimes',
-      include: ['test/runtimes/*.test.ts'],
+      include: ['test/node/runtimes/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 300_000,
@@ -88,7 +88,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'plugins',
-      include: ['test/plugins/*.test.ts'],
+      include: ['test/node/plugins/*.test.ts'],
       fileParallelism: false,
       testTimeout: 600_000,
       hookTimeout: 600_000,
@@ -98,7 +98,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
     test: {
       name: 'wire',
       setupFiles,
-      include: ['test/wire/**/*.test.ts'],
+      include: ['test/api/wire/**/*.test.ts'],
       testTimeout: 180_000,
       hookTimeout: 180_000,
     },
@@ -106,7 +106,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'ha',
-      include: ['test/ha/**/*.test.ts'],
+      include: ['test/store/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 1_800_000,
       hookTimeout: 300_000,
@@ -115,8 +115,8 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'cluster',
-      include: ['test/cluster/**/*.test.ts'],
-      globalSetup: 'test/cluster/setup.ts',
+      include: ['test/hosts/**/*.test.ts'],
+      globalSetup: 'test/hosts/five-hosts/setup.ts',
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 300_000,
@@ -125,7 +125,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'named',
-      include: ['test/named-clusters/**/*.test.ts'],
+      include: ['test/hosts/named/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 900_000,
       hookTimeout: 900_000,
@@ -134,7 +134,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'compose',
-      include: ['test/compose/**/*.test.ts'],
+      include: ['test/hosts/compose/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 120_000,
       hookTimeout: 600_000,
@@ -143,8 +143,8 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'e2e',
-      include: ['test/e2e/**/*.test.ts'],
-      globalSetup: 'test/e2e/setup.ts',
+      include: ['test/cluster/e2e/**/*.test.ts'],
+      globalSetup: 'test/cluster/e2e/setup.ts',
       fileParallelism: false,
       testTimeout: 180_000,
       hookTimeout: 300_000,
@@ -153,7 +153,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'monitoring',
-      include: ['test/monitoring/**/*.test.ts'],
+      include: ['test/cluster/monitoring/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 300_000,
@@ -162,7 +162,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'autoscaler',
-      include: ['test/autoscaler/*.test.ts'],
+      include: ['test/cluster/autoscaler/*.test.ts'],
       fileParallelism: false,
       testTimeout: 1_200_000,
       hookTimeout: 900_000,
@@ -171,7 +171,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'tracing',
-      include: ['test/tracing/*.test.ts'],
+      include: ['test/cluster/tracing/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 300_000,
@@ -180,7 +180,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'docs',
-      include: ['test/docs/run/*.test.ts'],
+      include: ['test/manual/run/*.test.ts'],
       fileParallelism: false,
       testTimeout: 900_000,
       hookTimeout: 300_000,
@@ -189,7 +189,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'gitops',
-      include: ['test/gitops/*.test.ts'],
+      include: ['test/manual/gitops/*.test.ts'],
       testTimeout: 900_000,
       hookTimeout: 300_000,
     },
@@ -197,7 +197,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'dashboard',
-      include: ['test/dashboard/**/*.test.ts'],
+      include: ['test/cluster/dashboard/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 180_000,
       hookTimeout: 180_000,
@@ -206,7 +206,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'why',
-      include: ['test/why/real/*.test.ts'],
+      include: ['test/cluster/why/real/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 300_000,
@@ -215,7 +215,7 @@ const onThisHost: TestProjectInlineConfiguration[] = [
   {
     test: {
       name: 'upgrade',
-      include: ['test/upgrade/**/*.test.ts'],
+      include: ['test/hosts/upgrade/**/*.test.ts'],
       fileParallelism: false,
       testTimeout: 300_000,
       hookTimeout: 1_800_000,

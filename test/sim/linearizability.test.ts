@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkLinearizability, type Operation } from './linearizability.ts';
-import { type RegisterInput, type RegisterOutput, registerModel } from './register-model.ts';
+import { checkLinearizability, type Operation } from '../harness/store/linearizability.ts';
+import { type RegisterInput, type RegisterOutput, registerModel } from '../harness/store/register-model.ts';
 
 type Op = Operation<RegisterInput, RegisterOutput>;
 

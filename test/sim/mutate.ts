@@ -93,7 +93,7 @@ async function work(): Promise<void> {
 /** Copies raft, the store and the simulation, and links everything else. */
 function copySource(): string {
   const copy = mkdtempSync(join(tmpdir(), 'wherry-mutation-'));
-  for (const part of ['packages/raft', 'packages/store', 'test/sim']) {
+  for (const part of ['packages/raft', 'packages/store', 'test/sim', 'test/harness']) {
     cpSync(join(root, part), join(copy, part), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
   }
   writeFileSync(join(copy, 'package.json'), '{ "type": "module" }');

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { checkLinearizability, type Operation } from './linearizability.ts';
-import { objectModel, type ObjectInput, type ObjectOutput } from './object-model.ts';
+import { checkLinearizability, type Operation } from '../harness/store/linearizability.ts';
+import { objectModel, type ObjectInput, type ObjectOutput } from '../harness/store/object-model.ts';
 
 type Op = Omit<Operation<ObjectInput, ObjectOutput>, 'called' | 'returned'>;
 

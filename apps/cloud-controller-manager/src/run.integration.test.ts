@@ -9,7 +9,7 @@ import { configMaps, events, type Node, nodes, pods, type Pod, type Service, ser
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
 import { HostsProvider } from './hosts/provider.ts';
 import type { ProviderFactory } from './provider.ts';
 import { runNodeAndServiceControllers } from './run.ts';

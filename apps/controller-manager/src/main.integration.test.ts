@@ -6,9 +6,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { configMaps, deployments, events, leases, pods, replicaSets, type Deployment } from '@wherry/api';
-import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
 import { eventually, listItems } from './testing/cluster.ts';
-import { freePort } from '../../../test/fixture/free-port.ts';
+import { freePort } from '../../../test/harness/free-port.ts';
 
 let api: TestApiserver;
 let dir: string;

@@ -7,7 +7,7 @@ import { volumeRecordsFolder } from '@wherry/api';
 import { recordCgroups } from '@wherry/basics';
 import { createCa, issue } from '@wherry/pki';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { damageCases, damages } from '../../../test/fixture/file-damage.ts';
+import { damageCases, damages } from '../../../test/harness/file-damage.ts';
 import { CertificateFiles } from './bootstrap/certificate-files.ts';
 import { openClientCredentials } from './bootstrap/client-credentials.ts';
 import { findServingCertificate } from './bootstrap/serving-renewal.ts';
@@ -21,7 +21,7 @@ import { selfSignedCertificate } from './server/serving-certificate.ts';
 import { ManifestFolder } from './static-pods/manifest-folder.ts';
 import { VolumeRecords } from './volumes/disk/volume-records.ts';
 
-// The records of devices and CSI volumes have such tests beside their sources. test/netns/kubelet-recovery.test.ts has
+// The records of devices and CSI volumes have such tests beside their sources. test/node/kubelet/recovery.test.ts has
 // those that need running containers.
 
 const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };

@@ -8,7 +8,7 @@ import { Health, parseFlags, versionInfo, type Logger } from '@wherry/daemon';
 import { createMetrics } from '@wherry/daemon/metrics';
 import { createCa, issue, type KeyPair } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
 import { metricsFlags } from './flags.ts';
 import { runMetricsServer } from './shell/run-metrics-server.ts';
 import { kubeletMetrics, nodeWithKubelet, startFakeKubelet, type FakeKubelet } from './testing/fake-kubelet.ts';

@@ -21,8 +21,8 @@ import {
   type TokenRequest,
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
-import { freePort } from '../../../test/fixture/free-port.ts';
+import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
+import { freePort } from '../../../test/harness/free-port.ts';
 
 let cluster: TestApiserver;
 let directory: string;

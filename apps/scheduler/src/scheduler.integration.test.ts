@@ -12,7 +12,7 @@ import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
 import { createDefaultProfiles } from './testing/default-profile.ts';
 import { createSchedulerInformers } from './informers.ts';
 import { createSchedulerMetrics } from './metrics.ts';

@@ -14,7 +14,7 @@ import {
 import type { FinishedSpan } from './span.ts';
 import type { SpanContext } from './trace-context.ts';
 
-// The fields of OTLP that Wherry uses. test/tracing compares them with the published .proto files.
+// The fields of OTLP that Wherry uses. test/cluster/tracing compares them with the published .proto files.
 
 const anyValue = message('AnyValue', { stringValue: field(1, string), intValue: field(3, int64) });
 const keyValue = message('KeyValue', { key: field(1, string), value: field(2, anyValue) });

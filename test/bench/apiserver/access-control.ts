@@ -1,6 +1,6 @@
 import { clusterRoleBindings, clusterRoles, pods, serviceAccounts, type Pod, type PolicyRule } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { startTestApiserver, type TestApiserver } from '../../fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../harness/control-plane/cluster-fixture.ts';
 import { compareCost, count, median, type Table } from '../report.ts';
 
 const roles = 200;

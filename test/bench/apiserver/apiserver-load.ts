@@ -1,10 +1,16 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ApiserverProcess, type Identity } from '../processes/apiserver-process.ts';
-import { BenchClient, benchPod, createConfigMaps, each, prepareNamespace } from '../load/bench-client.ts';
+import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
+import {
+  BenchClient,
+  benchPod,
+  createConfigMaps,
+  each,
+  prepareNamespace,
+} from '../../harness/control-plane/bench-client.ts';
 import { HttpLoad } from '../load/http-load.ts';
 import { compareCost, compareRate, median, type Row, type Table } from '../report.ts';
-import { UpstreamProcess } from '../processes/upstream-process.ts';
+import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 
 const token = 'bench-token';
 const rounds = 3;

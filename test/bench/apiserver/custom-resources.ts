@@ -1,7 +1,7 @@
 import { getCondition, type CustomResourceDefinition } from '@wherry/api';
 import { poll } from '@wherry/basics';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { BenchClient, each } from '../load/bench-client.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
 import { benchDefinition } from '../load/bench-definition.ts';
 import { ReadyProbe } from '../processes/ready-probe-process.ts';
 import { count, duration, quantile, type Table } from '../report.ts';

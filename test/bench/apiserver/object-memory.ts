@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { BenchClient, benchConfigMap, each } from '../load/bench-client.ts';
-import { residentBytes } from '../processes/usage.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { BenchClient, benchConfigMap, each } from '../../harness/control-plane/bench-client.ts';
+import { residentBytes } from '../../harness/usage.ts';
 import { count, mebibytes, type Table } from '../report.ts';
 
 const objects = Number(process.env['BENCH_OBJECTS'] ?? 100_000);

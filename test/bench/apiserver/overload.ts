@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { BenchClient, benchConfigMap, each } from '../load/bench-client.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { BenchClient, benchConfigMap, each } from '../../harness/control-plane/bench-client.ts';
 import type { OverloadResult } from '../load/overload-generator.ts';
 import { ReadyProbe } from '../processes/ready-probe-process.ts';
-import { peakBytes } from '../processes/usage.ts';
+import { peakBytes } from '../../harness/usage.ts';
 import { count, duration, mebibytes, perSecond, quantile, type Row, type Table } from '../report.ts';
 
 const generator = fileURLToPath(new URL('../load/overload-generator.ts', import.meta.url));

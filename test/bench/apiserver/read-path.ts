@@ -1,7 +1,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { poll } from '@wherry/basics';
-import { BenchClient, benchConfigMap, benchPod, each, prepareNamespace } from '../load/bench-client.ts';
-import { ApiserverProcess, type Identity } from '../processes/apiserver-process.ts';
+import {
+  BenchClient,
+  benchConfigMap,
+  benchPod,
+  each,
+  prepareNamespace,
+} from '../../harness/control-plane/bench-client.ts';
+import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
 import { duration, quantile, type Table } from '../report.ts';
 
 const pods = 10_000;

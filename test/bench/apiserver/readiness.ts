@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
 import { compareCost, median, type Table } from '../report.ts';
-import { UpstreamProcess } from '../processes/upstream-process.ts';
+import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 
 const laterStarts = 9;
 

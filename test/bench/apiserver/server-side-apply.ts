@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import { runProgram } from '@wherry/basics';
-import { ApiserverProcess, type Identity } from '../processes/apiserver-process.ts';
-import { BenchClient, each } from '../load/bench-client.ts';
+import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
+import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
 import { benchDefinition } from '../load/bench-definition.ts';
-import { peakBytes } from '../processes/usage.ts';
+import { peakBytes } from '../../harness/usage.ts';
 import { waitUntilEstablished } from './custom-resources.ts';
 import { compareCost, count, mebibytes, type Table } from '../report.ts';
-import { UpstreamProcess } from '../processes/upstream-process.ts';
+import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
 
 const definitions = 1_000;
 const objects = 10_000;

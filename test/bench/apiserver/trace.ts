@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { BenchClient, createConfigMaps } from '../load/bench-client.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { BenchClient, createConfigMaps } from '../../harness/control-plane/bench-client.ts';
 import { compareHttpRates } from '../load/compare-rates.ts';
 import { HttpLoad } from '../load/http-load.ts';
 import type { Table } from '../report.ts';

@@ -1,10 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { startCollector } from '@wherry/tracing/testing';
-import { BenchClient, createConfigMaps } from '../load/bench-client.ts';
+import { BenchClient, createConfigMaps } from '../../harness/control-plane/bench-client.ts';
 import { HttpLoad, type Load } from '../load/http-load.ts';
-import { ApiserverProcess } from '../processes/apiserver-process.ts';
-import { cpuSeconds } from '../processes/usage.ts';
+import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { cpuSeconds } from '../../harness/usage.ts';
 import { count, median, perSecond, ratio, type Row, type Table } from '../report.ts';
 
 const token = 'bench-token';

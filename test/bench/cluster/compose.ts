@@ -1,4 +1,4 @@
-import { ComposeHost } from '../../compose/compose-host.ts';
+import { ComposeHost } from '../../harness/hosts/compose-host.ts';
 import { duration, median, type Table } from '../report.ts';
 
 const rounds = 3;

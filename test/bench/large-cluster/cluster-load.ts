@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { deployments } from '@wherry/api';
-import { cpuSeconds, residentBytes, total } from '../processes/usage.ts';
+import { cpuSeconds, residentBytes, total } from '../../harness/usage.ts';
 import { compareCost, compareRate, count, duration, mebibytes, percent, perSecond, ratio } from '../report.ts';
 import type { Row, Table } from '../report.ts';
 import { type DaemonName, daemonNames, LargeCluster, nodesOfStep, podsOfStep } from './large-cluster.ts';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { deployments, namespaces, nodes, serviceAccounts, services, type Node } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { Informer, type RestClient } from '@wherry/client';
-import { type ControlPlane, startControlPlane } from '../../plugins/cluster/control-plane.ts';
+import { type ControlPlane, startControlPlane } from '../../harness/control-plane/control-plane.ts';
 import { deploymentOf, serviceOf, workloadSizes } from './workloads.ts';
 
 export const daemonNames = ['apiserver', 'controller-manager', 'scheduler'] as const;

@@ -1,4 +1,4 @@
-import type { ApiserverProcess } from '../processes/apiserver-process.ts';
+import type { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
 import { median, perSecond, ratio, type Row } from '../report.ts';
 import type { HttpLoad } from './http-load.ts';
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
-import { benchPod } from './bench-client.ts';
+import { benchPod } from '../../harness/control-plane/bench-client.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 /** The namespace must exist, with its service account. */

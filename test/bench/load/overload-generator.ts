@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { connect, type ClientHttp2Session } from 'node:http2';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Identity } from '../processes/apiserver-process.ts';
-import { benchConfigMap } from './bench-client.ts';
+import type { Identity } from '../../harness/control-plane/apiserver-process.ts';
+import { benchConfigMap } from '../../harness/control-plane/bench-client.ts';
 
 /**
  * A separate process: `overload-generator.ts IDENTITY USER REQUESTS SECONDS` keeps REQUESTS requests in flight. Like

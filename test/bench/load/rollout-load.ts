@@ -1,4 +1,4 @@
-import { BenchClient, benchPod, each } from './bench-client.ts';
+import { BenchClient, benchPod, each } from '../../harness/control-plane/bench-client.ts';
 import type { Result, Setup } from './compare-rates.ts';
 
 const parallel = 16;

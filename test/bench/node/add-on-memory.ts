@@ -14,9 +14,9 @@ import {
 } from '../../../apps/metrics-server/src/testing/fake-kubelet.ts';
 import { bundlePodPrograms } from '../../../apps/wherry/src/bundle/bundle.ts';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { cpuSeconds } from '../processes/usage.ts';
+import { cpuSeconds } from '../../harness/usage.ts';
 import type { Table } from '../report.ts';
-import { freePort } from '../../fixture/free-port.ts';
+import { freePort } from '../../harness/free-port.ts';
 
 const { get: getHttp } = process.getBuiltinModule('node:http');
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
 import { RestClient, loadKubeconfig } from '@wherry/client';
-import { cpuSeconds, residentBytes } from '../processes/usage.ts';
+import { cpuSeconds, residentBytes } from '../../harness/usage.ts';
 
 const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 export const daemons = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodes, pods } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
-import { hideKernelParameters, upstreamKubeletSettings } from '../../fixture/upstream-kubelet.ts';
-import { eventually, type KubeletNode, netns, startKubeletNode } from '../../netns/kubelet-fixture.ts';
+import { hideKernelParameters, upstreamKubeletSettings } from '../../harness/node/upstream-kubelet.ts';
+import { eventually, type KubeletNode, netns, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { fillCompileCache } from '../processes/compile-cache.ts';
-import { cpuSeconds, residentBytes } from '../processes/usage.ts';
+import { cpuSeconds, residentBytes } from '../../harness/usage.ts';
 import { compareCost, mebibytes, median, percent, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
 

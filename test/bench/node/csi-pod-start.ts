@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { persistentVolumeClaims, storageClasses, volumeAttachments } from '@wherry/api';
-import { startCluster } from '../../plugins/cluster/cluster.ts';
-import { eventually } from '../../plugins/cluster/eventually.ts';
-import type { Target } from '../../plugins/cluster/node.ts';
-import { podSpec } from '../../plugins/cluster/pods.ts';
-import { driverName, startDriver } from '../../plugins/csi/driver.ts';
+import { startCluster } from '../../harness/node/cluster.ts';
+import { eventually } from '../../harness/node/eventually.ts';
+import type { Target } from '../../harness/node/node.ts';
+import { podSpec } from '../../harness/node/pods.ts';
+import { driverName, startDriver } from '../../harness/node/csi-driver.ts';
 import { compareCost, median, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
 

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { residentBytes } from '../processes/usage.ts';
+import { residentBytes } from '../../harness/usage.ts';
 import { count, mebibytes, perSecond, type Table } from '../report.ts';
 
 const main = fileURLToPath(new URL('../../../apps/cluster-dns/src/main.ts', import.meta.url));

@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { type Cluster, startCluster } from '../../plugins/cluster/cluster.ts';
-import { daemonCommand } from '../../plugins/cluster/control-plane.ts';
-import type { Daemon } from '../../plugins/cluster/daemon.ts';
+import { type Cluster, startCluster } from '../../harness/node/cluster.ts';
+import { daemonCommand } from '../../harness/control-plane/control-plane.ts';
+import type { Daemon } from '../../harness/daemon.ts';
 import { fillCompileCache } from '../processes/compile-cache.ts';
-import { cpuSeconds, proportionalBytes, total } from '../processes/usage.ts';
+import { cpuSeconds, proportionalBytes, total } from '../../harness/usage.ts';
 import { compareCost, mebibytes, percent, type Row, type Table } from '../report.ts';
 
 const podCount = Number(process.env['BENCH_PODS'] ?? 50);

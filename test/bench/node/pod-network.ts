@@ -1,5 +1,5 @@
-import { Machines } from '../../netns/pod-network/machines.ts';
-import type { Place } from '../../netns/pod-network/place.ts';
+import { Machines } from '../../harness/network/pod-network/machines.ts';
+import type { Place } from '../../harness/network/pod-network/place.ts';
 import { duration, median, ratio, type Table } from '../report.ts';
 
 const rounds = 5;

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { poll, runProgram } from '@wherry/basics';
 import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { kubeconfigText } from '../../netns/kube-proxy/apiserver.ts';
-import { BenchClient, each } from '../load/bench-client.ts';
-import { ApiserverProcess, stopServer } from '../processes/apiserver-process.ts';
-import { residentBytes } from '../processes/usage.ts';
+import { kubeconfigText } from '../../harness/network/kube-proxy/apiserver.ts';
+import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
+import { ApiserverProcess, stopServer } from '../../harness/control-plane/apiserver-process.ts';
+import { residentBytes } from '../../harness/usage.ts';
 import { compareCost, count, mebibytes, median, type Table } from '../report.ts';
 
 const many = Number(process.env['BENCH_SERVICES'] ?? 10_000);

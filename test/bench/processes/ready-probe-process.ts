@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { poll } from '@wherry/basics';
-import type { ApiserverProcess } from './apiserver-process.ts';
+import type { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
 
 const probeProgram = fileURLToPath(new URL('./ready-probe.ts', import.meta.url));
 const probeMs = 10;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { BenchClient } from '../load/bench-client.ts';
-import type { Identity } from './apiserver-process.ts';
+import { BenchClient } from '../../harness/control-plane/bench-client.ts';
+import type { Identity } from '../../harness/control-plane/apiserver-process.ts';
 
 /**
  * A separate process: `ready-probe.ts IDENTITY INTERVAL_MS` requests /readyz at that interval until standard input

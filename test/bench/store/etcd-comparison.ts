@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
 import { kvService } from '@wherry/store/etcd-proto';
 import { findEtcd } from '@wherry/store/etcd-process';
-import { residentBytes } from '../processes/usage.ts';
+import { residentBytes } from '../../harness/usage.ts';
 import { EtcdMembers } from './etcd-members.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 import { compareCost, compareRate, count, mebibytes, median, type Row, type Table } from '../report.ts';

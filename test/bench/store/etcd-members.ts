@@ -6,9 +6,9 @@ import { fileURLToPath } from 'node:url';
 import { retry } from '@wherry/basics';
 import { kvService, maintenanceService } from '@wherry/store/etcd-proto';
 import { daemonCommandLine, daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
-import { stopServer } from '../processes/apiserver-process.ts';
+import { stopServer } from '../../harness/control-plane/apiserver-process.ts';
 import { GrpcConnection } from './grpc-connection.ts';
-import { freePort } from '../../fixture/free-port.ts';
+import { freePort } from '../../harness/free-port.ts';
 
 const server = fileURLToPath(new URL('./store-server.ts', import.meta.url));
 const readyMs = 60_000;

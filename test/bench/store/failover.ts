@@ -1,7 +1,7 @@
 import { findEtcd } from '@wherry/store/etcd-process';
-import { faults, type Fault } from '../../ha/faults.ts';
-import { Load } from '../../ha/load.ts';
-import { StoreCluster } from '../../ha/store-cluster.ts';
+import { faults, type Fault } from '../../harness/store/faults.ts';
+import { Load } from '../../harness/store/load.ts';
+import { StoreCluster } from '../../harness/store/store-cluster.ts';
 import { compareCost, median, type Row, type Table } from '../report.ts';
 
 const rounds = 10;

@@ -1,6 +1,6 @@
 import { type ConfigurationChange, RaftRunner } from '@wherry/raft';
-import { checkLinearizability, type Operation } from '../linearizability.ts';
-import { type RegisterInput, type RegisterOutput, registerModel } from '../register-model.ts';
+import { checkLinearizability, type Operation } from '../../harness/store/linearizability.ts';
+import { type RegisterInput, type RegisterOutput, registerModel } from '../../harness/store/register-model.ts';
 import type { Run } from '../scenario.ts';
 import { Cluster, type MemberParts } from '../world/cluster.ts';
 import { Nemesis } from '../world/nemesis.ts';

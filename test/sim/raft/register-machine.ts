@@ -1,6 +1,6 @@
 import type { Committed, SnapshotMetadata, StateMachine } from '@wherry/raft';
 import type { Disk, DataDirectory } from '@wherry/raft/disk';
-import type { RegisterInput, RegisterOutput } from '../register-model.ts';
+import type { RegisterInput, RegisterOutput } from '../../harness/store/register-model.ts';
 
 /** A write in the log. Its `id` is unique, so that a write that is proposed twice has an effect only once. */
 export interface RegisterCommand {

@@ -1,8 +1,8 @@
 import type { Store } from '@wherry/store';
 import { type InitialState, openMember } from '@wherry/store/member';
-import { checkLinearizability } from '../linearizability.ts';
+import { checkLinearizability } from '../../harness/store/linearizability.ts';
 import { RaftOracle } from '../raft/raft-oracle.ts';
-import { registerModel } from '../register-model.ts';
+import { registerModel } from '../../harness/store/register-model.ts';
 import type { Run } from '../scenario.ts';
 import { Cluster, type MemberParts } from '../world/cluster.ts';
 import { Nemesis } from '../world/nemesis.ts';

@@ -1,6 +1,6 @@
 import type { Operation, TxnRequest } from '@wherry/store';
-import type { Operation as Timed } from '../linearizability.ts';
-import type { RegisterInput, RegisterOutput } from '../register-model.ts';
+import type { Operation as Timed } from '../../harness/store/linearizability.ts';
+import type { RegisterInput, RegisterOutput } from '../../harness/store/register-model.ts';
 import type { Plan } from '../scenario.ts';
 import type { World } from '../world/cluster.ts';
 import type { Random } from '../world/random.ts';

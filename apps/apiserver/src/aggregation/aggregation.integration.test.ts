@@ -7,7 +7,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import { apiServices, getCondition, services, type APIService } from '@wherry/api';
 import { createCa, issue, type KeyPair } from '@wherry/pki';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { RawClient } from '../testing/raw-client.ts';
 
 interface Seen {

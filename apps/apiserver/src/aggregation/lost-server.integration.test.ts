@@ -4,7 +4,7 @@ import { connect, type Socket } from 'node:net';
 import { apiServices, endpointSlices, getCondition, services } from '@wherry/api';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { RemoteApi } from './remote-api.ts';
 

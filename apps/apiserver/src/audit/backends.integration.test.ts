@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { configMaps } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { AuditLog, type AuditEvent } from '../testing/audit-log.ts';
 import { refusal } from '../testing/objects.ts';
 import { rotatedFileName } from './log-backups.ts';

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { configMaps, mutatingWebhookConfigurations, pods, secrets } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { AuditLog, type AuditEvent } from '../testing/audit-log.ts';
 import { configMap, pod, refusal } from '../testing/objects.ts';
 import { RawClient, type RawAnswer } from '../testing/raw-client.ts';

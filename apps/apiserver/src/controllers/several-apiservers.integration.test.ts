@@ -2,7 +2,7 @@ import { configMaps, endpointSlices, endpoints, services } from '@wherry/api';
 import { Informer, RestClient } from '@wherry/client';
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { parseServiceRanges } from '../registry/services/ip-range.ts';
 import { createCompactor } from '../storage/compaction.ts';
 import { kubernetesServiceObjects } from './kubernetes-service.ts';

@@ -2,7 +2,7 @@ import { customResourceDefinitions } from '@wherry/api';
 import { openMemoryStore, StorageError, type Storage, type WatchHandlers } from '@wherry/store';
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 
 const definition = {
   metadata: { name: 'widgets.shop.example.com' },

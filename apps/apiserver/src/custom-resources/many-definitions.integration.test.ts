@@ -1,7 +1,7 @@
 import { customResourceDefinitions, type CustomResourceDefinition } from '@wherry/api';
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { Entry } from '../cache/entry.ts';
 
 const stored = 300;

@@ -1,6 +1,6 @@
 import { customResourceDefinitions, resources, type CustomResourceDefinition } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { refusal } from '../testing/objects.ts';
 import { compareApiVersions } from './group-versions.ts';
 

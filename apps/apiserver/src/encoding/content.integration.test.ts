@@ -5,7 +5,7 @@ import { ConfigMap, configMaps, Pod, pods } from '@wherry/api';
 import type { ObjectSchema } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, pod } from '../testing/objects.ts';
 import { decodeProtobufMessage, decodeProtobufEnvelope } from './protobuf/decode.ts';
 import { encodeProtobufEnvelope, encodeProtobufMessage } from './protobuf/encode.ts';

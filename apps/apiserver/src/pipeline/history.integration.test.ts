@@ -2,7 +2,7 @@ import { clusterRoleBindings, clusterRoles, configMaps } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 import { historyPath } from '../verbs/past.ts';
 

@@ -10,7 +10,7 @@ import { configMaps, events } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openStore } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 
 async function withCluster(

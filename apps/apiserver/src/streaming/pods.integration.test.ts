@@ -13,7 +13,7 @@ import { RestClient } from '@wherry/client';
 import { SpdyConnection, type SpdyStream } from '@wherry/streaming';
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
 import * as ws from 'ws';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { AuditLog } from '../testing/audit-log.ts';
 import { pod, refusal } from '../testing/objects.ts';
 import { patching, WebhookServer } from '../testing/webhook-server.ts';

@@ -2,7 +2,7 @@ import { resources, type Resource } from '@wherry/api';
 import { getOwn, isInvalid, isMap, parseExactJson, type Schema } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { accepted, maximalObject } from './maximal-objects.ts';
 import { patching, WebhookServer } from './webhook-server.ts';
 

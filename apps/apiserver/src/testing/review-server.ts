@@ -12,7 +12,7 @@ import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
 import { expect, onTestFinished, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { ApiserverOptions } from '../options.ts';
 
 interface Review {

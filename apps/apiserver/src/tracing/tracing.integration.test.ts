@@ -8,7 +8,7 @@ import { openMemoryStore, StorageError } from '@wherry/store';
 import { startTracing } from '@wherry/tracing';
 import { startCollector } from '@wherry/tracing/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { startReviewWebhook, startWithAccess } from '../testing/review-server.ts';
 import { WebhookServer } from '../testing/webhook-server.ts';
 

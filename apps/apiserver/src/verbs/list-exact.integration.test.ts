@@ -2,7 +2,7 @@ import { configMaps, customResourceDefinitions, nodes } from '@wherry/api';
 import type { KubeObject, ListMeta } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

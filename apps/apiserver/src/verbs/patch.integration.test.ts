@@ -1,7 +1,7 @@
 import { configMaps, customResourceDefinitions, type ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, deployment, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

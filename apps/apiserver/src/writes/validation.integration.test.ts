@@ -14,8 +14,8 @@ import {
   type ValidationRule,
 } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
-import { storeUnvalidated } from '../../../../test/fixture/stored-objects.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
 import { deployment, pod, refusal, service } from '../testing/objects.ts';
 
 let cluster: TestApiserver;

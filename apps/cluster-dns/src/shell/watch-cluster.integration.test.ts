@@ -1,7 +1,7 @@
 import { endpointSlices, namespaces, pods, services, type Pod, type Service } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { answerQuestion } from '../core/answer.ts';
 import { ClusterIndex } from '../core/cluster-index.ts';
 import { recordType } from '../core/codes.ts';

@@ -5,7 +5,7 @@ import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { clusterIndexFixture, describeMessage, query } from '../testing/dns-fixture.ts';
 import { fakeUpstream } from '../testing/fake-upstream.ts';
 import { ActiveSettings } from './active-settings.ts';

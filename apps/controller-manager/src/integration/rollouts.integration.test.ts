@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { deployments, events, getCondition, pods, replicaSets } from '@wherry/api';
-import { startCluster, type Cluster } from '../../../../test/fixture/simulated-cluster.ts';
+import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
 import { eventually, listItems, webDeployment } from '../testing/cluster.ts';
 
 /** These tests need pods that start and terminate, so they run with a scheduler and simulated nodes. */

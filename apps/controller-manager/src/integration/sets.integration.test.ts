@@ -12,7 +12,7 @@ import {
   type Pod,
   type StatefulSet,
 } from '@wherry/api';
-import { startCluster, type Cluster } from '../../../../test/fixture/simulated-cluster.ts';
+import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { statefulSetController } from '../stateful-set/controller.ts';

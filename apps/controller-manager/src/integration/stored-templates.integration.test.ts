@@ -16,7 +16,7 @@ import {
 import type { KubeObject } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { storeUnvalidated } from '../../../../test/fixture/stored-objects.ts';
+import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { deploymentController } from '../deployment/controller.ts';

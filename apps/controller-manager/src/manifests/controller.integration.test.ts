@@ -5,7 +5,7 @@ import { configMaps, events, leases } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { ManifestsController } from './controller.ts';
 
 const patiently = { timeout: 25_000 };

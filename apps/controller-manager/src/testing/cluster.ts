@@ -4,7 +4,7 @@ import type { Deployment, Resource } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { RestClient, type ClientConfig, type RestRequest, type StreamResponse } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { Controller } from '../runner/controller.ts';
 import { runControllers } from '../start.ts';
 

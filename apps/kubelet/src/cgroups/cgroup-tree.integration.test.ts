@@ -8,7 +8,7 @@ import type { ObservedContainer } from '../pod/state/observed-pod.ts';
 import { type CgroupDriver, parseCgroupRoot } from './cgroup-paths.ts';
 import { CgroupTree } from './cgroup-tree.ts';
 
-// A folder stands for a host with cgroup v2, and a script for its systemctl. test/netns has tests with real cgroups.
+// A folder stands for a host with cgroup v2, and a script for its systemctl. test/network has tests with real cgroups.
 let root: string;
 let pods: Pod[];
 let failures: string[];

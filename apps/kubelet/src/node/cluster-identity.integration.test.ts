@@ -6,7 +6,7 @@ import { namespaces, nodes, pods, services } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { RestClient, type ServerReader } from '@wherry/client';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { RuntimeStatus } from '../runtime/container-runtime.ts';
 import { ClusterIdentity } from './cluster-identity.ts';
 

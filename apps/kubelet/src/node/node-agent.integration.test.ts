@@ -1,6 +1,6 @@
 import { nodes } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { NodeAgent } from './node-agent.ts';
 import type { NodeStatusInput } from './node-object.ts';
 

@@ -31,8 +31,8 @@ const config = 'src/runtime/docker/settings/container-config.test.ts';
 const scenarios = 'src/pod/scenarios.test.ts';
 const admission = 'src/pod/admission/admit.test.ts';
 const podFiles = 'src/network/pod-files.test.ts';
-const onDocker = 'test/netns/kubelet-pod-fields.test.ts';
-const conformance = 'test/e2e/04-conformance-pods.test.ts';
+const onDocker = 'test/node/kubelet/pod-fields.test.ts';
+const conformance = 'test/cluster/e2e/04-conformance-pods.test.ts';
 
 const allSettings = applied(`${config}: the fields of a container become Docker settings`);
 const namespaces = applied(`${config}: the namespaces of the host are used if the pod asks for them`);
@@ -95,7 +95,7 @@ const podSpec: Record<keyof PodSpec, Fate> = {
   terminationGracePeriodSeconds: applied(`${scenarios}: if the sandbox ends, its running containers are stopped`),
   tolerations: applied(`${admission}: a taint that evicts pods also keeps them out, unless they tolerate it`),
   topologySpreadConstraints: scheduler,
-  volumes: applied('test/netns/kubelet.test.ts: a pod runs its init containers in order, then its apps, with'),
+  volumes: applied('test/node/kubelet/kubelet.test.ts: a pod runs its init containers in order, then its apps, with'),
 };
 
 const container: Record<keyof Container, Fate> = {
@@ -124,7 +124,9 @@ const container: Record<keyof Container, Fate> = {
   volumeDevices: applied(
     'src/volumes/csi/csi-volumes.integration.test.ts: a raw block volume becomes a device of the container',
   ),
-  volumeMounts: applied('test/netns/kubelet.test.ts: a pod runs its init containers in order, then its apps, with'),
+  volumeMounts: applied(
+    'test/node/kubelet/kubelet.test.ts: a pod runs its init containers in order, then its apps, with',
+  ),
   workingDir: allSettings,
 };
 
@@ -209,8 +211,8 @@ const volumeMount: Record<keyof VolumeMount, Fate> = {
     'src/volumes/objects/claim-resolver.integration.test.ts: a claim mounts the directory of its volume, read-only',
   ),
   recursiveReadOnly: applied(`${config}: mounts below a read-only mount are read-only only if the pod asks for that`),
-  subPath: applied('test/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
-  subPathExpr: applied('test/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
+  subPath: applied('test/cluster/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
+  subPathExpr: applied('test/cluster/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
 };
 
 const envVarSource: Record<keyof EnvVarSource, Fate> = {

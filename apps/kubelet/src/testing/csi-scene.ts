@@ -20,7 +20,7 @@ import { GrpcServer, type Handlers } from '@wherry/grpc';
 import { nodeService, type NodeCapability } from '@wherry/kubelet-plugins/csi';
 import { registrationService } from '@wherry/kubelet-plugins/registration';
 import { onTestFinished, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { watchPlugins } from '../plugins/watch-plugins.ts';
 import { sha256 } from '../volumes/csi/pod-volume.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';

@@ -3,7 +3,7 @@ import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster, type Cluster } from '../index.ts';
 
-// The longer tests are in test/autoscaler.
+// The longer tests are in test/cluster/autoscaler.
 const timeout = 300_000;
 let cluster: Cluster;
 beforeAll(async () => {

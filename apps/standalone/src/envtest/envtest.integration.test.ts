@@ -15,7 +15,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { stringify } from 'yaml';
 import { kubeconfigOf } from '../cluster/kubeconfig.ts';
 import { apply, waitFor } from '../index.ts';
-import { freePort } from '../../../../test/fixture/free-port.ts';
+import { freePort } from '../../../../test/harness/free-port.ts';
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 60_000 });
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { damageCases, damages } from '../../../../test/fixture/file-damage.ts';
+import { damageCases, damages } from '../../../../test/harness/file-damage.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { recordImage, wantedImages } from './image-record.ts';
 

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '../../../../test/harness/control-plane/etcd-fixture.ts';
 import { writePrivateFile } from '../etcd/backup-file.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { writeUpSettings } from '../host/single-host.ts';

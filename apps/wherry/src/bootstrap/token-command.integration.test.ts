@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../test/fixture/simulated-cluster.ts';
+import { type Cluster, startCluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { ensureBootstrapObjects } from './bootstrap-objects.ts';
 import { caCertHash } from './ca-cert-hash.ts';

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { podPrograms } from '../daemons/pod-programs.ts';
-import { freePort } from '../../../../test/fixture/free-port.ts';
+import { freePort } from '../../../../test/harness/free-port.ts';
 
 const run = promisify(execFile);
 const script = fileURLToPath(new URL('../../../../scripts/bundle', import.meta.url));

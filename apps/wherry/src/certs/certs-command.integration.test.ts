@@ -14,7 +14,7 @@ import {
   readKeyPair,
 } from '@wherry/pki';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../test/fixture/simulated-cluster.ts';
+import { type Cluster, startCluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
 import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
 import { certificateUser, writeKubeconfig, writeKubeconfigs } from '../host/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';

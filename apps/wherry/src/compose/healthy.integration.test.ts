@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import { hangs, startHangingDaemon, type HangingDaemon } from '../../../../test/fixture/hanging-daemon.ts';
+import { hangs, startHangingDaemon, type HangingDaemon } from '../../../../test/harness/hanging-daemon.ts';
 import { hasEnded } from '../host/proc.ts';
 
 const inRepository = (path: string): string => fileURLToPath(new URL(`../../../../${path}`, import.meta.url));

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { leases, secrets } from '@wherry/api';
 import { kvService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { freePort } from '../../../../test/fixture/free-port.ts';
+import { freePort } from '../../../../test/harness/free-port.ts';
 import { apiserverComponent, type Component } from '../daemons/components.ts';
 import { EtcdClient } from '../etcd/etcd-client.ts';
 import { ensureControlPlaneCertificates } from '../host/certificates.ts';

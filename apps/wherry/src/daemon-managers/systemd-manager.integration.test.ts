@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { damageCases, damages, readTree } from '../../../../test/fixture/file-damage.ts';
+import { damageCases, damages, readTree } from '../../../../test/harness/file-damage.ts';
 import type { Component } from '../daemons/components.ts';
 import { deployFilePath } from '../daemons/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { hostileTexts, paste, shells } from '../../../../test/fixture/shells.ts';
+import { hostileTexts, paste, shells } from '../../../../test/harness/shells.ts';
 import { printTable } from '../etcd/output.ts';
 import { commandFor } from '../host/paths.ts';
 import { formatClusterStatus } from '../status/status-text.ts';

@@ -7,7 +7,7 @@ import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '../../../../test/harness/control-plane/etcd-fixture.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { verifiedSnapshot, writePrivateFile } from './backup-file.ts';
 import { EtcdClient } from './etcd-client.ts';

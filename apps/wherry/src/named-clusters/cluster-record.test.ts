@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { damageCases, damages } from '../../../../test/fixture/file-damage.ts';
+import { damageCases, damages } from '../../../../test/harness/file-damage.ts';
 import { writeHost } from '../host/host.ts';
 import { pathsOnDisk } from '../host/paths.ts';
 import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { ServiceManager } from '../daemon-managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../daemon-managers/health.ts';
 import { supervisorManager } from '../daemon-managers/supervisor-manager.ts';
@@ -10,7 +10,7 @@ import type { Component } from '../daemons/components.ts';
 import { writeKubeconfig } from '../host/kubeconfigs.ts';
 import { clusterPaths, type ClusterPaths } from '../host/paths.ts';
 import { replaceDaemons } from './replace-daemons.ts';
-import { freePort } from '../../../../test/fixture/free-port.ts';
+import { freePort } from '../../../../test/harness/free-port.ts';
 
 let cluster: TestApiserver;
 let home: string;

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import type { ServiceManager, DaemonState } from '../daemon-managers/daemon-manager.ts';
 import { evaluateClocks } from '../doctor/evaluate-host.ts';
 import { gatherClocks } from '../doctor/gather-clocks.ts';
@@ -14,7 +14,7 @@ import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { type ClusterStatus, clusterStatus, statusProblems } from './cluster-status.ts';
 import { formatClusterStatus } from './status-text.ts';
-import { freePort } from '../../../../test/fixture/free-port.ts';
+import { freePort } from '../../../../test/harness/free-port.ts';
 
 const now = new Date('2026-11-21T12:00:00Z');
 

@@ -16,7 +16,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readStoppedMember, readStoredMembers, restoreStore } from '@wherry/store/backup';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
-import { startTestEtcd, type TestEtcd } from '../../../../test/fixture/etcd-fixture.ts';
+import { startTestEtcd, type TestEtcd } from '../../../../test/harness/control-plane/etcd-fixture.ts';
 import { requireKeysOfBackup } from '../backup/keys-of-backup.ts';
 import { restoreInPlace } from '../backup/restore-in-place.ts';
 import { verifyRestorable } from '../backup/restore-plan.ts';

@@ -18,7 +18,7 @@ import {
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type Cluster, startCluster } from '../../../../test/fixture/simulated-cluster.ts';
+import { type Cluster, startCluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
 import { runCommand, type CommandResult } from '../testing/run-command.ts';
 
 let cluster: Cluster;

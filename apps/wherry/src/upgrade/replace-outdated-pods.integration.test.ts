@@ -1,7 +1,7 @@
 import { endpoints, type Pod, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
 const namespace = 'kube-system';

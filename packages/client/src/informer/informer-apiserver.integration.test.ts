@@ -1,6 +1,6 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { waitUntil } from '../testing/fake-server.ts';
 import { Informer } from './informer.ts';
 import { LeaderElector } from '../leader-elector.ts';

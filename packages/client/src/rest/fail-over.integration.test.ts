@@ -1,7 +1,7 @@
 import { createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
-import { startTestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
 import { Informer } from '../informer/informer.ts';
 import { RestClient } from './rest-client.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { configMaps, selfSubjectReviews } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { waitUntil } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
 

@@ -7,7 +7,7 @@ import type { Entry, SnapshotMetadata } from '../core/types.ts';
 import { DiskError } from '../disk/disk.ts';
 import { openDataDirectory } from '../disk/data-directory.ts';
 import { DiskLog } from './disk-log.ts';
-import { cases } from '../../../../test/fixture/cases.ts';
+import { cases } from '../../../../test/harness/cases.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-log-damage-'));
 afterAll(() => rmSync(folder, { recursive: true }));

@@ -20,7 +20,7 @@ export interface Listener extends Disposable {
   readonly endpoint: string;
 }
 
-/** Starts an OTLP collector on a free port. It uses Wherry's own messages; test/tracing has an independent one. */
+/** Starts an OTLP collector on a free port. It uses Wherry's own messages; test/cluster/tracing has an independent one. */
 export async function startCollector(): Promise<Listener & { readonly spans: CollectedSpan[] }> {
   const spans: CollectedSpan[] = [];
   const hex = (id: Buffer): string => Buffer.from(id).toString('hex');

@@ -10,7 +10,7 @@ import {
 } from '@wherry/api';
 import { customResource } from '@wherry/client';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, deployment, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 

@@ -7,7 +7,7 @@ import {
 import type { JsonMap, KubeObject } from '@wherry/apimachinery';
 import { customResource, type ResourceClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { refusal, take } from '../../testing/objects.ts';
 import { WebhookServer, type AdmissionRequestBody } from '../../testing/webhook-server.ts';
 

@@ -15,7 +15,7 @@ import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { openMemoryStore } from '@wherry/store';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { refusal, service } from '../../testing/objects.ts';
 
 let cluster: TestApiserver;

@@ -5,7 +5,7 @@ import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, type Store } from '@wherry/store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, pod, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import { Capacity, type CapacityOptions } from './capacity.ts';

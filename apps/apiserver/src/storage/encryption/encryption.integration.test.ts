@@ -6,7 +6,7 @@ import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { configMap, refusal, summary, take } from '../../testing/objects.ts';
 import { openEncryption } from './open-encryption.ts';
 

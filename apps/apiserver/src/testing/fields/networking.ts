@@ -32,7 +32,7 @@ const service: Table = {
     externalIPs: rules('external-ips'),
     externalName: alias,
     'externalTrafficPolicy internalTrafficPolicy': { 'Cluster Local': packets },
-    healthCheckNodePort: testsIn('test/netns/kube-proxy-daemon.test.ts')('answers the health check of a Service'),
+    healthCheckNodePort: testsIn('test/network/kube-proxy-daemon.test.ts')('answers the health check of a Service'),
     ipFamilies: { '""': inert('It is the zero value of the type.'), IPv4: families, IPv6: dualStack },
     ipFamilyPolicy: { 'PreferDualStack RequireDualStack': dualStack, SingleStack: families },
     loadBalancerClass: balancers('is ignored if it has the class of another load balancer'),
@@ -106,7 +106,7 @@ const networkPolicy: Table = {
 
 const taints = testsIn('apps/scheduler/src/testdata/taints-are-tolerated-and-soft-ones-avoided.yaml');
 const podRanges = nodes('every node gets its own pod CIDR, also after a restart of the controller').and(
-  testsIn('test/netns/pod-network.test.ts')('every pod reaches all others'),
+  testsIn('test/network/pod-network.test.ts')('every pod reaches all others'),
 );
 const node: Table = {
   ...withStatus,

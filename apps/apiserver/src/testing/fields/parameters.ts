@@ -8,7 +8,7 @@ const applies = testsIn(`${verbs}/apply.integration.test.ts`);
 const evictions = testsIn(`${verbs}/subresources/eviction.integration.test.ts`);
 const garbage = testsIn('apps/controller-manager/src/integration/garbage.integration.test.ts');
 const streams = testsIn('apps/apiserver/src/streaming/pods.integration.test.ts');
-const docker = testsIn('test/netns/kubelet-streaming.test.ts');
+const docker = testsIn('test/node/kubelet/streaming.test.ts');
 const here = testsIn('apps/apiserver/src/testing/fields/parameters.integration.test.ts');
 
 const typeMeta = { 'apiVersion kind': inert('They select the schema.') };
@@ -117,7 +117,7 @@ export const logOptions: Table = {
   follow: streams('a followed log arrives while it is written').and(dockerLogs),
   insecureSkipTLSVerifyBackend: streams('insecureSkipTLSVerifyBackend reads the log'),
   'limitBytes tailLines timestamps': forwarded.and(docker('logs supports its options')),
-  previous: forwarded.and(testsIn('test/netns/kubelet.test.ts')('and its previous log can be read')),
+  previous: forwarded.and(testsIn('test/node/kubelet/kubelet.test.ts')('and its previous log can be read')),
   sinceSeconds: forwarded.and(dockerLogs),
   sinceTime: streams('boolean options can be written in any case').and(dockerLogs),
   stream: { 'All Stderr Stdout': streams('stdout or stderr can be read alone').and(dockerLogs) },

@@ -9,7 +9,7 @@ const kubelet = testsIn('apps/kubelet/src/volumes/objects/claim-resolver.integra
 
 const nfs = testsIn('apps/kubelet/src/volumes/nfs.test.ts')('mount gets the options of the volume');
 const hostPath = testsIn('apps/kubelet/src/volumes/host-path-types.test.ts')('accepts only files of its type');
-const onDevice = testsIn('test/netns/kubelet-local-devices.test.ts')(
+const onDevice = testsIn('test/node/kubelet/local-devices.test.ts')(
   'a device gets its fsType and mount options, and grows while it is in use',
 );
 const bestFit = binder('prefers the volume with the fewest extra access modes, then the smallest');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { csiNodes, nodes, persistentVolumeClaims, persistentVolumes, secrets, serviceAccounts } from '@wherry/api';
 import { GrpcError } from '@wherry/grpc';
 import { expect, test } from 'vitest';
-import { damages } from '../../../../../test/fixture/file-damage.ts';
+import { damages } from '../../../../../test/harness/file-damage.ts';
 import { CsiScene, driverName, eventually, namespace } from '../../testing/csi-scene.ts';
 import { csiStateFolder } from '../disk/pod-paths.ts';
 import { VolumePendingError } from '../disk/volume-error.ts';

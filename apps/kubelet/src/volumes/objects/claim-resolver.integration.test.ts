@@ -14,7 +14,7 @@ import {
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../test/fixture/cluster-fixture.ts';
+import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { ClaimResolver } from './claim-resolver.ts';
 import { LocalPathCleaner } from '../disk/local-path.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';

@@ -11,8 +11,8 @@ import {
   gatewayDefinitionsManifest,
   smallGatewayDefinitions,
   toManifest,
-} from '../../../../../test/fixture/gateway-definitions.ts';
-import { type Cluster, startCluster } from '../../../../../test/fixture/simulated-cluster.ts';
+} from '../../../../../test/harness/control-plane/gateway-definitions.ts';
+import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
 import { Progress } from '../../host/progress.ts';
 import { runCommand } from '../../testing/run-command.ts';
 import { readAddOnRecords } from '../add-on-record.ts';

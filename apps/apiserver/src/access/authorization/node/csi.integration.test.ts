@@ -11,7 +11,10 @@ import {
 } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startTestApiserver, type TestApiserver } from '../../../../../../test/fixture/cluster-fixture.ts';
+import {
+  startTestApiserver,
+  type TestApiserver,
+} from '../../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { pod, refusal } from '../../../testing/objects.ts';
 
 const namespace = 'default';

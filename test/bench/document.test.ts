@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { withHeadlines, withMeasurement } from './document.ts';
+import { compareCost, compareRate } from './report.ts';
+
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const page = `- Machine A: old
+- Machine B: other
+
+| Start (\`start\`, 2020-01-01, A) | time |
+|---|---|
+| First | 1 ms |
+| Second | 2 ms |
+
+| Load (\`start-load\`, 2020-01-01, B) | rate |
+|---|---|
+| Gets | 3/s |
+`;
+const table = { header: ['Start', 'time'], rows: [['First', '5 ms']] };
+const measured = (part: string, machine: string): string =>
+  withMeasurement(page, { part, table, date: '2021-02-03', machine });
+
+test('a measurement replaces only the table of its part', () => {
+  expect(measured('start', 'old')).toBe(
+    page.replace('2020-01-01', '2021-02-03').replace('1 ms', '5 ms').replace('| Second | 2 ms |\n', ''),
+  );
+  expect(() => measured('load', 'old')).toThrow('no table of the part load');
+});
+
+test('the page lists exactly the machines of its tables', () => {
+  expect(measured('start', 'new')).toMatch(/^- Machine B: other\n- Machine C: new\n\n.*2021-02-03, C\)/);
+  expect(measured('start', 'other')).toMatch(/^- Machine B: other\n\n.*2021-02-03, B\)/);
+});
+
+test('a measurement updates the figures of the README, and no other table', () => {
+  const readme = '## Figures\n\n| First | 1 ms |\n| Gets | 3/s |\n\n## Manual\n\n| First | page |\n';
+  expect(withHeadlines(readme, table)).toBe(readme.replace('1 ms', '5 ms'));
+});
+
+test('a ratio above 1 means a higher rate or a lower cost', () => {
+  expect(compareRate(3_000, 1_500)).toEqual(['3,000/s', '1,500/s', '2.00']);
+  expect(compareCost(500, 2_000)).toEqual(['500 ms', '2.0 s', '4.00']);
+  expect(compareCost(500, undefined)).toEqual(['500 ms', '', '']);
+});
+
+test('the five figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
+  const [section = ''] = /^## Figures\n[^#]*/m.exec(read('README.md')) ?? [];
+  const rows = section.match(/^\|.*/gm)?.slice(2) ?? [];
+  expect(rows).toHaveLength(5);
+  const lines = read('docs/benchmarks.md').split('\n');
+  const nameOf = (line: string) => line.split('|')[1];
+  for (const row of rows) expect(lines.filter((line) => nameOf(line) === nameOf(row))).toEqual([row]);
+});

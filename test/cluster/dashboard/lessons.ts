@@ -1,0 +1,57 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import type { Locator, Page } from 'playwright-core';
+import { expect } from 'vitest';
+import { show, type Shell } from './play.ts';
+
+const folder = new URL('../../../apps/dashboard/page/tour/exercises/', import.meta.url);
+
+export const exerciseTitles: readonly string[] = readdirSync(folder).flatMap(
+  (name) => /^title: (.*)$/m.exec(readFileSync(new URL(name, folder), 'utf8'))?.[1] ?? [],
+);
+
+/** Goes through the tour, and reads the source of each step. @returns the titles of the steps */
+export async function takeTour(page: Page): Promise<string[]> {
+  await show(page, '/tour');
+  await page.getByRole('button', { name: 'Start the tour' }).click();
+  const titles: string[] = [];
+  const next = page.getByRole('button', { name: /^(Next|Finish)$/ });
+  for (let isLast = false; !isLast; ) {
+    await page.getByText(`Step ${titles.length + 1} of`).waitFor();
+    titles.push((await page.locator('.tour-step h2').textContent())!);
+    const source = (await page.locator('.tour-source a').getAttribute('href'))!;
+    expect(await (await page.request.get(new URL(source, page.url()).href)).text()).toContain('export ');
+    isLast = (await next.textContent()) === 'Finish';
+    await clickInWindow(next);
+  }
+  await page.getByText(/You have seen \d+ messages/).waitFor();
+  return titles;
+}
+
+/** Starts an exercise, runs the commands that the page shows for it, and cleans up. */
+export async function solveExercise(page: Page, title: string, shell: Shell): Promise<void> {
+  await page.getByRole('button', { name: title }).click();
+  await page.getByText('Not yet.').waitFor();
+  for (const name of ['Give me a hint', 'Another hint', 'Show the solution'])
+    await clickInWindow(page.getByRole('button', { name }));
+  const solution = (await page.getByLabel('Solution').textContent())!;
+  const look = (await page.locator('.exercise code').first().textContent())!;
+  const namespace = /-n (\S+)/.exec(look)![1]!;
+  // The fault must show before the repair. Exercises about permissions and connections have healthy pods.
+  const hasHealthyPods = /policy|role/.test(look);
+  if (hasHealthyPods) await shell(`kubectl -n ${namespace} rollout status deployment/toy-shop`);
+  else await expect.poll(() => shell(`kubectl why -n ${namespace} || true`), { timeout: 90_000 }).toContain('toy-');
+  await expect.poll(() => shell(look), { timeout: 30_000 }).not.toBe('');
+  expect(await page.getByText('Repaired.').count()).toBe(0);
+  await shell(solution);
+  await page.getByText('Repaired.').waitFor();
+  await clickInWindow(page.getByRole('button', { name: 'Clean up' }));
+  await page.getByRole('button', { name: `${title} Solved` }).waitFor();
+}
+
+/** Clicks a button that must be visible without scrolling. */
+async function clickInWindow(button: Locator): Promise<void> {
+  const { y, height } = (await button.boundingBox())!;
+  const scrolled = await button.page().evaluate<number>('scrollY');
+  expect(scrolled + y + height).toBeLessThanOrEqual(button.page().viewportSize()!.height);
+  await button.click();
+}

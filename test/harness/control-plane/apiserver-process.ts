@@ -1,0 +1,144 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import tls from 'node:tls';
+import { fileURLToPath } from 'node:url';
+import { poll } from '@wherry/basics';
+import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
+import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { freePort } from '../free-port.ts';
+
+const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
+const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
+const startTimeoutMs = 300_000;
+
+/** The certificates with which a client connects to the apiserver under test as an administrator. */
+export interface Identity {
+  ca: string;
+  cert: string;
+  key: string;
+  port: number;
+}
+
+/** An apiserver in a separate process, with a store on the disk of /var/tmp. */
+export class ApiserverProcess implements AsyncDisposable {
+  readonly folder: string;
+  readonly identity: Identity;
+  #child: ChildProcess | undefined;
+
+  private constructor(folder: string, identity: Identity) {
+    this.folder = folder;
+    this.identity = identity;
+  }
+
+  static async prepare(): Promise<ApiserverProcess> {
+    const folder = await mkdtemp('/var/tmp/wherry-bench-');
+    const now = new Date();
+    const pki = join(folder, 'pki');
+    const { ca } = await ensureClusterPki({ dir: pki, dnsNames: ['localhost'], ipAddresses: ['127.0.0.1'], now });
+    const admin = await ensureLeafCertificate(pki, 'admin', ca, now, {
+      commonName: 'admin',
+      organizations: ['system:masters'],
+      usages: ['client'],
+    });
+    return new ApiserverProcess(folder, { ca: ca.cert, ...admin, port: await freePort() });
+  }
+
+  /** Returns the flags that upstream's apiserver has too, so that both can serve the same clients. */
+  sharedFlags(port: number): string[] {
+    const pki = (name: string): string => join(this.folder, 'pki', name);
+    return [
+      `--secure-port=${port}`,
+      '--bind-address=127.0.0.1',
+      '--advertise-address=192.0.2.1',
+      `--tls-cert-file=${pki('apiserver.crt')}`,
+      `--tls-private-key-file=${pki('apiserver.key')}`,
+      `--client-ca-file=${pki('ca.crt')}`,
+      `--kubelet-client-certificate=${pki('apiserver-kubelet-client.crt')}`,
+      `--kubelet-client-key=${pki('apiserver-kubelet-client.key')}`,
+      `--kubelet-certificate-authority=${pki('ca.crt')}`,
+      `--service-account-key-file=${pki('sa.pub')}`,
+      `--service-account-signing-key-file=${pki('sa.key')}`,
+      '--service-account-issuer=https://kubernetes.default.svc.cluster.local',
+      '--service-cluster-ip-range=10.96.0.0/16',
+      '--authorization-mode=Node,RBAC',
+    ];
+  }
+
+  /** Starts the apiserver. Returns the time from exec to the first 200 response of /readyz, in ms. */
+  async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = []): Promise<number> {
+    const args = [main, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
+    const started = performance.now();
+    const env = { ...process.env, ...daemonEnvironment([process.execPath, ...args]), ...environment };
+    this.#child = await startServer(process.execPath, args, this.identity, env);
+    return performance.now() - started;
+  }
+
+  /** Writes the certificates for a client in another process. Returns the path of the file. */
+  async writeIdentity(): Promise<string> {
+    const path = join(this.folder, 'identity.json');
+    await writeFile(path, JSON.stringify(this.identity), { mode: 0o600 });
+    return path;
+  }
+
+  get pid(): number | undefined {
+    return this.#child?.pid;
+  }
+
+  async stop(): Promise<void> {
+    if (this.#child !== undefined) await stopServer(this.#child);
+    this.#child = undefined;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop();
+    await rm(this.folder, { recursive: true, force: true });
+  }
+}
+
+/** Starts an apiserver. Resolves when it is ready. */
+export async function startServer(
+  program: string,
+  args: string[],
+  identity: Identity,
+  env: NodeJS.ProcessEnv = process.env,
+): Promise<ChildProcess> {
+  const log: string[] = [];
+  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: checkoutRoot });
+  for (const stream of [child.stdout, child.stderr])
+    stream.on('data', (data: Buffer) => void (log.push(data.toString()) > 200 && log.shift()));
+  const hasStarted = (): Promise<boolean> => {
+    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`the apiserver ended:\n${log.join('')}`);
+    return isReady(identity);
+  };
+  if (await poll(hasStarted, { timeoutMs: startTimeoutMs, intervalMs: 2 })) return child;
+  child.kill('SIGKILL');
+  throw new Error(`the apiserver did not become ready:\n${log.join('')}`);
+}
+
+export async function stopServer(child: ChildProcess): Promise<void> {
+  if (child.exitCode !== null || child.signalCode !== null) return;
+  const exited = new Promise((resolve) => child.once('exit', resolve));
+  child.kill('SIGTERM');
+  await exited;
+}
+
+function isReady(identity: Identity): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = tls.connect({
+      ...identity,
+      host: '127.0.0.1',
+      ALPNProtocols: ['http/1.1'],
+      servername: 'localhost',
+    });
+    socket.on('secureConnect', () =>
+      socket.write('GET /readyz HTTP/1.1\r\nhost: localhost\r\nconnection: close\r\n\r\n'),
+    );
+    socket.once('data', (data: Buffer) => {
+      resolve(data.toString().startsWith('HTTP/1.1 200'));
+      socket.destroy();
+    });
+    socket.on('error', () => resolve(false));
+    socket.on('close', () => resolve(false));
+  });
+}

@@ -1,0 +1,130 @@
+import { writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { RestClient } from '@wherry/client';
+import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
+import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { ApiserverProcess } from './apiserver-process.ts';
+import { UpstreamProcess } from './upstream-process.ts';
+import { condaProgram } from '../conda-program.ts';
+import { Daemon } from '../daemon.ts';
+
+export interface Apiserver {
+  readonly port: number;
+  /** Returns the ids of its processes. Upstream's apiserver has an etcd. */
+  pids(): number[];
+  /** Stops the processes and starts them again. Returns the time from their start until it is ready, in ms. */
+  restart(): Promise<number>;
+}
+
+export interface ControlPlane {
+  readonly apiserver: Apiserver;
+  /** A client with the permissions of system:masters. */
+  readonly client: RestClient;
+  readonly controllerManager: Daemon;
+  readonly scheduler: Daemon;
+  readonly ca: KeyPair;
+  readonly caFile: string;
+  /** Writes a kubeconfig for a user, and returns its path. It works on the nodes too. */
+  kubeconfigFor(user: string, groups?: string[]): Promise<string>;
+}
+
+export interface ControlPlaneOptions {
+  readonly isUpstream: boolean;
+  readonly folder: string;
+  /** The address at which the nodes reach the apiserver. */
+  readonly address: string;
+  readonly clusterCidr?: string;
+  /** Flags that only Wherry's apiserver gets. */
+  readonly apiserverFlags?: readonly string[];
+  readonly controllerManagerFlags: readonly string[];
+  readonly schedulerFlags?: readonly string[];
+}
+
+/** Returns the command of one of Wherry's daemons, or of upstream's program for the same job. */
+export function daemonCommand(
+  name: 'kubelet' | 'kube-proxy' | 'controller-manager' | 'scheduler',
+  isUpstream: boolean,
+): string[] {
+  if (isUpstream) return [join(upstreamFolder(), name.startsWith('kube') ? name : `kube-${name}`)];
+  return [process.execPath, fileURLToPath(new URL(`../../../apps/${name}/src/main.ts`, import.meta.url))];
+}
+
+/** Starts an apiserver with the Node authorizer and NodeRestriction, a controller-manager and a scheduler. */
+export async function startControlPlane(
+  options: ControlPlaneOptions,
+  parts: AsyncDisposableStack,
+): Promise<ControlPlane> {
+  const { isUpstream, folder, address, controllerManagerFlags } = options;
+  const { clusterCidr = '10.244.0.0/16', schedulerFlags = [] } = options;
+  const files = parts.use(await ApiserverProcess.prepare());
+  const apiserver = await startApiserver(files, options, parts);
+  const { port } = apiserver;
+  const pki = join(files.folder, 'pki');
+  const ca = (await readKeyPair(pki, 'ca'))!;
+  const caFile = join(pki, 'ca.crt');
+  const kubeconfigFor = async (user: string, groups: string[] = []): Promise<string> => {
+    const path = join(folder, `${user.replaceAll(':', '-')}.kubeconfig`);
+    const pair = await issue(ca, { commonName: user, organizations: groups, usages: ['client'] });
+    writeFileSync(path, JSON.stringify(kubeconfig(`https://${address}:${port}`, ca, pair)));
+    return path;
+  };
+  const start = async (name: 'controller-manager' | 'scheduler', flags: readonly string[]): Promise<Daemon> => {
+    const command = daemonCommand(name, isUpstream);
+    const common = [`--kubeconfig=${await kubeconfigFor(`system:kube-${name}`)}`, '--leader-elect=false'];
+    const all = [...command, ...common, '--secure-port=0', ...flags];
+    const daemon = new Daemon(join(folder, `${name}.log`), all, daemonEnvironment(command));
+    parts.defer(() => daemon.kill());
+    return daemon.start();
+  };
+  const controllerManager = await start('controller-manager', [
+    '--allocate-node-cidrs=true',
+    `--cluster-cidr=${clusterCidr}`,
+    `--root-ca-file=${caFile}`,
+    `--service-account-private-key-file=${join(pki, 'sa.key')}`,
+    ...(isUpstream ? ['--use-service-account-credentials'] : []),
+    ...controllerManagerFlags,
+  ]);
+  const scheduler = await start('scheduler', schedulerFlags);
+  const { cert, key } = files.identity;
+  const client = parts.use(new RestClient({ servers: [`https://127.0.0.1:${port}`], ca: ca.cert, cert, key }));
+  return { apiserver, client, controllerManager, scheduler, ca, caFile, kubeconfigFor };
+}
+
+function upstreamFolder(): string {
+  return (process.env['WHERRY_UPSTREAM'] ??= dirname(condaProgram('kube-apiserver')));
+}
+
+/** Resolves when the apiserver is ready. */
+async function startApiserver(
+  files: ApiserverProcess,
+  { isUpstream, address, apiserverFlags = [] }: ControlPlaneOptions,
+  parts: AsyncDisposableStack,
+): Promise<Apiserver> {
+  const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
+  const flags = [`--bind-address=${bindAddress}`, '--enable-admission-plugins=NodeRestriction'];
+  if (!isUpstream) {
+    const start = () => files.start({}, [...flags, ...apiserverFlags]);
+    await start();
+    const restart = () => files.stop().then(start);
+    return { port: files.identity.port, pids: () => [files.pid!], restart };
+  }
+  upstreamFolder();
+  // Without a grace period, the apiserver waits a minute for open watches when it stops.
+  const own = ['--kubelet-preferred-address-types=InternalIP', '--shutdown-watch-termination-grace-period=1s'];
+  const upstream = parts.use((await UpstreamProcess.startIfNamed(files, [...flags, ...own]))!);
+  return { port: upstream.identity.port, pids: () => upstream.pids, restart: () => upstream.restart() };
+}
+
+function kubeconfig(server: string, ca: KeyPair, { cert, key }: KeyPair): object {
+  const name = 'test';
+  const cluster = { server, 'tls-server-name': 'localhost', 'certificate-authority-data': btoa(ca.cert) };
+  return {
+    apiVersion: 'v1',
+    kind: 'Config',
+    clusters: [{ name, cluster }],
+    users: [{ name, user: { 'client-certificate-data': btoa(cert), 'client-key-data': btoa(key) } }],
+    contexts: [{ name, context: { cluster: name, user: name } }],
+    'current-context': name,
+  };
+}

@@ -1,0 +1,11 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { loadCondaImage } from './conda-image.ts';
+import { checkoutRoot } from '../run.ts';
+
+const manifest = readFileSync(join(checkoutRoot, 'deploy/addons/ingress.yaml'), 'utf8');
+
+/** Gives the local Docker engine the image of the add-on "ingress". */
+export async function loadTraefikImage(): Promise<void> {
+  await loadCondaImage('traefik', /image: (\S+)/.exec(manifest)?.[1] ?? '');
+}

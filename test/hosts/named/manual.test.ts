@@ -1,0 +1,18 @@
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { onTestFinished, test } from 'vitest';
+import { runPage } from '../../harness/pages/run-page.ts';
+import { readerHere } from '../../harness/pages/readers.ts';
+import { checkoutRoot } from '../../harness/run.ts';
+import { tryWherry } from './machine.ts';
+
+test('the commands in docs/clusters.md have the documented results', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'wherry-docs-reader-'));
+  onTestFinished(async () => {
+    await tryWherry('down', '--name=dev', '--delete-volumes');
+    rmSync(folder, { recursive: true });
+  });
+  const here = readerHere(join(folder, 'bin'));
+  await runPage(join(checkoutRoot, 'docs/clusters.md'), { reader: () => here });
+});

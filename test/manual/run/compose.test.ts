@@ -1,0 +1,31 @@
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { ComposeHost } from '../../harness/hosts/compose-host.ts';
+import { checkoutRoot } from '../../harness/run.ts';
+import { runPage } from '../../harness/pages/run-page.ts';
+import { readerHere } from '../../harness/pages/readers.ts';
+import { isInTurn } from './turns.ts';
+
+/** Twelve containers may start slowly on a busy machine. */
+const waitMs = 420_000;
+
+describe.runIf(isInTurn('docs/compose.md'))('docs/compose.md', () => {
+  let host: ComposeHost;
+  beforeAll(async () => {
+    host = await ComposeHost.start();
+  });
+  afterAll(() => host?.[Symbol.asyncDispose]());
+
+  test('the commands have the documented results', async () => {
+    const here = readerHere(join(host.folder, 'bin'));
+    // Variables that a separate machine would not need: the address of the Docker engine, and missing capabilities.
+    const variables = (await host.run('env', [])).split('\n').filter((line) => /^(DOCKER_|COMPOSE_)/.test(line));
+    const environment = {
+      ...here.environment,
+      ...Object.fromEntries(variables.map((line) => line.split(/=(.*)/s).slice(0, 2))),
+    };
+    const enter = ['nsenter', `--net=/run/netns/${host.name}`];
+    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }), waitMs });
+    expect(await host.left()).toEqual([]);
+  });
+});

@@ -1,0 +1,66 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, test } from 'vitest';
+import { hasCondaProgram } from '../../harness/conda-program.ts';
+import { checkoutRoot, run } from '../../harness/run.ts';
+import { loadTraefikImage } from '../../harness/hosts/traefik.ts';
+import { gatewayDefinitionsManifest } from '../../harness/control-plane/gateway-definitions.ts';
+import { loadPrometheusImage } from '../../harness/hosts/prometheus.ts';
+import { runPage, type PageOptions } from '../../harness/pages/run-page.ts';
+import { readerHere } from '../../harness/pages/readers.ts';
+
+/** Pages that run on this host, one after another. A page may continue with the cluster of the one before. */
+const pages: [page: string, includes?: PageOptions['includes']][] = [
+  ['README.md'],
+  ['docs/getting-started.md', ({ section }) => section !== 'Stop'],
+  ['docs/how-a-pod-is-born.md'],
+  ['docs/trace.md'],
+  ['docs/why.md'],
+  ['docs/time-travel.md'],
+  ['docs/writing-a-controller.md'],
+  ['docs/load-balancers.md'],
+  ['docs/troubleshooting.md'],
+  ['docs/settings.md'],
+  ['docs/networking.md'],
+  ['docs/encryption-at-rest.md'],
+  ['docs/audit-log.md'],
+  ['docs/cis.md'],
+  ['docs/dashboard.md'],
+  ['docs/operations.md'],
+  ['docs/hosts.md'],
+  ['docs/vertical-autoscaling.md'],
+  ['docs/monitoring.md'],
+  ['docs/add-ons.md'],
+  ['docs/gateway.md'],
+  ['docs/getting-started.md', ({ section }) => section === 'Stop'],
+  ['docs/high-availability.md'],
+];
+
+const folder = mkdtempSync(join(tmpdir(), 'wherry-docs-reader-'));
+const here = readerHere(join(folder, 'bin'));
+const down = () => run(join(checkoutRoot, 'scripts/down'), []);
+beforeAll(down);
+afterAll(async () => {
+  rmSync(folder, { recursive: true, force: true });
+  if (process.env['WHERRY_KEEP'] === undefined) await down();
+});
+
+const condaPrograms: Record<string, string> = {
+  'docs/add-ons.md': 'traefik',
+  'docs/gateway.md': 'traefik',
+  'docs/monitoring.md': 'prometheus',
+};
+
+test.for(pages)('the commands in %s have the documented results', async ([page, includes], { skip }) => {
+  const program = condaPrograms[page];
+  skip(program !== undefined && !hasCondaProgram(program), `${program} is not installed`);
+  const started = performance.now();
+  if (page === 'docs/add-ons.md') await loadTraefikImage();
+  if (page === 'docs/gateway.md') writeFileSync('/tmp/standard-install.yaml', gatewayDefinitionsManifest());
+  if (page === 'docs/monitoring.md') await loadPrometheusImage();
+  // The autoscaler reads the metrics once a minute.
+  const patience = page === 'docs/vertical-autoscaling.md' && { waitMs: 300_000 };
+  await runPage(join(checkoutRoot, page), { reader: () => here, ...(includes && { includes }), ...patience });
+  console.log(`${page}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
+});

@@ -1,0 +1,348 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createReadStream, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import type { Container, Pod } from '@wherry/api';
+import { createLogger } from '@wherry/daemon';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import type { RuntimeOptions } from '../../../apps/kubelet/src/runtime/container-config.ts';
+import {
+  type ContainerRuntime,
+  type LogOptions,
+  wholeLog,
+} from '../../../apps/kubelet/src/runtime/container-runtime.ts';
+import { openCri } from '../../../apps/kubelet/src/runtime/cri/open-cri.ts';
+import { openDocker } from '../../../apps/kubelet/src/runtime/docker/docker-runtime.ts';
+import type { ImageService } from '../../../apps/kubelet/src/runtime/image-service.ts';
+import { RuntimeError } from '../../../apps/kubelet/src/runtime/runtime-error.ts';
+import { runtimeNames } from '../../harness/node/containerd.ts';
+import { type NodeRuntime, nodeRuntime } from '../../harness/node/node-runtime.ts';
+import { loadTestImage, testImage, writeImageFiles, writeTestImage } from '../../harness/node/test-images.ts';
+import { newFolder, soon } from './support.ts';
+
+/** What the interfaces ContainerRuntime and ImageService promise. All pods are in the host network, so no CNI is needed. */
+describe.each(runtimeNames)('%s', (name) => {
+  const stop = new AbortController();
+  let dir: string;
+  let node: NodeRuntime;
+  let runtime: ContainerRuntime;
+  let images: ImageService;
+  let pods = 0;
+
+  function open(home: string): ReturnType<typeof openDocker> {
+    const options: RuntimeOptions = {
+      endpoint: node.endpoint,
+      timeoutMs: 120_000,
+      owner: { home, node: 'node' },
+      sandboxImage: 'wherry/pause:1',
+      limits: {
+        memoryBytes: 2 ** 32,
+        lowestOomScore: 1000,
+        logFileBytes: 2 ** 20,
+        logFiles: 2,
+        pids: -1,
+        seccompDefault: false,
+      },
+      observe: () => undefined,
+    };
+    const log = createLogger('test', { v: 0, file: join(dir, 'log') });
+    return name === 'docker'
+      ? openDocker(options, stop.signal)
+      : openCri({ ...options, podLogsDir: join(dir, 'pods'), log }, stop.signal);
+  }
+
+  beforeAll(async () => {
+    dir = newFolder();
+    node = nodeRuntime(name, dir, []);
+    await node.start('--live-restore');
+    await writeImageFiles(dir);
+    await loadTestImage(node, dir, testImage);
+    process.env['PATH'] = node.path;
+    ({ runtime, imageService: images } = await open('/one'));
+    await runtime.prepareSandboxImage();
+  });
+  afterAll(async () => {
+    stop.abort();
+    await node.remove(...(await node.ids({ all: true })));
+    await node.kill();
+  });
+
+  async function createPod(script: string, fields: Partial<Container> = {}, on = runtime) {
+    const container: Container = { name: 'app', image: testImage, command: ['sh', '-c', script], ...fields };
+    const uid = `uid-${++pods}`;
+    const spec = { hostNetwork: true, terminationGracePeriodSeconds: 7, containers: [container] };
+    const pod: Pod = { metadata: { name: `pod-${pods}`, namespace: 'space', uid }, spec };
+    const sandboxConfig = { pod, attempt: 0, hostname: 'host', placement: {} };
+    const sandboxId = await on.createSandbox(sandboxConfig);
+    await on.startSandbox(sandboxId);
+    const messageFile = join(dir, uid);
+    writeFileSync(messageFile, '');
+    const config = {
+      ...sandboxConfig,
+      container,
+      sandboxId,
+      imageId: (await images.status(container.image!))!.id,
+      imageUser: '',
+      user: undefined,
+      env: new Map([['WORD', 'grün']]),
+      mounts: [{ source: messageFile, target: '/dev/termination-log', readOnly: false }],
+      messageFile,
+    };
+    return { uid, sandboxId, sandboxConfig, config, id: await on.createContainer(config) };
+  }
+
+  async function startPod(...args: Parameters<typeof createPod>): ReturnType<typeof createPod> {
+    const created = await createPod(...args);
+    await (args[2] ?? runtime).startContainer(created.id);
+    return created;
+  }
+
+  async function containerOf(id: string) {
+    const found = await runtime.status(id);
+    return found?.kind === 'container' ? found.container : undefined;
+  }
+  const exited = (id: string) => soon(async () => (await containerOf(id))?.state).toBe('exited');
+  const logOf = (id: string, options: Partial<LogOptions> = {}): Promise<string> =>
+    text(Readable.from(runtime.readLogs(id, false, { ...wholeLog, ...options }, stop.signal)));
+
+  function client(input?: string) {
+    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+    const stdin = input === undefined ? undefined : Readable.from([Buffer.from(input)]);
+    const streams = { stdin, stdout, stderr, disconnected: stop.signal, onResize: () => undefined };
+    return { streams, output: () => [stdout, stderr].map((stream) => String(stream.read() ?? '')) };
+  }
+
+  test('the runtime reports its name, version and handlers', () => {
+    const [wanted, version = ''] = name.split('-');
+    expect(runtime.info).toMatchObject({
+      name: wanted,
+      version: expect.stringContaining(version),
+      cgroupDriver: 'cgroupfs',
+    });
+    expect(runtime.info.handlers.map((handler) => handler.name)).toEqual(expect.arrayContaining(['other', 'runc']));
+    expect(runtime.info.imageFsPath).toContain(dir);
+  });
+
+  test('a container is created, runs and exits, and its status has all that the kubelet needs', async () => {
+    const { uid, id, sandboxId } = await createPod(
+      'until [ -e /go ]; do sleep 0.1; done; echo $(WORD) > /dev/termination-log; exit 3',
+    );
+    const pod = { uid, name: `pod-${pods}`, namespace: 'space', graceSeconds: 7 };
+    expect(await runtime.status(sandboxId)).toMatchObject({
+      kind: 'sandbox',
+      pod,
+      sandbox: { running: true, attempt: 0, hostNetwork: true },
+    });
+    expect(await runtime.status(id)).toMatchObject({
+      pod,
+      container: { name: 'app', state: 'created', sandboxId, image: testImage },
+    });
+    await runtime.startContainer(id);
+    const running = await containerOf(id);
+    expect(running).toMatchObject({
+      state: 'running',
+      qualifiedId: `${runtime.info.name}://${id}`,
+      user: { uid: 0, gid: 0 },
+    });
+    expect(running?.pid).toBe(await node.pidOf(id));
+    expect(await runtime.list(uid)).toEqual(
+      expect.arrayContaining([
+        { id, isSandbox: false, state: 'running' },
+        { id: sandboxId, isSandbox: true, state: 'running' },
+      ]),
+    );
+    writeFileSync(`/proc/${running?.pid}/root/go`, '');
+    await exited(id);
+    expect(await containerOf(id)).toMatchObject({ exitCode: 3, message: 'grün\n', startError: '', oomKilled: false });
+  });
+
+  test('exited containers and their logs outlive their sandbox, and removing twice succeeds', async () => {
+    const { uid, id, sandboxId } = await startPod('echo last words; exit 1', {
+      terminationMessagePolicy: 'FallbackToLogsOnError',
+    });
+    await exited(id);
+    for (const _ of [1, 2]) await runtime.removeSandbox(sandboxId);
+    expect([await runtime.status(sandboxId), await runtime.list(uid)]).toEqual([
+      undefined,
+      [{ id, isSandbox: false, state: 'exited' }],
+    ]);
+    expect([await logOf(id), (await containerOf(id))?.message]).toEqual(['last words\n', 'last words\n']);
+    for (const _ of [1, 2]) await runtime.removeContainer(id);
+    await runtime.stopContainer(id, 1);
+    expect([await runtime.status(id), await node.ids({ pod: `pod-${pods}`, all: true })]).toEqual([undefined, []]);
+  });
+
+  test('creating replaces a leftover with the same attempt', async () => {
+    const { uid, id, sandboxId, config, sandboxConfig } = await createPod('exit 0');
+    const second = await runtime.createContainer(config);
+    expect([await runtime.status(id), (await containerOf(second))?.state]).toEqual([undefined, 'created']);
+    const newSandbox = await runtime.createSandbox(sandboxConfig);
+    expect((await runtime.list(uid)).filter(({ isSandbox }) => isSandbox).map((one) => one.id)).toEqual([newSandbox]);
+    expect(newSandbox).not.toBe(sandboxId);
+  });
+
+  test('a failed start is refused, and its message has no value of a variable', async () => {
+    const { id } = await createPod('', { command: ['$(WORD)'] });
+    await expect(runtime.startContainer(id)).rejects.toThrow(RuntimeError);
+    const failed = await containerOf(id);
+    expect(failed).toMatchObject({
+      state: 'exited',
+      startedAtMs: 0,
+      startError: expect.stringContaining('exec: "$(WORD)": executable'),
+    });
+    expect(failed?.startError).not.toContain('grün');
+  });
+
+  test.each([
+    ['the signal of the image', undefined, 60, 21],
+    ['the signal of the spec', 'SIGUSR1', 60, 22],
+    ['SIGKILL after the grace period', 'SIGUSR2', 1, 137],
+  ])('a container is stopped with %s', async (_, stopSignal, graceSeconds, exitCode) => {
+    const script = "trap 'exit 21' TERM; trap 'exit 22' USR1; echo ready; while :; do sleep 0.1; done";
+    const { id } = await startPod(script, { lifecycle: { stopSignal } });
+    await soon(() => logOf(id)).toBe('ready\n');
+    await runtime.stopContainer(id, graceSeconds);
+    await exited(id);
+    expect((await containerOf(id))?.exitCode).toBe(exitCode);
+  });
+
+  test('the limits of a running container can be changed', async () => {
+    const { id } = await startPod('sleep 1000', { resources: { limits: { cpu: '100m', memory: '32Mi' } } });
+    expect((await containerOf(id))?.resources).toEqual({ cpuShares: 102, cpuQuotaUs: 10_000, memoryBytes: 32 << 20 });
+    const larger = { cpuShares: 204, cpuQuotaUs: 20_000, memoryBytes: 64 << 20 };
+    await runtime.updateContainerResources(id, larger);
+    expect((await containerOf(id))?.resources).toEqual(larger);
+  });
+
+  test('events report the start and the exit, and each connection', async () => {
+    const seen = { opened: 0, changed: [] as string[] };
+    const until = new AbortController();
+    onTestFinished(() => until.abort());
+    void runtime.followEvents(
+      { opened: () => seen.opened++, changed: (id) => seen.changed.push(id), failed: () => undefined },
+      until.signal,
+    );
+    await soon(() => seen.opened).toBe(1);
+    const { id } = await startPod('sleep 1000');
+    await node.kill();
+    await node.start('--live-restore');
+    await soon(() => seen.opened).toBe(2);
+    expect([seen.changed.includes(id), (await containerOf(id))?.state]).toEqual([true, 'running']);
+    seen.changed = [];
+    process.kill(await node.pidOf(id), 'SIGKILL');
+    await soon(() => seen.changed).toContain(id);
+  });
+
+  test('the containers of another kubelet are not listed', async () => {
+    const { uid, id } = await startPod('sleep 1000', {}, (await open('/two')).runtime);
+    expect(await runtime.list(uid)).toEqual([]);
+    expect((await runtime.list()).map((one) => one.id)).not.toContain(id);
+  });
+
+  test('commands run with and without streams, and a slow one times out', async () => {
+    const { id } = await startPod('sleep 1000');
+    expect(await runtime.execSync(id, ['sh', '-c', 'echo $WORD; exit 4'], 60_000)).toEqual({
+      exitCode: 4,
+      output: 'grün\n',
+    });
+    expect(await runtime.execSync(id, ['sleep', '999'], 1_000)).toBe('timeout');
+    const processes = async () => runtime.execSync(id, ['sh', '-c', 'cat /proc/[0-9]*/cmdline'], 60_000);
+    await soon(async () => JSON.stringify(await processes())).not.toContain('999');
+    const { streams, output } = client('x'.repeat(10_000));
+    const options = { input: true, output: true, error: true, tty: false };
+    expect(await runtime.exec(id, ['sh', '-c', 'cat; echo oh >&2; exit 5'], options, streams)).toBe(5);
+    expect(output()).toEqual(['x'.repeat(10_000), 'oh\n']);
+  });
+
+  test('a client attaches to the input of a container', async () => {
+    const { id } = await startPod('read line; echo got $line', { stdin: true, stdinOnce: true });
+    await runtime.attach(id, { input: true, output: true, error: true, tty: false }, client('this\n').streams);
+    await exited(id);
+    expect(await logOf(id)).toBe('got this\n');
+  });
+
+  test('a port is forwarded, and a closed one gives an error', async () => {
+    const status = await runtime.status((await startPod('sleep 1000')).sandboxId);
+    if (status?.kind !== 'sandbox') throw new Error('no sandbox');
+    const server = createServer((socket) => socket.once('data', (data) => socket.end(`got ${String(data)}`)));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const ask = async (): Promise<string> => {
+      const stream = await runtime.portForward(status.sandbox, port);
+      stream.once('end', () => stream.end()).write('this');
+      return text(stream);
+    };
+    expect(await ask()).toBe('got this');
+    await once(server.close(), 'close');
+    await expect(ask()).rejects.toThrow(/refused/i);
+  });
+
+  test('logs are read with a tail, a limit, a stream, a time and timestamps, and can be followed', async () => {
+    const long = 'x'.repeat(40_000);
+    const { id } = await startPod(
+      `echo one; echo ${long}; echo three; until [ -e /go ]; do sleep 0.1; done; echo four >&2`,
+    );
+    await soon(() => logOf(id)).toBe(`one\n${long}\nthree\n`);
+    const following = logOf(id, { follow: true });
+    expect(await logOf(id, { tailLines: 1 })).toBe('three\n');
+    expect(await logOf(id, { limitBytes: 6 })).toBe('one\nxx');
+    expect(await logOf(id, { sinceMs: Date.now() + 60_000 })).toBe('');
+    expect(await logOf(id, { timestamps: true })).toMatch(/^(\d{4}-\S+\.\d{9}Z \w+\n){3}$/);
+    writeFileSync(`/proc/${await node.pidOf(id)}/root/go`, '');
+    expect(await following).toBe(`one\n${long}\nthree\nfour\n`);
+    expect(await logOf(id, { stream: 'Stderr' })).toBe('four\n');
+    expect(await runtime.logBytes((await containerOf(id))!)).toBeGreaterThan(long.length);
+  });
+
+  test('the files that a container writes are measured and found', async () => {
+    const { id } = await startPod('od -v /usr/bin/tar > /written; echo done; sleep 1000');
+    await soon(() => logOf(id)).toBe('done\n');
+    await soon(async () => (await runtime.writableLayerSizes()).get(id) ?? 0).toBeGreaterThan(100_000);
+    expect(await text(createReadStream(`${await runtime.writableLayerPath(id)}/written`, { end: 6 }))).toBe('0000000');
+  });
+
+  test('an image is loaded, described and removed, but not while a container uses it', async () => {
+    const loads: string[] = [];
+    const received = ({ action, name: id }: { action: string; name: string }) => action === 'load' && loads.push(id);
+    const since = Date.now();
+    void images.followEvents({ resume: () => since, received, failed: () => undefined }, stop.signal);
+    await images.load(
+      createReadStream(await writeTestImage(dir, 'loaded:latest', { user: '5:6', files: { a: 'b' } })),
+      stop.signal,
+    );
+    const image = (await images.status('loaded'))!;
+    expect(image).toMatchObject({
+      user: '5:6',
+      tags: [expect.stringMatching(/loaded:latest$/)],
+      layers: [expect.any(String), expect.any(String)],
+    });
+    expect([await images.status(image.id), await images.status('absent:1')]).toEqual([image, undefined]);
+    await soon(() => loads).toContain(image.id);
+    const { id } = await createPod('exit 0', { image: 'loaded' });
+    expect(await images.listUsed()).toContain(image.id);
+    await expect(images.remove('loaded')).rejects.toThrow(RuntimeError);
+    await runtime.removeContainer(id);
+    await images.remove('loaded');
+    expect((await images.list()).map((one) => one.id)).not.toContain(image.id);
+    await expect(images.load(Readable.from([Buffer.alloc(2_000, 'no archive')]), stop.signal)).rejects.toThrow();
+  });
+
+  test('a private image is pulled only with its login, also by digest', async () => {
+    const program = new URL('../../harness/node/registry.ts', import.meta.url).pathname;
+    const registry = spawn(process.execPath, [program, join(dir, 'image.tar'), '5001', 'owner:hunter2'], {
+      stdio: 'inherit',
+    });
+    onTestFinished(async () => void (registry.kill() && (await once(registry, 'exit'))));
+    const image = '127.0.0.1:5001/private:1';
+    const login = { username: 'owner', password: 'hunter2', server: '127.0.0.1:5001' };
+    await soon(() => fetch('http://127.0.0.1:5001/v2/').then(({ status }) => status, String)).toBe(401);
+    await expect(images.pull(image, undefined)).rejects.toThrow(RuntimeError);
+    await images.pull(image, login);
+    const [digest = ''] = (await images.status(image))?.digests ?? [];
+    await images.verifyLogin(digest, login);
+    await expect(images.verifyLogin(digest, { ...login, password: 'wrong' })).rejects.toThrow(RuntimeError);
+  });
+});

@@ -1,5 +1,5 @@
 # Gateway API, served by the Traefik of the add-on "ingress". "wherry addon enable gateway" installs the definitions
-# first, and adds the arguments of Traefik's provider (apps/wherry/src/addons/manifest.ts).
+# first, and adds the arguments of Traefik's provider (apps/wherry/src/add-ons/manifest.ts).
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

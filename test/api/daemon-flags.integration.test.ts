@@ -15,12 +15,12 @@ import { checkStart as checkScheduler } from '../../apps/scheduler/src/check-sta
 import { readConfiguration } from '../../apps/scheduler/src/configuration/read-configuration.ts';
 import { flags as schedulerFlags } from '../../apps/scheduler/src/options.ts';
 import { hostDaemon } from '../../apps/wherry/src/daemons/host-daemons.ts';
-import { ensureControlPlaneCertificates } from '../../apps/wherry/src/host/certificates.ts';
-import { writeKubeconfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs.ts';
+import { ensureControlPlaneCertificates } from '../../apps/wherry/src/certs/certificates.ts';
+import { writeKubeconfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
 import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { singleHost } from '../../apps/wherry/src/host/single-host.ts';
-import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
-import { type DaemonName, daemonNames } from '../../apps/wherry/src/settings/extra-args.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
+import { type DaemonName, daemonNames } from '../../apps/wherry/src/config/extra-args.ts';
 
 // The checks run in this process, because a process for each case would take minutes.
 const specs = {

@@ -11,12 +11,12 @@ import {
   type Component,
   controllerManagerComponent,
 } from '../../apps/wherry/src/daemons/components.ts';
-import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/daemons/processes.ts';
-import { ensureControlPlaneCertificates } from '../../apps/wherry/src/host/certificates.ts';
+import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
+import { ensureControlPlaneCertificates } from '../../apps/wherry/src/certs/certificates.ts';
 import type { Host } from '../../apps/wherry/src/host/host.ts';
-import { clusterClientConfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs.ts';
+import { clusterClientConfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../apps/wherry/src/host/paths.ts';
-import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
 import { PageShell } from '../harness/pages/shell.ts';
 import { freePort } from '../harness/free-port.ts';
 

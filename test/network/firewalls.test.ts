@@ -1,8 +1,8 @@
 import { execSync, spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { checkFirewall } from '../../apps/wherry/src/doctor/check-firewall.ts';
-import { anyOwnAddress } from '../../apps/wherry/src/host/host-address.ts';
-import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
+import { checkFirewall } from '../../apps/wherry/src/checks/host/check-firewall.ts';
+import { anyOwnAddress } from '../../apps/wherry/src/host/network/host-address.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
 
 // The sandbox is a worker with one pod, and its gateway is another node.
 const nodeIp = anyOwnAddress()!;

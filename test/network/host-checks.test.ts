@@ -4,15 +4,15 @@ import { waitForLink } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { findNodeAddresses } from '../../apps/kubelet/src/node/node-addresses.ts';
-import { anyOwnAddress, hasAddress } from '../../apps/wherry/src/host/host-address.ts';
+import { anyOwnAddress, hasAddress } from '../../apps/wherry/src/host/network/host-address.ts';
 import { clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { Progress } from '../../apps/wherry/src/host/progress.ts';
-import { defaultClusterConfiguration } from '../../apps/wherry/src/init/cluster-configuration.ts';
-import { firstControlPlane } from '../../apps/wherry/src/init/init.ts';
-import { checkClusterNetwork } from '../../apps/wherry/src/life-cycle/check-host.ts';
-import { followAddress } from '../../apps/wherry/src/maintenance/follow-address.ts';
+import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
+import { firstControlPlane } from '../../apps/wherry/src/life-cycle/create/init.ts';
+import { checkClusterNetwork } from '../../apps/wherry/src/life-cycle/steps/check-host.ts';
+import { followAddress } from '../../apps/wherry/src/life-cycle/maintenance/follow-address.ts';
 import { runCommand } from '../../apps/wherry/src/testing/run-command.ts';
-import { checkUpHost } from '../../apps/wherry/src/up/up.ts';
+import { checkUpHost } from '../../apps/wherry/src/life-cycle/create/up.ts';
 
 // The host of these tests is the sandbox itself.
 const nodeIp = anyOwnAddress()!;

@@ -239,7 +239,7 @@ describe.each(['host-gw', 'vxlan'] as const)('pods of three nodes, with %s', (ba
     await n3.kill();
     await p3[Symbol.asyncDispose]();
     await n3.run('ip', 'route', 'add', '10.77.0.0/16', 'via', n2.address);
-    const file = new URL('../../apps/wherry/src/reset/clean-host.ts', import.meta.url).pathname;
+    const file = new URL('../../apps/wherry/src/life-cycle/remove/clean-host.ts', import.meta.url).pathname;
     await n3.run(
       process.execPath,
       '--input-type=module',

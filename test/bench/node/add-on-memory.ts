@@ -13,7 +13,7 @@ import {
   startFakeKubelet,
 } from '../../../apps/metrics-server/src/testing/fake-kubelet.ts';
 import { bundlePodPrograms } from '../../../apps/wherry/src/bundle/bundle.ts';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { cpuSeconds } from '../../harness/usage.ts';
 import type { Table } from '../report.ts';
 import { freePort } from '../../harness/free-port.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { type Cluster, startCluster } from '../../harness/node/cluster.ts';
 import { daemonCommand } from '../../harness/control-plane/control-plane.ts';
 import type { Daemon } from '../../harness/daemon.ts';

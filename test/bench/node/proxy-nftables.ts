@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { poll, runProgram } from '@wherry/basics';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { kubeconfigText } from '../../harness/network/kube-proxy/apiserver.ts';
 import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
 import { ApiserverProcess, stopServer } from '../../harness/control-plane/apiserver-process.ts';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { retry } from '@wherry/basics';
 import { kvService, maintenanceService } from '@wherry/store/etcd-proto';
-import { daemonCommandLine, daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonCommandLine, daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { stopServer } from '../../harness/control-plane/apiserver-process.ts';
 import { GrpcConnection } from './grpc-connection.ts';
 import { freePort } from '../../harness/free-port.ts';

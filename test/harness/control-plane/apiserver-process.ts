@@ -5,7 +5,7 @@ import tls from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { poll } from '@wherry/basics';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { freePort } from '../free-port.ts';
 
 const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));

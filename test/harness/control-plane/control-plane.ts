@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
 import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { ApiserverProcess } from './apiserver-process.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 import { condaProgram } from '../conda-program.ts';

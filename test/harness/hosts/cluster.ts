@@ -5,7 +5,7 @@ import { pods, type Pod } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { inject } from 'vitest';
-import { ensureNodeImage } from '../../../apps/wherry/src/addons/node-image.ts';
+import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
 import { eventually } from '../run.ts';
 import type { Host } from './host.ts';

@@ -2,7 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseMountTable } from '@wherry/basics';
-import { VirtualHost } from '../../../apps/wherry/src/virtual-hosts/virtual-host.ts';
+import { VirtualHost } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';
 import { kubectl, ok, type Result, run, wherry } from '../run.ts';
 import { Containerd, type RuntimeName } from '../node/containerd.ts';
 import { Engine } from './engine.ts';

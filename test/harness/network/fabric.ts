@@ -1,6 +1,6 @@
-import type { Family } from '../../../apps/wherry/src/init/cluster-ranges.ts';
-import { Fabric as PlainFabric, portOf } from '../../../apps/wherry/src/virtual-hosts/fabric.ts';
-import { run } from '../../../apps/wherry/src/virtual-hosts/commands.ts';
+import type { Family } from '../../../apps/wherry/src/config/cluster-ranges.ts';
+import { Fabric as PlainFabric, portOf } from '../../../apps/wherry/src/life-cycle/virtual-hosts/fabric.ts';
+import { run } from '../../../apps/wherry/src/life-cycle/virtual-hosts/commands.ts';
 
 export type { Family };
 export type Way = 'both' | 'in' | 'out';

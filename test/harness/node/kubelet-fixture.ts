@@ -11,7 +11,7 @@ import type { ApiserverOptions } from '@wherry/apiserver';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
 import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgroupfs.ts';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../control-plane/cluster-fixture.ts';
 import { downloaded, type RuntimeName, runtimeUnderTest } from './containerd.ts';
 import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';

@@ -4,7 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll, runProgram } from '@wherry/basics';
 import { issue } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import type { Fabric } from '../network/fabric.ts';
 import { hideKernelParameters, upstreamKubeletSettings } from './upstream-kubelet.ts';
 import { type NodeRuntime, nodeRuntime } from './node-runtime.ts';

@@ -2,7 +2,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { daemonEnvironment } from '../../../apps/wherry/src/daemons/processes.ts';
+import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 
 const stopMs = 30_000;
 const lineCharacters = 400;

@@ -1,7 +1,7 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { isModuleAvailable } from '../../../apps/wherry/src/doctor/gather-kernel.ts';
+import { isModuleAvailable } from '../../../apps/wherry/src/checks/facts/gather-kernel.ts';
 import type { Result } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';

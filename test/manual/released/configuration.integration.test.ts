@@ -4,7 +4,7 @@ import { parseFlags } from '@wherry/daemon';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { parseEncryptionConfiguration } from '../../../apps/apiserver/src/storage/encryption/configuration.ts';
-import { parseClusterConfiguration, parseConfiguration } from '../../../apps/wherry/src/init/configuration-file.ts';
+import { parseClusterConfiguration, parseConfiguration } from '../../../apps/wherry/src/config/configuration-file.ts';
 import { parsePage } from '../../harness/pages/markdown.ts';
 import { daemons } from './daemons.ts';
 import { describeReleased, isFirstVersion, ReleasedFiles } from './released-files.ts';

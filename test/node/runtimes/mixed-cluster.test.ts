@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonSets, networkPolicies, nodes, pods, services, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { ensureNodeImage } from '../../../apps/wherry/src/addons/node-image.ts';
+import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { podPrograms } from '../daemons/pod-programs.ts';
+import { podPrograms } from '../host/pod-programs.ts';
 import { freePort } from '../../../../test/harness/free-port.ts';
 
 const run = promisify(execFile);

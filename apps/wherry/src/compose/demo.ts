@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import { type Node, nodes } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
-import { keepAddOnsCurrent } from '../addons/keep-add-ons-current.ts';
-import { ensureBootstrapObjects } from '../bootstrap/bootstrap-objects.ts';
-import { deployFilePath } from '../daemons/program-path.ts';
+import { keepAddOnsCurrent } from '../add-ons/keep-add-ons-current.ts';
+import { ensureBootstrapObjects } from '../certs/bootstrap/bootstrap-objects.ts';
+import { deployFilePath } from '../host/program-path.ts';
 import { clusterPaths } from '../host/paths.ts';
-import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
-import { runWherry } from '../up/run-wherry.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
+import { runWherry } from '../host/processes/run-wherry.ts';
 import { passesHealthCheck } from './load-balancer.ts';
 
 const demoPort = 8080;

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { allowFirstStart } from '@wherry/store/first-start';
-import { hasHadStore } from '../daemons/control-plane.ts';
-import { writeKubeconfigs } from '../host/kubeconfigs.ts';
+import { hasHadStore } from '../host/control-plane.ts';
+import { writeKubeconfigs } from '../host/kubeconfigs/kubeconfigs.ts';
 import { clusterPaths } from '../host/paths.ts';
 
 /** Folder with one volume for each node, so that no node can read the keys of another one. */

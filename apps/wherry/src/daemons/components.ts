@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { hasKubeletLink } from '../host/kubelet-link.ts';
-import { listAddresses } from '../host/node-addresses.ts';
+import { listAddresses } from '../host/network/node-addresses.ts';
 import { cgroupRootOf, clusterPaths, type ClusterPaths } from '../host/paths.ts';
-import { type ControlPlane, apiserverDataFolder } from './control-plane.ts';
-import { deployFilePath } from './program-path.ts';
+import { type ControlPlane, apiserverDataFolder } from '../host/control-plane.ts';
+import { deployFilePath } from '../host/program-path.ts';
 
 /** Values for the flags of daemons. */
 interface ClusterSettings {

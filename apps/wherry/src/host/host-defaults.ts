@@ -1,6 +1,6 @@
 import { readTextFileSync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { type ConfigurationFile, parseConfiguration } from '../init/configuration-file.ts';
+import { type ConfigurationFile, parseConfiguration } from '../config/configuration-file.ts';
 
 /**
  * Reads the file of --config. An empty path means no file.

@@ -2,10 +2,10 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { hostOfUrl, joinHostPort } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { type ControlPlane, listControlPlanes } from '../daemons/control-plane.ts';
-import { apiPort, type ClusterConfiguration } from '../init/cluster-configuration.ts';
-import type { HostBackup } from '../settings/backup-settings.ts';
-import type { ExtraArg } from '../settings/extra-args.ts';
+import { type ControlPlane, listControlPlanes } from './control-plane.ts';
+import { apiPort, type ClusterConfiguration } from '../config/cluster-configuration.ts';
+import type { HostBackup } from '../config/backup-settings.ts';
+import type { ExtraArg } from '../config/extra-args.ts';
 import type { ClusterPaths } from './paths.ts';
 import { extractionAdvice, readRecord, recordFile, writeRecord } from './record-file.ts';
 

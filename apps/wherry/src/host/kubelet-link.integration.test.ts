@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { hostDaemon } from '../daemons/host-daemons.ts';
-import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { checkKubeletLink, createKubeletLink, removeKubeletLink } from './kubelet-link.ts';
 import { type ClusterPaths, clusterPaths } from './paths.ts';
 import { singleHost } from './single-host.ts';

@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readlinkSync, realpathSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
-import type { Finding } from '../doctor/host-facts.ts';
+import type { Finding } from '../checks/facts/host-facts.ts';
 import type { ClusterPaths } from './paths.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
-import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
-import { familiesOf } from '../init/cluster-ranges.ts';
-import { proxyModeOf } from '../settings/proxy-mode.ts';
+import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
+import { familiesOf } from '../config/cluster-ranges.ts';
+import { proxyModeOf } from '../config/proxy-mode.ts';
 
 /** The package of each program that a node needs, for the package managers of Debian and Ubuntu, Fedora, and Arch. */
 const packageNames = {

@@ -2,12 +2,12 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CliError } from '@wherry/command-line';
-import { countControlPlanes } from '../daemons/control-plane.ts';
-import { defaultClusterConfiguration } from '../init/cluster-configuration.ts';
-import { readUpRuntime, upRuntimePath } from '../runtimes/choose-runtime.ts';
-import { type Settings, settingsOf } from '../settings/settings.ts';
+import { countControlPlanes } from './control-plane.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
+import { readUpRuntime, upRuntimePath } from './choose-runtime.ts';
+import { type Settings, settingsOf } from '../config/settings.ts';
 import { type Host, readHost } from './host.ts';
-import { chooseAddresses } from './node-addresses.ts';
+import { chooseAddresses } from './network/node-addresses.ts';
 import { type ClusterPaths, commandFor, defaultDockerEndpoint } from './paths.ts';
 import { extractionAdvice, readRecord, recordFile, writeRecord } from './record-file.ts';
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { gatherRuntime } from '../doctor/gather-engine.ts';
+import { gatherRuntime } from './gather-engine.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { readFileIfExists } from '../host/proc.ts';
 import type { Progress } from '../host/progress.ts';

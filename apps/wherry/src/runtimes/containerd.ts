@@ -2,11 +2,17 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
-import { findRunningProcess, readLogTail, removePidFile, startProcess, stopProcess } from '../daemons/processes.ts';
-import { gatherRuntime } from '../doctor/gather-engine.ts';
+import {
+  findRunningProcess,
+  readLogTail,
+  removePidFile,
+  startProcess,
+  stopProcess,
+} from '../host/processes/processes.ts';
+import { gatherRuntime } from './gather-engine.ts';
 import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
 import { effectiveCapabilities } from '../host/proc.ts';
-import { protocolAt } from './choose-runtime.ts';
+import { protocolAt } from '../host/choose-runtime.ts';
 
 const readyTimeoutMs = 60_000;
 const sysResource = 1n << 24n;

@@ -1,8 +1,14 @@
 import Docker from 'dockerode';
 import { existsSync } from 'node:fs';
 import { poll, runProgram } from '@wherry/basics';
-import { stopProcess, removePidFile, readLogTail, findRunningProcess, startProcess } from '../daemons/processes.ts';
-import { gatherDockerEngine } from '../doctor/gather-engine.ts';
+import {
+  stopProcess,
+  removePidFile,
+  readLogTail,
+  findRunningProcess,
+  startProcess,
+} from '../host/processes/processes.ts';
+import { gatherDockerEngine } from './gather-engine.ts';
 import { findPackageManager, installHint } from '../host/packages.ts';
 import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 

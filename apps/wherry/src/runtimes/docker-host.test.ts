@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { removeContainers as removeWith } from '../reset/clean-host.ts';
+import { removeContainers as removeWith } from '../life-cycle/remove/clean-host.ts';
 import { buildContainerPrefix, dockerHost } from './docker-host.ts';
 
 const removeContainers = (engine: Docker, paths: ClusterPaths) => removeWith(dockerHost(engine), paths);

@@ -8,9 +8,9 @@ import {
   packagesOf,
 } from '../host/packages.ts';
 import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
-import type { ClusterConfiguration } from '../init/cluster-configuration.ts';
-import { installError } from '../up/requirements.ts';
-import { answeringRuntime, protocolAt } from './choose-runtime.ts';
+import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
+import { installError } from './requirements.ts';
+import { answeringRuntime, protocolAt } from '../host/choose-runtime.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
 

@@ -1,5 +1,5 @@
 import { bool } from '@wherry/command-line';
-import { gatherDockerEngine } from '../doctor/gather-engine.ts';
+import { gatherDockerEngine } from './gather-engine.ts';
 import { changeDockerConfiguration, dockerConfigurationPath as configurationPath } from './docker-configuration.ts';
 
 export const liveRestoreFlag = {

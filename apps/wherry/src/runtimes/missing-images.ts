@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { get, type IncomingMessage } from 'node:http';
-import { protocolAt } from './choose-runtime.ts';
+import { protocolAt } from '../host/choose-runtime.ts';
 
 const timeoutMs = 10_000;
 

@@ -1,4 +1,4 @@
-import { protocolAt } from './choose-runtime.ts';
+import { protocolAt } from '../host/choose-runtime.ts';
 import { dockerClient } from './docker-engine.ts';
 import { dockerHost } from './docker-host.ts';
 import type { HostRuntime } from './host-runtime.ts';

@@ -2,10 +2,10 @@ import { retry } from '@wherry/basics';
 import { readStoredMembers } from '@wherry/store/backup';
 import { clusterService } from '@wherry/store/etcd-proto';
 import { isStoreMissing } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane, controlPlaneAt, listControlPlanes } from '../daemons/control-plane.ts';
-import { EtcdClient } from '../etcd/etcd-client.ts';
-import { type EtcdMember, isMemberStarted } from '../etcd/members.ts';
-import { clusterClientConfig } from '../host/kubeconfigs.ts';
+import { apiserverDataFolder, type ControlPlane, controlPlaneAt, listControlPlanes } from '../host/control-plane.ts';
+import { EtcdClient } from './etcd-client.ts';
+import { type EtcdMember, isMemberStarted } from './members.ts';
+import { clusterClientConfig } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { requireStore } from './missing-store.ts';
 

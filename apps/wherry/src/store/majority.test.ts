@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { clusterPaths } from '../host/paths.ts';
-import type { MemberHealth } from '../status/check-store.ts';
+import type { MemberHealth } from './check-store.ts';
 import { lostMajorityProblem, recoveryRefusal } from './majority.ts';
 
 const paths = clusterPaths();

@@ -1,6 +1,6 @@
 import { hostOfUrl, shellWord } from '@wherry/basics';
 import { type ClusterPaths, commandFor } from '../host/paths.ts';
-import type { MemberHealth } from '../status/check-store.ts';
+import type { MemberHealth } from './check-store.ts';
 
 function answers({ term }: MemberHealth): boolean {
   return term !== undefined;

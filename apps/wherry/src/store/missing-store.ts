@@ -1,7 +1,7 @@
 import { shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { isStoreMissing } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane, hasHadStore } from '../daemons/control-plane.ts';
+import { apiserverDataFolder, type ControlPlane, hasHadStore } from '../host/control-plane.ts';
 import { readHost } from '../host/host.ts';
 import { type ClusterPaths, commandFor } from '../host/paths.ts';
 

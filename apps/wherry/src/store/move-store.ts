@@ -2,10 +2,10 @@ import { cpSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { flushFolderSync } from '@wherry/basics';
 import { containsStore } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane } from '../daemons/control-plane.ts';
+import { apiserverDataFolder, type ControlPlane } from '../host/control-plane.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { mountPoints, realPathOf } from '../reset/mounts.ts';
-import { listEntries, removeFolder } from '../reset/remove-folder.ts';
+import { mountPoints, realPathOf } from '../host/mounts.ts';
+import { listEntries, removeFolder } from '../host/remove-folder.ts';
 
 /** Returns a new path for data that a command keeps instead of deleting it. No command removes such a path. */
 export function keptPath(paths: ClusterPaths, command: string): string {

@@ -1,8 +1,8 @@
 import { CliError } from '@wherry/command-line';
 import { maintenanceService } from '@wherry/store/etcd-proto';
-import { apiserverDataFolder } from '../daemons/control-plane.ts';
-import { verifiedSnapshot } from '../etcd/backup-file.ts';
-import { EtcdClient, type EtcdClientOptions, NoMemberError } from '../etcd/etcd-client.ts';
+import { apiserverDataFolder } from '../host/control-plane.ts';
+import { verifiedSnapshot } from './backup-file.ts';
+import { EtcdClient, type EtcdClientOptions, NoMemberError } from './etcd-client.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { requireStore } from './missing-store.ts';
 

@@ -1,4 +1,4 @@
-import type { HostFacts } from '../doctor/host-facts.ts';
+import type { HostFacts } from '../checks/facts/host-facts.ts';
 
 const gib = 1 << 30;
 

@@ -63,7 +63,7 @@ export const about: Readonly<Record<ComponentKind, About>> = {
     title: 'Wherry',
     purpose: 'Keeps the components running',
     text: 'Wherry on the hosts of the cluster. It asks each API server regularly whether it is alive, and restarts one that hangs. It also reads the addresses of the API servers, and applies the manifests of the cluster’s folder.',
-    source: 'apps/wherry/src/supervisor/liveness-monitor.ts',
+    source: 'apps/wherry/src/daemons/supervisor/liveness-monitor.ts',
   },
   client: {
     title: 'Client',

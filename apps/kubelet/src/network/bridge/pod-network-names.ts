@@ -1,6 +1,6 @@
 /**
  * Names of everything that the pod network creates outside the node's directories. If a flag has changed, the kubelet
- * removes what it no longer needs. `wherry reset` and `wherry down` (apps/wherry/src/reset/clean-host.ts) remove all
+ * removes what it no longer needs. `wherry reset` and `wherry down` (apps/wherry/src/life-cycle/remove/clean-host.ts) remove all
  * of it.
  */
 export const podNetworkNames = {

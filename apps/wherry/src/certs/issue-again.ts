@@ -1,0 +1,68 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { clusterLeaves, etcdLeaves, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
+import { certificatePath } from './find-certificates.ts';
+import { kubeletClientCertificate } from './known-certificates.ts';
+import { requestAsNode, saveCertificate } from './renew-certificates.ts';
+import { apiserverNames, memberNames, servingLeaves } from './certificates.ts';
+import { controlPlanesOf, type Host, isSingleHost } from '../host/host.ts';
+import {
+  certificateUser,
+  clientLeaves,
+  type IdentityName,
+  type KubeconfigUser,
+  writeKubeconfig,
+} from '../host/kubeconfigs/kubeconfigs.ts';
+import { chooseAddresses } from '../host/network/node-addresses.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { apiserverUrls } from '../config/cluster-configuration.ts';
+import { intactKubeconfigs } from './host-kubeconfigs.ts';
+
+/** Issues one certificate of a control plane as at its set-up. `name` and `signer` are paths below the `pki` folder. */
+export async function issuePair(
+  paths: ClusterPaths,
+  recorded: Host,
+  { name, signer }: { name: string; signer: string },
+  now: Date,
+): Promise<void> {
+  // A host of `wherry up` records no address.
+  const host = recorded.nodeIp === '' ? { ...recorded, ...chooseAddresses(recorded.cluster.networking) } : recorded;
+  const options = {
+    ...clusterLeaves(apiserverNames(host)),
+    ...etcdLeaves(memberNames(host)),
+    ...servingLeaves(host),
+    ...clientLeaves(host.nodeName),
+  }[name]!;
+  await writeKeyPair(paths.pki, name, await issue(readPair(paths, signer), { ...options, now }));
+}
+
+export async function issueNodeCertificate(paths: ClusterPaths, host: Host, now: Date): Promise<void> {
+  await saveCertificate(paths, kubeletClientCertificate, await issueClient(paths, host, 'kubelet', now));
+}
+
+/** Writes a kubeconfig with the servers of another one. A control plane that has lost all of them uses its own apiserver. */
+export async function issueKubeconfig(paths: ClusterPaths, host: Host, name: IdentityName, now: Date): Promise<void> {
+  const balancer = host.cluster.controlPlaneEndpoint === undefined ? [] : apiserverUrls(host.cluster, []);
+  const own = [...controlPlanesOf(host).map(({ url }) => url), ...balancer];
+  const nearest = intactKubeconfigs(paths, host)[0]?.servers ?? own;
+  const servers = name === 'admin' && balancer.length > 0 ? balancer : nearest;
+  const ca = readFileSync(join(paths.pki, 'ca.crt'), 'utf8');
+  writeKubeconfig(paths, name, ca, servers, await userOf(paths, host, name, now));
+}
+
+async function userOf(paths: ClusterPaths, host: Host, name: IdentityName, now: Date): Promise<KubeconfigUser> {
+  const hasPair = isSingleHost(host) || (name !== 'kubelet' && name !== 'kube-proxy');
+  if (hasPair) return certificateUser(readPair(paths, `${name}-client`));
+  if (name === 'kube-proxy')
+    return certificateUser(await (host.role === 'worker' ? requestAsNode(paths) : issueClient(paths, host, name, now)));
+  const file = certificatePath(paths, kubeletClientCertificate);
+  return { 'client-certificate': file, 'client-key': file };
+}
+
+function issueClient(paths: ClusterPaths, { nodeName }: Host, name: IdentityName, now: Date): Promise<KeyPair> {
+  return issue(readPair(paths, 'ca'), { ...clientLeaves(nodeName)[`${name}-client`]!, now });
+}
+
+function readPair({ pki }: ClusterPaths, name: string): KeyPair {
+  return { cert: readFileSync(join(pki, `${name}.crt`), 'utf8'), key: readFileSync(join(pki, `${name}.key`), 'utf8') };
+}

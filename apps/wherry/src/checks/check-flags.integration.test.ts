@@ -1,0 +1,53 @@
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { afterAll, expect, test } from 'vitest';
+import { clusterPaths } from '../host/paths.ts';
+import { singleHost } from '../host/single-host.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
+import { type DaemonName, daemonNames } from '../config/extra-args.ts';
+import { checkHostFlags } from './check-flags.ts';
+
+const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-new-host-')));
+afterAll(() => rmSync(paths.home, { recursive: true }));
+
+function check(daemons: readonly DaemonName[], name: string, value: string): Promise<void> {
+  const of = (daemon: DaemonName) => ({ extraArgs: daemons.includes(daemon) ? [{ name, value }] : [] });
+  const cluster = {
+    ...defaultClusterConfiguration(),
+    apiServer: of('apiserver'),
+    controllerManager: of('controller-manager'),
+    scheduler: of('scheduler'),
+    proxy: of('kube-proxy'),
+  };
+  return checkHostFlags(paths, singleHost(1, { cluster, kubeletExtraArgs: of('kubelet').extraArgs }, '127.0.0.1'));
+}
+
+test('all daemons accept valid flags on a host that has no certificates yet', async () => {
+  await check(daemonNames, 'v', '2');
+  expect(readdirSync(paths.home)).toEqual([]);
+}, 180_000);
+
+test.each<[DaemonName, string, string, string]>([
+  ['apiserver', 'enable-admission-plugins', 'Other', 'enable-admission-plugins plugin "Other" is unknown'],
+  [
+    'apiserver',
+    'audit-log-path',
+    'a.log',
+    `--audit-log-path: a.log must be an absolute path, such as ${resolve('a.log')}`,
+  ],
+  ['controller-manager', 'controllers', 'other', '"other" is not in the list of known controllers'],
+  [
+    'scheduler',
+    'leader-elekt',
+    'true',
+    'unknown flag --leader-elekt; "wherry settings flags scheduler" lists all flags',
+  ],
+  ['scheduler', 'leader-elect-retry-period', '1h', 'renewDeadline must be greater'],
+  ['scheduler', 'config', '/missing.yaml', '--config: /missing.yaml does not exist on this host'],
+  ['kubelet', 'config', 'package.json', '--config: package.json must be an absolute path'],
+  ['kubelet', 'register-with-taints', 'a', 'invalid taint spec'],
+  ['kube-proxy', 'nodeport-addresses', 'a', 'invalid CIDR address'],
+])('a new host refuses %s.%s=%s', { timeout: 180_000 }, async (daemon, name, value, message) => {
+  await expect(check([daemon], name, value)).rejects.toThrow(`${daemon}: ${message}`);
+});

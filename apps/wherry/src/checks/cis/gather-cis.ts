@@ -1,0 +1,115 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import {
+  clusterRoleBindings,
+  clusterRoles,
+  networkPolicies,
+  type Pod,
+  pods,
+  roleBindings,
+  roles,
+  secrets,
+} from '@wherry/api';
+import { readTextFileSync } from '@wherry/basics';
+import { loadKubeconfig, RestClient } from '@wherry/client';
+import { parse } from 'yaml';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { findRunningDaemons, type RunningDaemon } from '../../host/processes/running-daemons.ts';
+import type { DaemonName } from '../../config/extra-args.ts';
+import type { AuditPolicy, CisFacts, ClusterObjects, DaemonFacts, EncryptionConfiguration } from './facts.ts';
+import { gatherCisFiles } from './gather-files.ts';
+
+/** Namespaces of the cluster itself. */
+const systemNamespaces = ['kube-system', 'kube-public', 'kube-node-lease'];
+
+export async function gatherCisFacts(paths: ClusterPaths): Promise<CisFacts> {
+  const daemons = findRunningDaemons(paths).map(daemonFacts);
+  const apiserver = daemons.find(({ name }) => name === 'apiserver');
+  const kubelet = daemons.find(({ name }) => name === 'kubelet');
+  const fileOf = (flag: string): unknown => readYaml(apiserver?.flags.get(flag));
+  // Only control planes have the administrator's kubeconfig.
+  const isAdmin = existsSync(paths.adminKubeconfig);
+  await using client = isAdmin ? new RestClient(loadKubeconfig({ path: paths.adminKubeconfig }).config) : undefined;
+  return {
+    daemons,
+    hostname: hostname().toLowerCase(),
+    files: gatherCisFiles(paths, daemons),
+    kubelet:
+      client === undefined || kubelet === undefined ? undefined : await readKubeletConfiguration(client, kubelet),
+    storeHasOwnCa: hasOwnCa(apiserver),
+    auditPolicy: fileOf('audit-policy-file') as AuditPolicy | undefined,
+    encryption: fileOf('encryption-provider-config') as EncryptionConfiguration | undefined,
+    authentication: fileOf('authentication-config') as CisFacts['authentication'],
+    authorization: fileOf('authorization-config') as CisFacts['authorization'],
+    objects: client === undefined ? undefined : await readObjects(client),
+  };
+}
+
+/** Reads the flags of a daemon from its command line and the file of --config. */
+function daemonFacts({ app, command }: RunningDaemon): DaemonFacts {
+  const flags = parseDaemonFlags(command);
+  const file = readYaml(flags.get('config'));
+  const fromFile = Object.entries(typeof file === 'object' && file !== null && !('kind' in file) ? file : {}).map(
+    ([key, value]): [string, string] => [
+      key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`),
+      String(value as string | number | boolean),
+    ],
+  );
+  return { name: app as DaemonName, flags: new Map([...fromFile, ...flags]) };
+}
+
+/**
+ * Parses `--name=value`, `--name value` and `--name`, which means true. Values of repeated flags are joined by commas.
+ */
+export function parseDaemonFlags(args: readonly string[]): Map<string, string> {
+  const flags = new Map<string, string>();
+  for (const [index, arg] of args.entries()) {
+    const [, name, value] = /^--([^=]+)(?:=([^]*))?$/.exec(arg) ?? [];
+    if (name === undefined) continue;
+    const next = args[index + 1];
+    const given = value ?? (next === undefined || next.startsWith('--') ? 'true' : next);
+    const earlier = flags.get(name);
+    flags.set(name, earlier === undefined ? given : `${earlier},${given}`);
+  }
+  return flags;
+}
+
+function readYaml(path: string | undefined): unknown {
+  return path === undefined || path === '' ? undefined : parse(readTextFileSync(path));
+}
+
+function hasOwnCa(apiserver: DaemonFacts | undefined): boolean {
+  const [store, clients] = ['etcd-server-trusted-ca-file', 'client-ca-file'].map((flag) => {
+    const path = apiserver?.flags.get(flag);
+    return path === undefined ? undefined : readFileSync(path, 'utf8').trim();
+  });
+  return store !== undefined && store !== clients;
+}
+
+async function readKubeletConfiguration(client: RestClient, { flags }: DaemonFacts): Promise<CisFacts['kubelet']> {
+  const node = flags.get('hostname-override') ?? hostname().toLowerCase();
+  const path = `/api/v1/nodes/${node}/proxy/configz`;
+  return (await client.request<{ kubeletconfig: Record<string, unknown> }>({ method: 'GET', path })).kubeletconfig;
+}
+
+async function readObjects(client: RestClient): Promise<ClusterObjects> {
+  const [clusterRoleList, roleList, clusterBindings, bindings, allPods, policies, tokens] = await Promise.all([
+    client.resource(clusterRoles).list(),
+    client.resource(roles).list(),
+    client.resource(clusterRoleBindings).list(),
+    client.resource(roleBindings).list(),
+    client.resource(pods).list({ fieldSelector: 'status.phase!=Succeeded,status.phase!=Failed' }),
+    client.resource(networkPolicies).list(),
+    client.resource(secrets).list({ fieldSelector: 'type=kubernetes.io/service-account-token' }),
+  ]);
+  const isUsers = ({ metadata }: Pod): boolean => !systemNamespaces.includes(metadata.namespace ?? '');
+  return {
+    clusterRoles: clusterRoleList.items,
+    roles: roleList.items,
+    clusterRoleBindings: clusterBindings.items,
+    roleBindings: bindings.items,
+    pods: allPods.items.filter(isUsers),
+    networkPolicies: policies.items,
+    tokenSecrets: tokens.items,
+  };
+}

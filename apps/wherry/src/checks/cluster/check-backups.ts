@@ -1,0 +1,86 @@
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseDuration, shellWord } from '@wherry/basics';
+import { backupErrorFileName } from '@wherry/store/backup-files';
+import { type BackupSchedule, findScheduledBackups, scheduleOf } from '../../store/backups/schedule.ts';
+import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { readFileIfExists } from '../../host/proc.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+
+/** Time for which a backup may be late, for example because the store is large. */
+const graceMs = 600_000;
+
+export interface BackupHealth {
+  member: string;
+  directory: string;
+  /** Whether the backups are complete files of `wherry backup`. */
+  hasKeys: boolean;
+  count: number;
+  /** Time of the latest backup. */
+  latest?: Date | undefined;
+  sizeBytes?: number | undefined;
+  problem?: string | undefined;
+  /** A warning that does not count as a problem. */
+  note?: string | undefined;
+}
+
+type Schedule = Omit<BackupSchedule, 'retention'> & Pick<BackupHealth, 'hasKeys'> & Pick<DaemonState, 'startedAt'>;
+
+/** Checks the scheduled backups of this host. The list is empty if none are configured. */
+export async function checkBackups(
+  paths: ClusterPaths,
+  services: Pick<DaemonManager, 'list'>,
+  now: Date,
+): Promise<BackupHealth[]> {
+  const daemons = await services.list();
+  const host = findCompleteHost(paths);
+  const complete = host && scheduleOf(paths, host);
+  const schedules = daemons.flatMap((daemon) => scheduleInFlags(daemon) ?? []);
+  if (complete !== undefined) schedules.unshift({ ...complete, hasKeys: true, startedAt: daemons[0]?.startedAt });
+  const results = await Promise.all(schedules.map((schedule) => checkSchedule(schedule, now)));
+  const remedy = complete ? '' : ` To add them, run: ${commandFor(paths, 'settings set backup.keys=true')}`;
+  const noteFor = ({ directory }: BackupHealth): string =>
+    `The backups in ${shellWord(directory)} have no keys, so they cannot replace a lost host.${remedy}`;
+  return results.map((result) => (result.hasKeys ? result : { ...result, note: noteFor(result) }));
+}
+
+function scheduleInFlags({ command, startedAt }: DaemonState): Schedule | undefined {
+  const flag = (name: string): string | undefined =>
+    command.findLast((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3);
+  const intervalMs = parseDuration(flag('backup-interval') ?? '0') ?? 0;
+  const [member, directory] = [flag('etcd-name'), flag('backup-dir')];
+  if (intervalMs === 0 || member === undefined || directory === undefined) return undefined;
+  return { member, directory, intervalMs, startedAt, hasKeys: false };
+}
+
+async function checkSchedule(schedule: Schedule, now: Date): Promise<BackupHealth> {
+  const { member, directory, intervalMs, startedAt, hasKeys } = schedule;
+  const backups = await findScheduledBackups(directory, member, hasKeys);
+  const [latest] = backups;
+  const error = readFileIfExists(join(directory, backupErrorFileName(member)))?.trim();
+  const times = { latestMs: latest?.atMs, startedMs: startedAt?.getTime(), intervalMs, nowMs: now.getTime() };
+  return {
+    member,
+    directory,
+    hasKeys,
+    count: backups.length,
+    ...(latest === undefined
+      ? {}
+      : { latest: new Date(latest.atMs), sizeBytes: statSync(join(directory, latest.name)).size }),
+    problem: error === undefined ? lateBackupProblem(times) : `the last backup failed: ${error}`,
+  };
+}
+
+/** Returns an error if a backup is overdue. The time in which the apiserver was stopped does not count. */
+export function lateBackupProblem(times: {
+  latestMs: number | undefined;
+  startedMs: number | undefined;
+  intervalMs: number;
+  nowMs: number;
+}): string | undefined {
+  const { latestMs, startedMs, intervalMs, nowMs } = times;
+  const sinceMs = Math.max(latestMs ?? 0, startedMs ?? nowMs);
+  if (nowMs - sinceMs <= intervalMs + graceMs) return undefined;
+  return `no backup since ${new Date(sinceMs).toISOString()}, but one is due every ${Math.round(intervalMs / 60_000)} minutes`;
+}

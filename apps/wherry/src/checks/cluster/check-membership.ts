@@ -1,0 +1,68 @@
+import type { Node } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
+import { RestClient } from '@wherry/client';
+import { checkCertificates } from '../../certs/check-certificates.ts';
+import { findCertificates } from '../../certs/find-certificates.ts';
+import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { apiRemedy } from '../../host/kubeconfigs/api-problem.ts';
+import { checkFiles } from '../files/repair-files.ts';
+import type { Host } from '../../host/host.ts';
+import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { findLostImages } from '../lost-parts.ts';
+import { checkIdentity } from './check-identity.ts';
+import { checkClusterDns, checkOtherNodes, checkOtherPods } from './check-network.ts';
+import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
+import { finding } from '../../host/finding.ts';
+import type { Finding } from '../facts/host-facts.ts';
+
+const timeoutMs = 4_000;
+
+/** Runs the checks that `doctor` and `status` share, on a host that belongs to a cluster. They need root. */
+export async function checkMembership(paths: ClusterPaths, host: Host, now: Date): Promise<Finding[]> {
+  const groups = await Promise.all([
+    orUnchecked('files', async () => checkFiles(paths, host)),
+    orUnchecked('certificates', async () => checkCertificates(findCertificates(paths), now)),
+    orUnchecked('ranges', async () =>
+      checkRanges(host.cluster, await gatherRoutes(familiesOf(host.cluster.networking))),
+    ),
+    orUnchecked('images', () => checkImages(paths, host)),
+    orUnchecked('network', () => checkAmongNodes(paths, host)),
+  ]);
+  const problem = `the move from ${host.movedFrom} to ${host.nodeIp} is not complete`;
+  const move = { check: 'address', ok: false, fatal: true, problem, remedy: 'run "wherry move"' };
+  return [...(host.movedFrom === undefined ? [] : [move]), ...groups.flat()];
+}
+
+async function checkImages(paths: ClusterPaths, host: Host): Promise<Finding[]> {
+  const lost = await findLostImages(paths, host);
+  if (lost === undefined) return [];
+  const problem = `missing on this host, so their pods cannot start here: ${lost.join(', ')}`;
+  const remedy = ['wherry', ...wherryCommandLine(paths, 'maintain').slice(2)].map(shellWord).join(' ');
+  return [finding('images', lost.length === 0, { found: 'those of all add-ons', problem, remedy })];
+}
+
+async function checkAmongNodes(paths: ClusterPaths, host: Host): Promise<Finding[]> {
+  const config = clusterClientConfig(paths);
+  if (config === undefined) throw new Error('this host has no kubeconfig');
+  await using client = new RestClient(config);
+  const { items } = await client.request<{ items: Node[] }>({ method: 'GET', path: '/api/v1/nodes', timeoutMs });
+  const groups = await Promise.all([
+    checkOtherNodes(host, items),
+    orUnchecked('traffic to pods', () => checkOtherPods(paths, host, items)),
+    checkClusterDns(host, client),
+  ]);
+  return [...checkIdentity(host, items), ...groups.flat()];
+}
+
+/** A check that cannot run is reported as such, and does not hide the others. */
+async function orUnchecked(check: string, run: () => Promise<Finding[]>): Promise<Finding[]> {
+  try {
+    return await run();
+  } catch (error) {
+    const problem = `not checked: ${(error as Error).message}`;
+    const remedy = `${apiRemedy}; if a control plane has a new address, run "wherry join ADDRESS" on each worker`;
+    return [{ check, ok: false, fatal: false, problem, remedy: check === 'network' ? remedy : 'repair the cause' }];
+  }
+}

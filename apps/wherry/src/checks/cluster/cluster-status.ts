@@ -1,0 +1,137 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { RestClient } from '@wherry/client';
+import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
+import { etcdClientUrls } from '../../host/control-plane.ts';
+import { checkLateLink } from '../host/check-link.ts';
+import { checkMembership } from './check-membership.ts';
+import { checkFirewall } from '../host/check-firewall.ts';
+import type { Finding } from '../facts/host-facts.ts';
+import { hasAddress } from '../../host/network/host-address.ts';
+import { isSingleHost, readHost, knownStoreEndpoints } from '../../host/host.ts';
+import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { listAddresses } from '../../host/network/node-addresses.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { missingStoreProblem } from '../../store/missing-store.ts';
+import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
+import { type BackupHealth, checkBackups } from './check-backups.ts';
+import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
+import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
+import { checkStore, type MemberHealth } from '../../store/check-store.ts';
+import { explainOutage } from './explain-outage.ts';
+
+/** Results for one part of the cluster, or the reason why there are none. */
+export type StatusSection<T> = { items: T[]; problem?: undefined } | { items: undefined; problem: string };
+
+export interface ClusterStatus {
+  at: Date;
+  services: StatusSection<DaemonHealth>;
+  apiservers: StatusSection<ApiserverHealth>;
+  store: StatusSection<MemberHealth>;
+  leaders: StatusSection<LeaderHealth>;
+  nodes: StatusSection<NodeHealth>;
+  /** Scheduled backups of this host. */
+  backups: StatusSection<BackupHealth>;
+  /** Certificates, address and network of this host. */
+  checks: StatusSection<Finding>;
+  /** Why the cluster or the store of this host does not work, and the ways out. */
+  outage?: string | undefined;
+}
+
+/** Checks all parts of the cluster in parallel. Time limits ensure that a failed part does not hide the others. */
+export async function clusterStatus(
+  paths: ClusterPaths,
+  services: Pick<DaemonManager, 'list'>,
+): Promise<ClusterStatus> {
+  const at = new Date();
+  const access = clusterClientConfig(paths);
+  if (access === undefined) {
+    const noCluster: StatusSection<never> = { items: undefined, problem: 'this host does not belong to a cluster' };
+    return {
+      at,
+      services: await toSection(checkDaemons(services)),
+      apiservers: noCluster,
+      store: noCluster,
+      leaders: noCluster,
+      nodes: noCluster,
+      backups: { items: [] },
+      checks: { items: [] },
+    };
+  }
+  await using client = new RestClient(access);
+  const [local, apiservers, firstTry, leaders, nodes, backups, checks] = await Promise.all([
+    toSection(checkDaemons(services)),
+    toSection(checkApiservers(access)),
+    toSection(checkHostStore(paths)),
+    toSection(checkLeaders(client, at)),
+    toSection(checkNodes(client, at)),
+    toSection(checkBackups(paths, services, at)),
+    toSection(checkThisHost(paths, at)),
+  ]);
+  // On a busy host, the other checks can delay the connection to a member that runs.
+  const hasMember = local.items?.some(({ name, state }) => name === 'apiserver' && state === 'running') === true;
+  const store = firstTry.items === undefined && hasMember ? await toSection(checkHostStore(paths)) : firstTry;
+  const isServed = apiservers.items?.some(({ ready }) => ready) === true;
+  const outage = missingStoreProblem(paths) ?? (isServed ? undefined : explainOutage(paths, store.items));
+  return { at, services: local, apiservers, store, leaders, nodes, backups, checks, outage };
+}
+
+async function checkThisHost(paths: ClusterPaths, now: Date): Promise<Finding[]> {
+  const host = findCompleteHost(paths);
+  if (host === undefined) return [];
+  const findings = await checkMembership(paths, host, now);
+  if (isSingleHost(host)) return findings;
+  const gone = listAddresses(host)
+    .filter((address) => !hasAddress(address))
+    .map(async (address) => {
+      const problem = `${address} is no longer an address of this host`;
+      return (
+        (await checkLateLink(address)) ?? {
+          check: 'address',
+          ok: false,
+          fatal: true,
+          problem,
+          remedy: 'run "wherry move"',
+        }
+      );
+    });
+  return [...(await Promise.all(gone)), ...findings, ...(await checkFirewall(host))];
+}
+
+async function checkHostStore(paths: ClusterPaths): Promise<MemberHealth[]> {
+  if (!existsSync(join(paths.pki, 'etcd/healthcheck-client.key')))
+    throw new Error('the store can only be queried on a control plane, which has the certificates for it');
+  const host = readHost(paths);
+  return await checkStore(paths.pki, host === undefined ? etcdClientUrls : knownStoreEndpoints(host));
+}
+
+async function toSection<T>(items: Promise<T[]>): Promise<StatusSection<T>> {
+  try {
+    return { items: await items };
+  } catch (error) {
+    return { items: undefined, problem: (error as Error).message };
+  }
+}
+
+/** Returns one line for each problem in the status. */
+export function statusProblems(status: ClusterStatus): string[] {
+  const { services, apiservers, store, leaders, nodes, backups, checks, outage } = status;
+  return [
+    ...(services.items ?? []).flatMap(({ name, healthy, problem }) =>
+      healthy ? [] : [`${name} on this host: ${problem}`],
+    ),
+    ...(apiservers.items ?? []).flatMap(({ server, ready, problem }) => (ready ? [] : [`${server}: ${problem}`])),
+    ...(store.items ?? []).flatMap(({ name, id, problem }) =>
+      problem === undefined ? [] : [`member ${name || id}: ${problem}`],
+    ),
+    ...(store.items !== undefined && store.items.every(({ leader }) => leader !== true)
+      ? ['the store has no leader']
+      : []),
+    ...(leaders.items ?? []).flatMap(({ name, expired }) => (expired ? [`no ${name} is the leader`] : [])),
+    ...(nodes.items ?? []).flatMap(({ name, ready, problem }) => (ready ? [] : [`node ${name}: ${problem}`])),
+    ...(backups.items ?? []).flatMap(({ problem }) => (problem === undefined ? [] : [`backups: ${problem}`])),
+    ...(checks.items ?? []).flatMap(({ check, ok, fatal, problem }) => (ok || !fatal ? [] : [`${check}: ${problem}`])),
+    ...(outage === undefined ? [] : [outage]),
+  ];
+}

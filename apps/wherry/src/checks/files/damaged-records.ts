@@ -1,0 +1,76 @@
+import { existsSync, statSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { serviceFileFor, serviceRecord, writeServiceFile, readServiceFiles } from '../../daemons/service-files.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { type Host, hostRecordPath, isSingleHost } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { readJsonFile, readRecord, type RecordFile, recordFile, writeRecordText } from '../../host/record-file.ts';
+import { upSettingsPath } from '../../host/single-host.ts';
+import { upRuntimePath } from '../../host/choose-runtime.ts';
+import { type DaemonName, filesInFlags } from '../../config/extra-args.ts';
+import { extraArgsOf } from '../../config/settings.ts';
+import type { Damage } from '../../host/damage.ts';
+import { copyRemedy } from '../../certs/lost-keys.ts';
+
+/** Whether the state folder is the one that was set up. Nothing is rebuilt in a mount point without its disk. */
+export function hasStateFolder({ state }: ClusterPaths): boolean {
+  return ['sysctls-before.json', 'runtime.json', 'services/kubelet.json'].some((name) => existsSync(join(state, name)));
+}
+
+/** Returns the damaged records that have an intact copy. */
+export function findDamagedRecords(paths: ClusterPaths, host: Host): Damage[] {
+  return recordsOf(paths, host).flatMap(({ path, copyPath }): Damage[] => {
+    const { problem } = readJsonFile(path);
+    if (problem === undefined || readJsonFile(copyPath).problem !== undefined) return [];
+    return [{ files: [path], problem, rebuild: () => copyRecord(copyPath, path) }];
+  });
+}
+
+/** Returns the records that differ from their copies, because the owner or an older version has written them. */
+export function findOutdatedCopies(paths: ClusterPaths, host: Host): RecordFile[] {
+  return (hasStateFolder(paths) ? recordsOf(paths, host) : []).filter(({ path, copyPath }) => {
+    const { text } = readJsonFile(path);
+    return text !== undefined && text !== readJsonFile(copyPath).text;
+  });
+}
+
+export function copyRecord(from: string, to: string): void {
+  const { text } = readJsonFile(from);
+  if (text !== undefined) writeRecordText(to, text, statSync(from).mode & 0o777);
+}
+
+/** Returns the service files that have no copy either, and are made from the record of the host again. */
+export function findLostServices(paths: ClusterPaths, host: Host): Damage[] {
+  if (isSingleHost(host) || !hasStateFolder(paths)) return [];
+  return hostDaemons(paths, host).flatMap((component): Damage[] => {
+    const record = serviceRecord(paths, component.name);
+    const { problem } = readRecord(record);
+    const rebuild = (): void => {
+      // A host that its owner has stopped stays stopped.
+      const others = readServiceFiles(paths);
+      const wanted = others.length === 0 || others.some((other) => other.wanted);
+      writeServiceFile(paths, { ...serviceFileFor(component, undefined), wanted });
+    };
+    return problem === undefined ? [] : [{ files: [record.path], problem, rebuild }];
+  });
+}
+
+/** Returns the lost files of the owner that settings name, such as the keys of encryption. Daemons check their content. */
+export function findLostSettingsFiles(paths: ClusterPaths, host: Host): Damage[] {
+  const extraArgs = extraArgsOf(host, paths);
+  const programs = new Set(hostDaemons(paths, host).map(({ app, name }) => (app ?? name) as DaemonName));
+  return filesInFlags([...programs].flatMap((program) => extraArgs[program] ?? [])).flatMap(({ name, path }) => {
+    const size = statSync(path, { throwIfNoEntry: false })?.size;
+    // Other files, such as a list of tokens, may be empty.
+    if (size !== undefined && (size > 0 || name !== 'encryption-provider-config')) return [];
+    const problem = `${path}, the file of --${name}, is ${size === undefined ? 'missing' : 'empty'}`;
+    const remedy = host.role === 'worker' ? 'write the file again' : copyRemedy(paths, [{ path: resolve(path) }]);
+    return [{ files: [path], problem, remedy }];
+  });
+}
+
+function recordsOf(paths: ClusterPaths, host: Host): RecordFile[] {
+  if (isSingleHost(host)) return [upSettingsPath(paths), upRuntimePath(paths)].map((path) => recordFile(paths, path));
+  const services = hostDaemons(paths, host).map(({ name }) => serviceRecord(paths, name));
+  return [recordFile(paths, hostRecordPath(paths)), ...services];
+}

@@ -1,0 +1,74 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { usualPluginFolders } from '@wherry/cni';
+import type { CriProperties } from '@wherry/cri';
+import { findPackageManager, installHint } from '../../host/packages.ts';
+import type { PodNetworkBackend } from '../../config/cluster-configuration.ts';
+import type { Finding, HostFacts, RuntimeFacts } from '../facts/host-facts.ts';
+
+const configuration = '/etc/containerd/config.toml';
+const addOnFolder = '/opt/cni/bin';
+
+/** Checks a runtime that implements the Container Runtime Interface. */
+export function checkCri(
+  { name, version, cgroupDriver, containerd }: CriProperties,
+  { programs, packageManager }: HostFacts,
+  canLowerOomScores: boolean,
+): Finding {
+  const failure = (problem: string, remedy: string): Finding => ({
+    check: name,
+    ok: false,
+    fatal: true,
+    problem,
+    remedy,
+  });
+  if (containerd !== undefined && programs['ctr'] !== true)
+    return failure(
+      'ctr is not on PATH: the images of add-ons cannot be loaded',
+      installHint('containerd', packageManager),
+    );
+  if (containerd?.restrictsOomScores === false && !canLowerOomScores)
+    return failure(
+      'containerd lowers the OOM score of sandboxes, which fails without CAP_SYS_RESOURCE',
+      `set restrict_oom_score_adj = true for the CRI plugin in ${configuration}, and restart containerd`,
+    );
+  return {
+    check: name,
+    ok: true,
+    fatal: true,
+    found: `${version}, CRI v1, cgroup driver ${cgroupDriver ?? 'unknown'}`,
+  };
+}
+
+/** Checks that the runtime finds the CNI plugins that the pod network needs. Docker needs none for the built-in one. */
+export function checkCniPlugins(
+  runtime: RuntimeFacts,
+  backend: PodNetworkBackend,
+  exists: (path: string) => boolean = existsSync,
+): Finding[] {
+  const isCri = 'cri' in runtime;
+  if (!runtime.answers || (!isCri && backend !== 'none')) return [];
+  const check = 'CNI plugins';
+  const folders = (isCri && runtime.cri.containerd?.cniPluginFolders) || usualPluginFolders;
+  const setFolder = (folder: string): string =>
+    `set bin_dir = "${folder}" for CNI in ${configuration}, and restart containerd`;
+  const hasPlugin = (folder: string, name = 'bridge'): boolean => exists(join(folder, name));
+  const missing = ['bridge', 'host-local', 'loopback'].filter(
+    (name) => !folders.some((folder) => hasPlugin(folder, name)),
+  );
+  if (backend === 'none' && !folders.includes(addOnFolder)) {
+    const problem = `containerd looks for plugins in ${folders.join(', ')}, but Flannel and Calico install theirs in ${addOnFolder}`;
+    const remedy = `copy the plugins to ${addOnFolder}, ${setFolder(addOnFolder)}`;
+    return [{ check, ok: false, fatal: false, problem, remedy }];
+  }
+  if (missing.length === 0)
+    return [{ check, ok: true, fatal: true, found: `in ${folders.filter((folder) => hasPlugin(folder)).join(', ')}` }];
+  const elsewhere = usualPluginFolders.find((folder) => !folders.includes(folder) && hasPlugin(folder));
+  const effect = backend === 'none' ? 'Flannel needs them' : 'pods cannot be connected';
+  const problem = `${folders.join(', ')} lacks the plugins ${missing.join(', ')}: ${effect}`;
+  const remedy =
+    elsewhere === undefined
+      ? installHint('CNI plugins', findPackageManager())
+      : `copy them from ${elsewhere}, or ${setFolder(elsewhere)}`;
+  return [{ check, ok: false, fatal: backend !== 'none', problem, remedy }];
+}

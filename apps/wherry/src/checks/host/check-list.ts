@@ -1,0 +1,48 @@
+import type { Host } from '../../host/host.ts';
+import type { NodeAddresses } from '../../host/network/node-addresses.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { checkCniPlugins } from './check-cri.ts';
+import { checkFirewall } from './check-firewall.ts';
+import { checkLateLink } from './check-link.ts';
+import { checkRanges, gatherRoutes } from './check-ranges.ts';
+import { checkResolver } from './check-resolver.ts';
+import { evaluateHost } from './evaluate-host.ts';
+import { asWarning } from '../../host/finding.ts';
+import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
+import type { Finding, RuntimeFacts } from '../facts/host-facts.ts';
+import { checkNetworkSupport } from './network-support.ts';
+
+// The checks of `doctor`, `up`, `init`, `join` and `restore`. They are in two parts, because `join` learns the
+// configuration of the cluster late.
+
+/** Runs the checks that do not depend on the configuration of the cluster. */
+export async function checkMachine(
+  query: HostQuery & Pick<Host, 'role' | 'kubeletExtraArgs'>,
+): Promise<{ findings: Finding[]; engine: RuntimeFacts }> {
+  const facts = await gatherHost(query);
+  const late = await checkLateLink(query.nodeIp);
+  const findings = evaluateHost(facts, query.role).map((one) => (one.check === late?.check ? late : one));
+  // Only root can read the settings of the kubelet, which may name another resolver.
+  if (facts.root)
+    findings.push(...(await checkResolver(query.nodeIp, query.kubeletExtraArgs).catch(unreadableResolver)));
+  return { findings, engine: facts.engine };
+}
+
+/** Runs the checks that depend on the ranges, the proxy mode and the pod network of the cluster. */
+export async function checkMachineForCluster(
+  host: NodeAddresses & Pick<Host, 'role' | 'cluster' | 'localControlPlanes'>,
+  engine: RuntimeFacts,
+): Promise<Finding[]> {
+  const { cluster } = host;
+  return [
+    ...(await checkNetworkSupport(cluster)),
+    ...checkCniPlugins(engine, cluster.podNetwork.backend),
+    // A VPN comes and goes, and released versions set up hosts with such routes.
+    ...checkRanges(cluster, await gatherRoutes(familiesOf(cluster.networking))).map(asWarning),
+    ...(await checkFirewall(host)),
+  ];
+}
+
+function unreadableResolver({ message }: Error): Finding[] {
+  return [{ check: 'resolver', ok: false, fatal: false, problem: message, remedy: 'repair the file' }];
+}

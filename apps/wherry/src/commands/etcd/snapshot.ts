@@ -1,0 +1,126 @@
+import { createReadStream, statSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { resolve, dirname } from 'node:path';
+import { CliError, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
+import { isBackupFile } from '../../store/backups/backup-head.ts';
+import { controlPlaneAt } from '../../host/control-plane.ts';
+import { hostControlPlane, readHost } from '../../host/host.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { readStore } from '../../store/read-store.ts';
+import { writePrivateFile } from '../../store/backup-file.ts';
+import { etcdConnectionFlags } from '../../store/etcd-client.ts';
+import { requireArguments } from '../../store/members.ts';
+import { outputFlags, formatBytes, formatMemberId, printTable } from '../../store/output.ts';
+
+const saveCommand = defineCommand({
+  name: 'save',
+  summary: 'Save a backup of the store to a file',
+  usage: 'FILE [flags]',
+  flags: etcdConnectionFlags,
+  run: async (invocation) => {
+    const [file] = requireArguments(invocation, ['snapshot file']);
+    const bytes = await writePrivateFile(resolve(invocation.io.cwd, file), readStore(invocation.flags));
+    invocation.out(`Snapshot saved at ${file} (${formatBytes(bytes)})\n`);
+  },
+});
+
+const statusCommand = defineCommand({
+  name: 'status',
+  summary: 'Verify a backup file and show its revision, number of keys and size',
+  usage: 'FILE [flags]',
+  flags: outputFlags,
+  run: async (invocation) => {
+    const [file] = requireArguments(invocation, ['snapshot file']);
+    const { snapshotStatus } = await import('@wherry/store/backup');
+    const read = await withCliErrors(openSnapshot(resolve(invocation.io.cwd, file)));
+    const found = await withCliErrors(snapshotStatus(read()));
+    const hash = found.hash.toString(16);
+    printTable(invocation, {
+      columns: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'],
+      rows: [[hash, String(found.revision), String(found.totalKeys), formatBytes(found.totalSizeBytes)]],
+      json: {
+        ...found,
+        hash,
+        clusterId: formatMemberId(found.clusterId),
+        members: found.members.map(({ name }) => name),
+      },
+    });
+  },
+});
+
+const restoreCommand = defineCommand({
+  name: 'restore',
+  summary: 'Restore a backup to the data directory of a new member',
+  usage: 'FILE --data-dir=DIR [flags]',
+  description: `Restore a backup to the data directory of a member of a new store. The file is from "wherry backup", from
+"wherry etcd snapshot save", or a scheduled backup.
+
+Stop all members of the old store first. If the new store has several members, run this command for each of them with the
+same backup file and the same --initial-cluster, and start the apiservers with this --initial-cluster as well.`,
+  flags: {
+    'data-dir': string('Directory to create for the restored data; use it as --data-dir of the apiserver'),
+    'initial-cluster': list('All members of the new store, as name=peerURL,... (default: this host alone)'),
+    'initial-cluster-token': string(
+      'Unique name of the new store, so that members of different clusters never mix',
+      'wherry',
+    ),
+  },
+  run: async (invocation) => {
+    const [file] = requireArguments(invocation, ['snapshot file']);
+    const { flags, io } = invocation;
+    if (flags['data-dir'] === '') throw new UsageError('--data-dir is required');
+    const { restoreStore } = await import('@wherry/store/backup');
+    const path = resolve(io.cwd, flags['data-dir']);
+    const initialCluster =
+      flags['initial-cluster'].length > 0 ? parseInitialCluster(flags['initial-cluster']) : thisHostAlone(path);
+    const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
+    const read = await withCliErrors(openSnapshot(resolve(io.cwd, file)));
+    const { revision, totalKeys } = await withCliErrors(restoreStore(read, options));
+    invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
+  },
+});
+
+/** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
+export async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
+  // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
+  if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
+  await verifyBackup(path);
+  return () => readStoreSnapshot(path);
+}
+
+/** Returns the member of this host. With --home, the data directory is HOME/state/apiserver. */
+function thisHostAlone(dataDirectory: string): Record<string, string[]> {
+  const custom = clusterPaths(resolve(dataDirectory, '../..'));
+  const host = readHost(custom.state === dirname(dataDirectory) ? custom : clusterPaths());
+  const { member, peerUrl } = host === undefined ? controlPlaneAt(0, hostname().toLowerCase()) : hostControlPlane(host);
+  return { [member]: [peerUrl] };
+}
+
+/** @throws {UsageError} if an entry is not `name=URL` */
+function parseInitialCluster(texts: readonly string[]): Record<string, string[]> {
+  const members: Record<string, string[]> = {};
+  for (const text of texts) {
+    const [, name = '', url = ''] = /^([^=]+)=(.*)$/.exec(text) ?? [];
+    if (!URL.canParse(url)) throw new UsageError(`--initial-cluster: ${text} is not name=URL`);
+    (members[name] ??= []).push(new URL(url).origin);
+  }
+  return members;
+}
+
+/** Converts errors of the store to command-line errors, which are printed without a stack trace. */
+async function withCliErrors<T>(work: Promise<T>): Promise<T> {
+  try {
+    return await work;
+  } catch (error) {
+    throw new CliError((error as Error).message);
+  }
+}
+
+export const snapshotCommand: CommandSpec = {
+  name: 'snapshot',
+  summary: 'Save, verify and restore backups of the store',
+  usage: 'SUBCOMMAND',
+  flags: {},
+  subcommands: [saveCommand, restoreCommand, statusCommand],
+};

@@ -1,0 +1,48 @@
+import { formatRef, type Answer, type Finding } from '@wherry/diagnosis';
+import { plainText, wrapText } from './format-step.ts';
+
+const width = 120;
+const indent = ' '.repeat(12);
+const maxOthers = 4;
+
+/** Formats root causes for a terminal. Namespaces are named only if they differ from `namespace`. */
+export function formatFindings(findings: readonly Finding[], namespace: string | undefined): string {
+  return findings.map((finding) => `${wrap(finding.cause, 0)}\n${formatDetails(finding, namespace)}`).join('\n');
+}
+
+export function formatAnswer(
+  { steps, findings }: Pick<Answer, 'steps' | 'findings'>,
+  namespace: string | undefined,
+): string {
+  const lines = steps.map(({ ok, text }) => `${ok ? 'ok    ' : 'FAILS '}${wrap(text, 6)}\n`).join('');
+  const [first] = findings;
+  if (first === undefined) return lines;
+  const isSaid = findings.length === 1 && first.cause === steps.at(-1)?.text;
+  return isSaid ? `${lines}${formatDetails(first, namespace)}` : `${lines}\n${formatFindings(findings, namespace)}`;
+}
+
+function formatDetails({ chain, affected, evidence, repair }: Finding, namespace: string | undefined): string {
+  const names = (refs: Finding['chain']): string[] =>
+    refs.map((ref, index) => {
+      const isKnown = ref.namespace === undefined || ref.namespace === (refs[index - 1]?.namespace ?? namespace);
+      return isKnown ? formatRef(ref) : `${formatRef(ref)} (in ${ref.namespace})`;
+    });
+  const inChain = new Set(chain.map(formatRef));
+  const others = names(affected.filter((ref) => !inChain.has(formatRef(ref))));
+  const more = others.length > maxOthers ? `, and ${others.length - maxOthers} more` : '';
+  const rows: (readonly [label: string, lines: readonly string[]])[] = [
+    ['Chain', chain.length === 0 ? [] : [wrap(names(chain).join(' -> '), indent.length)]],
+    ['Affects', others.length === 0 ? [] : [wrap(`${others.slice(0, maxOthers).join(', ')}${more}`, indent.length)]],
+    ['Evidence', evidence.map((line) => wrap(line, indent.length))],
+    // Commands are not wrapped, so that they can be copied. They contain no control characters.
+    ['Repair', repair.split('\n')],
+  ];
+  const details = rows.flatMap(([label, lines]) => {
+    return lines.map((line, index) => `${index === 0 ? `  ${label}:`.padEnd(indent.length) : indent}${line}\n`);
+  });
+  return details.join('');
+}
+
+function wrap(text: string, margin: number): string {
+  return wrapText(plainText(text), width - margin).join(`\n${' '.repeat(margin)}`);
+}

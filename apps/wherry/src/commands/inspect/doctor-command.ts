@@ -1,0 +1,171 @@
+import { hostname } from 'node:os';
+import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { countControlPlanes } from '../../host/control-plane.ts';
+import { outputFlags, printTable } from '../../store/output.ts';
+import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
+import { type Host, requiredPorts, readHost } from '../../host/host.ts';
+import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { checkKubeletLink } from '../../host/kubelet-link.ts';
+import { listAddresses, type NodeAddresses, splitAddresses } from '../../host/network/node-addresses.ts';
+import { type ClusterPaths, clusterPaths, defaultDockerEndpoint } from '../../host/paths.ts';
+import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
+import { findCompleteHost, readUpSettings } from '../../host/single-host.ts';
+import { type ClusterConfiguration, defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { withNetworkFlags } from '../../life-cycle/create/network-flags.ts';
+import { givenRuntime, listeningRuntime, readUpRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
+import { proxyModeProblems } from '../../config/proxy-mode.ts';
+import type { Settings } from '../../config/settings.ts';
+import { checkBackups } from '../../checks/cluster/check-backups.ts';
+import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
+import { checkMembership } from '../../checks/cluster/check-membership.ts';
+import { checkCisBenchmark } from './check-benchmark.ts';
+import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
+import type { Finding } from '../../checks/facts/host-facts.ts';
+
+export const doctorCommand: CommandSpec = defineCommand({
+  name: 'doctor',
+  summary: 'Check this host for problems, and suggest how to fix them',
+  usage: '[flags]',
+  description: `Check whether this host meets the requirements of Wherry's daemons, and suggest a fix for each problem.
+
+You can run the command before or after the host joins a cluster. It changes nothing. The exit code is 1 if a check
+fails (FAIL); warnings do not count. In a cluster, it also checks the certificates, and tries the cluster's DNS and the
+connections to the other nodes.
+
+With --cis, the command checks the running cluster and this host against the CIS Kubernetes Benchmark instead. Run it on
+each host.`,
+  flags: {
+    ...outputFlags,
+    cis: bool('Check the controls of the CIS Kubernetes Benchmark'),
+    home: string('Directory of the cluster, if "init" or "join" was run with --home'),
+    'node-name': string("Name of the node (default: the host's name)"),
+    'node-ip': string('IP address of the node (default: the address of the interface with the default route)'),
+    'proxy-mode': string(
+      'Check the requirements of this proxy mode: iptables, nftables or ipvs (default: that of the cluster)',
+    ),
+    ...runtimeFlags,
+  },
+  run: async (invocation) => {
+    const { flags, args } = invocation;
+    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+    const paths = clusterPaths(flags.home || undefined);
+    if (flags.cis) return await checkCisBenchmark(invocation, paths);
+    const { host, findings: recordFindings } = readKnownHost(paths);
+    const { settings, findings: settingsFindings } = readKnownSettings(paths, host);
+    recordFindings.push(...settingsFindings);
+    const cluster = withNetworkFlags(settings.cluster, { proxyMode: flags['proxy-mode'] || undefined });
+    failOnProblems(proxyModeProblems(cluster));
+    const defaults = hostOrDefaults(host, cluster, splitAddresses(flags['node-ip'] || undefined));
+    const role = host?.role ?? 'control-plane';
+    const machine = await checkMachine({
+      paths,
+      role,
+      kubeletExtraArgs: settings.kubeletExtraArgs,
+      nodeName: flags['node-name'] || defaults.nodeName,
+      nodeIp: defaults.nodeIp,
+      runtimeEndpoint: givenRuntime(flags) ?? host?.runtimeEndpoint ?? (await runtimeWithoutRecord(paths)),
+      ports: requiredPorts(role),
+      evictsForDisk: host !== undefined || countControlPlanes(paths) === 0,
+    });
+    const localControlPlanes = (host === undefined && countControlPlanes(paths)) || undefined;
+    const forCluster = await checkMachineForCluster({ ...defaults, role, cluster, localControlPlanes }, machine.engine);
+    const asMember = (
+      await Promise.all([checkClocks(paths), checkAsMember(paths, recordFindings.length === 0)])
+    ).flat();
+    const findings = [
+      ...recordFindings,
+      ...machine.findings,
+      ...forCluster.filter(({ check }) => !asMember.some((stricter) => stricter.check === check)),
+      checkKubeletLink(
+        paths,
+        findRunningDaemons(paths).some(({ app }) => app === 'kubelet'),
+      ),
+      ...asMember,
+      ...(recordFindings.length > 0 ? [] : await checkScheduledBackups(paths)),
+    ];
+    printTable(invocation, { columns: ['CHECK', '', 'FOUND'], rows: findings.flatMap(tableRows), json: findings });
+    if (findings.some(({ ok, fatal }) => !ok && fatal)) throw new SilentExit(1);
+  },
+});
+
+/** A runtime that hangs is chosen too, so that the check of the runtime reports it. */
+async function runtimeWithoutRecord(paths: ClusterPaths): Promise<string> {
+  const recorded = process.getuid?.() === 0 ? readUpRuntime(paths) : undefined;
+  return recorded ?? (await listeningRuntime()) ?? defaultDockerEndpoint;
+}
+
+function readKnownHost(paths: ClusterPaths): { host: Host | undefined; findings: Finding[] } {
+  try {
+    return { host: readHost(paths), findings: [] };
+  } catch (error) {
+    const problem = (error as Error).message;
+    return {
+      host: undefined,
+      findings: [{ check: 'record', ok: false, fatal: true, problem }],
+    };
+  }
+}
+
+/** Returns the settings of this host's cluster, or the default ones. */
+function readKnownSettings(paths: ClusterPaths, host: Host | undefined): { settings: Settings; findings: Finding[] } {
+  try {
+    return { settings: host ?? readUpSettings(paths), findings: [] };
+  } catch (error) {
+    const damage = { check: 'settings', ok: false, fatal: true, problem: (error as Error).message };
+    // Only root can read the settings of `up`.
+    return { settings: { cluster: defaultClusterConfiguration() }, findings: process.getuid?.() === 0 ? [damage] : [] };
+  }
+}
+
+/** Returns the host's record or default values, even if the host has no IP address, so that other checks run. */
+function hostOrDefaults(
+  host: Host | undefined,
+  { networking }: ClusterConfiguration,
+  given: readonly string[],
+): NodeAddresses & Pick<Host, 'nodeName'> {
+  const known =
+    host === undefined
+      ? familiesOf(networking).flatMap((family) => ownAddresses(family)[0]?.address ?? [])
+      : listAddresses(host);
+  const [nodeIp = anyOwnAddress() ?? 'none', secondaryNodeIp] = given.length > 0 ? given : known;
+  return { nodeName: host?.nodeName ?? hostname().toLowerCase(), nodeIp, secondaryNodeIp };
+}
+
+/** Only root can read the certificates and kubeconfigs, so other users get no findings. */
+async function checkAsMember(paths: ClusterPaths, isRecordReadable: boolean): Promise<Finding[]> {
+  const host = isRecordReadable && process.getuid?.() === 0 ? findCompleteHost(paths) : undefined;
+  return host === undefined ? [] : await checkMembership(paths, host, new Date());
+}
+
+async function checkClocks(paths: ClusterPaths): Promise<Finding[]> {
+  try {
+    const access = clusterClientConfig(paths);
+    return access === undefined ? [] : evaluateClocks(await gatherClocks(access));
+  } catch (error) {
+    const remedy = 'run "wherry doctor" as root; if the kubeconfig is damaged, run "wherry maintain"';
+    return [{ check: 'kubeconfig', ok: false, fatal: false, problem: (error as Error).message, remedy }];
+  }
+}
+
+/** Checks the scheduled backups. Only root can read them, so other users get no findings. */
+async function checkScheduledBackups(paths: ClusterPaths): Promise<Finding[]> {
+  if (process.getuid?.() !== 0) return [];
+  return (await checkBackups(paths, chooseDaemonManager(paths), new Date())).map(({ directory, count, problem }) => ({
+    check: 'backups',
+    ok: problem === undefined,
+    fatal: false,
+    found: `${count} in ${directory}`,
+    problem,
+    remedy: `check the free space of ${directory} and the log of the apiserver`,
+  }));
+}
+
+function tableRows({ check, ok, fatal, found, problem, remedy }: Finding): string[][] {
+  if (ok) return [[check, 'ok', found ?? '']];
+  const row = [check, fatal ? 'FAIL' : 'warn', problem ?? ''];
+  return remedy === undefined ? [row] : [row, ['', '', `-> ${remedy}`]];
+}

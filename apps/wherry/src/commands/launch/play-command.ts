@@ -1,0 +1,141 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { resolve } from 'node:path';
+import { createInterface } from 'node:readline';
+import { shellWord } from '@wherry/basics';
+import type { ClientConfig } from '@wherry/client';
+import {
+  array,
+  bool,
+  CliError,
+  defineCommand,
+  int,
+  string,
+  UsageError,
+  type CommandSpec,
+  type Invocation,
+} from '@wherry/command-line';
+import { programPath, userFacingCommand } from '../../host/program-path.ts';
+import { openBrowser } from './open-browser.ts';
+import { startDashboard } from './start-dashboard.ts';
+
+const maxNodes = 5_000;
+
+const flags = {
+  nodes: int('The number of simulated nodes', 3),
+  'data-dir': string('A folder that keeps the objects for the next run. By default they are in memory.'),
+  filename: array('A manifest, or a folder of manifests, to apply at the start. Repeat the flag for several.', {
+    short: 'f',
+  }),
+  port: int('The port of the apiserver on 127.0.0.1. Set to 0 to pick a random port.', 0),
+  'dashboard-port': int('The port of the dashboard on 127.0.0.1. Set to 0 to pick a random port.', 0),
+  'no-browser': bool('Print the address of the dashboard, and do not open it in a browser'),
+  json: bool(
+    'When the cluster is ready, print one line of JSON with "kubeconfig", "server" and "dashboard". Opens no browser.',
+  ),
+};
+
+interface RunningCluster {
+  readonly config: ClientConfig;
+  readonly kubeconfig: string;
+  /** Resolves with the exit code of the cluster's process. */
+  readonly ended: Promise<unknown>;
+}
+
+export const playCommand: CommandSpec = defineCommand({
+  name: 'play',
+  summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
+  usage: '[flags]',
+  description: `Start a cluster that needs nothing but Node, on Linux, macOS or Windows, and open its dashboard.
+
+The apiserver, the scheduler and the controllers are real. The nodes are simulated: pods get addresses, statuses, events, logs and
+metrics, but no program runs in them. The cluster runs until you stop the command. Your own kubeconfig is not changed.`,
+  examples: `# Start a cluster with three nodes, and open its dashboard
+wherry play
+
+# Keep the objects between runs, and apply a folder of manifests
+wherry play --data-dir=./cluster -f ./manifests
+
+# Start a cluster for a test in any language
+wherry play --json --nodes=10`,
+  flags,
+  run: async (invocation) => {
+    const { flags: given, io, out } = invocation;
+    checkArguments(invocation);
+    const stop = new AbortController();
+    const signal = AbortSignal.any([io.signal, stop.signal]);
+    const cluster = await startCluster(invocation, signal);
+    if (cluster === undefined) return;
+    try {
+      const dashboard = await startDashboard(cluster.config, {
+        port: given['dashboard-port'],
+        signal,
+        onNextAddress: (address) =>
+          given.json || out(`A browser has opened the dashboard. For another one, use ${address}\n`),
+      }).catch((error: unknown) => {
+        if (!(error as Error).message.includes('EADDRINUSE')) throw error;
+        throw new CliError(`the port ${given['dashboard-port']} is in use. Choose another one with --dashboard-port`);
+      });
+      const ready = { kubeconfig: cluster.kubeconfig, server: cluster.config.servers[0], dashboard: dashboard.address };
+      out(given.json ? `${JSON.stringify(ready)}\n` : readyText(given.nodes, ready));
+      if (!given.json && !given['no-browser']) openBrowser(dashboard.address, io.env);
+      await Promise.race([dashboard.ended, cluster.ended]);
+      if (!io.signal.aborted) throw new CliError('the cluster has stopped unexpectedly');
+    } finally {
+      stop.abort();
+      await cluster.ended;
+    }
+  },
+});
+
+function checkArguments({ args, flags: given }: Invocation<typeof flags>): void {
+  if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
+  for (const [name, max] of [
+    ['nodes', maxNodes],
+    ['port', 65_535],
+    ['dashboard-port', 65_535],
+  ] as const)
+    if (given[name] < 0 || given[name] > max)
+      throw new CliError(`--${name} must be from 0 to ${max}, not ${given[name]}`);
+}
+
+/** Starts the program of the cluster (apps/standalone/src/play). @returns undefined after an interrupt */
+async function startCluster(
+  { flags: given, io }: Invocation<typeof flags>,
+  signal: AbortSignal,
+): Promise<RunningCluster | undefined> {
+  const dataDir = given['data-dir'] === '' ? undefined : resolve(io.cwd, given['data-dir']);
+  const options = {
+    nodes: given.nodes,
+    port: given.port,
+    dataDir,
+    manifests: given.filename.map((path) => resolve(io.cwd, path)),
+  };
+  const child = spawn(process.execPath, [programPath('play'), JSON.stringify(options)], {
+    stdio: ['pipe', 'pipe', 'inherit'],
+  });
+  const ended = once(child, 'close');
+  signal.addEventListener('abort', () => child.stdin.destroy(), { once: true });
+  const [line] = (await Promise.race([once(createInterface({ input: child.stdout }), 'line'), ended])) as unknown[];
+  const answer = (typeof line === 'string' ? JSON.parse(line) : { error: 'the cluster did not start' }) as
+    | RunningCluster
+    | { error: string };
+  if (!('error' in answer) && !signal.aborted) return { ...answer, ended };
+  await ended;
+  if ('error' in answer && !signal.aborted) throw new CliError(answer.error);
+  return undefined;
+}
+
+function readyText(nodes: number, { kubeconfig, dashboard }: { kubeconfig: string; dashboard: string }): string {
+  const isWindows = process.platform === 'win32';
+  const path = isWindows ? `'${kubeconfig.replaceAll("'", "''")}'` : shellWord(kubeconfig);
+  return `The cluster is ready, with ${nodes} simulated ${nodes === 1 ? 'node' : 'nodes'}. No programs run in its pods.
+The dashboard is at ${dashboard}
+
+To use the cluster in another terminal, with this command or with kubectl:
+  ${isWindows ? `$env:KUBECONFIG = ${path}` : `export KUBECONFIG=${path}`}
+  ${userFacingCommand()} get nodes
+
+Press Ctrl+C to stop it.
+`;
+}

@@ -1,0 +1,79 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { afterAll, expect, test } from 'vitest';
+import { programPath } from '../../host/program-path.ts';
+import { runCommand } from '../../testing/run-command.ts';
+
+const folder = mkdtempSync(join(tmpdir(), 'wherry-play-'));
+const timeout = 180_000;
+afterAll(() => rmSync(folder, { recursive: true }));
+
+async function play(...args: string[]) {
+  const child = spawn(process.execPath, [programPath('wherry'), 'play', '--json', ...args], {
+    cwd: folder,
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  const ended = once(child, 'close');
+  const [line] = (await once(createInterface({ input: child.stdout }), 'line')) as [string];
+  const ready = JSON.parse(line) as { kubeconfig: string; server: string; dashboard: string };
+  const run = async (...argv: string[]) =>
+    (await runCommand(argv, { folder, env: { KUBECONFIG: ready.kubeconfig } })).out;
+  const stop = (signal: NodeJS.Signals = 'SIGTERM') => (child.kill(signal), ended);
+  return { ...ready, run, stop, [Symbol.asyncDispose]: async () => void (await stop()) };
+}
+
+async function refusal(...args: string[]): Promise<string> {
+  const { code, out, err } = await runCommand(['play', '--json', ...args], { folder });
+  expect([code, out, err.split('\n').length]).toEqual([1, '', 2]);
+  return err;
+}
+
+test('a data folder keeps the objects, serves one cluster at a time, and is refused when damaged', {
+  timeout,
+}, async () => {
+  writeFileSync(join(folder, 'map.yaml'), '{apiVersion: v1, kind: ConfigMap, metadata: {name: kept}}');
+  await using first = await play('--data-dir=data', '--nodes=2', '-f', 'map.yaml');
+  expect((await fetch(first.dashboard)).status).toBe(200);
+  expect(await first.run('get', 'nodes', '-o', 'name')).toBe('node/node-0\nnode/node-1\n');
+  expect(await refusal('--data-dir=data')).toContain('another cluster is using the data folder');
+  await first.stop();
+  // The command waits only a second for its cluster.
+  await expect.poll(() => first.run('version', '-o', 'json'), { timeout }).not.toContain('serverVersion');
+  const key = join(folder, 'data/pki/sa.key');
+  renameSync(key, `${key}.saved`);
+  expect(await refusal('--data-dir=data')).toContain(`${key} is missing`);
+  renameSync(`${key}.saved`, key);
+  for (const file of ['kubeconfig', 'pki/apiserver.crt', 'pki/sa.pub']) writeFileSync(join(folder, 'data', file), '');
+  await using second = await play('--data-dir=data', '--nodes=1');
+  expect(await second.run('get', 'configmap/kept', 'node/node-0', '-o', 'name')).toBe('configmap/kept\nnode/node-0\n');
+  expect(await second.run('top', 'nodes', '--no-headers')).toMatch(/^node-0 .*\n$/);
+  await second.stop();
+  const store = join(folder, 'data/store');
+  for (const name of readdirSync(store, { recursive: true, encoding: 'utf8' }))
+    if (/MANIFEST/.test(name)) writeFileSync(join(store, name), 'damaged');
+  await expect.poll(() => refusal('--data-dir=data'), { timeout }).toContain('cannot be opened, and may be damaged');
+});
+
+test('the cluster ends and removes its kubeconfig when the command is killed', { timeout }, async () => {
+  await using cluster = await play();
+  expect(existsSync(cluster.kubeconfig)).toBe(true);
+  await cluster.stop('SIGKILL');
+  await expect.poll(() => existsSync(cluster.kubeconfig), { timeout }).toBe(false);
+});
+
+test('bad input is refused with one line', { timeout }, async () => {
+  await using server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  expect(await refusal(`--port=${port}`)).toBe(`error: the port ${port} is in use. Choose another one with --port\n`);
+  expect(await refusal(`--dashboard-port=${port}`)).toContain('Choose another one with --dashboard-port');
+  expect(await refusal('--nodes=-1')).toContain('--nodes must be from 0 to 5000');
+  expect(await refusal('-f', 'absent.yaml')).toContain('absent.yaml');
+  mkdirSync(join(folder, 'photos/2020'), { recursive: true });
+  expect(await refusal('--data-dir=photos')).toContain('contains other files');
+});

@@ -1,0 +1,67 @@
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import type { ClientConfig } from '@wherry/client';
+import { CliError } from '@wherry/command-line';
+import { programPath } from '../../host/program-path.ts';
+
+export interface RunningDashboard {
+  /** Address to open in a browser. It contains a token for one use. */
+  readonly address: string;
+  /** Resolves after the signal has stopped the program. Rejects if the program ends by itself. */
+  readonly ended: Promise<void>;
+}
+
+export interface DashboardOptions {
+  readonly port: number;
+  /** The namespace in which the page starts. */
+  readonly namespace?: string;
+  readonly signal: AbortSignal;
+  /** Called with a new address when the last one has been used. */
+  readonly onNextAddress?: (address: string) => void;
+}
+
+const maxErrorLines = 20;
+
+/** Starts the program of the dashboard (apps/dashboard). @throws {CliError} if it does not start */
+export async function startDashboard(
+  config: ClientConfig,
+  { port, namespace = 'default', signal, onNextAddress }: DashboardOptions,
+): Promise<RunningDashboard> {
+  const flags = ['--connection-from-stdin', `--port=${port}`, `--namespace=${namespace}`];
+  const child = spawn(process.execPath, [programPath('dashboard'), ...flags], {
+    stdio: ['pipe', 'pipe', 'pipe'],
+  });
+  const lastLines: string[] = [];
+  createInterface({ input: child.stderr }).on('line', (line) => {
+    lastLines.push(line);
+    if (lastLines.length > maxErrorLines) lastLines.shift();
+  });
+  const ended = new Promise<void>((resolve, reject) => {
+    child.once('error', reject);
+    child.once('close', () =>
+      signal.aborted ? resolve() : reject(new CliError(`the dashboard ended: ${readReason(lastLines)}`)),
+    );
+  });
+  signal.addEventListener('abort', () => child.kill(), { once: true });
+  // If the program ends before it has read its input, `ended` rejects with the reason.
+  child.stdin.on('error', () => undefined);
+  // The connection contains credentials, which other users could read in the arguments of a process. The program ends
+  // when its input is closed, so it never outlives this process.
+  child.stdin.write(`${JSON.stringify(config)}\n`);
+  const addresses = createInterface({ input: child.stdout });
+  const address = new Promise<string>((resolve) => addresses.once('line', resolve));
+  // `address` never settles if the program ends first.
+  await Promise.race([address, ended]);
+  addresses.on('line', (next) => onNextAddress?.(next));
+  return { address: await address, ended };
+}
+
+/** Returns the error of the last log line that has one. */
+function readReason(lines: readonly string[]): string {
+  for (const line of lines.toReversed()) {
+    if (!line.startsWith('{')) return line.replace(/^error: /, '');
+    const { err } = JSON.parse(line) as { err?: { message?: string } };
+    if (err?.message !== undefined) return err.message;
+  }
+  return 'it gave no reason';
+}

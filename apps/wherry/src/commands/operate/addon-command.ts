@@ -1,0 +1,185 @@
+import type { RestClient } from '@wherry/client';
+import {
+  alignColumns,
+  bool,
+  CliError,
+  type CommandSpec,
+  defineCommand,
+  duration,
+  string,
+  UsageError,
+} from '@wherry/command-line';
+import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { type AddOn, addOns, withNeededAddOn } from '../../add-ons/add-on-list.ts';
+import { readGatewayProblem } from '../../add-ons/gateway/gateway-status.ts';
+import { installDefinitions, pinnedRelease } from '../../add-ons/gateway/install-definitions.ts';
+import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
+import { readManifest } from '../../add-ons/manifest.ts';
+import { readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
+import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
+import { readWorkloadStatuses } from '../../add-ons/workload-status.ts';
+
+const waitMs = 120_000;
+
+const listCommand = defineCommand({
+  name: 'list',
+  summary: 'List the add-ons and their state',
+  usage: '[flags]',
+  flags: { ...homeFlag, output: string('Output format: text or json', 'text', { short: 'o' }) },
+  run: async (invocation) => {
+    const { args, flags, out } = invocation;
+    if (args.length > 0) throw new UsageError(`accepts no arguments, received ${args.length}`);
+    if (!['text', 'json'].includes(flags.output))
+      throw new UsageError(`invalid output format: ${JSON.stringify(flags.output)}; allowed formats are: text, json`);
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    const recordOf = await readAddOnRecords(client);
+    const items = await Promise.all(
+      addOns.map(async (addOn) => {
+        const enabled = recordOf(addOn.name).enabled ?? addOn.isDefault;
+        const status = enabled ? await describeStatus(client, addOn) : 'disabled';
+        return { name: addOn.name, enabled, status, description: addOn.summary };
+      }),
+    );
+    if (flags.output === 'json') out(`${JSON.stringify(items, null, 2)}\n`);
+    else out(addOnTable(items));
+  },
+});
+
+const enableCommand = defineCommand({
+  name: 'enable',
+  summary: 'Enable an add-on, and wait until it is ready',
+  usage: 'NAME [flags]',
+  description: `Enable an add-on, and wait until its pods are ready.
+
+Fields that you have changed on its objects are kept. The command prints them.
+
+The add-on "gateway" also enables "ingress". If the cluster lacks the definitions of Gateway API, the command downloads
+those of the release ${pinnedRelease.version} from GitHub and verifies their checksum.`,
+  examples: `# Install the ingress controller
+wherry addon enable ingress
+
+# Install Gateway API on a host without access to the Internet
+wherry addon enable gateway --definitions=standard-install.yaml
+
+# Undo all changes that were made to the DNS server
+wherry addon enable dns --force-conflicts`,
+  flags: {
+    ...homeFlag,
+    definitions: string(
+      `For the add-on "gateway": a file with the definitions of Gateway API, or the URL of a copy of the release ${pinnedRelease.version}`,
+    ),
+    'force-conflicts': bool(
+      'Overwrite fields that other field managers have changed, and objects that the add-on did not create',
+    ),
+    timeout: duration('The length of time to wait until the add-on is ready; zero means do not wait', waitMs),
+  },
+  run: async (invocation) => {
+    const { flags, io, err, out } = invocation;
+    const addOn = findAddOn(invocation.args);
+    const { definitions: source, 'force-conflicts': force } = flags;
+    if (source !== '' && addOn.name !== 'gateway') throw new UsageError('--definitions is only for the add-on gateway');
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    if (addOn.name === 'gateway') {
+      const { release, warnings } = await installDefinitions(client, { source, force, io });
+      for (const warning of warnings) err(`Warning: ${warning}\n`);
+      if (release !== undefined) out(`definitions of Gateway API ${release} installed\n`);
+    }
+    const chosen = withNeededAddOn(addOn);
+    for (const { name } of chosen.toReversed()) await recordAddOnChoice(client, name, true);
+    // The pods of the needed add-on start last, when their roles exist. Changes of users to these pods are kept.
+    for (const one of chosen) await apply(client, one, { force: force && one === addOn, err });
+    if (flags.timeout > 0)
+      await waitForAddOn(client, addOn.name, { timeoutMs: flags.timeout, signal: io.signal }).catch((error: Error) => {
+        throw new CliError(`add-on ${addOn.name} is enabled, but not ready: ${error.message}`);
+      });
+    out(`add-on ${addOn.name} enabled\n`);
+  },
+});
+
+const disableCommand = defineCommand({
+  name: 'disable',
+  summary: 'Remove an add-on from the cluster',
+  usage: 'NAME [flags]',
+  description: `Delete the objects of an add-on. It stays disabled, also after "wherry up" and upgrades, until you enable it again.
+
+The definitions of Gateway API, and your routes and Gateways, are never deleted.`,
+  flags: homeFlag,
+  run: async (invocation) => {
+    const { flags, err, out } = invocation;
+    const addOn = findAddOn(invocation.args);
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    const recordOf = await readAddOnRecords(client);
+    const dependent = addOns.find(({ name, needs }) => needs === addOn.name && recordOf(name).enabled === true);
+    if (dependent !== undefined)
+      throw new CliError(`add-on ${dependent.name} needs add-on ${addOn.name}; disable ${dependent.name} first`);
+    await recordAddOnChoice(client, addOn.name, false);
+    const record = { ...recordOf(addOn.name), enabled: false };
+    const { messages, failed } = await removeAddOn(client, addOn, { record, values: record.applied?.values ?? {} });
+    for (const message of messages) err(`Warning: ${message}\n`);
+    if (failed) throw new CliError(`add-on ${addOn.name} could not be removed completely`);
+    // The pods of the needed add-on lose the arguments for this one.
+    const needed = addOns.find(({ name }) => name === addOn.needs && recordOf(name).enabled === true);
+    if (needed !== undefined) await apply(client, needed, { force: false, err });
+    out(`add-on ${addOn.name} disabled\n`);
+  },
+});
+
+export const addonCommand: CommandSpec = {
+  name: 'addon',
+  summary: 'List, enable and disable the add-ons of the cluster',
+  usage: 'SUBCOMMAND',
+  description: `Manage the add-ons of the cluster, such as its DNS server and its ingress controller.
+
+"wherry up", "wherry init" and upgrades keep enabled add-ons current. They keep fields that you have changed.`,
+  flags: {},
+  subcommands: [listCommand, enableCommand, disableCommand],
+};
+
+async function apply(
+  client: RestClient,
+  addOn: AddOn,
+  { force, err }: { force: boolean; err: (text: string) => void },
+): Promise<void> {
+  const record = (await readAddOnRecords(client))(addOn.name);
+  const { messages, failed } = await applyAddOn(client, addOn, { record, values: record.applied?.values ?? {}, force });
+  for (const message of messages) err(`Warning: ${message}\n`);
+  if (failed) throw new CliError(`add-on ${addOn.name} could not be applied completely`);
+}
+
+function findAddOn(args: readonly string[]): AddOn {
+  const names = addOns.map(({ name }) => name).join(', ');
+  const [name, ...others] = args;
+  if (name === undefined || others.length > 0)
+    throw new UsageError(`accepts 1 arg(s), received ${args.length}; the add-ons are: ${names}`);
+  const addOn = addOns.find((one) => one.name === name);
+  if (addOn === undefined) throw new CliError(`unknown add-on ${JSON.stringify(name)}; the add-ons are: ${names}`);
+  return addOn;
+}
+
+/** Returns `ready`, or the number of ready pods with the reason why others are not. */
+async function describeStatus(client: RestClient, addOn: AddOn): Promise<string> {
+  const manifest = withNeededAddOn(addOn).flatMap(readManifest);
+  const workloads = await readWorkloadStatuses(client, manifest);
+  if (workloads.every(({ isDone }) => isDone)) return (await readGatewayProblem(client, manifest)) ?? 'ready';
+  const sum = (values: number[]): number => values.reduce((total, value) => total + value, 0);
+  const counts = `${sum(workloads.map(({ ready }) => ready))}/${sum(workloads.map(({ wanted }) => wanted))} pods ready`;
+  const problem = workloads.map((workload) => workload.problem).find((one) => one !== undefined);
+  return problem === undefined ? counts : `${counts}; ${problem.message}`;
+}
+
+interface Row {
+  name: string;
+  enabled: boolean;
+  status: string;
+  description: string;
+}
+
+function addOnTable(rows: readonly Row[]): string {
+  const lines = rows.map(({ name, description, status }) => [name, description, status]);
+  const cells = [['NAME', 'DESCRIPTION', 'STATUS'], ...lines];
+  return alignColumns(cells.map((line) => `${line.join('\t')}\n`).join(''), { minWidth: 10, padding: 3 });
+}

@@ -1,0 +1,208 @@
+import { resolve } from 'node:path';
+import {
+  bool,
+  CliError,
+  type CommandSpec,
+  defineCommand,
+  type Invocation,
+  string,
+  throwCollected,
+  UsageError,
+} from '@wherry/command-line';
+import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { generateCertificateKey, uploadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
+import { checkRestart } from '../../checks/check-restart.ts';
+import { chooseDaemonManager, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
+import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { formatExpirationTable } from './expiration-table.ts';
+import { findCertificates, type FoundCertificate, type HostCertificates } from '../../certs/find-certificates.ts';
+import { knownCertificates } from '../../certs/known-certificates.ts';
+import { renewCertificate } from '../../certs/renew-certificates.ts';
+import { isValidAt } from '../../certs/renewal-plan.ts';
+
+const checkCommand = defineCommand({
+  name: 'check-expiration',
+  summary: 'Show when the certificates of this host expire',
+  usage: '[flags]',
+  flags: homeFlag,
+  run: async (invocation) => {
+    const { flags, out, err, io } = invocation;
+    const paths = pathsFromFlags(invocation, flags.home);
+    const host = findCompleteHost(paths);
+    for (const { problem, remedy } of host === undefined ? [] : checkFiles(paths, host))
+      err(`  warn ${problem}; ${remedy}\n`);
+    out(formatExpirationTable(findPresentCertificates(paths), io.now()));
+  },
+});
+
+const renewCommand = defineCommand({
+  name: 'renew',
+  summary: 'Renew certificates of this host',
+  usage: 'all|NAME ... [flags]',
+  description: `Renew certificates of this host, regardless of their expiration date. The names and usages in the certificates stay the
+same. No apiserver is needed if the private key of the CA is on this host. Hosts also renew their certificates by
+themselves; see "wherry maintain".
+
+Names: ${knownCertificates
+    .filter(({ storage }) => storage.as !== 'kubelet')
+    .map(({ name }) => name)
+    .join(', ')}`,
+  examples: `# Renew all certificates of this host, and restart the daemons that use them
+wherry certs renew all --restart`,
+  flags: { ...homeFlag, restart: bool('Restart the daemons that use the renewed certificates, one at a time') },
+  run: async (invocation) => {
+    const { args, flags, out, io } = invocation;
+    const paths = pathsFromFlags(invocation, flags.home);
+    using _lock = await lockHost(paths);
+    const host = findCompleteHost(paths);
+    const damaged = host === undefined ? [] : await repairFiles(paths, host, invocation.err, io.now());
+    if (flags.restart) failOnProblems(damaged.map(({ message }) => message));
+    for (const { message } of damaged) invocation.err(`  warn ${message}\n`);
+    const { certificates } = findPresentCertificates(paths);
+    const chosen = selectCertificates(args, certificates, io.now());
+    const stale = new Set<string>();
+    const failures: unknown[] = [];
+    for (const found of chosen) {
+      const { name, description: longName, usedBy, authority } = found.known;
+      try {
+        if (found.problem !== undefined) throw new Error(`the certificate cannot be read: ${found.problem}`);
+        const result = await renewCertificate(paths, found, io.now());
+        if (result.outcome === 'missing') out(`MISSING! ${longName}\n`);
+        else if (result.outcome === 'renewed') out(`${longName} renewed\n`);
+        else out(`Detected external ${authority}, ${longName} can't be renewed: ${result.reason}\n`);
+        if (result.outcome === 'renewed' && usedBy !== undefined) stale.add(usedBy);
+      } catch (error) {
+        // A failure does not prevent the renewal of the other certificates.
+        failures.push(new CliError(`${name}: ${(error as Error).message}`));
+      }
+    }
+    await restartDaemons(invocation, paths, [...stale].sort(), flags.restart);
+    throwCollected(failures);
+  },
+});
+
+const uploadCommand = defineCommand({
+  name: 'upload',
+  summary: 'Upload the certificates that control planes share, so that another control plane can join',
+  usage: '[flags]',
+  description: `Upload the certificates and private keys that control planes share, and print the key with which they are encrypted.
+
+They are stored in the Secret kubeadm-certs in the namespace kube-system, and deleted after two hours. The encryption key
+is not stored in the cluster; pass it to "wherry join --control-plane" with --certificate-key.`,
+  flags: { ...homeFlag, 'certificate-key': string('Key for encrypting the certificates (default: a random key)') },
+  run: async (invocation) => {
+    const { flags, out } = invocation;
+    const paths = pathsFromFlags(invocation, flags.home);
+    const key = flags['certificate-key'] || generateCertificateKey();
+    await using client = await adminClient(invocation, flags.home);
+    if (hasHadKeys(paths)) requireClusterKeys(paths);
+    await requireApi(client);
+    await uploadCertificates(client, paths.pki, key);
+    out(`${key}\n`);
+  },
+});
+
+const keyCommand = defineCommand({
+  name: 'certificate-key',
+  summary: 'Generate and print a key for encrypting uploaded certificates',
+  usage: '',
+  flags: {},
+  run: async ({ out }) => {
+    out(`${generateCertificateKey()}\n`);
+    return Promise.resolve();
+  },
+});
+
+export const certsCommand: CommandSpec = {
+  name: 'certs',
+  aliases: ['certificates'],
+  summary: 'Show and renew the certificates of this host, or upload the shared ones for new control-plane hosts',
+  usage: 'SUBCOMMAND',
+  flags: {},
+  subcommands: [checkCommand, renewCommand, uploadCommand, keyCommand],
+};
+
+function pathsFromFlags({ io }: Invocation, home: string): ClusterPaths {
+  return clusterPaths(home === '' ? undefined : resolve(io.cwd, home));
+}
+
+function findPresentCertificates(paths: ClusterPaths): HostCertificates {
+  const found = findCertificates(paths);
+  if (found.authorities.every(({ expires }) => expires === undefined))
+    throw new CliError(
+      `no certificates found in ${paths.pki}: this host does not belong to a cluster, or was set up with another --home`,
+    );
+  return found;
+}
+
+function selectCertificates(
+  args: readonly string[],
+  certificates: readonly FoundCertificate[],
+  now: Date,
+): readonly FoundCertificate[] {
+  if (args.length === 0) throw new UsageError('specify "all", or the names of the certificates to renew');
+  if (args.includes('all'))
+    return certificates.filter(
+      ({ known, cert }) => known.storage.as !== 'kubelet' || (cert !== undefined && !isValidAt(cert, now)),
+    );
+  return args.map((name) => {
+    const known = knownCertificates.find((one) => one.name === name);
+    if (known === undefined)
+      throw new UsageError(
+        `unknown certificate ${JSON.stringify(name)}; valid names are: all, ${knownCertificates.map((one) => one.name).join(', ')}`,
+      );
+    return certificates.find((found) => found.known === known) ?? { known, cert: undefined, expires: undefined };
+  });
+}
+
+async function restartDaemons(
+  { out }: Invocation,
+  paths: ClusterPaths,
+  daemons: readonly string[],
+  restart: boolean,
+): Promise<void> {
+  if (daemons.length === 0) return;
+  const managed = chooseServiceManager(paths);
+  // Daemons of `wherry up` have no service manager.
+  const services = (await managed.list()).length > 0 ? managed : chooseDaemonManager(paths);
+  const states = await services.list();
+  const instruction =
+    services === managed ? `run "${commandFor(paths, 'restart')}"` : 'run this command with --restart';
+  if (!restart) {
+    out(
+      `\nDone renewing certificates. You must restart ${joinNames(daemons)} on this host, so that they use the new certificates: ${instruction}.\n`,
+    );
+    return;
+  }
+  const copiesOf = (daemon: string) => states.filter(({ name }) => name.replace(/-\d+$/, '') === daemon);
+  await checkRestart(paths, services, daemons.flatMap(copiesOf));
+  // Without a majority no daemon becomes healthy, and the majority may need the new certificates of other hosts.
+  const apiservers = states.filter(({ name }) => name.startsWith('apiserver'));
+  const problems = await Promise.all(apiservers.map(({ health }) => healthProblem(health)));
+  const isDown = problems.length > 0 && !problems.includes(undefined);
+  for (const daemon of daemons) {
+    const copies = copiesOf(daemon);
+    for (const { name, health } of copies) {
+      if (!(await services.restart(name))) continue;
+      // Daemons are restarted one at a time, so that clients can switch to the remaining ones.
+      if (!isDown) await waitUntilHealthy(services, { name, health });
+      out(`${name} restarted\n`);
+    }
+    if (copies.length === 0) out(`${daemon} is not managed by Wherry on this host: restart it yourself\n`);
+  }
+  if (isDown)
+    out(
+      `The apiserver was not ready before the restart. "${commandFor(paths, 'status')}" shows its state, and what to do.\n`,
+    );
+}
+
+function joinNames(names: readonly string[]): string {
+  return names.length < 2 ? names.join('') : `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
+}

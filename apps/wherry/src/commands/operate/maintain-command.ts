@@ -1,0 +1,31 @@
+import { type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
+import { homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
+
+export const maintainCommand: CommandSpec = defineCommand({
+  name: 'maintain',
+  summary: 'Renew the certificates of this host that are due, restore its images, and follow a new address',
+  usage: '[flags]',
+  description: `Renew the certificates of this host that have less than four months left, and restart the daemons that use them. If the
+address of this host is gone and no flag gave it, move to the new one. Build the images of add-ons again if they were
+removed, and restore the link /var/lib/kubelet. Rebuild damaged files, and make a scheduled backup if one is due. Pods
+keep running.
+
+Missing and damaged files of this host are rebuilt. For those that cannot be, the command prints the remedy.
+
+Each host runs this command by itself, at its start and regularly afterwards. It prints nothing if there is nothing to do.`,
+  flags: homeFlag,
+  run: async ({ flags, args, out, io }) => {
+    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+    requireRoot('wherry maintain');
+    const paths = clusterPaths(flags.home || undefined);
+    if (!(await hasPendingWork(paths, io.now()))) return;
+    using _lock = await lockHost(paths);
+    // The command runs every two minutes, and rarely needs the code that does the work.
+    const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
+    await maintainHost(paths, out, io.now());
+  },
+});

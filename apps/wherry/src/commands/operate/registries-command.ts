@@ -1,0 +1,28 @@
+import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { findCompleteHost, requireHost } from '../../host/single-host.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { applyRegistries } from '../../runtimes/apply-registries.ts';
+import { registriesPath } from '../../runtimes/registries-file.ts';
+
+export const registriesCommand: CommandSpec = defineCommand({
+  name: 'registries',
+  summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
+  usage: '[flags]',
+  description: `Configure the container runtime of this host with the mirrors and authorities in /etc/wherry/registries.yaml.
+
+"up", "init" and "join" do this too. Run this command after you have changed or removed the file. Nothing restarts.`,
+  flags: { home: string('Directory of the cluster, if it was created with --home') },
+  run: async ({ flags, args }) => {
+    if (args.length > 0) throw new UsageError(`unexpected argument ${JSON.stringify(args[0])}`);
+    requireRoot('wherry registries');
+    const paths = clusterPaths(flags.home || undefined);
+    const { runtimeEndpoint } = findCompleteHost(paths) ?? requireHost(paths);
+    using _lock = await lockHost(paths);
+    if (!(await withPlainErrors(() => applyRegistries(new Progress(), paths, runtimeEndpoint))))
+      throw new CliError(`there is no file ${registriesPath(paths)}`);
+  },
+});

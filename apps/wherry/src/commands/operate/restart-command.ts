@@ -1,0 +1,70 @@
+import { type CommandSpec, defineCommand, duration, string, CliError } from '@wherry/command-line';
+import { withRequiredStore } from '../../daemons/host-daemons.ts';
+import { repairBeforeStart } from '../../checks/files/repair-files.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { checkRestart } from '../../checks/check-restart.ts';
+import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import type { DaemonState, ServiceManager } from '../../daemons/managers/daemon-manager.ts';
+import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+
+export const restartCommand: CommandSpec = defineCommand({
+  name: 'restart',
+  summary: 'Restart the daemons of this host, for example after an upgrade',
+  usage: '[NAME...] [flags]',
+  description: `Restart all daemons of this host, or those that are named, one at a time. Each daemon must be healthy before the next
+one is restarted. Nothing is restarted if the flags or files of a running daemon would not let it start again.
+
+The daemons are started from the same installation as this command. After installing a new version of Wherry, run
+"wherry restart" to complete the upgrade; in a cluster with several control planes, on one host at a time. Pods keep
+running.
+
+Without names, the command first does what "wherry maintain" does at a boot: it renews certificates and follows a new
+address.`,
+  flags: {
+    home: string('Directory of the cluster, if "init" or "join" was run with --home'),
+    timeout: duration('Time to wait for each daemon to become healthy', 60_000),
+  },
+  run: async ({ flags, args, out }) => {
+    requireRoot('wherry restart');
+    const paths = clusterPaths(flags.home || undefined);
+    if (args.length === 0 || args.includes('apiserver')) requireStore(paths);
+    const services = chooseServiceManager(paths);
+    using _lock = await lockHost(paths);
+    await repairBeforeStart(paths, args);
+    const chosen = await selectServices(services, args);
+    if (args.length === 0 && (await withPlainErrors(() => prepareRestart(paths, out))) === 'restarted') return;
+    await checkRestart(paths, services, chosen);
+    await services.replaceSupervisor();
+    await withPlainErrors(() => restartInOrder(paths, services, chosen, { timeoutMs: flags.timeout, out }));
+  },
+});
+
+async function restartInOrder(
+  paths: ClusterPaths,
+  services: ServiceManager,
+  daemons: readonly DaemonState[],
+  { timeoutMs, out }: { timeoutMs: number; out: (text: string) => void },
+): Promise<void> {
+  for (const [index, daemon] of daemons.entries()) {
+    const { name, health, command } = daemon;
+    // The service of an older version lacks a flag.
+    const apiserver = name === 'apiserver' && withRequiredStore({ name, health, args: command.slice(2) });
+    if (apiserver && !apiserver.args.every((arg) => command.includes(arg))) await services.ensure(apiserver);
+    else await services.restart(name);
+    try {
+      await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
+    } catch (error) {
+      // Stopped daemons are started in any case, so that they work as soon as the cluster does.
+      for (const next of daemons.slice(index + 1)) if (next.state === 'stopped') await services.restart(next.name);
+      throw new CliError(
+        `${(error as Error).message}\nRun "${commandFor(paths, 'status')}" to see what the cluster lacks.`,
+      );
+    }
+    out(`${name} restarted\n`);
+  }
+}

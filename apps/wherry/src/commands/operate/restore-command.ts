@@ -1,0 +1,56 @@
+import { resolve } from 'node:path';
+import { type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
+import { requireArguments } from '../../store/members.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { liveRestoreFlag } from '../../runtimes/live-restore.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { givenRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
+import { restoreInPlace } from '../../life-cycle/restore/restore-in-place.ts';
+import { restore } from '../../life-cycle/restore/restore.ts';
+
+export const restoreCommand: CommandSpec = defineCommand({
+  name: 'restore',
+  summary: 'Restore a backup on this empty host, or in place on a control plane',
+  usage: 'FILE [flags]',
+  description: `Make this empty host the only control plane of the cluster in a file of "wherry backup". The host gets the node name of
+the one that made the backup, and may have another address. Changes since the backup are lost, and the file contains no
+data of volumes.
+
+The file and the host are checked first. If a check fails, nothing is changed. If the command is interrupted, run
+"wherry reset" and start again.
+
+With --in-place, take the cluster of this control plane back to a backup or a snapshot. Keys and settings stay as they
+are. The file is verified first. The old store is kept, and the command prints its path.`,
+  examples: `# Restore a cluster whose control plane is lost
+wherry restore ~/wherry.backup
+
+# Undo all changes since a backup
+wherry restore --in-place ~/wherry.backup`,
+  flags: {
+    'in-place': bool('Replace the store of this control plane, instead of setting up an empty host'),
+    'node-ip': string(
+      'IP address at which other hosts reach this one; with dual stack, one of each family may be given (default: the address of the interface with the default route)',
+    ),
+    ...runtimeFlags,
+    ...liveRestoreFlag,
+    'ignore-preflight-errors': list("Preflight checks whose errors to ignore; 'all' ignores the errors of all checks"),
+    home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
+  },
+  run: async (invocation) => {
+    const [file] = requireArguments(invocation, ['backup file']);
+    const { flags, io, out } = invocation;
+    requireRoot('wherry restore');
+    const options = {
+      file: resolve(io.cwd, file),
+      home: flags.home || undefined,
+      nodeIp: flags['node-ip'] || undefined,
+      runtimeEndpoint: givenRuntime(flags),
+      ignorePreflightErrors: flags['ignore-preflight-errors'],
+      liveRestore: flags['docker-live-restore'],
+    };
+    if (!flags['in-place']) return out(await withPlainErrors(() => restore(options)));
+    if (options.nodeIp !== undefined || options.runtimeEndpoint !== undefined || options.liveRestore)
+      throw new UsageError('--in-place keeps the address and the container runtime of this host, so omit their flags');
+    out(await withPlainErrors(() => restoreInPlace(options.file, options.home)));
+  },
+});

@@ -1,0 +1,21 @@
+import { type CommandSpec, defineCommand, string } from '@wherry/command-line';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+
+export const stopCommand: CommandSpec = defineCommand({
+  name: 'stop',
+  summary: 'Stop the daemons of this host',
+  usage: '[NAME...] [flags]',
+  description: `Stop all daemons of this host, or those that are named.
+
+Pods keep running, and the rules for Services and network policies stay in place. Stopped daemons stay stopped, even
+after a reboot, until you start them with "wherry restart".`,
+  flags: { home: string('Directory of the cluster, if "init" or "join" was run with --home') },
+  run: async ({ flags, args, out }) => {
+    requireRoot('wherry stop');
+    const services = chooseServiceManager(clusterPaths(flags.home || undefined));
+    for (const { name } of (await selectServices(services, args)).toReversed())
+      out(`${name} ${(await services.stop(name)) ? 'stopped' : 'was not running'}\n`);
+  },
+});

@@ -1,0 +1,165 @@
+import { secrets } from '@wherry/api';
+import { stringify } from 'yaml';
+import {
+  bool,
+  CliError,
+  type CommandSpec,
+  defineCommand,
+  duration,
+  isStatusReason,
+  list,
+  string,
+  UsageError,
+} from '@wherry/command-line';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { validateCertificateKey } from '../../certs/bootstrap/certificates-secret.ts';
+import {
+  createBootstrapToken,
+  defaultBootstrapTokenGroup,
+  generateBootstrapToken,
+  parseBootstrapToken,
+  parseBootstrapTokenSecret,
+  bootstrapTokenIdPattern,
+  bootstrapTokenNamespace,
+  bootstrapTokenPattern,
+  bootstrapTokenSecretName,
+  bootstrapTokenType,
+} from '../../certs/bootstrap/token.ts';
+import { buildJoinCommand } from '../../certs/bootstrap/join-instructions.ts';
+import { toKubeadmBootstrapToken, formatTokenTable } from './token-table.ts';
+
+const dayMs = 86_400_000;
+
+const createCommand = defineCommand({
+  name: 'create',
+  summary: 'Create a bootstrap token on the server',
+  usage: '[TOKEN] [flags]',
+  description: `Create a bootstrap token, with which other hosts can join the cluster.
+
+TOKEN must have the format "[a-z0-9]{6}.[a-z0-9]{16}". If it is omitted, a random token is generated.`,
+  examples: `# Print the command with which a worker joins
+wherry token create --print-join-command
+
+# Print the command with which a control plane joins; "wherry certs upload" prints the key
+wherry token create --print-join-command --certificate-key=KEY`,
+  flags: {
+    ...homeFlag,
+    ttl: duration('Lifetime of the token (e.g. 1s, 2m, 3h); 0 for no expiration', dayMs),
+    usages: list('Purposes that the token can be used for: signing, authentication (default: both)'),
+    groups: list(`Groups that the token authenticates as (default: ${defaultBootstrapTokenGroup})`),
+    description: string('Human-readable description of the purpose of the token'),
+    'print-join-command': bool('Print the complete "wherry join" command instead of only the token'),
+    'certificate-key': string(
+      'Key of the uploaded certificates; with --print-join-command, prints the command for joining as a control plane',
+    ),
+  },
+  run: async (invocation) => {
+    const { args, flags, changed, out } = invocation;
+    if (args.length > 1) throw new UsageError(`accepts at most 1 arg(s), received ${args.length}`);
+    const certificateKey = flags['certificate-key'] || undefined;
+    if (certificateKey !== undefined && !flags['print-join-command'])
+      throw new UsageError('--certificate-key can only be used with --print-join-command');
+    if (certificateKey !== undefined) validateCertificateKey(certificateKey);
+    // An invalid token is rejected before any request is sent.
+    const requestedToken = args[0] ?? generateBootstrapToken();
+    parseBootstrapToken(requestedToken);
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    const token = await createBootstrapToken(client, {
+      token: requestedToken,
+      ttlMs: flags.ttl,
+      usages: changed('usages') ? flags.usages : ['signing', 'authentication'],
+      groups: changed('groups') ? flags.groups : [defaultBootstrapTokenGroup],
+      description: flags.description,
+    });
+    out(`${flags['print-join-command'] ? await buildJoinCommand(client, { token, certificateKey }) : token}\n`);
+  },
+});
+
+const listCommand = defineCommand({
+  name: 'list',
+  summary: 'List the bootstrap tokens on the server',
+  usage: '[flags]',
+  flags: { ...homeFlag, output: string('Output format: text, json or yaml', 'text', { short: 'o' }) },
+  run: async (invocation) => {
+    const { flags, out, err, io } = invocation;
+    const { output } = flags;
+    if (!['text', 'json', 'yaml'].includes(output))
+      throw new UsageError(`invalid output format: ${JSON.stringify(output)}; allowed formats are: text, json, yaml`);
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    const fieldSelector = `type=${bootstrapTokenType}`;
+    const { items } = await client.resource(secrets).list({ namespace: bootstrapTokenNamespace, fieldSelector });
+    const tokens = items.flatMap((secret) => {
+      const token = parseBootstrapTokenSecret(secret);
+      if (token === undefined)
+        err(`Secret ${JSON.stringify(secret.metadata.name)} is not a valid bootstrap token and is not listed\n`);
+      return token === undefined ? [] : [token];
+    });
+    if (output === 'text') out(formatTokenTable(tokens, io.now().getTime()));
+    else if (output === 'json')
+      for (const token of tokens) out(`${JSON.stringify(toKubeadmBootstrapToken(token), null, 4)}\n`);
+    else out(tokens.map((token) => stringify(toKubeadmBootstrapToken(token))).join('---\n'));
+  },
+});
+
+const deleteCommand = defineCommand({
+  name: 'delete',
+  summary: 'Delete bootstrap tokens on the server',
+  usage: 'TOKEN ... [flags]',
+  description:
+    'Delete bootstrap tokens. Each TOKEN is a complete token, or only its ID, which is the part before the dot.',
+  flags: homeFlag,
+  run: async (invocation) => {
+    const { args, flags, out } = invocation;
+    const [idPattern, pattern] = [bootstrapTokenIdPattern.source, bootstrapTokenPattern.source];
+    if (args.length === 0)
+      throw new UsageError(
+        `missing argument; 'token delete' is missing token of form ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,
+      );
+    const ids = args.map((text) => {
+      const id = bootstrapTokenIdPattern.test(text) ? text : bootstrapTokenPattern.exec(text)?.[1];
+      if (id === undefined)
+        throw new CliError(
+          `given token didn't match pattern ${JSON.stringify(idPattern)} or ${JSON.stringify(pattern)}`,
+        );
+      return id;
+    });
+    await using client = await adminClient(invocation, flags.home);
+    await requireApi(client);
+    for (const id of ids) {
+      try {
+        await client.resource(secrets).delete(bootstrapTokenSecretName(id), { namespace: bootstrapTokenNamespace });
+      } catch (error) {
+        if (!isStatusReason(error, 'NotFound')) throw error;
+        throw new CliError(`failed to delete bootstrap token ${JSON.stringify(id)}: no such token`);
+      }
+      out(`bootstrap token ${JSON.stringify(id)} deleted\n`);
+    }
+  },
+});
+
+const generateCommand = defineCommand({
+  name: 'generate',
+  summary: 'Generate and print a random bootstrap token, without creating it on the server',
+  usage: '',
+  flags: {},
+  run: async ({ out }) => {
+    out(`${generateBootstrapToken()}\n`);
+    return Promise.resolve();
+  },
+});
+
+export const tokenCommand: CommandSpec = {
+  name: 'token',
+  summary: 'Manage the bootstrap tokens that hosts use to join the cluster',
+  usage: 'SUBCOMMAND',
+  description: `Manage bootstrap tokens, which establish trust between the cluster and a host that joins it.
+
+The joining host uses the token to verify the ConfigMap cluster-info, which is signed with it, and to authenticate at the
+apiserver when it requests its certificates. Tokens are stored as Secrets of type bootstrap.kubernetes.io/token in the
+namespace kube-system.`,
+  flags: {},
+  subcommands: [createCommand, listCommand, deleteCommand, generateCommand],
+};

@@ -1,0 +1,65 @@
+import { bool, type CommandSpec, defineCommand, int, string, UsageError } from '@wherry/command-line';
+import { defaultDockerEndpoint } from '../../host/paths.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { networkFlags, readNetworkFlags } from '../../life-cycle/create/network-flags.ts';
+import { givenRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
+import { readUpConfiguration } from '../../life-cycle/create/read-up-configuration.ts';
+import { up } from '../../life-cycle/create/up.ts';
+
+export const upCommand: CommandSpec = defineCommand({
+  name: 'up',
+  summary: 'Start a cluster on this host',
+  usage: '[flags]',
+  description: `Start a cluster on this host: install missing packages, start the daemons, and deploy a demo application.
+
+It is safe to run the command again at any time: it starts daemons that have stopped, and restarts daemons whose flags
+have changed. The ranges and the proxy mode of the last run stay. The mode can be changed, and the ranges cannot.
+
+With --name, the cluster has one or more nodes in namespaces of this machine, each with its own Docker engine. Several such
+clusters can run side by side, each with its own ranges and the context wherry-NAME. The demo is not deployed. Run the command
+again to start all nodes, for example after a reboot.`,
+  examples: `# Start a cluster whose only node is this host
+wherry up
+
+# Create a cluster of three nodes beside it
+wherry up --name dev --nodes 3
+
+# Create a cluster of three control planes and two workers
+wherry up --name large --nodes 5 --control-planes 3`,
+  flags: {
+    name: string('Name of a cluster whose nodes are namespaces of this machine'),
+    nodes: int(
+      'With --name, the number of nodes, including the control planes (default: one for each control plane)',
+      0,
+    ),
+    home: string('Directory for all files of this cluster, instead of /var/lib, /etc, /run and /var/log'),
+    ...runtimeFlags,
+    ...networkFlags,
+    'no-demo': bool('Do not deploy the demo application'),
+    'control-planes': int(
+      'Number of apiservers to run, each with its own member of the store (default 1, or the current number)',
+      0,
+    ),
+    config: string(
+      'YAML file with a ClusterConfiguration and an InitConfiguration, for ranges, flags of the daemons and backups (default: the settings of the last run)',
+    ),
+  },
+  run: async ({ flags, changed, out }) => {
+    const options = {
+      settings: flags.config === '' ? undefined : readUpConfiguration(flags.config),
+      network: readNetworkFlags((name) => (changed(name) ? flags[name] : undefined)),
+      controlPlanes: changed('control-planes') ? flags['control-planes'] : undefined,
+    };
+    const runtimeEndpoint = givenRuntime(flags);
+    const nodes = changed('nodes') ? flags.nodes : undefined;
+    if (!changed('name')) {
+      if (nodes !== undefined) throw new UsageError('--nodes can only be used with --name');
+      return up({ ...options, home: flags.home || undefined, runtimeEndpoint, demo: !flags['no-demo'] });
+    }
+    if (flags.home !== '') throw new UsageError('--home and --name cannot be used together');
+    if ((runtimeEndpoint ?? defaultDockerEndpoint) !== defaultDockerEndpoint)
+      throw new UsageError('with --name, --container-runtime can only be docker: each node has its own Docker engine');
+    const { upNamed } = await import('../../life-cycle/named-clusters/up-named.ts');
+    out(await withPlainErrors(() => upNamed({ ...options, name: flags.name, nodes })));
+  },
+});

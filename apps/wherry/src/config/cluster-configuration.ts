@@ -1,0 +1,173 @@
+import {
+  addressAt,
+  cidrContains,
+  cidrsOverlap,
+  formatCidr,
+  formatIp,
+  joinHostPort,
+  parseCidr,
+  parseIp,
+} from '@wherry/basics';
+import { type BackupConfiguration, backupProblems } from './backup-settings.ts';
+import { type ExtraArg, type ExtraArgs, extraArgsProblems } from './extra-args.ts';
+import { proxyModeProblems } from './proxy-mode.ts';
+import { type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
+
+/** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
+export interface ClusterConfiguration {
+  apiVersion: typeof configurationVersion;
+  kind: 'ClusterConfiguration';
+  /** Address of the load balancer in front of the apiservers, as `host:port`, if there is one. */
+  controlPlaneEndpoint?: string | undefined;
+  networking: ClusterRanges & { dnsDomain: string };
+  podNetwork: { backend: PodNetworkBackend };
+  /** `certSANs`: additional names and addresses for the certificates of apiservers. */
+  apiServer?: { certSANs?: string[] | undefined; extraArgs?: ExtraArg[] | undefined } | undefined;
+  controllerManager?: DaemonConfiguration | undefined;
+  scheduler?: DaemonConfiguration | undefined;
+  /** Configuration of kube-proxy on all hosts. */
+  proxy?: DaemonConfiguration | undefined;
+  /** The store, which is a part of the apiservers. Its flags have etcd's names. */
+  etcd?: { local?: DaemonConfiguration | undefined } | undefined;
+  backup?: BackupConfiguration | undefined;
+}
+
+interface DaemonConfiguration {
+  extraArgs?: ExtraArg[] | undefined;
+}
+
+/** With `none`, an add-on such as Flannel provides the pod network. */
+export type PodNetworkBackend = 'vxlan' | 'host-gw' | 'none';
+
+export const configurationVersion = 'wherry.io/v1';
+export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw', 'none'];
+export const apiPort = 6443;
+
+export function defaultClusterConfiguration(): ClusterConfiguration {
+  return {
+    apiVersion: configurationVersion,
+    kind: 'ClusterConfiguration',
+    networking: { podSubnet: '10.244.0.0/16', serviceSubnet: '10.96.0.0/16', dnsDomain: 'cluster.local' },
+    podNetwork: { backend: 'vxlan' },
+  };
+}
+
+/** Returns the additional flags of all daemons that apply to the whole cluster. */
+export function clusterExtraArgs(cluster: ClusterConfiguration): ExtraArgs {
+  const { apiServer, controllerManager, scheduler, proxy, etcd } = cluster;
+  const store = (etcd?.local?.extraArgs ?? []).map(({ name, value }) => ({ name: `etcd-${name}`, value }));
+  return {
+    apiserver: [...(apiServer?.extraArgs ?? []), ...store],
+    'controller-manager': controllerManager?.extraArgs ?? [],
+    scheduler: scheduler?.extraArgs ?? [],
+    'kube-proxy': proxy?.extraArgs ?? [],
+  };
+}
+
+/** Returns the problems of a configuration. Each message names the flag and a solution. */
+export function configurationProblems(cluster: ClusterConfiguration): string[] {
+  return [
+    ...networkProblems(cluster),
+    ...proxyModeProblems(cluster),
+    ...extraArgsProblems(clusterExtraArgs(cluster)),
+    ...backupProblems(cluster.backup ?? {}),
+  ];
+}
+
+function networkProblems(cluster: ClusterConfiguration): string[] {
+  const { networking, podNetwork, controlPlaneEndpoint } = cluster;
+  const problems = rangeProblems(networking, cluster.controllerManager?.extraArgs);
+  // The domain is a configuration field, but certificates and tokens still contain the default one.
+  if (networking.dnsDomain !== 'cluster.local')
+    problems.push(`networking.dnsDomain: only "cluster.local" is supported`);
+  if (!podNetworkBackends.includes(podNetwork.backend))
+    problems.push(
+      `--pod-network-backend: ${JSON.stringify(podNetwork.backend)} is not one of ${podNetworkBackends.join(', ')}`,
+    );
+  if (controlPlaneEndpoint !== undefined && parseEndpoint(controlPlaneEndpoint) === undefined)
+    problems.push(`--control-plane-endpoint: ${JSON.stringify(controlPlaneEndpoint)} is not HOST or HOST:PORT`);
+  return problems;
+}
+
+export interface HostNetwork {
+  name: string;
+  /** Range of the network. It may contain the address of the host, as in `10.0.0.5/8`. */
+  cidr: string;
+}
+
+/**
+ * Returns conflicts between the ranges of the cluster and the networks of the host, which would become unreachable.
+ * @param remedy suggested fix; the ranges of an existing cluster cannot be changed
+ */
+export function rangeConflicts(
+  { networking }: ClusterConfiguration,
+  networks: readonly HostNetwork[],
+  remedy = 'choose another range',
+): string[] {
+  const ranges: [flag: string, text: string][] = [
+    ['--pod-network-cidr', networking.podSubnet],
+    ['--service-cidr', networking.serviceSubnet],
+  ];
+  return ranges.flatMap(([flag, text]) =>
+    networks.flatMap(({ name, cidr }) => {
+      const other = parseCidr(cidr);
+      if (other === undefined || other.prefix === 0) return [];
+      return parseRanges(text)
+        .filter((range) => cidrsOverlap(range, other))
+        .map((range) => `${flag} ${formatCidr(range)} overlaps with ${cidr} of ${name} on this host; ${remedy}`);
+    }),
+  );
+}
+
+/**
+ * Parses HOST or HOST:PORT. An IPv6 address needs brackets before a port, and is returned without them. The default port
+ * is 6443. The result is undefined if the format is invalid.
+ */
+export function parseEndpoint(text: string): { host: string; port: number } | undefined {
+  const bracketed = parseIp(text)?.family === 6 ? `[${text}]` : text;
+  const match = /^(?:\[(.*)\]|([A-Za-z0-9](?:[-A-Za-z0-9.]*[A-Za-z0-9])?))(?::(\d{1,5}))?$/.exec(bracketed);
+  if (match === null) return undefined;
+  const [, inBrackets, host = '', digits] = match;
+  const port = digits === undefined ? apiPort : Number(digits);
+  if (port < 1 || port > 65_535) return undefined;
+  if (inBrackets !== undefined) {
+    const ip = parseIp(inBrackets);
+    return ip?.family === 6 ? { host: formatIp(ip), port } : undefined;
+  }
+  // A host that consists of digits and dots must be a valid IP address.
+  if (/^[\d.]+$/.test(host) && parseIp(host) === undefined) return undefined;
+  return { host, port };
+}
+
+/** Removes an endpoint that is the host's own apiserver, and so is no load balancer. */
+export function withoutOwnEndpoint(cluster: ClusterConfiguration, nodeIp: string): ClusterConfiguration {
+  const { controlPlaneEndpoint = '', ...others } = cluster;
+  const endpoint = parseEndpoint(controlPlaneEndpoint);
+  return endpoint?.host === nodeIp && endpoint.port === apiPort ? others : cluster;
+}
+
+/** Returns the address of the Service default/kubernetes, the first one of the primary range. */
+export function apiServiceIp({ networking }: ClusterConfiguration): string {
+  return formatIp(addressAt(parseRanges(networking.serviceSubnet)[0]!, 1));
+}
+
+/** Returns the address of the Service kube-system/kube-dns, the tenth one of the primary range, as in kubeadm. */
+export function dnsServiceIp({ networking }: ClusterConfiguration): string {
+  return formatIp(addressAt(parseRanges(networking.serviceSubnet)[0]!, 10));
+}
+
+export function isClusterAddress({ networking }: ClusterConfiguration, address: string): boolean {
+  const ip = parseIp(address);
+  if (ip === undefined) return false;
+  return [networking.podSubnet, networking.serviceSubnet].flatMap(parseRanges).some((range) => cidrContains(range, ip));
+}
+
+/**
+ * Returns the server URLs for kubeconfigs: the load balancer in front of the apiservers, or all apiservers.
+ * @param apiservers addresses of the apiservers, as `host:port`
+ */
+export function apiserverUrls({ controlPlaneEndpoint }: ClusterConfiguration, apiservers: readonly string[]): string[] {
+  const endpoint = controlPlaneEndpoint === undefined ? undefined : parseEndpoint(controlPlaneEndpoint);
+  const names = endpoint === undefined ? [...new Set(apiservers)] : [joinHostPort(endpoint.host, endpoint.port)];
+  return names.map((name) => `https://${name}`);
+}

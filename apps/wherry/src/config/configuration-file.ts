@@ -1,0 +1,178 @@
+import {
+  any,
+  boolean,
+  decode,
+  isMap,
+  type JsonMap,
+  list,
+  number,
+  object,
+  optional,
+  pointer,
+  type Schema,
+  type Static,
+  string,
+  type Typed,
+} from '@wherry/apimachinery';
+import { parseAllDocuments } from 'yaml';
+import type { ExtraArg } from './extra-args.ts';
+import {
+  type ClusterConfiguration,
+  configurationVersion,
+  defaultClusterConfiguration,
+  configurationProblems,
+} from './cluster-configuration.ts';
+
+// All single values are pointers, so that an empty text or 0 is validated like any other value.
+const text = pointer(string);
+/** Flags of a daemon. `listFlags` checks them, because they have two forms. */
+const flags = optional(any as Schema & Typed<ExtraArg[]>);
+const typeMeta = { apiVersion: text, kind: text };
+const daemon = optional(object('Daemon', { extraArgs: flags }));
+const nodeRegistration = optional(object('NodeRegistration', { name: text, criSocket: text, kubeletExtraArgs: flags }));
+const localAPIEndpoint = optional(object('APIEndpoint', { advertiseAddress: text }));
+const discoveryToken = object('BootstrapTokenDiscovery', {
+  apiServerEndpoint: text,
+  token: text,
+  caCertHashes: optional(list(string)),
+  unsafeSkipCAVerification: pointer(boolean),
+});
+
+/** The supported fields of kubeadm's configuration, by kind. All other fields are rejected. */
+const schemas = {
+  ClusterConfiguration: object('ClusterConfiguration', {
+    ...typeMeta,
+    controlPlaneEndpoint: text,
+    networking: optional(object('Networking', { podSubnet: text, serviceSubnet: text, dnsDomain: text })),
+    podNetwork: optional(object('PodNetwork', { backend: text })),
+    apiServer: optional(object('APIServer', { certSANs: optional(list(string)), extraArgs: flags })),
+    controllerManager: daemon,
+    scheduler: daemon,
+    proxy: daemon,
+    etcd: optional(object('Etcd', { local: daemon })),
+    backup: optional(object('Backup', { interval: text, retention: pointer(number), directory: text })),
+  }),
+  InitConfiguration: object('InitConfiguration', {
+    ...typeMeta,
+    nodeRegistration,
+    localAPIEndpoint,
+    bootstrapTokens: optional(list(object('BootstrapToken', { token: text, ttl: text }))),
+    certificateKey: text,
+  }),
+  JoinConfiguration: object('JoinConfiguration', {
+    ...typeMeta,
+    nodeRegistration,
+    discovery: optional(object('Discovery', { bootstrapToken: optional(discoveryToken) })),
+    controlPlane: optional(object('JoinControlPlane', { localAPIEndpoint, certificateKey: text })),
+  }),
+};
+
+/** Configuration of the host on which `init` runs. It is not stored in the cluster. */
+export type InitConfiguration = Static<typeof schemas.InitConfiguration>;
+export type JoinConfiguration = Static<typeof schemas.JoinConfiguration>;
+
+export interface ConfigurationFile {
+  cluster: ClusterConfiguration | undefined;
+  init: InitConfiguration | undefined;
+  join: JoinConfiguration | undefined;
+}
+
+/**
+ * Parses the documents of a --config file, and adds defaults to the ClusterConfiguration.
+ * @throws {Error} for invalid YAML, unknown kinds, unknown fields and values of the wrong type
+ */
+export function parseConfiguration(content: string, path: string): ConfigurationFile {
+  const found = new Map<string, Record<string, unknown>>();
+  for (const document of parseAllDocuments(content)) {
+    const [error] = document.errors ?? [];
+    if (error !== undefined) throw new Error(`${path}: ${error.message.split('\n')[0]?.replace(/:$/, '')}`);
+    const value: unknown = document.toJS({ maxAliasCount: 100 });
+    if (value === null || value === undefined) continue;
+    const { kind, fields } = parseDocument(value, path);
+    if (found.has(kind)) throw new Error(`${path}: the file contains more than one ${kind}`);
+    found.set(kind, fields);
+  }
+  if (found.size === 0) throw new Error(`${path}: the file contains no configuration`);
+  const cluster = found.get('ClusterConfiguration');
+  return {
+    cluster: cluster && withDefaults(cluster as Partial<ClusterConfiguration>),
+    init: found.get('InitConfiguration') as InitConfiguration | undefined,
+    join: found.get('JoinConfiguration') as JoinConfiguration | undefined,
+  };
+}
+
+/** Parses the configuration in the ConfigMap of the cluster. Throws an error if it is not valid. */
+export function parseClusterConfiguration(content: string | undefined): ClusterConfiguration {
+  const where = 'ConfigMap kube-system/wherry-config';
+  const { cluster } = parseConfiguration(content ?? '', where);
+  const [problem] = cluster === undefined ? ['the ClusterConfiguration is missing'] : configurationProblems(cluster);
+  if (cluster === undefined || problem !== undefined) throw new Error(`${where}: ${problem}`);
+  return cluster;
+}
+
+function withDefaults(given: Partial<ClusterConfiguration>): ClusterConfiguration {
+  const defaults = defaultClusterConfiguration();
+  return {
+    ...defaults,
+    ...given,
+    networking: { ...defaults.networking, ...given.networking },
+    podNetwork: { ...defaults.podNetwork, ...given.podNetwork },
+  };
+}
+
+function parseDocument(value: unknown, path: string): { kind: string; fields: JsonMap } {
+  if (!isMap(value)) throw new Error(`${path}: a configuration must be a mapping`);
+  const { apiVersion = '', kind = '' } = value;
+  if (apiVersion !== configurationVersion)
+    throw new Error(`${path}: apiVersion must be ${configurationVersion}, not ${JSON.stringify(apiVersion)}`);
+  const [name, schema] = Object.entries(schemas).find(([known]) => known === kind) ?? [];
+  if (name === undefined || schema === undefined)
+    throw new Error(`${path}: kind ${JSON.stringify(kind)} is not one of ${Object.keys(schemas).join(', ')}`);
+  const { object: decoded, errors, strict } = decode<JsonMap>(schema, value);
+  const problems = [...errors, ...strict].map(explain);
+  const fields = listFlags(decoded, '', problems);
+  if (problems.length > 0) throw new Error(`${path}: ${name}: ${problems.join('; ')}`);
+  return { kind: name, fields };
+}
+
+/** Converts a message of `decode`, which has Go's terms, to the terms of a YAML file. */
+function explain(problem: string): string {
+  const volumes = /^unknown field "(.*\bextraVolumes)"$/.exec(problem)?.[1];
+  if (volumes !== undefined)
+    return `${volumes}: the daemons do not run in containers and can read all files of the host, so remove this field`;
+  const [, found, field, type = ''] =
+    /cannot unmarshal (\w+) into Go struct field \w+\.(\S+) of type (\S+)/.exec(problem) ?? [];
+  if (found === undefined) return problem;
+  const terms: Record<string, string> = { object: 'mapping', array: 'list', bool: 'boolean', float64: 'number' };
+  const wanted = type.startsWith('[]') ? 'list' : type.startsWith('v1.') ? 'mapping' : (terms[type] ?? type);
+  return `${field}: expected a ${wanted}, not a ${terms[found] ?? found}`;
+}
+
+/** Checks all flags in a configuration, and converts them from the mapping of kubeadm's v1beta3 to the list of v1beta4. */
+function listFlags(fields: JsonMap, prefix: string, problems: string[]): JsonMap {
+  const entries = Object.entries(fields).map(([key, item]): [string, unknown] => {
+    if (/^(kubeletE|e)xtraArgs$/.test(key)) return [key, readFlags(item, `${prefix}${key}`, problems)];
+    return [key, isMap(item) ? listFlags(item, `${prefix}${key}.`, problems) : item];
+  });
+  return Object.fromEntries(entries);
+}
+
+function readFlags(given: unknown, at: string, problems: string[]): unknown {
+  const checkText = (path: string, value: unknown): void => {
+    if (value === undefined) problems.push(`${path} is missing`);
+    else if (typeof value !== 'string')
+      problems.push(`${path} must be a string, not ${JSON.stringify(value)}; put it in quotes`);
+  };
+  if (isMap(given)) {
+    for (const [name, value] of Object.entries(given)) checkText(`${at}.${name}`, value);
+    return Object.entries(given).map(([name, value]) => ({ name, value }));
+  }
+  if (!Array.isArray(given) || !given.every(isMap)) problems.push(`${at} must be a list of names and values`);
+  else
+    for (const [index, { name, value, ...others }] of given.entries()) {
+      problems.push(...Object.keys(others).map((key) => `unknown field "${at}[${index}].${key}"`));
+      checkText(`${at}[${index}].name`, name);
+      checkText(`${at}[${index}].value`, value);
+    }
+  return given;
+}

@@ -1,0 +1,48 @@
+import { existsSync, readlinkSync } from 'node:fs';
+import { CliError } from '@wherry/command-line';
+import { type Host, isSingleHost, readHost } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import type { ServiceManager, DaemonManager, DaemonState } from './daemon-manager.ts';
+import { processManager } from './process-manager.ts';
+import { supervisorManager } from './supervisor-manager.ts';
+import { systemdManager } from './systemd-manager.ts';
+
+/** Returns the given daemons of this host, or all of them, in start order. */
+export async function selectServices(services: ServiceManager, named: readonly string[]): Promise<DaemonState[]> {
+  const all = await services.list();
+  const installed = all.map(({ name }) => name);
+  const unknown = named.find((name) => !installed.includes(name));
+  if (unknown !== undefined)
+    throw new CliError(
+      `unknown daemon ${JSON.stringify(unknown)}; the daemons of this host are: ${installed.join(', ') || 'none'}`,
+    );
+  if (installed.length === 0)
+    throw new CliError('this host has no daemons; run "wherry init" to create a cluster, or "wherry join" to join one');
+  return all.filter(({ name }) => named.length === 0 || named.includes(name));
+}
+
+/** Returns the manager of this host's daemons, whichever command has set the host up. */
+export function chooseDaemonManager(paths: ClusterPaths, host: Host | undefined = readHost(paths)): DaemonManager {
+  return host === undefined || isSingleHost(host) ? processManager(paths, host) : chooseServiceManager(paths);
+}
+
+export function chooseServiceManager(paths: ClusterPaths): ServiceManager {
+  return isSystemdUsable() ? systemdManager(paths) : supervisorManager(paths);
+}
+
+/**
+ * Returns whether systemd can run the daemons of this host. It must have the same namespaces as this process; in a
+ * container, systemd can be visible although it runs outside of the container.
+ */
+function isSystemdUsable(): boolean {
+  if (!existsSync('/run/systemd/system')) return false;
+  return ['pid', 'net', 'mnt'].every((kind) => {
+    try {
+      return readlinkSync(`/proc/1/ns/${kind}`) === readlinkSync(`/proc/self/ns/${kind}`);
+    } catch (error) {
+      // The namespaces are hidden from users without root permissions. They can only list services, not start them.
+      if (['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return true;
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,174 @@
+import { isDeepStrictEqual } from 'node:util';
+import { poll } from '@wherry/basics';
+import type { Component } from '../components.ts';
+import {
+  daemonCommandLine,
+  stopProcess,
+  readLogTail,
+  removePidFile,
+  startDetached,
+  wherryCommandLine,
+} from '../../host/processes/processes.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { commandLineOf, signalProcess } from '../../host/proc.ts';
+import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
+import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
+import { runningSupervisor } from '../supervisor/supervisor-state.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
+import {
+  readServiceFile,
+  readServiceFiles,
+  removeServiceFile,
+  type ServiceFile,
+  writeServiceFile,
+  newGeneration,
+} from '../service-files.ts';
+
+/** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
+const timeoutMs = 45_000;
+/** Delay between two attempts to start a supervisor. */
+const supervisorPauseMs = 500;
+const maxSupervisorExits = 5;
+
+/** Manages daemons with Wherry's own supervisor. It reads the desired state from files, and SIGHUP wakes it up. */
+export function supervisorManager(
+  paths: ClusterPaths,
+  programs: { of(component: Component): string[]; supervisor: string[] } = {
+    of: daemonCommandLine,
+    supervisor: supervisorCommand(paths),
+  },
+): ServiceManager {
+  const find = (service: ServiceFile): ServiceProcess | undefined =>
+    findSupervisedDaemon(paths, service.name, [
+      service.command,
+      runningSupervisor(paths)?.services[service.name]?.command,
+    ]);
+  const change = async (service: ServiceFile): Promise<void> => {
+    writeServiceFile(paths, service);
+    await waitForSupervisor(paths, programs.supervisor, service);
+  };
+  const stop = async (service: ServiceFile): Promise<boolean> => {
+    const found = find(service);
+    writeServiceFile(paths, { ...service, wanted: false });
+    if (wakeSupervisor(paths)) await waitUntil(`${service.name} stops`, () => find(service) === undefined);
+    else {
+      if (found !== undefined) await stopProcess(found);
+      removePidFile(paths, service.name);
+    }
+    return found !== undefined;
+  };
+  return {
+    kind: 'supervisor',
+    ensure: async (component) => {
+      const { name, health } = component;
+      const command = programs.of(component);
+      const before = readServiceFile(paths, name);
+      const found = before && find(before);
+      const same = found !== undefined && before?.wanted === true && isDeepStrictEqual(before.command, command);
+      const generation = same ? before.generation : newGeneration(before);
+      const app = component.app ?? name;
+      await change({ name, app, command, health, wanted: true, generation });
+      return same && isDeepStrictEqual(found.command, command) ? alreadyRunning : found ? 'restarted' : 'started';
+    },
+    restart: async (name) => {
+      const service = readServiceFile(paths, name);
+      if (!service) return false;
+      const command = programs.of({ ...service, args: service.command.slice(2) });
+      await change({ ...service, command, wanted: true, generation: newGeneration(service) });
+      return true;
+    },
+    replaceSupervisor: async ({ always } = { always: false }) => {
+      const state = runningSupervisor(paths);
+      if (state === undefined) return;
+      if (!always && isDeepStrictEqual(commandLineOf(state.pid) ?? [], programs.supervisor)) return;
+      // A supervisor that the user started in the foreground is not replaced.
+      if (!state.exitWhenEmpty) return;
+      // SIGKILL leaves the daemons running, and the next supervisor takes them over.
+      signalProcess(state.pid, 'SIGKILL');
+      await waitUntil('the supervisor exits', () => runningSupervisor(paths) === undefined);
+    },
+    // The supervisor runs the maintenance for as long as it runs.
+    scheduleMaintenance: () => Promise.resolve(),
+    endMaintenance: () => Promise.resolve(),
+    stop: async (name) => {
+      const service = readServiceFile(paths, name);
+      return service !== undefined && (await stop(service));
+    },
+    remove: async (name) => {
+      const service = readServiceFile(paths, name);
+      if (!service) return;
+      await stop(service);
+      removeServiceFile(paths, name);
+      wakeSupervisor(paths);
+      if (readServiceFiles(paths).length > 0) return;
+      await waitUntil('the supervisor exits', () => runningSupervisor(paths) === undefined);
+    },
+    list: async (names) => {
+      const state = runningSupervisor(paths);
+      return readServiceFiles(paths, names).map((service) =>
+        serviceState(service, find(service), state?.services[service.name]),
+      );
+    },
+    logTail: async (name, lines) => readLogTail(paths, name, lines),
+  };
+}
+
+/** Returns the command for a supervisor that exits with its last daemon. */
+function supervisorCommand(paths: ClusterPaths): string[] {
+  return wherryCommandLine(paths, 'supervise', '--exit-when-empty');
+}
+
+/** Waits until the supervisor has applied a change, or has scheduled it. It starts a supervisor if none is running. */
+async function waitForSupervisor(paths: ClusterPaths, command: string[], service: ServiceFile): Promise<void> {
+  const ends: string[] = [];
+  let nextStartAt = 0;
+  wakeSupervisor(paths);
+  await waitUntil(`the supervisor manages ${service.name}`, () => {
+    const state = runningSupervisor(paths);
+    const memory = state?.services[service.name];
+    if (memory?.generation === service.generation && memory.stoppingSince === undefined) {
+      if (memory.pid !== undefined || memory.retryAt !== undefined) return true;
+    }
+    if (ends.length >= maxSupervisorExits) {
+      const details = `${ends.join(', ')}; last lines of its log:\n${readLogTail(paths, 'supervisor')}`;
+      throw new Error(`the supervisor keeps exiting: ${details}`);
+    }
+    if (state === undefined && Date.now() >= nextStartAt) {
+      nextStartAt = Number.POSITIVE_INFINITY;
+      // A supervisor exits if another one holds the lock, or if it finds no daemons. Another attempt follows.
+      startDetached(paths, 'supervisor', command, (reason) => {
+        ends.push(reason);
+        nextStartAt = Date.now() + supervisorPauseMs;
+      });
+    }
+    return false;
+  });
+}
+
+/** @returns whether a supervisor is running */
+function wakeSupervisor(paths: ClusterPaths): boolean {
+  const state = runningSupervisor(paths);
+  if (state === undefined) return false;
+  return signalProcess(state.pid, 'SIGHUP');
+}
+
+async function waitUntil(description: string, condition: () => boolean): Promise<void> {
+  if (!(await poll(condition, { timeoutMs })))
+    throw new Error(`timed out after ${timeoutMs / 1000} s, waiting until ${description}`);
+}
+
+function serviceState(
+  { name, command, health }: ServiceFile,
+  found: ServiceProcess | undefined,
+  memory: ServiceHistory | undefined,
+): DaemonState {
+  return {
+    name,
+    command,
+    health,
+    restarts: memory?.restarts ?? 0,
+    state: found ? 'running' : memory?.retryAt === undefined ? 'stopped' : 'waiting',
+    pid: found?.pid,
+    startedAt: found && new Date(found.startedAt),
+  };
+}

@@ -1,0 +1,235 @@
+import { createHash } from 'node:crypto';
+import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
+import { formatLogLine } from '../../host/processes/log-line.ts';
+import { daemonEnvironment, wherryCommandLine } from '../../host/processes/processes.ts';
+import { deployFilePath } from '../../host/program-path.ts';
+import type { Damage } from '../../host/damage.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { readFileIfExists, startTimeOf } from '../../host/proc.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
+import {
+  readServiceFile,
+  readServiceFiles,
+  removeServiceFile,
+  type ServiceFile,
+  serviceFileFor,
+  writeServiceFile,
+} from '../service-files.ts';
+import { renderUnit } from './systemd-unit.ts';
+
+/** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
+const timeoutMs = 60_000;
+
+/** Access to systemd, which tests replace. */
+export interface SystemdHost {
+  /** Folder for the administrator's units. */
+  unitFolder: string;
+  /** Runs a program of systemd and returns its output. Throws an error if the exit code is not 0. */
+  run(program: 'systemctl' | 'journalctl', args: readonly string[]): Promise<string>;
+}
+
+const hostSystemd: SystemdHost = {
+  unitFolder: '/etc/systemd/system',
+  run: (program, args) => runProgram(program, args, { timeoutMs }),
+};
+
+/** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */
+export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSystemd): ServiceManager {
+  const systemctl = (...args: string[]): Promise<string> => host.run('systemctl', args);
+  const unitFile = (name: string): string => join(host.unitFolder, unitName(paths, name));
+  const properties = async (name: string): Promise<Record<string, string>> => {
+    const propertyFlags = ['ActiveState', 'SubState', 'MainPID', 'NRestarts'].map(
+      (property) => `--property=${property}`,
+    );
+    const text = await systemctl('show', unitName(paths, name), ...propertyFlags);
+    return Object.fromEntries(text.split('\n').map((line) => line.split('=', 2) as [string, string]));
+  };
+  const isActive = async (name: string): Promise<boolean> =>
+    ['active', 'activating', 'reloading'].includes((await properties(name))['ActiveState'] ?? '');
+  const write = async (service: ServiceFile): Promise<'same' | 'changed'> => {
+    writeServiceFile(paths, service);
+    const text = unitText(paths, service);
+    if (readFileIfExists(unitFile(service.name)) === text) return 'same';
+    mkdirSync(host.unitFolder, { recursive: true });
+    // systemd shows units to all users, and logs a warning at each reload if the file's mode suggests otherwise.
+    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o644 });
+    await systemctl('daemon-reload');
+    return 'changed';
+  };
+  return {
+    kind: 'systemd',
+    ensure: async (component) => {
+      const service = serviceFileFor(component, readServiceFile(paths, component.name));
+      const active = await isActive(service.name);
+      const written = await write(service);
+      const unit = unitName(paths, service.name);
+      await systemctl('enable', unit);
+      if (active && written === 'same') return alreadyRunning;
+      // `restart` also ends the delay after a failure.
+      await systemctl('restart', unit);
+      return active ? 'restarted' : 'started';
+    },
+    restart: async (name) => {
+      const service = readServiceFile(paths, name);
+      if (!service) return false;
+      await write(serviceFileFor({ ...service, args: service.command.slice(2) }, service));
+      await systemctl('enable', unitName(paths, name));
+      await systemctl('restart', unitName(paths, name));
+      return true;
+    },
+    // systemd itself is not replaced by an upgrade of Wherry.
+    replaceSupervisor: () => Promise.resolve(),
+    ...maintenanceTimer(paths, host),
+    stop: async (name) => {
+      const service = readServiceFile(paths, name);
+      // The unit outlives a lost disk, which has the service file.
+      if (!service && !existsSync(unitFile(name))) return false;
+      const active = await isActive(name);
+      if (service) writeServiceFile(paths, { ...service, wanted: false });
+      await systemctl('disable', '--now', unitName(paths, name));
+      return active;
+    },
+    findDamagedUnits: () => findDamagedUnits(paths, host),
+    remove: (name) => removeUnit(paths, host, name),
+    list: async (names) => {
+      const services = readServiceFiles(paths, names);
+      return await Promise.all(services.map(async (service) => serviceState(service, await properties(service.name))));
+    },
+    logTail: async (name, lines = 15) => {
+      const args = [`--unit=${unitName(paths, name)}`, `--lines=${lines}`, '--no-pager', '--output=cat'];
+      return (await host.run('journalctl', args)).trimEnd().split('\n').map(formatLogLine).join('\n');
+    },
+  };
+}
+
+interface Unit {
+  name: string;
+  text: string;
+  isEnabled: boolean;
+}
+
+function maintenanceTimer(
+  paths: ClusterPaths,
+  host: SystemdHost,
+): Pick<ServiceManager, 'scheduleMaintenance' | 'endMaintenance'> {
+  const pathOf = ({ name }: Unit): string => join(host.unitFolder, name);
+  return {
+    scheduleMaintenance: async () => {
+      const [service, timer] = maintenanceUnits(paths);
+      await writeUnits(host, [service, timer]);
+      await host.run('systemctl', ['enable', '--now', timer.name]);
+    },
+    endMaintenance: async () => {
+      const units = maintenanceUnits(paths);
+      if (!units.some((unit) => existsSync(pathOf(unit)))) return;
+      if (units.some((unit) => unitProblem(host, unit) !== undefined)) await writeUnits(host, units);
+      const [service, timer] = units;
+      await host.run('systemctl', ['disable', '--now', timer.name]);
+      await host.run('systemctl', ['stop', service.name]);
+      for (const unit of units) rmSync(pathOf(unit));
+      await host.run('systemctl', ['daemon-reload']);
+    },
+  };
+}
+
+function maintenanceUnits(paths: ClusterPaths): [service: Unit, timer: Unit] {
+  const command = wherryCommandLine(paths, 'maintain');
+  const facts = { home: paths.home, state: paths.state, outputFolders: [], command, environment: {} };
+  const unit = (kind: 'service' | 'timer'): Unit => ({
+    name: unitName(paths, 'maintenance').replace(/service$/, kind),
+    text: renderUnit(readFileSync(join(deployFilePath('systemd'), `maintenance.${kind}`), 'utf8'), facts),
+    isEnabled: kind === 'timer',
+  });
+  return [unit('service'), unit('timer')];
+}
+
+function daemonUnit(paths: ClusterPaths, service: ServiceFile): Unit {
+  return { name: unitName(paths, service.name), text: unitText(paths, service), isEnabled: service.wanted };
+}
+
+async function removeUnit(paths: ClusterPaths, host: SystemdHost, name: string): Promise<void> {
+  const service = readServiceFile(paths, name);
+  const unit = service && daemonUnit(paths, service);
+  // systemd cannot disable a unit without an intact file, and would keep restarting its daemon.
+  if (unit !== undefined && unitProblem(host, unit) !== undefined) await writeUnits(host, [unit]);
+  const path = join(host.unitFolder, unitName(paths, name));
+  if (existsSync(path)) {
+    await host.run('systemctl', ['disable', '--now', unitName(paths, name)]);
+    rmSync(path);
+    await host.run('systemctl', ['daemon-reload']);
+  }
+  removeServiceFile(paths, name);
+}
+
+function findDamagedUnits(paths: ClusterPaths, host: SystemdHost): Damage[] {
+  const daemons = readServiceFiles(paths).map((service) => daemonUnit(paths, service));
+  const units = [...daemons, ...maintenanceUnits(paths)];
+  // Without any unit, the host may have been set up for the supervisor.
+  if (daemons.length === 0 || !units.some(({ name }) => existsSync(join(host.unitFolder, name)))) return [];
+  return units.flatMap((unit): Damage[] => {
+    const problem = unitProblem(host, unit);
+    const rebuild = async (): Promise<void> => {
+      await writeUnits(host, [unit]);
+      if (unit.isEnabled) await host.run('systemctl', ['enable', '--now', unit.name]);
+    };
+    return problem === undefined ? [] : [{ files: [join(host.unitFolder, unit.name)], problem, rebuild }];
+  });
+}
+
+/** A unit with another text is intact: the owner or another version has written it. A link is a unit that is masked. */
+function unitProblem({ unitFolder }: SystemdHost, { name, text }: Unit): string | undefined {
+  const path = join(unitFolder, name);
+  const found = readFileIfExists(path);
+  if (found === undefined) return `${path} is missing`;
+  const isCut = found !== text && text.startsWith(found) && !lstatSync(path).isSymbolicLink();
+  return isCut ? `${path} is incomplete` : undefined;
+}
+
+async function writeUnits(host: SystemdHost, units: readonly Unit[]): Promise<void> {
+  for (const { name, text } of units) writeFileAtomicallySync(join(host.unitFolder, name), text, { mode: 0o644 });
+  await host.run('systemctl', ['daemon-reload']);
+}
+
+/** Returns the name of a daemon's unit, which contains a hash of a custom home folder. */
+export function unitName(paths: ClusterPaths, name: string): string {
+  const hash = createHash('sha256').update(paths.state).digest('hex').slice(0, 8);
+  return paths.state === clusterPaths().state ? `wherry-${name}.service` : `wherry-${hash}-${name}.service`;
+}
+
+export function unitText(paths: ClusterPaths, service: ServiceFile): string {
+  const { app, command } = service;
+  return renderUnit(readFileSync(join(deployFilePath('systemd'), `${app}.service`), 'utf8'), {
+    home: paths.home,
+    state: paths.state,
+    outputFolders: outputFolders(paths, service),
+    command,
+    environment: daemonEnvironment(command),
+  });
+}
+
+/** Returns the folders outside of the state folder that the daemon writes to: scheduled backups and the audit log. */
+function outputFolders({ state }: ClusterPaths, { command }: ServiceFile): string[] {
+  const valueOf = (name: string): string | undefined => {
+    const flag = `--${name}=`;
+    return command.findLast((arg) => arg.startsWith(flag))?.slice(flag.length);
+  };
+  const log = valueOf('audit-log-path') || '-';
+  const folders = [valueOf('backup-dir') ?? state, log === '-' ? state : dirname(log)];
+  return [...new Set(folders)].filter((folder) => folder !== state && !folder.startsWith(`${state}/`));
+}
+
+function serviceState({ name, command, health }: ServiceFile, unit: Record<string, string>): DaemonState {
+  const pid = Number(unit['MainPID'] ?? 0);
+  const startedAt = pid > 0 ? startTimeOf(pid) : undefined;
+  return {
+    name,
+    command,
+    health,
+    restarts: Number(unit['NRestarts'] ?? 0),
+    state: pid > 0 ? 'running' : unit['SubState'] === 'auto-restart' ? 'waiting' : 'stopped',
+    ...(pid > 0 ? { pid } : {}),
+    ...(startedAt === undefined ? {} : { startedAt: new Date(startedAt) }),
+  };
+}

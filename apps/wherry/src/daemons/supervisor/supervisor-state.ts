@@ -1,0 +1,45 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { startTimeOf } from '../../host/proc.ts';
+import type { ServiceHistories } from './supervise-plan.ts';
+
+/** State of the supervisor, stored in `<run>/supervisor.json` for other commands and for the next supervisor. */
+export interface SupervisorState {
+  /** Process ID of the supervisor. The start time distinguishes it from a later process with the same ID. */
+  pid: number;
+  startedAt: number;
+  exitWhenEmpty: boolean;
+  services: ServiceHistories;
+  /** Last exit status of each daemon that has ended. */
+  lastEnds: Record<string, string>;
+}
+
+/** Reads the stored state of the supervisor. A file that was damaged by a crash is ignored. */
+export function readSupervisorState(paths: ClusterPaths): SupervisorState | undefined {
+  try {
+    return JSON.parse(readFileSync(stateFile(paths), 'utf8')) as SupervisorState;
+  } catch (error) {
+    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/** Returns the state of the running supervisor of this cluster. */
+export function runningSupervisor(paths: ClusterPaths): SupervisorState | undefined {
+  const state = readSupervisorState(paths);
+  return state !== undefined && startTimeOf(state.pid) === state.startedAt ? state : undefined;
+}
+
+export function writeSupervisorState(paths: ClusterPaths, state: SupervisorState): void {
+  writeFileAtomicallySync(stateFile(paths), `${JSON.stringify(state, null, 2)}\n`);
+}
+
+export function removeSupervisorState(paths: ClusterPaths): void {
+  rmSync(stateFile(paths), { force: true });
+}
+
+function stateFile(paths: ClusterPaths): string {
+  return join(paths.run, 'supervisor.json');
+}

@@ -1,0 +1,186 @@
+import { mkdirSync } from 'node:fs';
+import { readServiceFiles, type ServiceFile } from '../service-files.ts';
+import { logFilePath, removePidFile, startProcess } from '../../host/processes/processes.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { signalProcess, startTimeOf } from '../../host/proc.ts';
+import { findSupervisedDaemon, findDaemonInProc } from './daemon-process.ts';
+import { LivenessMonitor } from './liveness-monitor.ts';
+import { rotateLog } from './rotate-log.ts';
+import { type SupervisorAction, type ServiceHistories, planServices, type ServiceProcess } from './supervise-plan.ts';
+import {
+  readSupervisorState,
+  removeSupervisorState,
+  type SupervisorState,
+  writeSupervisorState,
+} from './supervisor-state.ts';
+
+/** Interval at which processes are checked, because daemons of an earlier supervisor send no exit event. */
+const pollMs = 1_000;
+const logCheckMs = 2_000;
+
+export interface SuperviseOptions {
+  exitWhenEmpty: boolean;
+  livenessTimeoutMs?: number | undefined;
+  /** Signal that stops all daemons and then ends `run`. */
+  signal: AbortSignal;
+  log(line: string): void;
+}
+
+/** Keeps the daemons of one cluster running. It acts once a second, when a daemon ends, and after `wake`. */
+export class Supervisor {
+  readonly #paths: ClusterPaths;
+  readonly #options: SuperviseOptions;
+  readonly #lastEnds: Record<string, string>;
+  /** Whether the supervisor has ever had daemons. It exits after the last of them was removed. */
+  #hadServices = false;
+  readonly #identity: Pick<SupervisorState, 'pid' | 'startedAt' | 'exitWhenEmpty'>;
+  readonly #monitor: LivenessMonitor;
+  #histories: ServiceHistories;
+  #searchedProc = false;
+  #lastError = '';
+  #logsCheckedAt = 0;
+  #onWake: () => void = () => undefined;
+  #wakeRequested = false;
+
+  constructor(paths: ClusterPaths, options: SuperviseOptions) {
+    this.#paths = paths;
+    this.#options = options;
+    this.#monitor = new LivenessMonitor(options.livenessTimeoutMs);
+    const { exitWhenEmpty } = options;
+    this.#identity = { pid: process.pid, startedAt: startTimeOf(process.pid)!, exitWhenEmpty };
+    const before = readSupervisorState(paths);
+    this.#histories = before?.services ?? {};
+    this.#lastEnds = before?.lastEnds ?? {};
+    mkdirSync(paths.run, { recursive: true });
+    mkdirSync(paths.log, { recursive: true });
+  }
+
+  /** Triggers the next step immediately. */
+  wake(): void {
+    this.#wakeRequested = true;
+    this.#onWake();
+  }
+
+  async run(): Promise<void> {
+    const { signal, exitWhenEmpty } = this.#options;
+    const wakeUp = (): void => this.wake();
+    signal.addEventListener('abort', wakeUp);
+    try {
+      for (;;) {
+        this.#wakeRequested = false;
+        const wakeAt = this.#reconcileOrLog();
+        if (Object.keys(this.#histories).length === 0) {
+          // The files are read again, because a daemon may have been added since the last step.
+          const isDone = (exitWhenEmpty || this.#hadServices) && readServiceFiles(this.#paths).length === 0;
+          if (signal.aborted || isDone) return;
+        }
+        await this.#sleep(Math.max(0, Math.min(pollMs, (wakeAt ?? Number.POSITIVE_INFINITY) - Date.now())));
+      }
+    } finally {
+      signal.removeEventListener('abort', wakeUp);
+      removeSupervisorState(this.#paths);
+    }
+  }
+
+  /** Runs one step. Errors such as a full disk are logged and must not end the supervisor. */
+  #reconcileOrLog(): number | undefined {
+    try {
+      const wakeAt = this.#reconcile();
+      this.#lastError = '';
+      return wakeAt;
+    } catch (error) {
+      const message = (error as Error).message;
+      if (message !== this.#lastError) this.#options.log(`error: ${message}`);
+      this.#lastError = message;
+      return undefined;
+    }
+  }
+
+  #reconcile(): number | undefined {
+    const now = Date.now();
+    const services = readServiceFiles(this.#paths);
+    this.#hadServices ||= services.length > 0;
+    const processes: Record<string, ServiceProcess> = {};
+    for (const name of new Set([...services.map((service) => service.name), ...Object.keys(this.#histories)])) {
+      const wanted = services.find((service) => service.name === name)?.command;
+      const history = this.#histories[name];
+      // The PID file of a running daemon may be lost, and a killed supervisor may not have written it.
+      const started = history?.pid !== undefined ? history.command : undefined;
+      const sought = this.#searchedProc ? started : wanted;
+      const found =
+        findSupervisedDaemon(this.#paths, name, [wanted, history?.command]) ??
+        (sought === undefined ? undefined : findDaemonInProc(this.#paths, name, sought));
+      if (found) processes[name] = found;
+    }
+    this.#searchedProc = true;
+    const stopAll = this.#options.signal.aborted;
+    const hanging = this.#findHanging(services, processes);
+    const plan = planServices({ services, history: this.#histories, processes, hanging, stopAll, now });
+    for (const name of Object.keys(this.#histories)) {
+      if (plan.history[name] === undefined) removePidFile(this.#paths, name);
+    }
+    const history: Record<string, ServiceHistories[string]> = { ...plan.history };
+    for (const action of plan.actions) {
+      const pid = this.#execute(action);
+      if (pid !== undefined) history[action.name] = { ...history[action.name]!, pid };
+    }
+    this.#histories = history;
+    this.#saveState();
+    this.#rotateLogs(
+      services.map(({ name }) => name),
+      now,
+    );
+    return plan.wakeAt;
+  }
+
+  #findHanging(services: readonly ServiceFile[], processes: Readonly<Record<string, ServiceProcess>>): string[] {
+    const running = services.flatMap(({ name, health: { url } }) => {
+      const pid = processes[name]?.pid;
+      return pid === undefined ? [] : [{ name, pid, url }];
+    });
+    const hanging = this.#monitor.findHanging(running);
+    for (const name of hanging) this.#options.log(`${name} no longer answers on /livez and is restarted`);
+    return hanging;
+  }
+
+  /** @returns the process ID if a daemon was started */
+  #execute(action: SupervisorAction): number | undefined {
+    const { name } = action;
+    if (action.do === 'signal') {
+      this.#options.log(`${action.signal} to ${name} (process ${action.pid})`);
+      signalProcess(action.pid, action.signal);
+      return undefined;
+    }
+    const pid = startProcess(this.#paths, name, action.command, (reason) => {
+      this.#options.log(`${name} ended: ${reason}`);
+      this.#lastEnds[name] = reason;
+      this.wake();
+    });
+    this.#options.log(`started ${name}${pid === undefined ? '' : ` (process ${pid})`}`);
+    return pid;
+  }
+
+  #saveState(): void {
+    const state = { ...this.#identity, services: this.#histories, lastEnds: this.#lastEnds };
+    // Commands find the supervisor by this file, so it is also written if it was lost.
+    if (JSON.stringify(state) !== JSON.stringify(readSupervisorState(this.#paths)))
+      writeSupervisorState(this.#paths, state);
+  }
+
+  #rotateLogs(names: readonly string[], now: number): void {
+    if (now - this.#logsCheckedAt < logCheckMs) return;
+    this.#logsCheckedAt = now;
+    for (const name of [...names, 'supervisor']) rotateLog(logFilePath(this.#paths, name));
+  }
+
+  #sleep(ms: number): Promise<void> {
+    if (this.#wakeRequested) return Promise.resolve();
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, ms);
+      this.#onWake = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+}

@@ -1,0 +1,112 @@
+import { join } from 'node:path';
+import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
+import { CliError, string } from '@wherry/command-line';
+import { countControlPlanes } from './control-plane.ts';
+import { readHost } from './host.ts';
+import { type ClusterPaths, commandFor, defaultContainerdEndpoint, defaultDockerEndpoint } from './paths.ts';
+import { readRecord, recordFile, writeRecord } from './record-file.ts';
+
+export const runtimeFlags = {
+  'container-runtime': string(
+    'Container runtime: docker, containerd, or the socket of Docker or of a CRI runtime (default: Docker if it answers, otherwise containerd)',
+  ),
+  'container-runtime-endpoint': string('Alias of --container-runtime'),
+  'cri-socket': string('Alias of --container-runtime', '', { hidden: true }),
+};
+
+const named = new Map([
+  ['docker', defaultDockerEndpoint],
+  ['containerd', defaultContainerdEndpoint],
+]);
+
+/** Returns the socket that one of `runtimeFlags` names. */
+export function givenRuntime(flags: Readonly<Record<keyof typeof runtimeFlags, string>>): string | undefined {
+  const given = flags['container-runtime'] || flags['container-runtime-endpoint'] || flags['cri-socket'];
+  return given === '' ? undefined : toSocketUrl(given);
+}
+
+/** Converts the name of a runtime or a path to the URL of a socket. Upstream's tools accept paths too. */
+export function toSocketUrl(text: string): string {
+  return named.get(text) ?? (text.startsWith('/') ? `unix://${text}` : text);
+}
+
+export function runtimeProblems(endpoint: string): string[] {
+  const forms = 'docker, containerd, or a socket of the form unix:///path/to/runtime.sock';
+  return endpoint.startsWith('unix:///') ? [] : [`--container-runtime: ${JSON.stringify(endpoint)} must be ${forms}`];
+}
+
+/** Returns an error if a flag names another runtime than the one that has the pods of this host. */
+export function runtimeChangeProblems(given: string | undefined, recorded: string | undefined, verb: string): string[] {
+  if (given === undefined || recorded === undefined || given === recorded) return [];
+  return [`this host runs its pods with ${recorded}; to change the runtime, run "wherry ${verb}" first`];
+}
+
+/** Returns the runtime that this host has recorded, or else the one that answers. Docker is preferred. */
+export async function defaultRuntime(paths: ClusterPaths): Promise<string> {
+  return (
+    readHost(paths)?.runtimeEndpoint ?? readUpRuntime(paths) ?? (await answeringRuntime()) ?? defaultDockerEndpoint
+  );
+}
+
+export async function answeringRuntime(): Promise<string | undefined> {
+  for (const endpoint of named.values()) if ((await protocolAt(endpoint)) !== undefined) return endpoint;
+  return undefined;
+}
+
+/** Returns the first socket on which a runtime listens, even if that runtime does not answer. */
+export async function listeningRuntime(endpoints: Iterable<string> = named.values()): Promise<string | undefined> {
+  for (const endpoint of endpoints) {
+    const [probe] = await Promise.allSettled([protocolAt(endpoint)]);
+    if (probe.status === 'rejected' || probe.value !== undefined) return endpoint;
+  }
+  return undefined;
+}
+
+/**
+ * Returns undefined if nothing listens on the socket.
+ * @throws {Error} if a runtime accepts the connection and does not answer
+ */
+export async function protocolAt(endpoint: string, timeoutMs = 60_000): Promise<RuntimeProtocol | undefined> {
+  try {
+    // systemd may only now start the runtime behind the socket.
+    return await findRuntimeProtocol(endpoint, timeoutMs);
+  } catch (error) {
+    if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    throw new Error(`the container runtime on ${endpoint} does not answer: ${(error as Error).message}`, {
+      cause: error,
+    });
+  }
+}
+
+interface RuntimeRecord {
+  version: unknown;
+  endpoint: string;
+}
+
+/** Returns the runtime of a cluster of `wherry up`. A cluster without a record is older than this choice, and has Docker. */
+export function readUpRuntime(paths: ClusterPaths): string | undefined {
+  const { value, problem, isMissing } = readRecord<RuntimeRecord>(recordFile(paths, upRuntimePath(paths)));
+  if (isMissing) return countControlPlanes(paths) > 0 ? defaultDockerEndpoint : undefined;
+  if (value === undefined)
+    throw new CliError(
+      `${problem}; run "${commandFor(paths, 'up')} --container-runtime=NAME" with the runtime of this cluster`,
+    );
+  const { version, endpoint } = value;
+  if (version !== 1) throw new Error(`${upRuntimePath(paths)} has the unknown version ${JSON.stringify(version)}`);
+  return endpoint;
+}
+
+/** Like `readUpRuntime`, for commands that must also work without the record. They use the runtime that answers. */
+export async function findUpRuntime(paths: ClusterPaths): Promise<string | undefined> {
+  const isDamaged = readRecord(recordFile(paths, upRuntimePath(paths))).isMissing === false;
+  return isDamaged ? await answeringRuntime() : readUpRuntime(paths);
+}
+
+export function writeUpRuntime(paths: ClusterPaths, endpoint: string): void {
+  writeRecord(recordFile(paths, upRuntimePath(paths)), { version: 1, endpoint }, 0o644);
+}
+
+/** The file is not among the settings, because a backup may be restored on a host with another runtime. */
+export function upRuntimePath(paths: ClusterPaths): string {
+  return join(paths.state, 'runtime.json');
+}

@@ -1,0 +1,181 @@
+import { spawn } from 'node:child_process';
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { poll } from '@wherry/basics';
+import { type ClusterPaths, clusterPaths } from '../paths.ts';
+import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, stdoutPathOf, waitUntilLoaded } from '../proc.ts';
+import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from './running-daemons.ts';
+import type { Component } from '../../daemons/components.ts';
+import { formatLogLine } from './log-line.ts';
+import { programPath } from '../program-path.ts';
+
+const stopTimeoutMs = 15_000;
+
+/** The process that restarts hanging daemons of `wherry up`: the name of its files, and its flag of `wherry supervise`. */
+export const watchdogProcess = { name: 'watchdog', flag: '--only-hanging' } as const;
+
+/**
+ * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in an
+ * apiserver, which would spend a fifth of its time on collections under load. --expose-gc lets idle daemons release
+ * memory. One malloc arena replaces one for each thread.
+ * @param command command line of the daemon
+ */
+export function daemonEnvironment([, main = '', ...args]: readonly string[]): {
+  NODE_OPTIONS: string;
+  MALLOC_ARENA_MAX: string;
+} {
+  const youngSpaceMb = main === programPath('apiserver') ? 8 : 2;
+  const options = [`--max-semi-space-size=${youngSpaceMb}`, '--expose-gc', ...heapOptions(args)];
+  return { NODE_OPTIONS: options.join(' '), MALLOC_ARENA_MAX: '1' };
+}
+
+/** Returns the option of Node.js for an apiserver's --max-memory-mib. A process cannot change its own heap limit. */
+function heapOptions(args: readonly string[]): string[] {
+  const mib = args.map((arg) => /^--max-memory-mib=(\d{3,7})$/.exec(arg)?.[1]).findLast((value) => value !== undefined);
+  return mib === undefined ? [] : [`--max-old-space-size=${mib}`];
+}
+
+/** Returns the command line of a daemon, which runs with the same Node.js binary as this process. */
+export function daemonCommandLine(component: Component): string[] {
+  return [process.execPath, programPath(component.app ?? component.name), ...component.args];
+}
+
+/** Returns the command line of a `wherry` command of this installation, for the given cluster. */
+export function wherryCommandLine(paths: ClusterPaths, ...args: string[]): string[] {
+  const home = paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
+  return [process.execPath, programPath('wherry'), ...args, ...home];
+}
+
+/**
+ * Starts a program that keeps running after this process exits, with a log file and a PID file.
+ * @param ended called once, with the exit status or the reason why the program did not start
+ */
+export function startProcess(
+  paths: ClusterPaths,
+  name: string,
+  command: readonly string[],
+  ended?: (reason: string) => void,
+): number | undefined {
+  const pid = startDetached(paths, name, command, (reason) => ended?.(reason));
+  if (pid !== undefined) writePidFile(paths, name, pid);
+  else if (ended === undefined) throw new Error(`cannot start ${command[0]}`);
+  return pid;
+}
+
+/** Starts a program that keeps running after this process exits, without a PID file. */
+export function startDetached(
+  paths: ClusterPaths,
+  name: string,
+  command: readonly string[],
+  ended: (reason: string) => void,
+): number | undefined {
+  mkdirSync(paths.log, { recursive: true });
+  mkdirSync(paths.run, { recursive: true });
+  const log = openSync(logFilePath(paths, name), 'a');
+  const [program, ...args] = command as [string, ...string[]];
+  const env = { ...process.env, ...daemonEnvironment(command) };
+  const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], cwd: '/', env });
+  closeSync(log);
+  child.once('error', (error) => ended(error.message));
+  child.once('exit', (code, signal) => ended(signal === null ? `exit code ${code}` : `signal ${signal}`));
+  child.unref();
+  if (child.pid !== undefined) waitUntilLoaded(child.pid);
+  return child.pid;
+}
+
+/** Process with its start time, which distinguishes it from a later process with the same ID. */
+export interface ProcessIdentity {
+  pid: number;
+  command: readonly string[];
+  startedAt: number;
+}
+
+/**
+ * Finds a running daemon, regardless of the checkout or version from which it was started.
+ * @returns `hasPidFile`: whether the PID file contains the ID of this process
+ */
+export function findRunningDaemon(
+  paths: ClusterPaths,
+  component: Component,
+): (ProcessIdentity & { hasPidFile: boolean }) | undefined {
+  const pid = readPid(paths, component.name);
+  const named = pid === undefined ? undefined : identifyDaemon(paths, pid);
+  if (named !== undefined && matchesComponent(named, component)) return { ...named, hasPidFile: true };
+  const found = findRunningDaemons(paths).find((daemon) => matchesComponent(daemon, component));
+  return found && { ...found, hasPidFile: false };
+}
+
+/**
+ * Returns the process in the PID file if its command line contains `requiredArg`, because another process may have its
+ * ID now. If the file is lost, the process is recognized by its log file.
+ */
+export function findRunningProcess(
+  paths: ClusterPaths,
+  name: string,
+  requiredArg: string,
+): ProcessIdentity | undefined {
+  const hasArg = (pid: number): boolean => commandLineOf(pid)?.includes(requiredArg) === true;
+  const hasLog = (pid: number): boolean =>
+    stdoutPathOf(pid) === logFilePath(paths, name) && isSameFolder(pid, paths.log, paths.log);
+  const recorded = readPid(paths, name);
+  const all = (): number[] => readdirSync('/proc').map(Number).filter(Number.isInteger);
+  const pid = recorded !== undefined && hasArg(recorded) ? recorded : all().find((one) => hasArg(one) && hasLog(one));
+  if (pid === undefined) return undefined;
+  const [command, startedAt] = [commandLineOf(pid), startTimeOf(pid)];
+  return command !== undefined && startedAt !== undefined ? { pid, command, startedAt } : undefined;
+}
+
+/** Stops a process with SIGTERM, or with SIGKILL if it does not exit in time. */
+export async function stopProcess(
+  found: ProcessIdentity,
+  signals: readonly NodeJS.Signals[] = ['SIGTERM', 'SIGKILL'],
+): Promise<void> {
+  for (const signal of signals) {
+    signalProcess(found.pid, signal);
+    if (await poll(() => !isAlive(found), { timeoutMs: stopTimeoutMs })) return;
+  }
+  throw new Error(`process ${found.pid} did not stop: ${found.command.slice(0, 2).join(' ')}`);
+}
+
+export function writePidFile(paths: ClusterPaths, name: string, pid: number): void {
+  writeFileSync(pidFile(paths, name), `${pid}\n`);
+}
+
+export function removePidFile(paths: ClusterPaths, name: string): void {
+  rmSync(pidFile(paths, name), { force: true });
+}
+
+/** Stops all daemons of this cluster, in reverse start order. Returns the names of their programs. */
+export async function stopRunningDaemons(paths: ClusterPaths): Promise<string[]> {
+  const watchdog = findRunningProcess(paths, watchdogProcess.name, watchdogProcess.flag);
+  if (watchdog !== undefined) await stopProcess(watchdog, ['SIGKILL']);
+  const running = findRunningDaemons(paths).toReversed();
+  for (const daemon of running) await stopProcess(daemon);
+  return [...new Set(running.map(({ app }) => app))];
+}
+
+/** Returns the last lines of a program's log, for error messages. */
+export function readLogTail(paths: ClusterPaths, name: string, lines = 15): string {
+  const text = readFileIfExists(logFilePath(paths, name)) ?? '';
+  return text.trimEnd().split('\n').slice(-lines).map(formatLogLine).join('\n');
+}
+
+export function logFilePath(paths: ClusterPaths, name: string): string {
+  return join(paths.log, `${name}.log`);
+}
+
+/**
+ * Returns whether a process is still running. A zombie process, which has no command line, does not count as running.
+ */
+function isAlive({ pid, startedAt }: ProcessIdentity): boolean {
+  return commandLineOf(pid) !== undefined && startTimeOf(pid) === startedAt;
+}
+
+export function readPid(paths: ClusterPaths, name: string): number | undefined {
+  const pid = Number(readFileIfExists(pidFile(paths, name)) ?? '');
+  return Number.isInteger(pid) && pid > 0 ? pid : undefined;
+}
+
+function pidFile(paths: ClusterPaths, name: string): string {
+  return join(paths.run, `${name}.pid`);
+}

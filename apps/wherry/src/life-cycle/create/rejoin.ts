@@ -1,0 +1,162 @@
+import { configMaps } from '@wherry/api';
+import { familyOf, readAddressState, retry } from '@wherry/basics';
+import { isTemporaryFailure, RestClient } from '@wherry/client';
+import { CliError } from '@wherry/command-line';
+import type { KeyPair } from '@wherry/pki';
+import { areCaCertsPinned, parseCaCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
+import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';
+import {
+  kubeletIdentity,
+  kubeProxyIdentity,
+  requestClientCertificate,
+} from '../../certs/bootstrap/request-client-certificate.ts';
+import { rejoinRemedy } from '../../certs/check-certificates.ts';
+import { certificatePath, findCertificates } from '../../certs/find-certificates.ts';
+import { kubeletClientCertificate } from '../../certs/known-certificates.ts';
+import { saveCertificate } from '../../certs/renew-certificates.ts';
+import { isValidAt } from '../../certs/renewal-plan.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { checkHostFlags } from '../../checks/check-flags.ts';
+import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
+import { compareClock } from '../../checks/facts/host-facts.ts';
+import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
+import { addressesToward, hasAddress } from '../../host/network/host-address.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { type Host, writeHost } from '../../host/host.ts';
+import { certificateUser, changeServers, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { chooseAddresses, listAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
+import { parseEndpoint } from '../../config/cluster-configuration.ts';
+import { enableLiveRestore } from '../../runtimes/live-restore.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { requireHost } from '../../host/single-host.ts';
+import { blockingProblems, failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
+import { readCaCertificate } from '../steps/start-control-plane.ts';
+import { startDaemons } from '../steps/start-daemons.ts';
+import { waitForNode } from '../steps/start-node.ts';
+import { openHostClient } from '../settings/host-target.ts';
+import { explainRejectedToken } from './join-discovery.ts';
+import type { JoinOptions } from './join-options.ts';
+
+const reachTimeoutMs = 30_000;
+
+/**
+ * Repairs a worker in place: it changes to the given server and to its own current address, and replaces certificates
+ * that are not valid. It trusts only the authority that it already has, and changes nothing before the server is
+ * verified and has signed the certificates.
+ */
+export async function rejoin(options: JoinOptions): Promise<string> {
+  const { paths, nodeName, token } = options;
+  const before = requireHost(paths);
+  const caPem = readCaCertificate(paths);
+  const pins = options.caCertHashes.map(parseCaCertHash);
+  if (nodeName !== before.nodeName || (pins.length > 0 && !areCaCertsPinned(caPem, pins)))
+    throw new CliError(
+      `this host already belongs to a cluster, as worker ${before.nodeName}; run "wherry reset" first`,
+    );
+  const host = { ...before, ...(await currentAddresses(before, options)), movedFrom: undefined };
+  failOnProblems(newAddressProblems(host));
+  await checkHostFlags(paths, host);
+  const progress = new Progress();
+  let servers: readonly string[] = [];
+  await progress.step('cluster', async () => (servers = await fetchServers(options, caPem)).join(', '));
+  let pairs: { kubelet: KeyPair; proxy: KeyPair } | undefined;
+  const invalid = invalidCertificates(paths, host);
+  if (invalid.length > 0) {
+    if (token === '')
+      throw new CliError(`${invalid.join(' and ')} must be replaced, which needs a token; ${rejoinRemedy}`);
+    await progress.step('certificates', async () => {
+      pairs = await requestCertificates({ servers, ca: caPem, token }, nodeName);
+    });
+  }
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(host.runtimeEndpoint));
+  using _lock = await lockHost(paths);
+  if (pairs !== undefined) await saveCredentials(paths, caPem, servers, pairs);
+  changeServers(paths, () => servers);
+  writeHost(paths, host);
+  const context = { paths, host, daemons: chooseServiceManager(paths), progress, mustRestart: () => true };
+  const startMs = Date.now();
+  await startDaemons(context, ['kubelet', 'kube-proxy']);
+  await context.daemons.scheduleMaintenance();
+  await using client = openHostClient(paths);
+  await waitForNode(context, client, startMs);
+  return `\nThis host is back in the cluster as worker ${nodeName}.\n`;
+}
+
+/** A recorded address stays, unless the command gives another one of its family, or it is gone and no flag gave it. */
+async function currentAddresses(
+  host: Host,
+  { givenIps, endpoint }: JoinOptions,
+): Promise<Pick<Host, 'nodeIp' | 'secondaryNodeIp' | 'followsAddress'>> {
+  const recorded = listAddresses(host).filter((ip) => givenIps.every((given) => familyOf(given) !== familyOf(ip)));
+  await waitForAddresses([], givenIps);
+  for (const address of recorded)
+    if ((await readAddressState(address)).isAssigned) await waitForAddresses([], [address]);
+  const gone = recorded.find((address) => !hasAddress(address));
+  if (gone !== undefined && host.followsAddress !== true)
+    throw new CliError(`the address ${gone} of this host is gone; give the new one with --node-ip`);
+  const preferred = [...recorded.filter(hasAddress), ...(await addressesToward(parseEndpoint(endpoint)!.host))];
+  const followsAddress = givenIps.length === 0 && host.followsAddress === true;
+  return { ...chooseAddresses(host.cluster.networking, givenIps, preferred), followsAddress };
+}
+
+/** Returns the apiservers from cluster-info, which is public. The connection is verified with the given authority. */
+async function fetchServers({ endpoint, ignorePreflightErrors }: JoinOptions, ca: string): Promise<readonly string[]> {
+  const source = `https://${endpoint}`;
+  await using client = new RestClient({ servers: [source], ca });
+  const path = client.resource(configMaps).path(clusterInfoNamespace, clusterInfoName);
+  const fetchInfo = async () => {
+    const requestedAt = Date.now();
+    const { headers } = await client.raw({ method: 'GET', path, timeoutMs: reachTimeoutMs });
+    const clock = compareClock(headers['date'], requestedAt, Date.now());
+    const { data } = await client.resource(configMaps).get(clusterInfoName, { namespace: clusterInfoNamespace });
+    return { clock, servers: parseClusterInfo(data?.['kubeconfig'] ?? '').servers };
+  };
+  const isTemporary = (error: unknown): boolean => isTemporaryFailure(error) && !/certificate/.test(String(error));
+  const { clock, servers } = await retry(fetchInfo, { timeoutMs: reachTimeoutMs, intervalMs: 500, isTemporary }).catch(
+    (error: unknown) => {
+      throw new CliError(
+        `${endpoint} was not verified as an apiserver of this host's cluster: ${(error as Error).message}. Check the address and the clocks; to join another cluster, run "wherry reset" first`,
+      );
+    },
+  );
+  if (clock !== undefined)
+    failOnProblems(blockingProblems(evaluateClocks([{ source, ...clock }]), ignorePreflightErrors));
+  return servers;
+}
+
+function invalidCertificates(paths: ClusterPaths, host: Host): string[] {
+  const damaged = findDamagedCredentials(paths, host).flatMap(({ files }) => files);
+  if (damaged.length > 0) return [...new Set(damaged)];
+  const { certificates } = findCertificates(paths);
+  return [kubeletClientCertificate.name, 'kube-proxy.kubeconfig'].filter((name) => {
+    const cert = certificates.find(({ known }) => known.name === name)?.cert;
+    return cert === undefined || !isValidAt(cert, new Date());
+  });
+}
+
+async function requestCertificates(
+  config: { servers: readonly string[]; ca: string; token: string },
+  nodeName: string,
+): Promise<{ kubelet: KeyPair; proxy: KeyPair }> {
+  await using bootstrap = new RestClient(config);
+  try {
+    const kubelet = await requestClientCertificate(bootstrap, kubeletIdentity(nodeName));
+    return { kubelet, proxy: await requestClientCertificate(bootstrap, kubeProxyIdentity) };
+  } catch (error) {
+    throw explainRejectedToken(error);
+  }
+}
+
+/** Writes both kubeconfigs anew, because they may be damaged too. */
+async function saveCredentials(
+  paths: ClusterPaths,
+  caPem: string,
+  servers: readonly string[],
+  pairs: { kubelet: KeyPair; proxy: KeyPair },
+): Promise<void> {
+  await saveCertificate(paths, kubeletClientCertificate, pairs.kubelet);
+  const file = certificatePath(paths, kubeletClientCertificate);
+  writeKubeconfig(paths, 'kubelet', caPem, servers, { 'client-certificate': file, 'client-key': file });
+  writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pairs.proxy));
+}

@@ -1,0 +1,177 @@
+import { addOns } from '../../add-ons/add-on-list.ts';
+import { recordImage } from '../../add-ons/images/image-record.ts';
+import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
+import { allowCertificateRotation } from '../../certs/bootstrap/bootstrap-objects.ts';
+import { checkHostFlags } from '../../checks/check-flags.ts';
+import { warmCompileCache } from '../../daemons/compile-cache.ts';
+import type { Component } from '../../daemons/components.ts';
+import { countControlPlanes, desiredControlPlanes } from '../../host/control-plane.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { isBundle, userFacingCommand } from '../../host/program-path.ts';
+import { checkProxyModules } from '../../checks/host/network-support.ts';
+import { repairBeforeUp } from './lost-records.ts';
+import { hostNetworks } from '../../host/network/host-address.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { readHost } from '../../host/host.ts';
+import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-host.ts';
+import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import {
+  type ClusterConfiguration,
+  configurationProblems,
+  defaultClusterConfiguration,
+  rangeConflicts,
+} from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { blockingProblems, failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
+import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from './network-flags.ts';
+import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
+import { describeStoreStatus } from '../../store/join-store.ts';
+import { hostAdminClient, prepareControlPlane, startControlPlane, hasStoreData } from '../steps/start-control-plane.ts';
+import {
+  checkPendingRestarts,
+  type SetupContext,
+  beginSetup,
+  startDaemons,
+  updateAddOns,
+} from '../steps/start-daemons.ts';
+import { waitForNode } from '../steps/start-node.ts';
+import { applyRegistries } from '../../runtimes/apply-registries.ts';
+import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
+import { isSameSettings, withGivenCluster } from '../../config/change-settings.ts';
+import type { Settings } from '../../config/settings.ts';
+import { requireFurtherStores } from '../../store/local-members.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { startWatchdog } from '../maintenance/watchdog.ts';
+import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
+import { rangeChangeProblems } from './read-up-configuration.ts';
+import { playHint, requireRootOnLinux } from '../../runtimes/requirements.ts';
+
+/**
+ * Add-ons that the demo and other pods need. They are applied before the other add-ons, so that they are ready sooner.
+ */
+const firstAddOns = ['dns', 'storage'];
+const dnsTimeoutMs = 120_000;
+
+export interface UpOptions {
+  home: string | undefined;
+  demo: boolean;
+  /** Number of apiservers; by default the current number, or one for a new cluster. */
+  controlPlanes: number | undefined;
+  /** Settings from --config; by default those of the last run. */
+  settings?: Settings | undefined;
+  /** Flags that replace fields of the settings. */
+  network?: NetworkFlags | undefined;
+  /** Socket of the container runtime; by default that of the last run, or the one that answers. */
+  runtimeEndpoint?: string | undefined;
+  /** Whether to restart daemons that already run with the right flags. */
+  renew?: boolean | undefined;
+}
+
+/** Starts a cluster on this host. Daemons that already run with the right flags are not restarted. */
+export async function up(options: UpOptions): Promise<void> {
+  requireRootOnLinux('up');
+  const paths = clusterPaths(options.home);
+  failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  requireStore(paths);
+  await repairBeforeUp(paths, options);
+  const existingCount = countControlPlanes(paths);
+  const controlPlanes = desiredControlPlanes(options.controlPlanes, existingCount);
+  const recorded = readUpRuntime(paths);
+  const runtime = options.runtimeEndpoint ?? recorded ?? (await chooseUpRuntime());
+  failOnProblems([...runtimeProblems(runtime), ...runtimeChangeProblems(runtime, recorded, 'down')]);
+  const settings = chooseSettings(paths, options, existingCount === 0);
+  await checkUpHost(settings.cluster, existingCount === 0);
+  const host = singleHost(controlPlanes, settings, undefined, runtime);
+  await checkHostFlags(paths, host);
+  if (hasStoreData(paths)) await requireFurtherStores(paths);
+  using _lock = await lockHost(paths);
+  const progress = new Progress();
+  try {
+    await progress.step('programs', () => ensurePrograms(runtime, host.cluster));
+    await progress.step(runtimeTitle(runtime), () => ensureRuntime(paths, runtime));
+  } catch (error) {
+    throw new Error(`${(error as Error).message}\n${playHint()}`);
+  }
+  writeUpRuntime(paths, runtime);
+  await warnAboutHost(paths, host, progress);
+  await checkClusterNetwork(host, [], progress);
+  await applyRegistries(progress, paths, runtime);
+  // Daemons read their kubeconfig only once, so they must be restarted to know additional apiservers.
+  const isExpanding = existingCount > 0 && controlPlanes > existingCount;
+  const mustRestart = ({ app }: Component): boolean => options.renew === true || (isExpanding && app !== 'apiserver');
+  const context = { ...beginSetup(paths, host, progress), mustRestart };
+  // The ranges belong to the data of the store, so they are recorded before it exists.
+  if (existingCount === 0)
+    writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
+  await prepareControlPlane(context);
+  await progress.step('compile cache', () => warmCompileCache(paths, hostDaemons(paths, host)));
+  await checkPendingRestarts(context);
+  await startControlPlane(context);
+  await startDaemons(context, ['kubelet', 'kube-proxy']);
+  await startWatchdog(options.home);
+  // Settings with which a daemon does not start are not used again.
+  writeUpSettings(paths, host);
+  if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));
+  await using admin = hostAdminClient(paths);
+  await waitForNode(context, admin);
+  const [dns] = await updateAddOns(context, admin, firstAddOns);
+  const kubeconfig = mergeIntoUserKubeconfig(paths);
+  if (options.demo) await runDemo(context);
+  await allowCertificateRotation(admin);
+  const others = addOns.map(({ name }) => name).filter((name) => !firstAddOns.includes(name));
+  await updateAddOns(context, admin, others);
+  if (dns?.state === 'updated')
+    await progress.step('cluster DNS answers', () => waitForAddOn(admin, 'dns', { timeoutMs: dnsTimeoutMs }));
+  process.stdout.write(nextSteps(kubeconfig, options.demo));
+}
+
+/** Checks the requirements that `up` cannot install. @throws {CliError} */
+export async function checkUpHost(cluster: ClusterConfiguration, isNew: boolean): Promise<void> {
+  await waitForAddresses(familiesOf(cluster.networking));
+  chooseAddresses(cluster.networking);
+  const hasOwnRanges = !isSameSettings(cluster.networking, defaultClusterConfiguration().networking);
+  if (isNew && hasOwnRanges) failOnProblems(rangeConflicts(cluster, hostNetworks()));
+  failOnProblems(blockingProblems(await checkProxyModules(cluster)));
+}
+
+/** @throws {CliError} if the settings are invalid, or change the ranges of an existing cluster */
+function chooseSettings(paths: ClusterPaths, { settings, network = {} }: UpOptions, isNew: boolean): Settings {
+  const given = settings ?? readUpSettings(paths);
+  const cluster = withNetworkFlags(given.cluster, network);
+  failOnProblems([...configurationProblems(cluster), ...networkFlagProblems(cluster, network)]);
+  if (!isNew) failOnProblems(rangeChangeProblems(readUpSettings(paths).cluster, cluster));
+  return { ...given, ...(isNew ? { cluster } : withGivenCluster(readUpSettings(paths), cluster)) };
+}
+
+async function runDemo({ paths, host, images, progress }: SetupContext): Promise<void> {
+  const runtime = await images.base();
+  await progress.step('demo image', () => buildDemoImage(runtime));
+  recordImage(paths, demoImage);
+  await progress.step('demo', () => deployDemo(paths));
+  await progress.step('demo answers', async () => {
+    const { clusterUrl, nodeUrl, answer } = await curlDemo(paths, host.nodeIp);
+    return `${clusterUrl} and ${nodeUrl} return "${answer}"`;
+  });
+}
+
+function nextSteps(kubeconfig: string, demo: boolean): string {
+  const command = userFacingCommand();
+  const [up, down] = isBundle ? [`${command} up`, `${command} down`] : ['scripts/up', 'scripts/down'];
+  const tries = [
+    'kubectl get nodes,pods,services -A     # context "wherry" in ' + kubeconfig,
+    `${`${command} get pods -A -w`.padEnd(38)} # Wherry's own CLI, with the commands and flags of kubectl`,
+    ...(demo
+      ? [
+          'kubectl scale deployment demo --replicas=5 && kubectl rollout status deployment demo',
+          'kubectl delete pod -l app=demo         # the pods are replaced',
+          'kubectl logs -f deployment/demo',
+        ]
+      : [`${up.padEnd(38)} # deploys the demo`]),
+    `${down.padEnd(38)} # removes the cluster, but keeps the data of PersistentVolumes`,
+  ];
+  return `\nThe cluster is up. Try:\n${tries.map((line) => `  ${line}\n`).join('')}`;
+}

@@ -1,0 +1,95 @@
+import { CliError, throwCollected } from '@wherry/command-line';
+import { backUpIfDue } from './scheduled-backup.ts';
+import { renewCertificate } from '../../certs/renew-certificates.ts';
+import { checkRestart } from '../../checks/check-restart.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { repairFiles } from '../../checks/files/repair-files.ts';
+import type { Host } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { followAddress, isAddressGone } from './follow-address.ts';
+import {
+  certificatesToRenew,
+  daemonsWithOldCertificates,
+  hasLostSecondaryAddress,
+  mustMove,
+  runsProgram,
+} from './pending-work.ts';
+import { restoreLostParts } from './restore-parts.ts';
+import { followSecondaryAddress } from './secondary-address.ts';
+
+type Print = (text: string) => void;
+
+/**
+ * Renews the certificates that are due, restarts the daemons that use them, restores lost images, and follows a new
+ * address. Daemons that the owner has stopped stay stopped. The caller must hold the lock of the host.
+ */
+export async function maintainHost(paths: ClusterPaths, print: Print, now: Date): Promise<void> {
+  const host = findCompleteHost(paths);
+  if (host === undefined) return;
+  const damaged = await repairFiles(paths, host, print, now);
+  const { programs, failures } = await renewDueCertificates(paths, host, print, now);
+  failures.push(...damaged.map(({ message }) => new CliError(message)));
+  const daemons = chooseDaemonManager(paths, host);
+  const states = await daemons.list();
+  const isRunning = states.every(({ state }) => state !== 'stopped');
+  const collect = (error: unknown): false => {
+    failures.push(new CliError((error as Error).message));
+    return false;
+  };
+  await restoreLostParts(paths, host, print).catch(collect);
+  if (isRunning && mustMove(host) && (await followAddress(paths, host, print, { isStarting: false }).catch(collect)))
+    return throwCollected(failures);
+  if (isRunning && hasLostSecondaryAddress(host) && (await isAddressGone(host.secondaryNodeIp!, print)))
+    await followSecondaryAddress(paths, host).then(print, collect);
+  const old = daemonsWithOldCertificates(paths, states, now);
+  const stale = states.filter((one) => old.includes(one) || programs.some((program) => runsProgram(one, program)));
+  let isApiDown: boolean | undefined;
+  for (const daemon of stale.filter(({ state }) => state !== 'stopped')) {
+    if ((await checkRestart(paths, daemons, [daemon]).catch(collect)) === false) continue;
+    await daemons.restart(daemon.name);
+    print(`${daemon.name} restarted\n`);
+    // Without the API, only an apiserver can become healthy.
+    if (!runsProgram(daemon, 'apiserver')) {
+      isApiDown ??= (await withHostClient(paths, findApiProblem).catch(collect)) !== undefined;
+      if (isApiDown) continue;
+    }
+    // The wait is short, because a daemon may need others that have not got their new certificates yet.
+    await waitUntilHealthy(daemons, daemon, { idleTimeoutMs: 30_000, maxRestarts: Infinity }).catch(collect);
+  }
+  await backUpIfDue(paths, host, print).catch(collect);
+  throwCollected(failures);
+}
+
+/** Does the work of `maintainHost` before all daemons are restarted anyway. A move restarts them itself. */
+export async function prepareRestart(paths: ClusterPaths, print: Print): Promise<'restarted' | 'prepared'> {
+  const host = findCompleteHost(paths);
+  if (host === undefined) return 'prepared';
+  const warn = (error: unknown): void => void process.stderr.write(`  warn ${(error as Error).message}\n`);
+  (await renewDueCertificates(paths, host, print, new Date())).failures.forEach(warn);
+  const hasMoved = mustMove(host) && (await followAddress(paths, host, print, { isStarting: true }));
+  return hasMoved ? 'restarted' : 'prepared';
+}
+
+/** Returns the programs whose certificates are new. A failure does not prevent the renewal of the others. */
+async function renewDueCertificates(
+  paths: ClusterPaths,
+  host: Host,
+  print: Print,
+  now: Date,
+): Promise<{ programs: string[]; failures: unknown[] }> {
+  const [programs, failures]: [string[], unknown[]] = [[], []];
+  for (const found of certificatesToRenew(paths, host, now)) {
+    const { name, usedBy } = found.known;
+    try {
+      if ((await renewCertificate(paths, found, now)).outcome !== 'renewed') continue;
+      print(`certificate ${name} renewed\n`);
+      if (usedBy !== undefined) programs.push(usedBy);
+    } catch (error) {
+      failures.push(new CliError(`certificate ${name} was not renewed: ${(error as Error).message}`));
+    }
+  }
+  return { programs, failures };
+}

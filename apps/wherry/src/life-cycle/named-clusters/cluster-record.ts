@@ -1,0 +1,84 @@
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
+import type { Host } from '../../host/host.ts';
+import { namedClustersFolder } from '../../host/paths.ts';
+import { readJsonFile } from '../../host/record-file.ts';
+import type { Settings } from '../../config/settings.ts';
+import { recordFromNodes } from './record-from-nodes.ts';
+
+const formatVersion = 1;
+const recordName = 'cluster.json';
+/** This file exists while `down` removes the nodes. It distinguishes a removed record from a lost one. */
+const removalMark = 'removing';
+
+/** The content of cluster.json. It is written before anything is started, so that an interrupted `up` can continue. */
+export interface ClusterRecord {
+  readonly name: string;
+  /** The number that selects the network of the nodes. */
+  readonly number: number;
+  /** The settings with which the cluster was created. Its nodes have the current ones. */
+  readonly settings: Settings;
+  /** The programs and the version of Wherry that the nodes run. */
+  installation: string;
+  nodes: NodeRecord[];
+}
+
+export interface NodeRecord {
+  /** The last part of the node's name and address. */
+  readonly number: number;
+  readonly role: Host['role'];
+  hasJoined: boolean;
+}
+
+export function clusterFolder(name: string): string {
+  return join(namedClustersFolder, name);
+}
+
+/**
+ * Returns the record of a cluster. A missing or damaged one is made from the disks of the nodes.
+ * @throws {CliError} if the record is newer than this program
+ */
+export function readCluster(name: string, folder: string = clusterFolder(name)): ClusterRecord | undefined {
+  const path = join(folder, recordName);
+  const { value, problem } = readJsonFile<ClusterRecord & { version: unknown }>(path);
+  if (value !== undefined) {
+    const { version, ...record } = value;
+    if (version === formatVersion) return record;
+    throw new CliError(`${path} has the format ${String(version)}, which needs a newer Wherry`);
+  }
+  const found = existsSync(join(folder, removalMark)) ? undefined : recordFromNodes(folder);
+  if (found === undefined) return undefined;
+  process.stderr.write(`  warn ${problem}; "wherry up --name ${shellWord(name)}" writes it again from the nodes\n`);
+  // With an unknown installation, `up` gives the nodes its own programs and then writes the record.
+  return { name, installation: '', ...found };
+}
+
+/** Removes the record, so that `up` starts no nodes whose files are partly gone. */
+export function forgetCluster(folder: string): void {
+  if (!existsSync(folder)) return;
+  // An empty file can be created on a full disk.
+  writeFileAtomicallySync(join(folder, removalMark), '');
+  rmSync(join(folder, recordName), { force: true });
+}
+
+export function writeCluster(record: ClusterRecord): void {
+  // The disks of the nodes have private keys, and files that are only safe inside containers.
+  mkdirSync(clusterFolder(record.name), { recursive: true, mode: 0o700 });
+  rmSync(join(clusterFolder(record.name), removalMark), { force: true });
+  writeFileAtomicallySync(
+    join(clusterFolder(record.name), recordName),
+    `${JSON.stringify({ version: formatVersion, ...record }, null, 2)}\n`,
+  );
+}
+
+export function listClusters(): ClusterRecord[] {
+  const entries = existsSync(namedClustersFolder) ? readdirSync(namedClustersFolder, { withFileTypes: true }) : [];
+  const names = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+  return names.toSorted().flatMap((name) => readCluster(name) ?? []);
+}
+
+export function unknownCluster(name: string): CliError {
+  return new CliError(`there is no cluster named ${JSON.stringify(name)}; "wherry cluster list" shows the clusters`);
+}

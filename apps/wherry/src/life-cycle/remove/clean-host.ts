@@ -1,0 +1,89 @@
+import { existsSync } from 'node:fs';
+import { runProgram } from '@wherry/basics';
+import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
+import { Nftables } from '@wherry/nftables';
+import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
+import { programPath } from '../../host/program-path.ts';
+import { routeProtocol } from '../../checks/host/check-ranges.ts';
+import { isOnPath } from '../../host/packages.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import type { HostRuntime } from '../../runtimes/host-runtime.ts';
+import { logFolders } from '../../runtimes/pod-logs.ts';
+import { mountPoints } from '../../host/mounts.ts';
+import { removeIfEmpty } from '../../host/remove-folder.ts';
+
+const bridge = 'wherry0';
+/** Names of the VXLAN interfaces to the pods of other nodes, for IPv4 and IPv6. */
+const tunnels = ['wherry.1', 'wherry-v6.1'];
+const pluginTimeoutMs = 30_000;
+
+export async function removeContainers(runtime: HostRuntime, paths: ClusterPaths): Promise<string> {
+  const warnings = await deleteAttachments(paths);
+  const count = await runtime.removeContainers(paths);
+  // Other programs may have files there, and the folders may be mount points.
+  const mounts = mountPoints();
+  for (const folder of logFolders(paths.podLogs)) if (existsSync(folder)) removeIfEmpty(folder, mounts);
+  return [`${count} removed`, ...warnings].join('; ');
+}
+
+/**
+ * Makes the CNI plugins release the addresses and host ports of Docker's sandboxes. Returns warnings, because a plugin
+ * that needs the stopped cluster must not prevent a reset.
+ */
+async function deleteAttachments(paths: ClusterPaths): Promise<string[]> {
+  const files = new AttachmentFiles(paths.kubeletRoot);
+  const warnings = new Set<string>();
+  const warn = (error: Error): void => void warnings.add(`the network of a pod may remain: ${error.message}`);
+  for (const attachment of await files.readAll((_, error) => warn(error)))
+    await deleteAttachment(attachment, pluginTimeoutMs).catch(warn);
+  return [...warnings];
+}
+
+/** Removes the rules of kube-proxy and of the kubelet. The record of the host may be lost, so all modes and families are tried. */
+export async function removeNetworkRules(): Promise<string | void> {
+  if (!['iptables-save', 'nft'].some(isOnPath)) return 'neither iptables nor nftables is installed';
+  await runProgram(process.execPath, [programPath('kube-proxy'), '--cleanup'], { timeoutMs: 60_000 });
+  for (const family of [4, 6] as const)
+    for (const backend of ['nft', 'legacy'] as const) await removeKubeletChains(family, backend);
+  const nft = await Nftables.openIfAvailable();
+  for (const table of ['ip wherry', 'ip6 wherry'] as const) await nft?.deleteTable(table);
+}
+
+/** With nftables, the kubelet opens the firewalls of other programs in both backends of iptables. */
+async function removeKubeletChains(family: 4 | 6, backend: 'nft' | 'legacy'): Promise<void> {
+  const found = await readIptables(family, backend);
+  await found?.iptables.restore(diff({}, found.rules, { names: [], prefixes: ['WHERRY-'] }).input);
+}
+
+/** Returns undefined if the programs of the backend are not installed, or if the kernel does not support it. */
+export async function readIptables(
+  family: 4 | 6,
+  backend: 'nft' | 'legacy',
+): Promise<{ iptables: Iptables; rules: ObservedRules } | undefined> {
+  try {
+    const iptables = await Iptables.open({ family, backend });
+    return { iptables, rules: await iptables.save() };
+  } catch (error) {
+    if (error instanceof IptablesError && (error.code === 'missing' || error.code === 'refused')) return undefined;
+    throw error;
+  }
+}
+
+export async function removePodNetworkInterfaces(): Promise<string> {
+  // /sys/class/net is not used, because it may show another network namespace.
+  const links = JSON.parse((await runProgram('ip', ['-json', 'link', 'show'])) || '[]') as Link[];
+  const ownLinks = links.filter(
+    ({ ifname, master }) => master === bridge || ifname === bridge || tunnels.includes(ifname),
+  );
+  await runProgram('ip', ['route', 'flush', 'proto', routeProtocol]);
+  if (existsSync('/proc/net/ipv6_route')) await runProgram('ip', ['-6', 'route', 'flush', 'proto', routeProtocol]);
+  // Interfaces that are attached to the bridge are deleted before the bridge.
+  ownLinks.sort((a, b) => Number(a.ifname === bridge) - Number(b.ifname === bridge));
+  for (const { ifname } of ownLinks) await runProgram('ip', ['link', 'delete', ifname]);
+  return `${ownLinks.length} links removed`;
+}
+
+interface Link {
+  ifname: string;
+  master?: string;
+}

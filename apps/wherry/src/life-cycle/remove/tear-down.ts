@@ -1,0 +1,67 @@
+import { rmSync } from 'node:fs';
+import { shellWord } from '@wherry/basics';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { stopRunningDaemons } from '../../host/processes/processes.ts';
+import { removeKubeletLink } from '../../host/kubelet-link.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { removeContainers, removeNetworkRules, removePodNetworkInterfaces } from './clean-host.ts';
+import { unmountVolumes } from '../../host/mounts.ts';
+import { removePodCgroups } from './remove-cgroups.ts';
+import { type RemovalOptions, removeFiles } from './remove-files.ts';
+import { type Leftovers, formatLeftovers } from './volume-data.ts';
+import { undoRegistries } from '../../runtimes/apply-registries.ts';
+import { openHostRuntime } from '../../runtimes/open-runtime.ts';
+import { daemonNames } from '../../config/extra-args.ts';
+import { restoreSysctls } from '../steps/sysctls.ts';
+
+const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
+
+/** Runs a step of `down` or `reset`, and reports its result. */
+type Step = (title: string, work: () => Promise<string | void>) => Promise<void>;
+
+/** Stops all daemons of this host in reverse start order, whichever command has started them. */
+export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
+  return step('daemons', async () => {
+    const services = chooseServiceManager(paths);
+    await services.endMaintenance();
+    const names = (await services.list()).map(({ name }) => name).toReversed();
+    // A daemon whose service file is lost still has its unit.
+    for (const name of new Set([...names, ...daemonNames])) await services.remove(name);
+    const stopped = [...names, ...(await stopRunningDaemons(paths))];
+    // A kubelet that was killed leaves the setting with which it delays a shutdown.
+    if (names.includes('kubelet') && services.kind === 'systemd') rmSync(logindSetting, { force: true });
+    return stopped.length === 0 ? 'none running' : `stopped ${stopped.join(', ')}`;
+  });
+}
+
+/**
+ * Removes the containers, images, rules, links and mounts of a stopped cluster, and restores the kernel settings.
+ * @returns false if containers may remain, because the runtime does not answer
+ */
+export async function undoHostChanges(step: Step, paths: ClusterPaths, runtimeEndpoint: string): Promise<boolean> {
+  const runtime = await openHostRuntime(runtimeEndpoint);
+  if (runtime !== undefined) {
+    await step('containers', () => removeContainers(runtime, paths));
+    await step('images', () => runtime.removeImages());
+  }
+  await undoRegistries(step, paths, runtimeEndpoint);
+  await step('cgroups', () => removePodCgroups(paths));
+  await step('network rules', removeNetworkRules);
+  await step('pod network', removePodNetworkInterfaces);
+  await step('mounts', async () => {
+    removeKubeletLink(paths);
+    return await unmountVolumes(paths);
+  });
+  await step('kernel settings', () => restoreSysctls(paths));
+  return runtime !== undefined;
+}
+
+/** Removes the files of a stopped cluster, and lists those that are kept. */
+export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', options: RemovalOptions): Promise<void> {
+  let left: Leftovers = { volumes: [], others: [] };
+  await step('data, certificates and logs', async () => {
+    left = removeFiles(options);
+  });
+  const home = options.customHome ? ` --home=${shellWord(options.paths.home)}` : '';
+  process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));
+}

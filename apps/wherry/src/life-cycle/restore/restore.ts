@@ -1,0 +1,108 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { writeFileAtomicallySync } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
+import { hostNetworks } from '../../host/network/host-address.ts';
+import { readHost, writeHost, type Host } from '../../host/host.ts';
+import {
+  chooseAddresses,
+  givenAddressProblems,
+  splitAddresses,
+  waitForAddresses,
+} from '../../host/network/node-addresses.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { defaultRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
+import { enableLiveRestore } from '../../runtimes/live-restore.ts';
+import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { singleHost } from '../../host/single-host.ts';
+import { rangeConflicts } from '../../config/cluster-configuration.ts';
+import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
+import { firstControlPlane } from '../create/init.ts';
+import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { hasStoreData } from '../steps/start-control-plane.ts';
+import { workerInstructions } from '../maintenance/move-host.ts';
+import { replaceStore, startReplacedStore } from './replace-store.ts';
+import { checkUpHost } from '../create/up.ts';
+import { readStoreSnapshot } from '../../store/backups/archive.ts';
+import { isBackupFile } from '../../store/backups/backup-head.ts';
+import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';
+
+export interface RestoreOptions {
+  file: string;
+  home: string | undefined;
+  /** The address of this host, or one of each IP family. The default is the address of the interface with the default route. */
+  nodeIp: string | undefined;
+  /** The socket of the container runtime. The default is Docker if Docker answers, otherwise containerd. */
+  runtimeEndpoint: string | undefined;
+  ignorePreflightErrors: readonly string[];
+  liveRestore: boolean;
+}
+
+/**
+ * Makes an empty host the only control plane of the cluster in a backup, under the name of the host that made the
+ * backup. Nothing is changed until the file and the host are verified.
+ * @returns a message for the user
+ */
+export async function restore(options: RestoreOptions): Promise<string> {
+  const { file } = options;
+  const paths = clusterPaths(options.home);
+  if (!existsSync(file)) throw new CliError(`there is no file ${file}`);
+  if (!(await isBackupFile(file)))
+    throw new CliError(
+      `${file} is not a file of "wherry backup". A snapshot has no keys, so it needs --in-place on a control plane of its cluster`,
+    );
+  const { manifest, plan } = await verifyRestorable(file, paths);
+  failOnProblems(occupiedHostProblems(paths, plan));
+  const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
+  const progress = new Progress();
+  const unpackAndStart = async (host: Host): Promise<void> => {
+    await progress.step('keys', async () => writeFiles(plan));
+    const data = { revision: manifest.revision, snapshot: () => readStoreSnapshot(file) };
+    await replaceStore(paths, host, { command: 'restore', data });
+    await startReplacedStore(paths, host, options);
+  };
+  if (manifest.setup === 'up') {
+    await checkUpHost(plan.settings.cluster, true);
+    writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
+    await unpackAndStart(singleHost(1, plan.settings));
+    return done;
+  }
+  const runtimeEndpoint = options.runtimeEndpoint ?? (await defaultRuntime(paths));
+  const given = splitAddresses(options.nodeIp);
+  failOnProblems(givenAddressProblems(given));
+  await waitForAddresses(familiesOf(plan.settings.cluster.networking), given);
+  const address = { ...chooseAddresses(plan.settings.cluster.networking, given), followsAddress: given.length === 0 };
+  const host = firstControlPlane({ ...plan.settings, ...address, nodeName: manifest.nodeName, runtimeEndpoint });
+  failOnProblems(newAddressProblems(host));
+  failOnProblems(rangeConflicts(host.cluster, hostNetworks(), 'use another network on this host'));
+  for (const warning of await checkHost('init', { ...options, ...host, paths })) progress.warn(warning);
+  await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
+  if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
+  writeHost(paths, host);
+  await unpackAndStart(host);
+  const { controlPlaneEndpoint: endpoint } = host.cluster;
+  const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
+  return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${workers}`;
+}
+
+function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): string[] {
+  if (readHost(paths) !== undefined || hasStoreData(paths) || existsSync(join(paths.pki, 'ca.crt')))
+    return [
+      'this host already has a cluster, or a part of one; use --in-place to replace its store, or run "wherry reset" first if you no longer need it',
+    ];
+  return [...files].flatMap(([path, content]) =>
+    existsSync(path) && !readFileSync(path).equals(content)
+      ? [`${path} differs from the file in the backup; move it away first`]
+      : [],
+  );
+}
+
+function writeFiles({ files }: RestorePlan): void {
+  for (const [path, content] of files) {
+    if (existsSync(path)) continue;
+    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+    writeFileAtomicallySync(path, content, { mode: path.endsWith('.crt') ? 0o644 : 0o600 });
+  }
+}

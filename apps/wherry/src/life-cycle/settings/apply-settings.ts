@@ -1,0 +1,56 @@
+import { CliError } from '@wherry/command-line';
+import { checkReplacements } from '../../checks/check-restart.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { pathProblems } from '../../checks/check-flags.ts';
+import { Progress } from '../../host/progress.ts';
+import { configurationProblems } from '../../config/cluster-configuration.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { checkProxyChange } from '../steps/check-host.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { changedFixedFields, isSameSettings } from '../../config/change-settings.ts';
+import { extraArgsProblems } from '../../config/extra-args.ts';
+import type { SettingsTarget } from './host-target.ts';
+import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
+import { extraArgsOf, type Settings } from '../../config/settings.ts';
+
+/** Returns whether daemons of this host run with other settings than those of the cluster. */
+export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {
+  return changedDaemons(target.daemons(target.host), target.daemons(settings)).length > 0;
+}
+
+/**
+ * Applies settings to this host and stores them in the cluster. Invalid settings are rejected before anything changes.
+ * @param current settings of the cluster
+ * @returns a message for the user
+ */
+export async function applySettings(target: SettingsTarget, current: Settings, wanted: Settings): Promise<string> {
+  const isClusterChange = !isSameSettings(current.cluster, wanted.cluster);
+  if ((isClusterChange || wanted.hostBackup !== undefined) && target.host.role === 'worker')
+    throw new CliError(
+      'this host is a worker, so only settings of its kubelet can be changed here; use a control plane',
+    );
+  failOnProblems([
+    ...changedFixedFields(current.cluster, wanted.cluster).map(
+      (field) => `${field} cannot be changed after the cluster was created`,
+    ),
+    ...configurationProblems(wanted.cluster),
+    ...extraArgsProblems({ kubelet: wanted.kubeletExtraArgs ?? [] }),
+  ]);
+  await checkProxyChange(target.host.cluster, wanted.cluster);
+  const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
+  const changed = changedDaemons(before, after);
+  if (changed.some(({ app }) => app === 'apiserver')) requireStore(target.paths);
+  failOnProblems(pathProblems(changed, extraArgsOf(wanted, target.paths)));
+  await checkReplacements(target.paths, chooseDaemonManager(target.paths, target.host), changed);
+  const progress = new Progress();
+  const restarted = await replaceDaemons(before, after, (component) =>
+    progress.step(component.name, () => target.run(component)),
+  );
+  await target.save(wanted);
+  const done = restarted.length === 0 ? 'No daemon had to be restarted.\n' : `Restarted ${restarted.join(', ')}.\n`;
+  if (!isClusterChange) return done;
+  const affected = changedDaemons(target.daemons(current), after).map(({ name }) => name);
+  const others = await target.otherHosts(affected);
+  if (others.length === 0) return done;
+  return `${done}Run "wherry settings apply" on the other hosts, one at a time: ${others.join(', ')}\n`;
+}

@@ -1,0 +1,73 @@
+import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
+import { asWarning } from '../../host/finding.ts';
+import { gatherRuntime } from '../../runtimes/gather-engine.ts';
+import { checkNetworkSupport } from '../../checks/host/network-support.ts';
+import { hasAddress } from '../../host/network/host-address.ts';
+import { type Host, readHost, requiredPorts } from '../../host/host.ts';
+import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import type { Progress } from '../../host/progress.ts';
+import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../../checks/host-checks.ts';
+import { readRegistriesFile } from '../../runtimes/registries-file.ts';
+import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { hasStoreData } from './start-control-plane.ts';
+
+const leftoverStoreMessage =
+  'this host still has the store data of another cluster; if you no longer need it, delete it with "wherry down" or "wherry reset"';
+
+type CheckedHost = NodeAddresses &
+  Pick<Host, 'role' | 'nodeName' | 'runtimeEndpoint' | 'kubeletExtraArgs'> & {
+    paths: ClusterPaths;
+    ignorePreflightErrors: readonly string[];
+    /** Whether the command turns on the live-restore of Docker. */
+    liveRestore: boolean;
+  };
+
+/**
+ * Checks this host before `init` or `join` changes anything.
+ * @returns warnings for the user
+ * @throws {CliError} if the command cannot succeed
+ */
+export async function checkHost(verb: 'init' | 'join', options: CheckedHost): Promise<string[]> {
+  const { paths, role, nodeName } = options;
+  const existing = readHost(paths);
+  requireStore(paths);
+  failOnProblems([hostConflict(existing, { verb, role, nodeName }) ?? []].flat());
+  if (existing === undefined && hasStoreData(paths)) failOnProblems([leftoverStoreMessage]);
+  readRegistriesFile(paths);
+  const flag = verb === 'init' ? '--apiserver-advertise-address' : '--node-ip';
+  const missing = listAddresses(options).filter((address) => !hasAddress(address));
+  failOnProblems(missing.map((address) => `${flag} ${address} is not an address of this host`));
+  // An interrupted run may have started daemons that use their ports.
+  const ports = existing === undefined ? requiredPorts(role) : [];
+  const thresholds = options.kubeletExtraArgs?.findLast(({ name }) => name === 'eviction-hard')?.value;
+  const evictsForDisk = thresholds?.includes('fs.') ?? true;
+  const machine = await checkMachine({ ...options, ports, evictsForDisk });
+  const findings = machine.findings.filter(({ check }) => check !== 'live-restore' || !options.liveRestore);
+  failOnProblems(blockingProblems(findings, options.ignorePreflightErrors));
+  return warningTexts(findings);
+}
+
+/** Runs the checks of `checkHost` for `up`, which only warns: it has no flag to ignore a check. */
+export async function warnAboutHost(paths: ClusterPaths, host: Host, progress: Progress): Promise<void> {
+  const { findings } = await checkMachine({ ...host, paths, ports: requiredPorts(host.role), evictsForDisk: false });
+  for (const warning of warningTexts(findings.map(asWarning))) progress.warn(warning);
+}
+
+/**
+ * Checks the requirements that depend on the configuration of the cluster: its IP families, proxy mode and pod network.
+ * @throws {CliError} if pods or Services cannot work
+ */
+export async function checkClusterNetwork(host: Host, ignored: readonly string[], progress: Progress): Promise<void> {
+  const findings = await checkMachineForCluster(host, await gatherRuntime(host.runtimeEndpoint));
+  failOnProblems(blockingProblems(findings, ignored));
+  for (const warning of warningTexts(findings)) progress.warn(warning);
+}
+
+/** @throws {CliError} if a new configuration has another proxy mode or scheduler, which this host does not support */
+export async function checkProxyChange(before: ClusterConfiguration, after: ClusterConfiguration): Promise<void> {
+  if (proxyModeOf(before) === proxyModeOf(after) && ipvsSchedulerOf(before) === ipvsSchedulerOf(after)) return;
+  failOnProblems(blockingProblems(await checkNetworkSupport(after)));
+}

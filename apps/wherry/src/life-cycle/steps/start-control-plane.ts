@@ -1,0 +1,100 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { nodes } from '@wherry/api';
+import { joinHostPort, requirePemFiles } from '@wherry/basics';
+import { loadKubeconfig, RestClient } from '@wherry/client';
+import { allowFirstStart, containsStore } from '@wherry/store/first-start';
+import { apiserverDataFolder, hasHadStore } from '../../host/control-plane.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../host/host.ts';
+import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../../config/cluster-configuration.ts';
+import { runAsMember } from '../../store/join-store.ts';
+import { startDaemon, type SetupContext, runDaemon, startDaemons } from './start-daemons.ts';
+
+/**
+ * Creates the certificates and kubeconfigs of a control plane.
+ * @param apiservers addresses at which other hosts reach the apiservers, as `host:port`
+ */
+export async function prepareControlPlane(
+  { paths, host, progress }: SetupContext,
+  apiservers: readonly string[] = [],
+): Promise<void> {
+  // This comes first, because the kubeconfigs show later commands that the host must have a store.
+  if (!hasHadStore(paths) && !hasStoreData(paths)) allowFirstStart(apiserverDataFolder(paths, { name: 'apiserver' }));
+  await progress.step('certificates and kubeconfigs', async () => {
+    const now = new Date();
+    const { ca } = await ensureControlPlaneCertificates(paths, host, now);
+    const { nodeName } = host;
+    // Daemons use the apiserver on their own host first. Administrators use the load balancer, if there is one.
+    const nearest = apiserverUrlsForHost(host, apiservers);
+    const balanced = host.cluster.controlPlaneEndpoint !== undefined;
+    const servers = balanced ? apiserverUrls(host.cluster, apiservers) : nearest;
+    await writeKubeconfigs(paths, { ca, nodeName, servers, now }, ['admin']);
+    // On other hosts, the daemons of the node request their certificates with a bootstrap token.
+    const node = isSingleHost(host) ? (['kubelet', 'kube-proxy'] as const) : [];
+    await writeKubeconfigs(paths, { ca, nodeName, servers: nearest, now }, [
+      'controller-manager',
+      'scheduler',
+      ...node,
+    ]);
+    return paths.pki;
+  });
+}
+
+/** Returns the URLs of all apiservers, with those on this host first. */
+export function apiserverUrlsForHost(host: Host, apiservers: readonly string[]): string[] {
+  return [...new Set([...controlPlanesOf(host).map(({ url }) => url), ...apiserverUrls(host.cluster, apiservers)])];
+}
+
+/** Starts the apiservers of a host that creates the store, or has created it, and then the controllers. */
+export async function startControlPlane(context: SetupContext): Promise<void> {
+  const { paths, host } = context;
+  const planes = controlPlanesOf(host).map((plane) => ({ plane, component: hostDaemon(paths, host, plane.name) }));
+  // Apiservers that have data are started together, because none of them becomes ready before the store has a quorum.
+  const results = new Map<string, string>();
+  for (const { plane, component } of planes)
+    if (containsStore(apiserverDataFolder(paths, plane))) results.set(plane.name, await runDaemon(context, component));
+  for (const [index, { plane, component }] of planes.entries()) {
+    const run = async (): Promise<string> => results.get(plane.name) ?? (await runDaemon(context, component));
+    await startDaemon(context, component, index === 0 ? run : () => runAsMember(paths, { paths, plane }, run));
+  }
+  await startControllers(context);
+}
+
+/** Starts the controller manager and the scheduler, which need a running apiserver. */
+export function startControllers(context: SetupContext): Promise<void> {
+  return startDaemons(context, ['controller-manager', 'scheduler']);
+}
+
+export function hostAdminClient(paths: ClusterPaths): RestClient {
+  return new RestClient(loadKubeconfig({ path: paths.adminKubeconfig }).config);
+}
+
+/** Adds the label and the taint of control planes to a Node. The taint keeps pods away that do not tolerate it. */
+export async function labelControlPlane(client: RestClient, nodeName: string): Promise<void> {
+  const resource = client.resource(nodes);
+  const taint = { key: controlPlaneLabel, effect: 'NoSchedule' };
+  const { spec } = await resource.get(nodeName);
+  const others = (spec.taints ?? []).filter(({ key }) => key !== controlPlaneLabel);
+  const patch = { metadata: { labels: { [controlPlaneLabel]: '' } }, spec: { taints: [...others, taint] } };
+  await resource.patch(nodeName, patch, { type: 'strategic' });
+}
+
+export function readCaCertificate(paths: ClusterPaths): string {
+  const path = join(paths.pki, 'ca.crt');
+  requirePemFiles([path]);
+  return readFileSync(path, 'utf8');
+}
+
+export function hasStoreData(paths: ClusterPaths): boolean {
+  return containsStore(apiserverDataFolder(paths, { name: 'apiserver' }));
+}
+
+/** Returns the address for new hosts, as `host:port`: the load balancer in front of the apiservers, or this host. */
+export function joinEndpoint(cluster: ClusterConfiguration, nodeIp: string): string {
+  const { host, port } = parseEndpoint(cluster.controlPlaneEndpoint ?? nodeIp) ?? { host: nodeIp, port: 6443 };
+  return joinHostPort(host, port);
+}

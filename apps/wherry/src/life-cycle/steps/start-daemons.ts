@@ -1,0 +1,111 @@
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { RestClient } from '@wherry/client';
+import { addOns } from '../../add-ons/add-on-list.ts';
+import { type AppImages, buildAppImages } from '../../add-ons/images/app-images.ts';
+import { type AddOnResult, keepAddOnsCurrent } from '../../add-ons/keep-add-ons-current.ts';
+import { checkReplacements } from '../../checks/check-restart.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { type DaemonManager, alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
+import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+import type { Component } from '../../daemons/components.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { daemonCommandLine } from '../../host/processes/processes.ts';
+import { type Host, isSingleHost } from '../../host/host.ts';
+import { checkKubeletLink, createKubeletLink } from '../../host/kubelet-link.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { dnsServiceIp } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { warningTexts } from '../../checks/host-checks.ts';
+import type { DaemonName } from '../../config/extra-args.ts';
+import { saveSysctls } from './sysctls.ts';
+
+/** Context of the steps that start daemons. */
+export interface DaemonContext {
+  paths: ClusterPaths;
+  host: Host;
+  daemons: DaemonManager;
+  progress: Progress;
+  /** Returns whether a daemon must be restarted although it runs with the right flags. */
+  mustRestart?: ((component: Component) => boolean) | undefined;
+}
+
+/** Context that the steps of `up`, `init`, `join` and `upgrade` share. */
+export interface SetupContext extends DaemonContext {
+  /** Images of the add-ons. They are built in the background, because they are needed only after the node is ready. */
+  images: AppImages;
+}
+
+/**
+ * Creates the folders of the cluster and the link /var/lib/kubelet, saves the kernel settings for `down` and `reset`, and
+ * starts to build images.
+ */
+export function beginSetup(paths: ClusterPaths, host: Host, progress: Progress): SetupContext {
+  for (const folder of [paths.state, paths.config, paths.run, paths.log]) mkdirSync(folder, { recursive: true });
+  createKubeletLink(paths);
+  for (const warning of warningTexts([checkKubeletLink(paths, true)])) progress.warn(warning);
+  saveSysctls(paths, familiesOf(host.cluster.networking));
+  const images = buildAppImages(host.runtimeEndpoint, paths, isSingleHost(host) ? 'content' : 'shared');
+  return { paths, host, daemons: chooseDaemonManager(paths, host), images, progress };
+}
+
+/** Checks the running daemons that `runDaemon` would restart. @throws {CliError} if one would not start again */
+export async function checkPendingRestarts({
+  paths,
+  host,
+  daemons,
+  mustRestart,
+}: Omit<DaemonContext, 'progress'>): Promise<void> {
+  const running = (await daemons.list()).filter(({ state }) => state === 'running');
+  const restarted = hostDaemons(paths, host).filter((component) => {
+    const old = running.find(({ name }) => name === component.name);
+    return old && (mustRestart?.(component) || !isDeepStrictEqual(old.command, daemonCommandLine(component)));
+  });
+  await checkReplacements(paths, daemons, restarted);
+}
+
+/** Runs a daemon with its current flags, without waiting until it is healthy. Returns what was done. */
+export async function runDaemon({ daemons, mustRestart }: DaemonContext, component: Component): Promise<string> {
+  const result = await daemons.ensure(component);
+  if (result !== alreadyRunning || mustRestart?.(component) !== true) return result;
+  await daemons.restart(component.name);
+  return 'restarted';
+}
+
+/**
+ * Starts a daemon, and waits until it is healthy.
+ * @param run replacement for `runDaemon`, for daemons that need more work at their start
+ * @returns the result of `run`
+ */
+export async function startDaemon(
+  context: DaemonContext,
+  component: Component,
+  run: () => Promise<string> = () => runDaemon(context, component),
+): Promise<string> {
+  let result = '';
+  await context.progress.step(component.name, async () => {
+    result = await run();
+    await waitUntilHealthy(context.daemons, component);
+    return result;
+  });
+  return result;
+}
+
+/** Starts all daemons of this host that run one of the programs, one after another. */
+export async function startDaemons(context: DaemonContext, programs: readonly DaemonName[]): Promise<void> {
+  for (const component of hostDaemons(context.paths, context.host))
+    if (programs.includes((component.app ?? component.name) as DaemonName)) await startDaemon(context, component);
+}
+
+/** Updates the add-ons with the given names, or all, to the version of this program. */
+export function updateAddOns(
+  { paths, host, images, progress }: SetupContext,
+  admin: RestClient,
+  names: readonly string[] = addOns.map(({ name }) => name),
+): Promise<AddOnResult[]> {
+  const dnsAddress = dnsServiceIp(host.cluster);
+  const volumeFolder = join(paths.state, 'local-path');
+  return keepAddOnsCurrent(admin, { names, imageOf: images.of, dnsAddress, volumeFolder, progress });
+}

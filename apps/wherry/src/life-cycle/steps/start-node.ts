@@ -1,0 +1,98 @@
+import { existsSync, rmSync } from 'node:fs';
+import { type Node, nodes } from '@wherry/api';
+import { isTemporaryFailure, type RestClient } from '@wherry/client';
+import { isStatusReason } from '@wherry/command-line';
+import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
+import { waitForDaemon } from '../../daemons/managers/health.ts';
+import { kubeconfigPath } from '../../daemons/components.ts';
+import { bootstrapKubeconfigPath, hostDaemon } from '../../daemons/host-daemons.ts';
+import { certificateUser, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { type DaemonContext, startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
+
+export interface NodeCredentials {
+  /** CA certificate of the cluster (PEM). */
+  caPem: string;
+  servers: readonly string[];
+  /** Bootstrap token with which the kubelet requests its certificate. */
+  token: string;
+  bootstrap: RestClient;
+}
+
+/** Starts the kubelet and kube-proxy of a host with certificates that the cluster signs. */
+export async function startNode(
+  context: SetupContext,
+  { caPem, servers, token, bootstrap }: NodeCredentials,
+): Promise<void> {
+  const { paths, host, progress } = context;
+  writeKubeconfig(paths, 'bootstrap-kubelet', caPem, servers, { token });
+  const startMs = Date.now();
+  const result = await startDaemon(context, hostDaemon(paths, host, 'kubelet'));
+  if (!existsSync(kubeconfigPath(paths, 'kube-proxy')))
+    await progress.step('certificate of kube-proxy', async () => {
+      const pair = await requestClientCertificate(bootstrap, kubeProxyIdentity);
+      writeKubeconfig(paths, 'kube-proxy', caPem, servers, certificateUser(pair));
+    });
+  await startDaemons(context, ['kube-proxy']);
+  await chooseServiceManager(paths).scheduleMaintenance();
+  // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
+  await waitForNode(context, bootstrap, result === alreadyRunning ? 0 : startMs);
+  // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
+  rmSync(bootstrapKubeconfigPath(paths), { force: true });
+}
+
+/** Waits until the kubelet of this host has reported Ready, at the given time or later. */
+export function waitForNode(
+  { host, daemons, progress }: DaemonContext,
+  client: RestClient,
+  sinceMs = 0,
+): Promise<void> {
+  let state = 'Ready';
+  const findProblem = async (): Promise<string | undefined> => {
+    try {
+      const node = await findNode(client, host.nodeName);
+      if (node !== undefined && isNodeReadySince(node, sinceMs)) return undefined;
+      const ready = node?.status?.conditions?.find(({ type }) => type === 'Ready');
+      if (
+        host.cluster.podNetwork.backend === 'none' &&
+        /^container runtime network not ready/.test(ready?.message ?? '')
+      ) {
+        state = 'registered; it needs a network add-on';
+        return undefined;
+      }
+      return ready?.message ?? 'the kubelet has not registered the node';
+    } catch (error) {
+      if (!isTemporaryFailure(error)) throw error;
+      return (error as Error).message;
+    }
+  };
+  return progress.step(`node ${host.nodeName}`, async () => {
+    const limits = { idleTimeoutMs: 120_000, maxRestarts: Infinity };
+    const failure = await waitForDaemon(daemons, 'kubelet', findProblem, limits);
+    if (failure === undefined) return state;
+    throw new Error(`node ${host.nodeName} is not Ready after ${failure.seconds} s: ${failure.problem}`);
+  });
+}
+
+export async function findNode(client: RestClient, name: string): Promise<Node | undefined> {
+  try {
+    return await client.resource(nodes).get(name);
+  } catch (error) {
+    if (isStatusReason(error, 'NotFound')) return undefined;
+    throw error;
+  }
+}
+
+export function isNodeReady(node: Node): boolean {
+  return isNodeReadySince(node, 0);
+}
+
+/**
+ * Returns whether the kubelet has reported Ready since the given time. It compares whole seconds, like API timestamps.
+ */
+export function isNodeReadySince(node: Node, sinceMs: number): boolean {
+  const condition = node.status?.conditions?.find(({ type }) => type === 'Ready');
+  if (condition?.status !== 'True') return false;
+  return Date.parse(condition.lastHeartbeatTime ?? '') >= Math.floor(sinceMs / 1000) * 1000;
+}

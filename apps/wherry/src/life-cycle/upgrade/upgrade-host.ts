@@ -1,0 +1,136 @@
+import { nodes } from '@wherry/api';
+import { poll } from '@wherry/basics';
+import { buildInfo, describeBuild } from '@wherry/build-info';
+import type { RestClient } from '@wherry/client';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { checkHostFlags } from '../../checks/check-flags.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { gatherRuntime } from '../../runtimes/gather-engine.ts';
+import { gatherDisks } from '../../checks/facts/gather-host.ts';
+import { apiRemedy, findApiProblem } from '../../host/kubeconfigs/api-problem.ts';
+import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
+import { lockHost } from '../../host/host-lock.ts';
+import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { updateClusterInfo } from '../steps/update-cluster-info.ts';
+import { checkProxyChange } from '../steps/check-host.ts';
+import {
+  checkPendingRestarts,
+  type SetupContext,
+  beginSetup,
+  startDaemons,
+  updateAddOns,
+} from '../steps/start-daemons.ts';
+import { daemonNames } from '../../config/extra-args.ts';
+import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
+import { checkStore } from '../../store/check-store.ts';
+import { lostMajorityProblem } from '../../store/majority.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { forecastEvictions } from '../../checks/eviction-check.ts';
+import { quorumProblem } from '../../store/quorum.ts';
+import { replaceOutdatedPods } from './replace-outdated-pods.ts';
+import {
+  type HostVersions,
+  hostVersions,
+  installedVersion,
+  formatUpgradeResult,
+} from '../../daemons/managers/versions.ts';
+
+const versionTimeoutMs = 60_000;
+const apiTimeoutMs = 15_000;
+const pollMs = 250;
+
+export interface UpgradeOptions {
+  paths: ClusterPaths;
+  host: Host;
+  /** Whether to upgrade even if the store loses its quorum meanwhile, or pods are evicted. */
+  force: boolean;
+}
+
+/**
+ * Upgrades a host to the version of this program. Restarts its daemons with the new code and flags, and updates the
+ * objects that Wherry manages in the cluster. Pods keep running. It is safe to run it again.
+ */
+export async function upgradeHost({ paths, host: before, force }: UpgradeOptions): Promise<string> {
+  requireStore(paths);
+  const isControlPlane = before.role === 'control-plane';
+  const services = chooseServiceManager(paths);
+  await using client = openHostClient(paths);
+  // If an earlier upgrade has failed, the apiserver may not respond. Then the configuration stored on this host is
+  // used.
+  const hasApi = (await findApiProblem(client, apiTimeoutMs)) === undefined;
+  if (!hasApi && !isControlPlane && !force) failOnProblems([`the API does not work; ${apiRemedy}, or use --force`]);
+  const cluster = hasApi ? await readClusterConfiguration(paths) : before.cluster;
+  const versionsBefore = hasApi ? await hostVersions(client) : new Map<string, undefined>();
+  const host: Host = { ...before, cluster };
+  const oldVersion = versionsBefore.get(host.nodeName) ?? installedVersion(await services.list());
+  // A newer version may have removed a flag.
+  await checkHostFlags(paths, host);
+  await checkProxyChange(before.cluster, cluster);
+  if (isControlPlane && !force) failOnProblems(await quorumProblems(paths, host));
+  using _lock = await lockHost(paths);
+  const progress = new Progress();
+  await progress.step('disk space', async () => {
+    const disks = gatherDisks(paths, await gatherRuntime(host.runtimeEndpoint));
+    const { announcement, problems } = forecastEvictions(hostDaemon(paths, host, 'kubelet'), disks);
+    if (!force) failOnProblems(problems);
+    return announcement;
+  });
+  // In a checkout, the command lines stay the same although the code has changed.
+  const context = { ...beginSetup(paths, host, progress), mustRestart: () => true };
+  if (isControlPlane)
+    await progress.step('certificates', async () => {
+      await ensureControlPlaneCertificates(paths, host, new Date());
+    });
+  await checkPendingRestarts(context);
+  writeHost(paths, host);
+  await services.replaceSupervisor({ always: true });
+  await startDaemons(context, daemonNames);
+  await services.scheduleMaintenance();
+  if (isControlPlane) {
+    await progress.step('permissions and cluster-info', async () => {
+      await updateClusterInfo(client, paths, host);
+    });
+    await updateAddOns(context, client);
+  }
+  await replaceOutdatedAddOnPods(context, client);
+  const versions = await waitForVersion(client, host.nodeName);
+  return formatUpgradeResult(host.nodeName, oldVersion, versions, await controlPlaneNames(client));
+}
+
+/** Replaces the pods of add-ons on this host whose image has changed. */
+async function replaceOutdatedAddOnPods({ host, images, progress }: SetupContext, client: RestClient): Promise<void> {
+  let problems: string[] = [];
+  await progress.step('pods of add-ons', async () => {
+    const missing = await images.all();
+    const runtime = await images.base();
+    const result = await replaceOutdatedPods(client, host, (image) => runtime.contentOf(image));
+    problems = [...missing, ...result.problems];
+    return result.replaced.length > 0 ? `replaced ${result.replaced.join(', ')}` : 'current';
+  });
+  for (const problem of problems) progress.warn(problem);
+}
+
+async function quorumProblems(paths: ClusterPaths, host: Host): Promise<string[]> {
+  // If no member responds, the store has no quorum that it could lose.
+  const members = await checkStore(paths.pki, knownStoreEndpoints(host)).catch(() => []);
+  const lost = members.length === 0 ? undefined : lostMajorityProblem(paths, members);
+  if (lost !== undefined) return [lost];
+  const problem = quorumProblem(members, hostControlPlane(host).clientUrl);
+  return problem === undefined ? [] : [`${problem}; repair them first, or use --force`];
+}
+
+/** Waits until the new kubelet has reported its version. */
+async function waitForVersion(client: RestClient, nodeName: string): Promise<HostVersions> {
+  const current = describeBuild(await buildInfo());
+  const isReported = async (): Promise<boolean> => (await hostVersions(client)).get(nodeName) === current;
+  await poll(isReported, { timeoutMs: versionTimeoutMs, intervalMs: pollMs });
+  return hostVersions(client);
+}
+
+async function controlPlaneNames(client: RestClient): Promise<string[]> {
+  const { items } = await client.resource(nodes).list({ labelSelector: controlPlaneLabel });
+  return items.flatMap(({ metadata: { name } }) => name ?? []);
+}

@@ -1,0 +1,66 @@
+import { findImageStore, findRuntimeProtocol } from '@wherry/basics';
+import Docker from 'dockerode';
+import type { DockerEngineFacts, RuntimeFacts, UnusableEngine } from '../checks/facts/host-facts.ts';
+
+/** Time limit for the runtime, which can be slow on a busy host. */
+const defaultTimeoutMs = 10_000;
+
+export async function gatherRuntime(endpoint: string): Promise<RuntimeFacts> {
+  try {
+    if ((await findRuntimeProtocol(endpoint, defaultTimeoutMs)) === 'docker') return await gatherDockerEngine(endpoint);
+    const { connectCri, readCriProperties } = await import('@wherry/cri');
+    using connection = connectCri(endpoint, defaultTimeoutMs);
+    const cri = await readCriProperties(connection);
+    return { answers: true, version: cri.version, imageRoot: cri.imageFsPath, cri };
+  } catch (error) {
+    return { answers: false, endpoint, problem: (error as Error).message };
+  }
+}
+
+export async function gatherDockerEngine(endpoint: string, timeoutMs = defaultTimeoutMs): Promise<DockerEngineFacts> {
+  const engine = new Docker({ socketPath: endpoint.replace(/^unix:\/\//, ''), timeout: timeoutMs });
+  try {
+    const [version, info] = (await Promise.all([engine.version(), engine.info()])) as [Version, Info];
+    return {
+      answers: true,
+      version: version.Version,
+      apiVersion: version.ApiVersion,
+      cgroupDriver: info.CgroupDriver,
+      storageDriver: info.Driver,
+      imageRoot: findImageStore(info),
+      swapLimit: info.SwapLimit,
+      liveRestore: info.LiveRestoreEnabled,
+      unusable: whyUnusable(info),
+    };
+  } catch (error) {
+    return { answers: false, endpoint, problem: (error as Error).message };
+  }
+}
+
+/** Recognizes engines that answer, but cannot see the files and network namespaces that the kubelet makes for pods. */
+export function whyUnusable(info: Pick<Info, 'DockerRootDir' | 'OperatingSystem'>): UnusableEngine | undefined {
+  if (info.DockerRootDir.startsWith('/var/snap/'))
+    return {
+      problem: 'Docker is installed as a snap, which cannot mount the volumes of pods',
+      remedy: 'save the images that you need, run "snap remove docker", and install the package of the distribution',
+    };
+  if (!info.OperatingSystem.includes('Docker Desktop')) return undefined;
+  return {
+    problem: 'Docker Desktop runs containers outside of this host, so the kubelet cannot set up their network',
+    remedy: 'quit Docker Desktop or turn off its WSL integration, and install an engine on this host',
+  };
+}
+
+interface Version {
+  Version: string;
+  ApiVersion: string;
+}
+
+interface Info {
+  CgroupDriver: string;
+  Driver: string;
+  DockerRootDir: string;
+  SwapLimit: boolean;
+  LiveRestoreEnabled: boolean;
+  OperatingSystem: string;
+}

@@ -1,0 +1,85 @@
+import { createPublicKey } from 'node:crypto';
+import { basename, join, normalize, relative, resolve } from 'node:path';
+import { CliError } from '@wherry/command-line';
+import { snapshotStatus } from '@wherry/store/backup';
+import { hostRecordPath } from '../../host/host.ts';
+import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { upSettingsFile } from '../../host/single-host.ts';
+import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { filesInFlags } from '../../config/extra-args.ts';
+import { extraArgsOf, type Settings, settingsOf } from '../../config/settings.ts';
+import { type BackupManifest, readBackupFiles, readStoreSnapshot, verifyBackup } from './archive.ts';
+
+export interface RestorePlan {
+  settings: Settings;
+  /** The content of the files to write, by their paths. */
+  files: Map<string, Buffer>;
+}
+
+/** Without these, the restored cluster would not be the one that its nodes and tokens belong to. */
+const requiredKeys = ['ca', 'etcd/ca', 'front-proxy-ca']
+  .flatMap((name) => [`${name}.crt`, `${name}.key`])
+  .concat('sa.key', 'sa.pub');
+
+/** Verifies that a file has everything that a restore on an empty host needs. */
+export async function verifyRestorable(
+  file: string,
+  paths: ClusterPaths,
+): Promise<{ manifest: BackupManifest; plan: RestorePlan }> {
+  const manifest = await verifyBackup(file);
+  await snapshotStatus(readStoreSnapshot(file));
+  const entries = await readBackupFiles(file);
+  const plan = planRestore(manifest, entries, paths);
+  for (const name of requiredKeys) {
+    try {
+      // The function accepts certificates and private keys too.
+      createPublicKey(entries.get(`config/pki/${name}`)!);
+    } catch {
+      fail(`its config/pki/${name} is damaged`);
+    }
+  }
+  return { manifest, plan };
+}
+
+/**
+ * Decides where the files of a backup go. Those that describe the lost host are left out, and created again. A file
+ * that a flag names keeps its path, even if the cluster gets another home folder.
+ * @throws {CliError} if the backup lacks a file, or has one outside its folder
+ */
+export function planRestore(
+  manifest: BackupManifest,
+  entries: ReadonlyMap<string, Buffer>,
+  paths: ClusterPaths,
+): RestorePlan {
+  const entry = (name: string): Buffer => entries.get(name) ?? fail(`it does not contain ${name}`);
+  for (const name of requiredKeys) entry(`config/pki/${name}`);
+  const hostFile = basename(hostRecordPath(paths));
+  const text = manifest.setup === 'init' ? entry(`config/${hostFile}`) : entries.get(`config/${upSettingsFile}`);
+  const settings = text === undefined ? { cluster: defaultClusterConfiguration() } : parseSettings(text);
+  const ofHost = [hostFile, ...kubeconfigFiles()];
+  const files = new Map<string, Buffer>();
+  // The first version had no file for the settings.
+  if (text === undefined) files.set(join(paths.config, upSettingsFile), Buffer.from(JSON.stringify(settings)));
+  for (const [name, content] of entries) {
+    if (normalize(name) !== name) fail(`its entry ${JSON.stringify(name)} is not a plain path`);
+    const rest = /^config\/(.+)/s.exec(name)?.[1];
+    if (rest !== undefined && !ofHost.includes(rest) && !isKubeconfigRecord(rest))
+      files.set(join(paths.config, rest), content);
+  }
+  for (const flag of filesInFlags(Object.values(extraArgsOf(settings, paths)).flat())) {
+    const path = resolve(flag.path);
+    const isInConfig = path.startsWith(`${manifest.folders.config}/`);
+    files.set(path, entry(isInConfig ? `config/${relative(manifest.folders.config, path)}` : `files${path}`));
+  }
+  return { settings, files };
+}
+
+function parseSettings(text: Buffer): Settings {
+  return settingsOf(JSON.parse(text.toString()) as Settings);
+}
+
+function fail(reason: string): never {
+  throw new CliError(`the backup cannot be restored: ${reason}`);
+}

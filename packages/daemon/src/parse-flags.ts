@@ -1,10 +1,10 @@
 import { readTextFileSync } from '@wherry/basics';
 import type { TracingConfiguration } from '@wherry/tracing/configuration';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { Registry } from 'prom-client';
 import { checkPemFiles } from './check-pem-files.ts';
 import { flagName, parseFlagValue, stringFlag, integerFlag, type FlagTable, type FlagValues } from './flags.ts';
 import { createLogger } from './logger.ts';
-import { Registry } from './metrics/metric-types.ts';
 import { type CheckContext, checkFlag, checkWritableFile } from './start-checks.ts';
 import { readTracing } from './tracing.ts';
 

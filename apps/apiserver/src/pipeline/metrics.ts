@@ -1,8 +1,9 @@
-import { Gauge, registerHistograms, type PlainHistogram, type Registry } from '@wherry/daemon/metrics';
+import { Gauge, type Registry } from '@wherry/daemon/metrics';
 import type { InFlightLimiter } from '../access/flow-control/in-flight-limiter.ts';
 import { isTimeSliceOver, nextTimeSlice } from '../event-loop/time-slices.ts';
 import type { ServedResources } from '../registry/served-resources.ts';
-import { formatLabels, metricHeader } from './metric-text.ts';
+import type { PlainHistogram } from '../request/plain-histogram.ts';
+import { formatLabels, metricHeader, histogramLines } from './metric-text.ts';
 import { RequestSeries } from './request-series.ts';
 
 export interface GaugeSources {
@@ -59,11 +60,6 @@ export class ApiserverMetrics {
     ofLevels('current_executing_requests', 'Requests being processed, by priority level.', ({ inUse }) => inUse);
     ofLevels('current_inqueue_requests', 'Requests waiting in queues, by priority level.', ({ waiting }) => waiting);
     ofLevels('nominal_limit_seats', 'Number of seats for requests of each priority level.', ({ seats }) => seats);
-    registerHistograms(this.#registry, {
-      name: 'apiserver_client_certificate_expiration_seconds',
-      help: 'Distribution of the remaining lifetime on the certificate used to authenticate a request.',
-      read: () => [[{}, sources.certificateLifetimes]],
-    });
   }
 
   /** Returns all metrics in the text format of Prometheus. */
@@ -79,6 +75,10 @@ export class ApiserverMetrics {
   *#lines(): Iterable<string> {
     yield* this.requests.lines();
     if (this.#sources === undefined) return;
+    const lifetimes = 'apiserver_client_certificate_expiration_seconds';
+    const help = 'Distribution of the remaining lifetime on the certificate used to authenticate a request.';
+    yield metricHeader(lifetimes, help, 'histogram');
+    yield histogramLines(lifetimes, '', this.#sources.certificateLifetimes);
     yield metricHeader('apiserver_registered_watchers', 'Open watches by kind.', 'gauge');
     for (const { count, ...labels } of this.#sources.watchers())
       yield `apiserver_registered_watchers{${formatLabels(labels)}} ${count}\n`;

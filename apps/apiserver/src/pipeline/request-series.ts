@@ -1,5 +1,5 @@
 import { apiVersionOf, type Resource } from '@wherry/api';
-import { PlainHistogram } from '@wherry/daemon/metrics';
+import { PlainHistogram } from '../request/plain-histogram.ts';
 import type { RequestInfo } from '../request/request-info.ts';
 import { formatLabels, metricHeader, histogramLines, type MetricLabels } from './metric-text.ts';
 

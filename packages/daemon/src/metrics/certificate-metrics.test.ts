@@ -3,9 +3,9 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rootCertificates } from 'node:tls';
+import { Registry } from 'prom-client';
 import { expect, test } from 'vitest';
 import { registerCertificateExpiration } from './certificate-metrics.ts';
-import { Registry } from './metric-types.ts';
 
 test('a daemon reports when the certificates in its files and kubeconfigs expire', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'wherry-expiration-'));

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
-import { Gauge, type Registry } from './metric-types.ts';
+import { Gauge, type Registry } from 'prom-client';
 
 /** Keys of the flags that name a file with certificates, such as `tlsCertFile`, `etcdCafile` and `kubeconfig`. */
 const certificateFlag = /(certfile|cafile|certificate|certificateauthority|kubeconfig)$/i;

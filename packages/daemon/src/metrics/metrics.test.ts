@@ -1,12 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  createMetrics,
-  PlainHistogram,
-  queueMetrics,
-  registerHistograms,
-  Registry,
-  requestMetrics,
-} from './metrics.ts';
+import { createMetrics, queueMetrics, Registry, requestMetrics } from './metrics.ts';
 
 async function lines(registry: Registry, start: string): Promise<string[]> {
   return (await registry.metrics()).split('\n').filter((line) => line.startsWith(start));
@@ -53,23 +46,6 @@ test('a queue without events has series, so that the first event changes a rate'
   const registry = new Registry();
   queueMetrics(registry)('idle');
   expect(await lines(registry, 'workqueue_adds_total')).toEqual(['workqueue_adds_total{name="idle"} 0']);
-});
-
-test('a plain histogram is formatted like any other', async () => {
-  const registry = new Registry();
-  const histogram = new PlainHistogram([1, 2]);
-  registerHistograms(registry, { name: 'size', help: 'Sizes.', read: () => [[{ of: 'box' }, histogram]] });
-  for (const value of [0.5, 1, 2, 3]) histogram.observe(value);
-  expect(await registry.metrics()).toBe(
-    `# HELP size Sizes.
-# TYPE size histogram
-size_bucket{le="1",of="box"} 2
-size_bucket{le="2",of="box"} 3
-size_bucket{le="+Inf",of="box"} 4
-size_sum{of="box"} 6.5
-size_count{of="box"} 4
-`,
-  );
 });
 
 test('requests to apiservers are counted by server', async () => {

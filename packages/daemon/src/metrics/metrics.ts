@@ -1,9 +1,7 @@
-import { Counter, Gauge, Histogram, Registry } from './metric-types.ts';
-import { collectProcessMetrics } from './process-metrics.ts';
+import { Counter, Gauge, Histogram, Registry, collectDefaultMetrics } from 'prom-client';
 import { versionInfo } from '../version.ts';
 
 export { Counter, Gauge, Histogram, Registry };
-export { PlainHistogram, registerHistograms } from './plain-histogram.ts';
 export { queueMetrics, type QueueMetrics } from './queue-metrics.ts';
 
 /** Creates a registry with the metrics that all daemons have. */
@@ -60,4 +58,22 @@ export function leaderMetric(registry: Registry, name: string): (leads: boolean)
   });
   gauge.set({ name }, 0);
   return (leads) => gauge.set({ name }, leads ? 1 : 0);
+}
+
+function collectProcessMetrics(registry: Registry): void {
+  // The default precision of 10 ms would wake an idle daemon a hundred times a second.
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 200 });
+  // No dashboard shows these metrics, and some of them are gauges with the names of counters.
+  for (const { name } of registry.getMetricsAsArray())
+    if (/^nodejs_(active|heap_space)_/.test(name)) registry.removeSingleMetric(name);
+  // Dashboards show this metric for all daemons, to detect work that piles up. Node has no goroutines, but the same
+  // work keeps its event loop busy.
+  new Gauge({
+    name: 'go_goroutines',
+    help: 'Number of active timers, requests and connections of the event loop, which correspond to goroutines.',
+    registers: [registry],
+    collect() {
+      this.set(process.getActiveResourcesInfo().length);
+    },
+  });
 }

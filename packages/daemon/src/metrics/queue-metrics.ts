@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, type Registry } from './metric-types.ts';
+import { Counter, Gauge, Histogram, type Registry } from 'prom-client';
 
 // biome-ignore format: one line for the set of buckets
 const buckets = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];

@@ -7,9 +7,9 @@ import {
   type Connection,
   type RequestHeaderOptions,
 } from '@wherry/client/authenticators';
-import { PlainHistogram } from '@wherry/daemon/metrics';
 import { parseJwt } from '@wherry/pki/jwt';
 import type { User } from '../../request/context.ts';
+import { PlainHistogram } from '../../request/plain-histogram.ts';
 import { authenticateBootstrapToken } from './authenticate-bootstrap-token.ts';
 import { OidcAuthenticator } from './authenticate-oidc.ts';
 import { ServiceAccountAuthenticator } from './authenticate-service-account.ts';

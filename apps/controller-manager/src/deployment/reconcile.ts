@@ -235,7 +235,7 @@ class Step {
   }
 
   #updateSet(set: ReplicaSet, annotations: Record<string, string>, spec: ReplicaSet['spec'], message?: string): void {
-    // The create step of a new ReplicaSet already has its replicas.
+    // A new ReplicaSet is created at the right size, so it needs no scaling.
     if (set.metadata.uid === undefined) return;
     const object: KubeObject & ReplicaSet = { ...set, metadata: { ...set.metadata, annotations }, spec };
     const done = message === undefined ? undefined : { reason: 'ScalingReplicaSet', message };

@@ -162,7 +162,7 @@ function withKnownUser(found: RuntimeStatus, known: RuntimeStatus | undefined): 
   return { ...found, container: { ...found.container, user: known.container.user } };
 }
 
-/** Reports whether a runtime can list a container with this state if it has not changed since it was cached. */
+/** Returns whether the listed state matches the cached status. */
 function isListedAs(known: RuntimeStatus | undefined, state: ListedContainer['state']): boolean {
   if (known === undefined) return false;
   if (known.kind === 'sandbox') return state === (known.sandbox.running ? 'running' : 'exited');

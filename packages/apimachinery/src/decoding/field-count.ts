@@ -9,7 +9,7 @@ import { requestTooLarge, type StatusError } from '../status.ts';
  */
 export const maxFields = 100_000;
 
-/** A field in an atomic list of a custom resource has no manager and no zero values, and needs a fifth of the work. */
+/** Fields in atomic lists of custom resources count a fifth, because they need no managed fields or zero values. */
 const plainFieldWeight = 0.2;
 
 /**

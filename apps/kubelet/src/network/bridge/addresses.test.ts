@@ -73,7 +73,7 @@ test('addresses of a /64 are counted exactly, also at its end', () => {
   expect(nextFreeAddress(cidr, new Set(['fd00:1::2']), 'fd00:1::ffff:ffff:ffff:fffe')).toBe('fd00:1::3');
 });
 
-test('a sandbox gets an address of each family or none, beside the records of released versions', async () => {
+test('dual-stack allocation is atomic and reads old records', async () => {
   await writeFile(join(dir, '10.244.3.2'), '{"podUid":"old","attempt":0}');
   const cidrs = ['fd00:3::/64', '10.244.3.0/30'].map(mustParsePodRange);
   const [old, key] = [

@@ -143,24 +143,11 @@ test('a custom resource is served from the time its definition is established un
     message: 'create not allowed while custom resource definition is terminating',
   });
   await ask('PATCH', path('crontabs', '/one'), { metadata: { finalizers: null } }, merge);
-  await vi.waitUntil(
-    () =>
-      definitions()
-        .get(nameOf('crontabs'))
-        .then(
-          () => false,
-          () => true,
-        ),
+  await vi.waitFor(
+    async () => expect((await refusal(definitions().get(nameOf('crontabs')))).code).toBe(404),
     patiently,
   );
-  await vi.waitUntil(
-    () =>
-      ask('GET', path('crontabs')).then(
-        () => false,
-        () => true,
-      ),
-    20_000,
-  );
+  await vi.waitFor(async () => expect((await refusal(ask('GET', path('crontabs')))).code).toBe(404), 20_000);
   expect((await cluster.storage.list('/registry/crontabs.stable.example.com/')).items).toEqual([]);
 });
 
@@ -466,14 +453,8 @@ test('a definition cannot replace a built-in kind', async () => {
   const leases = '/apis/coordination.k8s.io/v1/namespaces/default/leases';
   expect((await ask('POST', leases, lease)).spec).toEqual({ holderIdentity: 'me' });
   await definitions().delete('leases.coordination.k8s.io');
-  await vi.waitUntil(
-    () =>
-      definitions()
-        .get('leases.coordination.k8s.io')
-        .then(
-          () => false,
-          () => true,
-        ),
+  await vi.waitFor(
+    async () => expect((await refusal(definitions().get('leases.coordination.k8s.io'))).code).toBe(404),
     20_000,
   );
   expect((await ask('GET', `${leases}/l`)).spec).toEqual({ holderIdentity: 'me' });
@@ -483,16 +464,7 @@ test('deleting a definition deletes all of its 150 objects', async () => {
   await establish(definition('manies'));
   await Promise.all(Array.from({ length: 150 }, (_, i) => ask('POST', path('manies'), object(`m-${i}`))));
   await definitions().delete(nameOf('manies'));
-  await vi.waitUntil(
-    () =>
-      definitions()
-        .get(nameOf('manies'))
-        .then(
-          () => false,
-          () => true,
-        ),
-    patiently,
-  );
+  await vi.waitFor(async () => expect((await refusal(definitions().get(nameOf('manies')))).code).toBe(404), patiently);
   expect((await cluster.storage.list('/registry/manies.stable.example.com/')).items).toEqual([]);
 });
 

@@ -30,7 +30,7 @@ export async function writeTestImage(
   name: string,
   { user = '', command, files = {} }: ImageChanges = {},
 ): Promise<string> {
-  const own = Object.entries(files).map(([path, text]) => createTar(path, 0o644, Buffer.from(text)));
+  const own = await Promise.all(Object.entries(files).map(([path, text]) => createTar(path, 0o644, Buffer.from(text))));
   const layers = [await readFile(join(dir, 'image.tar')), ...own].map(toLayer);
   const archive = join(dir, 'archive.tar');
   const configuration = { Env: ['PATH=/usr/bin:/bin'], User: user, ...(command && { Entrypoint: command }) };

@@ -1,7 +1,7 @@
 import { createTar } from './tar.ts';
 
 /** Creates the only layer of the default image for sandboxes. It has the program /pause. */
-export function createPauseLayer(): Buffer {
+export async function createPauseLayer(): Promise<Buffer> {
   const { arch } = process;
   if (arch !== 'x64' && arch !== 'arm64') throw new Error(`no pause program for the architecture ${arch}`);
   return createTar('pause', 0o755, createPauseProgram(arch));

@@ -162,7 +162,7 @@ export class CriSandboxes {
       );
       if ((await inspectImage(this.#cri, name)) !== undefined) return;
       const configuration = { Entrypoint: ['/pause'], Labels: { [containerLabels.ours]: 'true' } };
-      const image = { names: [name], configuration, layers: [toLayer(createPauseLayer())] };
+      const image = { names: [name], configuration, layers: [toLayer(await createPauseLayer())] };
       await loadImages(this.#cri, writeImageArchive([image]));
     };
     this.#loadingPause ??= load().finally(() => {

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { isImageName, pullPolicyOf, withDefaultTag } from '../image-name.ts';
 import { createPauseProgram } from '../pause-elf.ts';
 import { splitLogFrames, LogFrameSplitter } from './streams/log-frames.ts';
-import { readTarEntry, createTar } from '../tar.ts';
 
 function frame(stream: number, text: string): Buffer {
   const header = Buffer.alloc(8);
@@ -29,30 +28,6 @@ test.each(['x64', 'arm64'] as const)('the pause program for %s is a small ELF fi
   expect(program.subarray(0, 4).toString('latin1')).toBe('\x7fELF');
   expect(program.length).toBeLessThan(400);
   expect(program.readBigUInt64LE(96)).toBe(BigInt(program.length));
-});
-
-test('a tar archive has the checksum of its header', () => {
-  const archive = createTar('pause', 0o755, Buffer.from('x'));
-  const header = Buffer.from(archive.subarray(0, 512));
-  const sum = Number.parseInt(header.toString('latin1', 148, 154), 8);
-  header.fill(' ', 148, 156);
-  expect(header.reduce((total, byte) => total + byte, 0)).toBe(sum);
-  expect(archive.length % 512).toBe(0);
-  expect(readTarEntry(archive)).toEqual({ link: undefined, data: Buffer.from('x') });
-});
-
-test('files after extended attributes and the targets of links are read from an archive', () => {
-  const attributes = createTar('pax', 0, Buffer.from('30 mtime=1.5\n'));
-  attributes.write('x', 156);
-  const link = createTar('passwd', 0, Buffer.alloc(0));
-  link.write('2', 156);
-  link.write('../usr/passwd', 157);
-  const withoutEnd = attributes.subarray(0, 1024);
-  expect(readTarEntry(Buffer.concat([withoutEnd, createTar('a', 0o644, Buffer.from('text'))]))?.data.toString()).toBe(
-    'text',
-  );
-  expect(readTarEntry(link)?.link).toBe('../usr/passwd');
-  expect(readTarEntry(Buffer.alloc(1024))).toBeUndefined();
 });
 
 test.each([

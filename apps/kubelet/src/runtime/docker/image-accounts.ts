@@ -40,7 +40,7 @@ export async function readImageAccounts(
 /** Reads a file of the container, and follows symbolic links. Returns '' if it does not exist. */
 async function readFile(container: Docker.Container, path: string, links = 0): Promise<string> {
   const archive = await container.getArchive({ path }).catch(ignoreNotFound);
-  const entry = archive && readTarEntry(await readArchive(archive as Readable, path));
+  const entry = archive && (await readTarEntry(await readArchive(archive as Readable, path)));
   if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
   return readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
 }

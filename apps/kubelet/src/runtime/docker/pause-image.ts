@@ -8,7 +8,7 @@ import { createPauseLayer } from '../pause-elf.ts';
 export async function ensurePauseImage(docker: Docker, image: string): Promise<void> {
   if (await docker.getImage(image).inspect().catch(ignoreNotFound)) return;
   if (image !== defaultPauseImage) return waitForSuccess((await docker.pull(image)) as Readable, `pull of ${image}`);
-  const archive = Readable.from([createPauseLayer()]);
+  const archive = Readable.from([await createPauseLayer()]);
   const [repo, tag] = image.split(':');
   const changes = ['ENTRYPOINT ["/pause"]', 'LABEL io.wherry=true'];
   await waitForSuccess(

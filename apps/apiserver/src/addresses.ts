@@ -1,7 +1,6 @@
 import { networkInterfaces } from 'node:os';
-import { familyOf, formatIp, joinHostPort, parseIp, unmapIp, waitForLink } from '@wherry/basics';
+import { familyOf, formatIp, joinHostPort, parseIp, unmapIp, waitForLink, isLoopback } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
-import { isLoopback } from './controllers/kubernetes-service.ts';
 import type { ApiserverOptions } from './options.ts';
 import { ipFamilyOf } from './registry/services/ip-families.ts';
 import { parseServiceRanges, type IpRange } from './registry/services/ip-range.ts';

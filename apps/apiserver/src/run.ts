@@ -1,3 +1,4 @@
+import { waitForAbort } from '@wherry/basics';
 import type { DaemonContext } from '@wherry/daemon';
 import { chooseAdvertiseAddress, waitForAdvertiseAddress } from './addresses.ts';
 import { openAuditor } from './audit/open-auditor.ts';
@@ -44,7 +45,7 @@ export async function runApiserver(context: ApiserverContext, start: Start = sta
     log,
     metrics,
   });
-  const stopped = whenAborted(signal);
+  const stopped = waitForAbort(signal);
   const starting = start({
     storage: encrypted,
     capacity: {
@@ -98,11 +99,4 @@ async function startBackups(member: Store, { flags, log, signal }: ApiserverCont
   if (intervalMs === 0) return;
   const { runScheduledBackups } = await import('./storage/scheduled-backups.ts');
   await runScheduledBackups({ member, name, directory, intervalMs, retention, log, signal });
-}
-
-function whenAborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    else signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }

@@ -1,9 +1,9 @@
 import { checkElectionTimes, loadKubeconfig, RestClient } from '@wherry/client';
 import { type CheckContext, checkFlag, checkListenAddress } from '@wherry/daemon';
+import { readServingFiles } from '@wherry/pki/serving';
 import { createControllers, selectControllers } from './controllers.ts';
 import type { flags as table } from './options.ts';
 import { readControllerFiles } from './read-files.ts';
-import { readServingFiles } from './serving.ts';
 
 /** Does the steps of the start that can reject a flag or a file. No controller runs. */
 export async function checkStart({ flags, log }: CheckContext<typeof table>): Promise<void> {

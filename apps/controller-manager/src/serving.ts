@@ -1,8 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { pathAuthorizer, type RestClient } from '@wherry/client';
-import { serveHealth, type DaemonContext, type FlagValues, type HealthServer, type Logger } from '@wherry/daemon';
-import type { KeyPair } from '@wherry/pki';
-import { loadServingCertificate } from '@wherry/pki/serving';
+import { serveHealth, type DaemonContext, type HealthServer } from '@wherry/daemon';
+import { readServingFiles } from '@wherry/pki/serving';
 import type { flags as table } from './options.ts';
 
 type Context = DaemonContext<typeof table>;
@@ -18,15 +16,4 @@ export async function serveHealthAndMetrics(context: Context, client: RestClient
   const authorize = pathAuthorizer(client, { acceptCertificates: clientCa !== undefined });
   const tls = { ...identity, clientCa, authorize };
   return serveHealth({ host: flags.bindAddress, port: flags.securePort, health, metrics, tls });
-}
-
-export async function readServingFiles(
-  { clientCaFile, tlsCertFile, tlsPrivateKeyFile }: FlagValues<typeof table>,
-  log: Logger,
-): Promise<{ identity: KeyPair; clientCa: string | undefined }> {
-  const clientCa = clientCaFile === undefined ? undefined : await readFile(clientCaFile, 'utf8');
-  const identity = await loadServingCertificate(tlsCertFile, tlsPrivateKeyFile, () =>
-    log.info('no certificate configured, creating a self-signed one'),
-  );
-  return { identity, clientCa };
 }

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { KubeObject } from '@wherry/apimachinery';
 import { customResourceDefinitions, resources, type CustomResourceDefinition, type Resource } from '@wherry/api';
+import { pause } from '@wherry/basics';
 import { EventRecorder, systemClock, type Clock, type QueueObserver, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { Controller, LiveReader } from './runner/controller.ts';
@@ -118,7 +118,8 @@ async function rediscover(
 ): Promise<void> {
   for (let gapMs = minGapMs; ; ) {
     await definitions.changed(discoveryPeriodMs, signal);
-    if (!(await pause(gapMs, signal))) return;
+    await pause(gapMs, signal);
+    if (signal.aborted) return;
     definitions.seen();
     const started = performance.now();
     await discoverOnce(live, runners, informers, log, signal);
@@ -195,12 +196,4 @@ async function discoverOnce(
       await pause(discoveryRetryMs, signal);
     }
   }
-}
-
-/** Waits. @returns false if the signal aborted */
-async function pause(ms: number, signal: AbortSignal): Promise<boolean> {
-  await sleep(ms, undefined, { signal }).catch((error: unknown) => {
-    if (!signal.aborted) throw error;
-  });
-  return !signal.aborted;
 }

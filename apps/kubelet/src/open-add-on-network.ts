@@ -1,6 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { familyOf } from '@wherry/basics';
+import { familyOf, pause } from '@wherry/basics';
 import { builtInConfigurationFile } from '@wherry/cni';
 import { recordPodEvent } from './events.ts';
 import { isOnBridge } from './network/bridge/bridge.ts';
@@ -16,7 +16,6 @@ import {
   podCidrsOf,
   waitForPodCidrs,
 } from './network-opener.ts';
-import { pause } from './timers.ts';
 
 const maintenancePeriodMs = 3_600_000;
 

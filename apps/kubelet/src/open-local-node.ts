@@ -1,7 +1,7 @@
 import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { quantityValue } from '@wherry/apimachinery';
-import { findRuntimeProtocol, makeShared } from '@wherry/basics';
+import { findRuntimeProtocol, makeShared, pause } from '@wherry/basics';
 import type { KubeletMetrics } from './metrics/kubelet-metrics.ts';
 import { nodeNameOf, lowestOomScore, readHostInfo } from './node/host-info.ts';
 import type { LocalNode } from './node/node-observer.ts';
@@ -9,7 +9,6 @@ import type { KubeletContext } from './options.ts';
 import type { RuntimeOptions } from './runtime/container-config.ts';
 import { openFilesLimit } from './runtime/open-files.ts';
 import { readNodeMemory } from './stats/node-usage.ts';
-import { pause } from './timers.ts';
 
 type OpenRuntime = Pick<LocalNode, 'runtime' | 'imageService'>;
 

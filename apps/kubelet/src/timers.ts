@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
+import { pause } from '@wherry/basics';
 
 /** Maximum delay of a timer, about 25 days. Node.js fires timers with a longer delay after one millisecond. */
 export const maxTimerMs = 2 ** 31 - 1;
@@ -23,10 +23,4 @@ export async function runPeriodically(
     if (signal.aborted) return;
     await task().catch(onError);
   }
-}
-
-/** Waits for a time, or until the signal is aborted. */
-export async function pause(delayMs: number, signal: AbortSignal): Promise<void> {
-  // sleep() rejects only if the signal is aborted.
-  await sleep(delayMs, undefined, { signal }).catch(() => undefined);
 }

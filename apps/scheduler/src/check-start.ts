@@ -1,11 +1,11 @@
 import { checkElectionTimes, RestClient } from '@wherry/client';
 import { type CheckContext, checkFlag, checkListenAddress } from '@wherry/daemon';
+import { readServingFiles } from '@wherry/pki/serving';
 import type { SchedulerConfiguration } from './configuration/configuration.ts';
 import { defaultConfiguration } from './configuration/read-configuration.ts';
 import { createScheduler } from './create-scheduler.ts';
 import type { flags as table } from './options.ts';
 import { clientConfig } from './run-scheduler.ts';
-import { readServingFiles } from './serving.ts';
 
 /** Does the steps of `runScheduler` that can reject a flag or a file. Plugin files are loaded, but get no pod. */
 export async function checkStart(context: CheckContext<typeof table>): Promise<void> {

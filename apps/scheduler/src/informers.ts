@@ -10,6 +10,7 @@ import {
   statefulSets,
   type Resource,
 } from '@wherry/api';
+import { dropManagedFields } from '@wherry/apimachinery/metadata-fields';
 import { Informer, keyOf, type Handler, type InformerOptions, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import type { ClusterStorage } from './binding/cluster-storage.ts';
@@ -38,7 +39,7 @@ export function createSchedulerInformers(
     handler: Handler<T>,
     options: InformerOptions<T> = {},
   ): Informer<T> => {
-    const common = { transform: withoutManagedFields, sharesEqualParts: true, onError };
+    const common = { transform: dropManagedFields, sharesEqualParts: true, onError };
     const informer = new Informer(client, resource, { ...common, ...options });
     informer.addHandler(handler);
     return informer;
@@ -114,9 +115,4 @@ function onlySelector<T extends WorkloadController>(controller: T): T {
   const { name, namespace, uid, resourceVersion } = controller.metadata;
   const { selector } = controller.spec;
   return { kind: controller.kind, metadata: { name, namespace, uid, resourceVersion }, spec: { selector } } as T;
-}
-
-function withoutManagedFields<T extends KubeObject>(object: T): T {
-  object.metadata.managedFields = undefined;
-  return object;
 }

@@ -1,8 +1,6 @@
-import { readFile } from 'node:fs/promises';
 import { pathAuthorizer, type RestClient } from '@wherry/client';
-import { serveHealth, type DaemonContext, type FlagValues, type HealthServer, type Logger } from '@wherry/daemon';
-import type { KeyPair } from '@wherry/pki';
-import { loadServingCertificate } from '@wherry/pki/serving';
+import { serveHealth, type DaemonContext, type HealthServer } from '@wherry/daemon';
+import { readServingFiles } from '@wherry/pki/serving';
 import type { flags as table } from './options.ts';
 
 type Flags = typeof table;
@@ -22,15 +20,4 @@ export async function serveHealthAndMetrics(
   const authorize = pathAuthorizer(client, { acceptCertificates: clientCa !== undefined });
   const tls = { ...identity, clientCa, authorize };
   return serveHealth({ host: bindAddress, port: securePort, health, metrics, tls });
-}
-
-export async function readServingFiles(
-  { clientCaFile, tlsCertFile, tlsPrivateKeyFile }: FlagValues<typeof table>,
-  log: Logger,
-): Promise<{ identity: KeyPair; clientCa: string | undefined }> {
-  const clientCa = clientCaFile === undefined ? undefined : await readFile(clientCaFile, 'utf8');
-  const identity = await loadServingCertificate(tlsCertFile, tlsPrivateKeyFile, () =>
-    log.info('no certificate configured, creating a self-signed one'),
-  );
-  return { identity, clientCa };
 }

@@ -1,4 +1,5 @@
 export { generateName } from './generate-name.ts';
+export * from './abort.ts';
 export * from './atomic-write.ts';
 export * from './cgroup-record.ts';
 export * from './concurrency-limit.ts';
@@ -11,6 +12,7 @@ export * from './mount-table.ts';
 export * from './pem-file.ts';
 export * from './poll.ts';
 export { checkOnlyRootCanWrite, WritableByOthersError } from './root-only.ts';
+export * from './read-stream.ts';
 export * from './remove-cgroup.ts';
 export * from './run-program.ts';
 export * from './runtime-socket.ts';

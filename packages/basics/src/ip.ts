@@ -143,3 +143,8 @@ function parseIPv6(text: string): bigint | undefined {
 function fail(message: string): never {
   throw new RangeError(message);
 }
+
+/** Returns whether an address in canonical form is a loopback address. */
+export function isLoopback(address: string): boolean {
+  return address.startsWith('127.') || address === '::1';
+}

@@ -26,3 +26,15 @@ export async function loadServingCertificate(
   const names = { commonName: hostname(), dnsNames: ['localhost'], ipAddresses: ['127.0.0.1', '::1'] };
   return issue(await createCa(`${hostname()}-ca`), { ...names, usages: ['server'] });
 }
+
+/** Returns the serving certificate of a daemon, and the CA in its --client-ca-file. */
+export async function readServingFiles(
+  flags: Readonly<Record<'clientCaFile' | 'tlsCertFile' | 'tlsPrivateKeyFile', string | undefined>>,
+  log: { info(message: string): void },
+): Promise<{ identity: KeyPair; clientCa: string | undefined }> {
+  const clientCa = flags.clientCaFile === undefined ? undefined : await readFile(flags.clientCaFile, 'utf8');
+  const identity = await loadServingCertificate(flags.tlsCertFile, flags.tlsPrivateKeyFile, () =>
+    log.info('no certificate configured, creating a self-signed one'),
+  );
+  return { identity, clientCa };
+}

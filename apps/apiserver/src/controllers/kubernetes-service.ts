@@ -9,6 +9,7 @@ import {
 } from '@wherry/api';
 import { applyDefaults } from '@wherry/api/defaults';
 import { clone, deepEqual, isAlreadyExists, isConflict, isNotFound, type KubeObject } from '@wherry/apimachinery';
+import { isLoopback } from '@wherry/basics';
 import { apiserverUser } from '../access/identify.ts';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { findServed } from '../registry/registry.ts';
@@ -62,11 +63,6 @@ export async function reconcileKubernetesService(
   await removeOtherSlices(registry, now, ({ metadata }) =>
     slices.some((slice) => slice.metadata.name === metadata.name),
   );
-}
-
-/** Whether an address in canonical form is a loopback address. */
-export function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1';
 }
 
 /**

@@ -1,5 +1,6 @@
 import { formatIp, parseIp } from '@wherry/basics';
-import { isLoopback, maxUpstreams, parseUpstream, type UpstreamServer } from './upstreams.ts';
+import { isLoopback } from '@wherry/basics/ip';
+import { maxUpstreams, parseUpstream, type UpstreamServer } from './upstreams.ts';
 
 /** The settings in the ConfigMap kube-system/cluster-dns (docs/dns.md). */
 export interface DnsSettings {
@@ -98,7 +99,7 @@ function parseServers(value: unknown): UpstreamServer[] {
   return value.map((text: string) => {
     const server = parseUpstream(text);
     if (server.port === 0) throw new Error(`${quote(text)} has no valid port`);
-    if (isLoopback(server) && server.port === 53)
+    if (isLoopback(server.host) && server.port === 53)
       throw new Error(`${quote(text)} is the DNS pod itself; use an address of the node`);
     return server;
   });

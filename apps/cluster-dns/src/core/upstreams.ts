@@ -1,4 +1,5 @@
 import { isIP } from 'node:net';
+import { isLoopback } from '@wherry/basics/ip';
 
 /** The address of a DNS server to which questions are forwarded. */
 export interface UpstreamServer {
@@ -76,16 +77,12 @@ export function parseResolvConf(resolvConf: string): UpstreamServer[] {
     .slice(0, maxUpstreams);
 }
 
-export function isLoopback({ host }: UpstreamServer): boolean {
-  return host.startsWith('127.') || host === '::1';
-}
-
 /**
  * Adapts the servers in a node's resolv.conf for a pod, in which a loopback address is the pod itself. If no other
  * server remains, the node's own address is used: resolvers such as dnsmasq also answer there.
  */
 export function reachableFromPod(servers: readonly UpstreamServer[], nodeIp: string): UpstreamServer[] {
   // A link-local address, as routers advertise it, exists only on the node's own link.
-  const others = servers.filter((server) => !isLoopback(server) && !/^fe80:/i.test(server.host));
+  const others = servers.filter((server) => !isLoopback(server.host) && !/^fe80:/i.test(server.host));
   return others.length === 0 && servers.length > 0 ? [parseUpstream(nodeIp)] : others;
 }

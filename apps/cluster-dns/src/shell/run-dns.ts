@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { waitForAbort } from '@wherry/basics';
 import { inClusterConfig, loadKubeconfig, RestClient, type ClientConfig } from '@wherry/client';
 import { listenHost, type DaemonContext } from '@wherry/daemon';
 import { requestMetrics } from '@wherry/daemon/metrics';
@@ -124,9 +125,4 @@ function zoneOf(flags: DnsFlags): ZoneConfig {
       .filter(({ internal, scopeid }) => !internal && !scopeid)
       .map(({ address }) => normalizeIp(address)),
   };
-}
-
-async function waitForAbort(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return;
-  await new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
 }

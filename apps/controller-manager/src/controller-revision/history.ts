@@ -8,7 +8,8 @@ import {
   type Resource,
   type StatefulSet,
 } from '@wherry/api';
-import { controllerOf, controllerRef } from '../ownership/controller-ref.ts';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
+import { controllerRef } from '../ownership/controller-ref.ts';
 import type { CreateStep, DeleteStep, PatchStep } from '../runner/plan.ts';
 import { compareRevisions, nextRevision } from './revision-number.ts';
 

@@ -1,6 +1,6 @@
 import { cronJobs, jobs, type CronJob, type Job } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { objectInput, type Controller, type LiveReader } from '../runner/controller.ts';
 import { reconcileCronJob, type CronJobMemory, type CronJobView } from './reconcile.ts';
 

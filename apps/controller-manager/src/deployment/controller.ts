@@ -1,8 +1,8 @@
 import { deployments, pods, replicaSets, type Pod, type ReplicaSet } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
 import { controlledOrMatchingObjects, ownerKeysOf } from '../ownership/candidates.ts';
 import { claimObjects } from '../ownership/claim.ts';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { usesRollingUpdate } from './bounds.ts';
 import { reconcileDeployment, type DeploymentView } from './reconcile.ts';

@@ -1,6 +1,6 @@
 import { semanticEqual, type KubeObject } from '@wherry/apimachinery';
 import { getCondition, type Deployment, type DeploymentStatus, type Pod, type ReplicaSet } from '@wherry/api';
-import { controllerOf } from '../ownership/controller-ref.ts';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { CreateStep, DeleteStep, StepFailure, PatchStep, Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
 import {
   desiredReplicas,

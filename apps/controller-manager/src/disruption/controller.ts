@@ -1,7 +1,7 @@
 import { deepEqual, labelSelectorRequirements, matchesLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import { isPodReady, podDisruptionBudgets, pods, type Pod, type PodDisruptionBudget } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { changeInput, objectInput, type Cache, type Controller, type ViewSources } from '../runner/controller.ts';
 import { selectPods } from '../runner/select-pods.ts';
 import { countExpectedPods, cachedControllerKinds } from './expected-pods.ts';

@@ -8,7 +8,7 @@ import {
   type PodDisruptionBudget,
   type Resource,
 } from '@wherry/api';
-import { controllerOf } from '../ownership/controller-ref.ts';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { Cache, LiveReader } from '../runner/controller.ts';
 
 /** The number of pods from which a budget computes its percentages. */

@@ -1,8 +1,8 @@
 import { matchesLabelSelector } from '@wherry/apimachinery';
 import { jobs, pods, type Job, type Pod } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
 import { controlledOrMatchingObjects } from '../ownership/candidates.ts';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { changeInput, objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import type { JobMemory } from './back-off.ts';
 import { finishedCondition } from './finished.ts';

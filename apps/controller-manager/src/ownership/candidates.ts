@@ -1,8 +1,8 @@
 import { matchesLabelSelector, type KubeObject, type LabelSelector } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
 import type { Cache } from '../runner/controller.ts';
-import { controllerOf } from './controller-ref.ts';
 
 /** An object with a selector for the objects that it controls, such as a Deployment. */
 export type SelectorOwner = KubeObject & { readonly spec: { readonly selector?: LabelSelector | undefined } };

@@ -1,8 +1,9 @@
 import { matchesLabelSelector, type KubeObject, type LabelSelector } from '@wherry/apimachinery';
 import type { Resource } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { PatchStep } from '../runner/plan.ts';
 import { resourceName } from '../runner/resource-name.ts';
-import { controllerOf, controllerRef } from './controller-ref.ts';
+import { controllerRef } from './controller-ref.ts';
 
 export interface ClaimedObjects<T> {
   /** The objects that belong to the owner, including adopted ones. */

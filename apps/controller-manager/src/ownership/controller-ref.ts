@@ -1,11 +1,6 @@
 import type { KubeObject, OwnerReference } from '@wherry/apimachinery';
 import { apiVersionOf, type Resource } from '@wherry/api';
 
-/** Returns the owner reference of the controller that manages the object. */
-export function controllerOf(object: KubeObject): OwnerReference | undefined {
-  return object.metadata.ownerReferences?.find((reference) => reference.controller === true);
-}
-
 export function controllerRef(owner: KubeObject, resource: Resource): OwnerReference {
   return {
     apiVersion: apiVersionOf(resource),

@@ -1,8 +1,8 @@
 import { matchesLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import { isPodActive, pods, replicaSets, type Pod, type ReplicaSet, type Resource } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { keyOf } from '@wherry/client';
 import { controlledOrMatchingObjects } from '../ownership/candidates.ts';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { objectInput, type Cache, type Controller } from '../runner/controller.ts';
 import { resourceName } from '../runner/resource-name.ts';
 import { reconcileReplicaSet, type ReplicaSetView } from './reconcile.ts';

@@ -1,6 +1,6 @@
 import { isPodActive, isPodTerminal, pods, type Pod, type ReplicaSet, type Resource } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { claimObjects } from '../ownership/claim.ts';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { podFromTemplate } from '../ownership/pod-from-template.ts';
 import { createPod, deletePod } from '../ownership/pod-steps.ts';
 import type { CreateStep, DeleteStep, StepFailure, Plan } from '../runner/plan.ts';

@@ -1,5 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { findResource, type CustomResourceDefinition, type Resource, type Secret } from '@wherry/api';
+import { dropManagedFields } from '@wherry/apimachinery/metadata-fields';
 import { resourceName } from './resource-name.ts';
 
 const readSecretTypes = new Set(['bootstrap.kubernetes.io/token', 'kubernetes.io/service-account-token']);
@@ -17,7 +18,7 @@ const reductions = new Map<string, (object: KubeObject) => KubeObject>([
  * A controller that reads or updates other Secrets or ConfigMaps must add them above.
  */
 export function reductionOf(resource: Resource): (object: KubeObject) => KubeObject {
-  return isBuiltIn(resource) ? (reductions.get(resourceName(resource)) ?? withoutManagedFields) : onlyMetadata;
+  return isBuiltIn(resource) ? (reductions.get(resourceName(resource)) ?? dropManagedFields) : onlyMetadata;
 }
 
 /** Whether the controllers that list a resource in a namespace only count or delete its objects. */
@@ -27,12 +28,6 @@ export function isListedAsMetadata(resource: Resource): boolean {
 
 function isBuiltIn({ group, version, plural }: Resource): boolean {
   return findResource(group, version, plural) !== undefined;
-}
-
-/** Such an object is complete for an update, because the apiserver keeps the managed fields if a request has none. */
-function withoutManagedFields(object: KubeObject): KubeObject {
-  if (object.metadata.managedFields !== undefined) object.metadata.managedFields = undefined;
-  return object;
 }
 
 function onlyMetadata({ apiVersion, kind, metadata }: KubeObject): KubeObject {

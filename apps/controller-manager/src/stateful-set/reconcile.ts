@@ -9,6 +9,7 @@ import {
   type Pod,
   type StatefulSet,
 } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { expiredRevisions, revisionHistoryOf, type ExistingRevisions } from '../controller-revision/history.ts';
 import { scaledValue } from '../deployment/bounds.ts';
 import {
@@ -20,7 +21,6 @@ import {
 } from '../ownership/back-off.ts';
 import { limitBurst } from '../ownership/burst.ts';
 import { claimObjects } from '../ownership/claim.ts';
-import { controllerOf } from '../ownership/controller-ref.ts';
 import { nextAvailableMs } from '../replica-set/status.ts';
 import type { CreateStep, DeleteStep, PatchStep, Plan, PlannedEvent, UpdateStep } from '../runner/plan.ts';
 import { identityLabels, ordinalOf, statefulPodFor, revisionNameLabel } from './identity.ts';

@@ -1,5 +1,5 @@
+import { pause } from '@wherry/basics';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 import { certificateRenewalTime, checkValidAt, isValidAt, type CertificateWithKey } from './certificate-with-key.ts';
 
 export interface CertificateRenewal {

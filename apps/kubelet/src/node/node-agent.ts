@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { nodes, type Node, type NodeStatus, type Taint } from '@wherry/api';
 import { deepEqual, isAlreadyExists, isNotFound } from '@wherry/apimachinery';
+import { pause } from '@wherry/basics';
 import { formatTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 import {
   createNodeObject,
   nodeAnnotations,

@@ -1,8 +1,8 @@
 import { leases, type Lease } from '@wherry/api';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
+import { pause } from '@wherry/basics';
 import { formatMicroTime, type RestClient } from '@wherry/client';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 
 export interface NodeLeaseOptions {
   readonly client: RestClient;

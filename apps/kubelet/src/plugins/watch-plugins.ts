@@ -1,9 +1,9 @@
 import { watch } from 'node:fs';
 import { lstat, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pause } from '@wherry/basics';
 import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 import type { PluginHandlers } from './plugin-handler.ts';
 
 /** The directory is also read at this interval, because the watch does not cover subdirectories. */

@@ -1,5 +1,5 @@
+import { pause } from '@wherry/basics';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 import type { Logind } from './logind.ts';
 
 export interface ShutdownHandler {

@@ -1,8 +1,8 @@
 import { isPodTerminal, pods, type Node, type Pod, type PodStatus } from '@wherry/api';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
+import { pause } from '@wherry/basics';
 import { recordPodEvent } from '../events.ts';
 import { fullName, isStaticPod, staticPodAnnotations } from '../pod/state/pod-properties.ts';
-import { pause } from '../timers.ts';
 import type { KubeletComponents } from '../worker/kubelet-components.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 import type { PodWorker } from '../worker/pod-worker.ts';

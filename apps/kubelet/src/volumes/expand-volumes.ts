@@ -1,9 +1,9 @@
 import { persistentVolumeClaims, persistentVolumes, type PersistentVolume, type Pod } from '@wherry/api';
 import { compareQuantities } from '@wherry/apimachinery';
+import { pause } from '@wherry/basics';
 import { type EventRecorder, formatTime, type RestClient } from '@wherry/client';
 import { recordPodEvent } from '../events.ts';
 import type { Logger } from '../logger.ts';
-import { pause } from '../timers.ts';
 import { failedPatch, finishedPatch, waitsForNode } from './objects/claim-status.ts';
 import type { VolumeManager } from './volume-manager.ts';
 

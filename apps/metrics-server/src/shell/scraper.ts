@@ -1,6 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Node } from '@wherry/api';
-import { ConcurrencyLimit } from '@wherry/basics';
+import { ConcurrencyLimit, pause } from '@wherry/basics';
 import type { Logger } from '@wherry/daemon';
 import { parseSamples } from '../core/parse-samples.ts';
 import { scrapeDelayMs, type ScrapeHistory } from '../core/scrape-delay.ts';
@@ -62,7 +61,7 @@ export class Scraper {
       history = await this.#scrapes.run(() => this.#scrape(name, history, signal));
       const delayMs = scrapeDelayMs(history, this.#options.resolutionMs);
       // The sleep only fails when the signal aborts, which ends the loop.
-      await sleep(delayMs, undefined, { signal }).catch(() => undefined);
+      await pause(delayMs, signal);
     }
   }
 

@@ -1,6 +1,6 @@
 import { randomInt } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { FaultInjector, FaultRequest, OpenWatch, WatchFaults } from '@wherry/apiserver';
+import { pause, waitForAbort } from '@wherry/basics';
 import { ActiveFault, type InjectedFault, type FaultStage } from './active-fault.ts';
 import { conflict, connectionReset, endedWatch, expiredWatch, lateEvents, serverError, slow } from './fault.ts';
 import type { Fault } from './fault.ts';
@@ -162,12 +162,9 @@ async function delay(
 ): Promise<void> {
   const delayEnded = new AbortController();
   const signal = clientGone === undefined ? delayEnded.signal : AbortSignal.any([delayEnded.signal, clientGone]);
-  const aborted = new Promise<void>((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
+  const aborted = waitForAbort(signal);
   // The sleep rejects when it is aborted, which ends the delay too.
-  const time = delayMs === undefined ? [] : [sleep(delayMs, undefined, { signal }).catch(() => undefined)];
+  const time = delayMs === undefined ? [] : [pause(delayMs, signal)];
   await Promise.race([active.ended, aborted, ...time]);
   delayEnded.abort();
 }

@@ -1,5 +1,5 @@
 import type { EndpointSlice, Node, Pod, Service } from '@wherry/api';
-import { cidrContains, formatIp, mustParseCidr, parseIp, unmapIp } from '@wherry/basics';
+import { cidrContains, formatIp, mustParseCidr, parseIp, unmapIp, isLoopback } from '@wherry/basics';
 import { rangeIn } from './families.ts';
 
 /** The endpoint of the Service default/kubernetes, which must not be a loopback address (RFC 5737). */
@@ -16,7 +16,7 @@ const isLoadBalancerAddress = inRange('203.0.113.0/24');
 export function isSimulatedAddress(host: string, list: (resource: string) => readonly object[]): boolean {
   const parsed = parseIp(host);
   const address = parsed && formatIp(unmapIp(parsed));
-  if (address === undefined || address === '::1' || address.startsWith('127.')) return false;
+  if (address === undefined || isLoopback(address)) return false;
   const isOfNode = ({ status }: Node) => status?.addresses?.some((one) => one.address === address);
   const isOfService = ({ spec, status }: Service) =>
     spec.clusterIPs?.includes(address) ||

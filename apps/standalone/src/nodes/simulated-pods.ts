@@ -10,6 +10,7 @@ import {
   type Secret,
 } from '@wherry/api';
 import { isConflict, isNotFound, type KubeObject } from '@wherry/apimachinery';
+import { dropManagedFields } from '@wherry/apimachinery/metadata-fields';
 import { EventRecorder, Informer, keyOf, runWorkers, WorkQueue, type Clock, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import {
@@ -84,7 +85,7 @@ export class SimulatedPods {
     this.informer = new Informer(client, pods, {
       fieldSelector: 'spec.nodeName!=',
       indexers: { node: (pod) => [pod.spec.nodeName ?? ''] },
-      transform: withoutManagedFields,
+      transform: dropManagedFields,
       sharesEqualParts: true,
       onError: (error, delayMs) => log.warn({ err: error, delayMs }, 'cannot list or watch pods'),
     });
@@ -265,9 +266,4 @@ async function ignoreIfReplaced(write: Promise<unknown>): Promise<void> {
   } catch (error) {
     if (!isNotFound(error) && !isConflict(error)) throw error;
   }
-}
-
-function withoutManagedFields(pod: Pod): Pod {
-  pod.metadata.managedFields = undefined;
-  return pod;
 }

@@ -1,12 +1,13 @@
 import type { Container, Pod } from '@wherry/api';
 import { getCondition, isPodActive, isPodTerminal } from '@wherry/api/pod-logic';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { observedContainersAnnotation } from './admission.ts';
 import { amountOf, resourceNames, sum } from './amounts.ts';
 import { updateModeOf, type Autoscaler, type Problem } from './autoscaler.ts';
 import { lastOomKillOf } from './history.ts';
 import { isChange, resourcesOf, sizePod, withActualResources, type Sizing } from './pod-resources.ts';
 import type { Settings } from './settings.ts';
-import { controllerOf, workloadKey, type NamespaceView } from './workloads.ts';
+import { workloadKey, type NamespaceView } from './workloads.ts';
 
 export type Update =
   | { readonly action: 'evict'; readonly pod: Pod }

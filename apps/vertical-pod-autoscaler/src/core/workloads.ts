@@ -1,5 +1,6 @@
 import type { HorizontalPodAutoscaler, LimitRangeItem, Pod, Resource } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { customResource } from '@wherry/client';
 import type { Autoscaler, WorkloadReference } from './autoscaler.ts';
 
@@ -56,10 +57,6 @@ export function workloadResourceOf(reference: WorkloadReference): Resource<Workl
 /** Returns a text that is equal for all references to one workload in a namespace. */
 export function workloadKey(reference: WorkloadReference): string {
   return `${isBuiltIn(reference) ? '' : groupOf(reference)}/${reference.kind}/${reference.name}`;
-}
-
-export function controllerOf(object: Pick<KubeObject, 'metadata'> | undefined): WorkloadReference | undefined {
-  return object?.metadata.ownerReferences?.find(({ controller }) => controller === true);
 }
 
 /** Returns the controller of an object, the controller of that one, and so on, up to the first custom resource. */

@@ -1,12 +1,12 @@
 import type { HorizontalPodAutoscaler, LimitRange, Pod, Resource } from '@wherry/api';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
 import { observedContainersAnnotation } from '../core/admission.ts';
 import { autoscalers, type Autoscaler } from '../core/autoscaler.ts';
 import {
   builtInResource,
-  controllerOf,
   maxOwners,
   workloadKey,
   workloadResourceOf,

@@ -2,6 +2,7 @@ import { hash, randomBytes } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Pod } from '@wherry/api';
 import type { JsonPatchOperation, KubeObject } from '@wherry/apimachinery';
+import { readStream } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { serveHealth, type HealthServer, type Logger, type ServeHealthOptions } from '@wherry/daemon';
 import type { KeyPair } from '@wherry/pki';
@@ -48,7 +49,8 @@ export async function serveWebhook({ identity, cache, log, ...options }: Webhook
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<boolean> => {
     if (!isWebhook(request) || request.method !== 'POST') return false;
     try {
-      const review = JSON.parse(await readBody(request)) as { request: AdmissionRequest };
+      const bytes = await readStream(request, maxBodyBytes, `the request is larger than ${maxBodyBytes} bytes`);
+      const review = JSON.parse(bytes.toString()) as { request: AdmissionRequest };
       const body = JSON.stringify(await answer(review.request, cache));
       response.writeHead(200, { 'content-type': 'application/json' }).end(body);
     } catch (error) {
@@ -87,15 +89,4 @@ async function answer({ uid, namespace, kind, object }: AdmissionRequest, cache:
   };
   const response = { uid, allowed: true, warnings, ...change };
   return { apiVersion: 'admission.k8s.io/v1', kind: 'AdmissionReview', response };
-}
-
-async function readBody(request: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > maxBodyBytes) throw new Error(`the request is larger than ${maxBodyBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }

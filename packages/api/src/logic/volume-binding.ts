@@ -1,4 +1,5 @@
 import { compareQuantities, matchesLabelSelector, type ObjectMeta } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
 import type { PersistentVolume } from '../types/core/persistent-volume.ts';
 import type { Pod } from '../types/core/pod.ts';
@@ -35,7 +36,7 @@ export function claimKeysOfPod(pod: Pod): string[] {
  * @returns upstream's error message, or undefined
  */
 export function ephemeralClaimOwnerError(pod: Pod, claim: PersistentVolumeClaim): string | undefined {
-  const owner = claim.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  const owner = controllerOf(claim);
   if (owner?.uid === pod.metadata.uid) return undefined;
   const { namespace, name } = pod.metadata;
   return `PVC ${namespace}/${claim.metadata.name} was not created for pod ${namespace}/${name} (pod is not owner)`;

@@ -1,5 +1,5 @@
 import { fieldInvalid } from '@wherry/apimachinery';
-import { formatIp, networkOf, parseCidr, parseIp, unmapIp, type Cidr } from '@wherry/basics/ip';
+import { formatIp, networkOf, parseCidr, parseIp, unmapIp, type Cidr, isLoopback } from '@wherry/basics/ip';
 import { invalidIf, type FieldErrors } from './rules.ts';
 import { asNewerRule } from './stored-errors.ts';
 
@@ -87,7 +87,7 @@ export function* validateNonSpecialIp(text: string, field: string): FieldErrors 
   const ip = toCanonicalIp(text);
   const invalid = (condition: boolean, detail: string): FieldErrors => invalidIf(condition, field, text, detail);
   yield* invalid(ip === '0.0.0.0' || ip === '::', 'may not be unspecified (0.0.0.0 or ::)');
-  yield* invalid(ip.startsWith('127.') || ip === '::1', 'may not be in the loopback range (127.0.0.0/8, ::1/128)');
+  yield* invalid(isLoopback(ip), 'may not be in the loopback range (127.0.0.0/8, ::1/128)');
   yield* invalid(
     ip.startsWith('169.254.') || /^fe[89ab]/.test(ip),
     'may not be in the link-local range (169.254.0.0/16, fe80::/10)',

@@ -1,5 +1,6 @@
 import type { CronJob, Deployment, Pod, PodSpec } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 import { commandOn, editCommands, note } from './commands.ts';
 import { recreateCommands } from './recreate.ts';
 
@@ -11,7 +12,7 @@ export function hasMutableTemplate({ kind }: KubeObject): boolean {
 /** Formats the commands for a change of the pods of a workload, or of a single pod. */
 export function editPodsCommands(workload: KubeObject, change: string): string {
   if (hasMutableTemplate(workload)) return editCommands(workload, change);
-  const owner = workload.metadata.ownerReferences?.find(({ controller }) => controller === true);
+  const owner = controllerOf(workload);
   if (owner === undefined) return recreateCommands(workload, change);
   // The owner would create the object again as it was.
   const source = owner.kind === 'Node' ? 'manifest of the static pod on the node' : owner.kind;

@@ -1,3 +1,4 @@
+import { waitForAbort } from '@wherry/basics';
 import { etcdErrors } from './errors.ts';
 import type { GrpcCall, GrpcStream } from './grpc/index.ts';
 import type { ApiContext } from './api-context.ts';
@@ -22,7 +23,7 @@ function requiresLeader({ metadata }: GrpcCall): boolean {
 
 /** Rejects if the client requires a leader and there has been none for `noLeaderMs`. Resolves when the call is over. */
 export async function untilLeaderLost(context: ApiContext, stream: GrpcStream<unknown, unknown>): Promise<void> {
-  if (!requiresLeader(stream)) return callEnded(stream.signal);
+  if (!requiresLeader(stream)) return waitForAbort(stream.signal);
   const { noLeaderMs } = context.limits;
   const checks = 3;
   let missed = 0;
@@ -40,10 +41,4 @@ export async function untilLeaderLost(context: ApiContext, stream: GrpcStream<un
     if (stream.signal.aborted) stop();
     else stream.signal.addEventListener('abort', stop, { once: true });
   });
-}
-
-/** Resolves when the call with this signal is over. */
-export function callEnded(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
 }

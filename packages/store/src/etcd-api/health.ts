@@ -1,7 +1,7 @@
+import { waitForAbort } from '@wherry/basics';
 import { enumeration, message, defineService, singular, text } from '../etcd-proto/index.ts';
 import { StorageError } from '../interface/storage.ts';
 import { Code, type HttpResponse, type Route, RpcError, streamingRoute, unaryRoute } from './grpc/index.ts';
-import { callEnded } from './guard.ts';
 import { type ApiContext, clusterVersion, etcdVersion } from './api-context.ts';
 
 const request = message('HealthCheckRequest', { service: singular(1, text) });
@@ -30,7 +30,7 @@ export function healthRoutes({ store }: ApiContext): Route[] {
           if (now.status !== last.status) stream.send(now);
           last = now;
         }, 1000);
-        await callEnded(stream.signal);
+        await waitForAbort(stream.signal);
         clearInterval(timer);
       }
     }),

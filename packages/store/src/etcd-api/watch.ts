@@ -1,8 +1,9 @@
+import { waitForAbort } from '@wherry/basics';
 import { type DecodedMessage, type watchCreateRequest, type watchRequest, watchService } from '../etcd-proto/index.ts';
 import type { StorageError } from '../interface/storage.ts';
 import { etcdErrors, toRpcError, watchIdTooLarge } from './errors.ts';
 import { type Route, type GrpcStream, streamingRoute } from './grpc/index.ts';
-import { callEnded, type Guard, untilLeaderLost } from './guard.ts';
+import { type Guard, untilLeaderLost } from './guard.ts';
 import { createResponseHeader, type ApiContext } from './api-context.ts';
 import { StreamWatch, toWatchRange, type WatchResponse } from './stream-watch.ts';
 
@@ -63,7 +64,7 @@ class WatchStream {
       // Requests of a client that does not read its responses have to wait.
       await this.#stream.ready();
     }
-    await callEnded(this.#stream.signal);
+    await waitForAbort(this.#stream.signal);
   }
 
   #create(request: DecodedMessage<typeof watchCreateRequest>): void {

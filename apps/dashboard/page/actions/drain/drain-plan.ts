@@ -1,4 +1,5 @@
 import type { Pod } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 
 /** The pods of a node, grouped by what a drain does with them. */
 export interface DrainPlan {
@@ -36,8 +37,4 @@ export function drainFlags({ stay, losesData, losesPod }: DrainPlan): string[] {
 
 function hasFinished({ status }: Pod): boolean {
   return status?.phase === 'Succeeded' || status?.phase === 'Failed';
-}
-
-function controllerOf({ metadata }: Pod): { readonly kind: string } | undefined {
-  return metadata.ownerReferences?.find((owner) => owner.controller);
 }

@@ -1,5 +1,5 @@
+import { pause } from '@wherry/basics';
 import type { Logger } from '../../logger.ts';
-import { pause } from '../../timers.ts';
 
 const notReadyPeriodMs = 500;
 const readyPeriodMs = 10_000;

@@ -1,6 +1,7 @@
 import { posix } from 'node:path';
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { readStream } from '@wherry/basics';
 import type { ContainerCreateOptions } from 'dockerode';
 import { ignoreIfGone, ignoreNotFound } from './engine/engine-error.ts';
 import type { ImageAccounts } from './settings/container-groups.ts';
@@ -40,18 +41,8 @@ export async function readImageAccounts(
 /** Reads a file of the container, and follows symbolic links. Returns '' if it does not exist. */
 async function readFile(container: Docker.Container, path: string, links = 0): Promise<string> {
   const archive = await container.getArchive({ path }).catch(ignoreNotFound);
-  const entry = archive && (await readTarEntry(await readArchive(archive as Readable, path)));
+  const tooLarge = `${path} of the image is larger than 4 MiB`;
+  const entry = archive && (await readTarEntry(await readStream(archive as Readable, maxArchiveBytes, tooLarge)));
   if (entry?.link === undefined || links === maxLinks) return entry?.data.toString() ?? '';
   return readFile(container, posix.resolve(posix.dirname(path), entry.link), links + 1);
-}
-
-async function readArchive(stream: Readable, path: string): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of stream as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > maxArchiveBytes) throw new Error(`${path} of the image is larger than 4 MiB`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }

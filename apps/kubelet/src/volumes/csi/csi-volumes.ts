@@ -1,7 +1,7 @@
 import { join, relative } from 'node:path';
 import { uniqueVolumeName, type Node } from '@wherry/api';
+import { pause } from '@wherry/basics';
 import type { Plugin } from '../../plugins/plugin-handler.ts';
-import { pause } from '../../timers.ts';
 import type { CsiOptions } from '../csi-options.ts';
 import { VolumeError, VolumePendingError } from '../disk/volume-error.ts';
 import { ServiceAccountTokens } from '../objects/tokens.ts';

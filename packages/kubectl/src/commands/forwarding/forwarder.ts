@@ -1,6 +1,7 @@
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
+import { waitForAbort } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import {
   portForwardProtocol,
@@ -52,13 +53,6 @@ export async function forwardPorts(client: RestClient, request: PortForwardReque
     for (const server of servers) server.close();
     connection.destroy();
   }
-}
-
-function waitForAbort(signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }
 
 async function listenOnAll(connection: SpdyConnection, request: PortForwardRequest, servers: Server[]): Promise<void> {

@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { extname, join, resolve, sep } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
+import { readStream } from '@wherry/basics';
 import type { RestClient, StreamResponse } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
 import { type ProxyFilterFlags, createProxyFilter } from './proxy-filter.ts';
@@ -115,7 +116,8 @@ async function forwardRequest(
 ): Promise<void> {
   const disconnected = new AbortController();
   response.once('close', () => disconnected.abort());
-  const body = await readBody(request);
+  const bytes = await readStream(request, maxBodyBytes, 'the request is too large');
+  const body = bytes.length === 0 ? undefined : bytes;
   const answer = await client.forward({
     method: request.method ?? 'GET',
     path,
@@ -127,17 +129,6 @@ async function forwardRequest(
   await pipeline(answer.body, response).catch((error: unknown) => {
     if (!disconnected.signal.aborted) throw error;
   });
-}
-
-async function readBody(request: IncomingMessage): Promise<Buffer | undefined> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of request as AsyncIterable<Buffer>) {
-    size += chunk.length;
-    if (size > maxBodyBytes) throw new Error('the request is too large');
-    chunks.push(chunk);
-  }
-  return size === 0 ? undefined : Buffer.concat(chunks);
 }
 
 function requestHeaders({ headers }: IncomingMessage): Record<string, string | string[]> {

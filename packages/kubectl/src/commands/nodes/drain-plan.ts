@@ -1,4 +1,5 @@
 import type { Pod } from '@wherry/api';
+import { controllerOf } from '@wherry/apimachinery/metadata-fields';
 
 export interface DrainOptions {
   readonly force: boolean;
@@ -53,7 +54,7 @@ export function planDrain(pods: readonly Pod[], options: DrainOptions): DrainPla
 function decideEviction(pod: Pod, options: DrainOptions): PodDecision {
   if (pod.metadata.annotations?.['kubernetes.io/config.mirror'] !== undefined) return { evict: false };
   const finished = pod.status?.phase === 'Succeeded' || pod.status?.phase === 'Failed';
-  const owner = pod.metadata.ownerReferences?.find((o) => o.controller);
+  const owner = controllerOf(pod);
   if (owner?.kind === 'DaemonSet' && !finished) {
     return options.ignoreDaemonSets
       ? { evict: false, warning: messages.daemonSetWarning }

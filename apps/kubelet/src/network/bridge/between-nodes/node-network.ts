@@ -1,8 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { Node } from '@wherry/api';
-import { familyOf } from '@wherry/basics';
+import { familyOf, pause } from '@wherry/basics';
 import type { Logger } from '../../../logger.ts';
-import { pause } from '../../../timers.ts';
 import { runIpBatch } from '../ip-commands.ts';
 import { podNetworkNames, vxlanOverhead } from '../pod-network-names.ts';
 import { minMtu, type NodeNetworkBackend } from '../network-settings.ts';

@@ -1,7 +1,7 @@
 import { statSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
+import { pause } from '@wherry/basics';
 import { ignoreMissing } from '../../../files.ts';
-import { pause } from '../../../timers.ts';
 import type { LogOptions } from '../../container-runtime.ts';
 import { logFiles } from './log-files.ts';
 import { LogParser, maxHeaderBytes, newline, parseHeader } from './log-parser.ts';

@@ -1,7 +1,7 @@
 import { addAbortSignal, type Readable } from 'node:stream';
 import type Docker from 'dockerode';
+import { pause } from '@wherry/basics';
 import type { GetEventsOptions } from 'dockerode';
-import { pause } from '../../../timers.ts';
 
 const reconnectMs = 1_000;
 const maxLineBytes = 1 << 20;

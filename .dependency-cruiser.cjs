@@ -54,6 +54,7 @@ const apiserver = '^apps/apiserver/src/';
 
 /** The layers of the kubelet (apps/kubelet/README.md), in the same form. */
 const kubeletLayers = [
+  'start',
   'server',
   'shutdown',
   'static-pods',
@@ -145,7 +146,7 @@ module.exports = {
     {
       name: 'only-the-composition-root-chooses-the-runtime',
       severity: 'error',
-      from: { path: kubelet, pathNot: [`${kubelet}(runtime/(docker|cri)/|open-local-node\\.ts)`, test] },
+      from: { path: kubelet, pathNot: [`${kubelet}(runtime/(docker|cri)/|start/open-local-node\\.ts)`, test] },
       to: { path: `${kubelet}runtime/(docker|cri)/` },
     },
     ...Object.entries(proxyLayers).map(([layer, allowed]) => ({

@@ -9,7 +9,7 @@ import { checkStart as checkControllers } from '../../apps/controller-manager/sr
 import { flags as controllerFlags } from '../../apps/controller-manager/src/options.ts';
 import { proxyFlags } from '../../apps/kube-proxy/src/flags.ts';
 import { checkStart as checkProxy } from '../../apps/kube-proxy/src/shell/check-start.ts';
-import { checkStart as checkKubelet } from '../../apps/kubelet/src/check-start.ts';
+import { checkStart as checkKubelet } from '../../apps/kubelet/src/start/check-start.ts';
 import { kubeletFlags } from '../../apps/kubelet/src/options.ts';
 import { checkStart as checkScheduler } from '../../apps/scheduler/src/check-start.ts';
 import { readConfiguration } from '../../apps/scheduler/src/configuration/read-configuration.ts';

@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 import { runDaemon } from '@wherry/daemon';
-import { checkStart } from './check-start.ts';
-import { readConfigurationFile } from './configuration-file.ts';
+import { checkStart } from './start/check-start.ts';
+import { readConfigurationFile } from './start/configuration-file.ts';
 import { checkKubeletFlags, kubeletFlags } from './options.ts';
-import { runKubelet } from './run-kubelet.ts';
+import { runKubelet } from './start/run-kubelet.ts';
 
 runDaemon({
   name: 'kubelet',

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import { nodeReference } from './events.ts';
-import type { KubeletContext } from './options.ts';
-import { ManifestFolder } from './static-pods/manifest-folder.ts';
-import { StaticPods, type StaticPodsOptions } from './static-pods/static-pods.ts';
-import { runPeriodically } from './timers.ts';
+import { nodeReference } from '../events.ts';
+import type { KubeletContext } from '../options.ts';
+import { ManifestFolder } from '../static-pods/manifest-folder.ts';
+import { StaticPods, type StaticPodsOptions } from '../static-pods/static-pods.ts';
+import { runPeriodically } from '../timers.ts';
 
 /**
  * Starts the pods of --pod-manifest-path. Returns a function that follows the manifests until the kubelet stops.

@@ -1,17 +1,17 @@
 import type { Node } from '@wherry/api';
 import type { Informer } from '@wherry/client';
 import { familyOf } from '@wherry/basics';
-import { nodeReference } from './events.ts';
-import { followNodes } from './network/bridge/between-nodes/follow-nodes.ts';
-import { BridgeNetwork, type BridgeOptions } from './network/bridge/bridge.ts';
-import { readRecordedRange, recordRange, type RecordedRange } from './network/bridge/recorded-range.ts';
-import { matchPodRanges } from './network/bridge/pod-range.ts';
-import type { RuleWriter } from './network/bridge/rules/pod-rules.ts';
-import { openRuleWriter } from './network/bridge/rules/rule-writer.ts';
-import { NetworkReadiness } from './network/cni/network-readiness.ts';
-import { findExistingSandboxes } from './network/existing-sandboxes.ts';
+import { nodeReference } from '../events.ts';
+import { followNodes } from '../network/bridge/between-nodes/follow-nodes.ts';
+import { BridgeNetwork, type BridgeOptions } from '../network/bridge/bridge.ts';
+import { readRecordedRange, recordRange, type RecordedRange } from '../network/bridge/recorded-range.ts';
+import { matchPodRanges } from '../network/bridge/pod-range.ts';
+import type { RuleWriter } from '../network/bridge/rules/pod-rules.ts';
+import { openRuleWriter } from '../network/bridge/rules/rule-writer.ts';
+import { NetworkReadiness } from '../network/cni/network-readiness.ts';
+import { findExistingSandboxes } from '../network/existing-sandboxes.ts';
 import { cniConfigFolder, type NetworkOpener, type PodNetworkOptions, waitForPodCidrs } from './network-opener.ts';
-import { runPeriodically } from './timers.ts';
+import { runPeriodically } from '../timers.ts';
 
 /** Opens the built-in pod network: with the recorded range if static pods need it early, and then completely. */
 export class BridgeOpener implements NetworkOpener {

@@ -2,14 +2,14 @@ import { readFile } from 'node:fs/promises';
 import { isForbiddenKubeletLabel } from '@wherry/api';
 import { isLabelValue, isQualifiedName } from '@wherry/apimachinery';
 import { type CheckContext, checkFlag, checkListenAddress } from '@wherry/daemon';
-import { CertificateFiles } from './bootstrap/certificate-files.ts';
-import { checkClientCredentials } from './bootstrap/client-credentials.ts';
-import { parseNetworkSettings } from './network/bridge/network-settings.ts';
-import { nodeNameOf } from './node/host-info.ts';
-import { parseNodeIp } from './node/node-addresses.ts';
-import { parseTaint } from './node/node-object.ts';
-import type { kubeletFlags } from './options.ts';
-import { parseAllowedSysctls } from './pod/admission/sysctls.ts';
+import { CertificateFiles } from '../bootstrap/certificate-files.ts';
+import { checkClientCredentials } from '../bootstrap/client-credentials.ts';
+import { parseNetworkSettings } from '../network/bridge/network-settings.ts';
+import { nodeNameOf } from '../node/host-info.ts';
+import { parseNodeIp } from '../node/node-addresses.ts';
+import { parseTaint } from '../node/node-object.ts';
+import type { kubeletFlags } from '../options.ts';
+import { parseAllowedSysctls } from '../pod/admission/sysctls.ts';
 
 type Context = CheckContext<typeof kubeletFlags>;
 

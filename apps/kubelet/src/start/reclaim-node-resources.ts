@@ -1,19 +1,19 @@
 import { isPodTerminal } from '@wherry/api';
-import { EvictionManager, evictionPeriodMs, type EvictablePod } from './eviction/eviction-manager.ts';
-import { measureSignals } from './eviction/measure-signals.ts';
-import { PodUsageReader } from './eviction/read-pod-usage.ts';
-import { parseThresholds } from './eviction/thresholds.ts';
-import { deadContainersToRemove } from './garbage-collection/dead-containers.ts';
-import { imageCollectionPeriodMs, ImageCollector } from './garbage-collection/image-collector.ts';
-import type { PulledImages } from './garbage-collection/pulled-images.ts';
-import type { NodeObserver } from './node/node-observer.ts';
-import type { KubeletContext, KubeletOptions } from './options.ts';
-import { runningContainers } from './pod/state/pod-properties.ts';
-import { readFilesystem } from './stats/filesystem.ts';
-import { runPeriodically } from './timers.ts';
-import type { KubeletComponents } from './worker/kubelet-components.ts';
-import type { PodManager } from './worker/pod-manager.ts';
-import type { PodWorker } from './worker/pod-worker.ts';
+import { EvictionManager, evictionPeriodMs, type EvictablePod } from '../eviction/eviction-manager.ts';
+import { measureSignals } from '../eviction/measure-signals.ts';
+import { PodUsageReader } from '../eviction/read-pod-usage.ts';
+import { parseThresholds } from '../eviction/thresholds.ts';
+import { deadContainersToRemove } from '../garbage-collection/dead-containers.ts';
+import { imageCollectionPeriodMs, ImageCollector } from '../garbage-collection/image-collector.ts';
+import type { PulledImages } from '../garbage-collection/pulled-images.ts';
+import type { NodeObserver } from '../node/node-observer.ts';
+import type { KubeletContext, KubeletOptions } from '../options.ts';
+import { runningContainers } from '../pod/state/pod-properties.ts';
+import { readFilesystem } from '../stats/filesystem.ts';
+import { runPeriodically } from '../timers.ts';
+import type { KubeletComponents } from '../worker/kubelet-components.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
+import type { PodWorker } from '../worker/pod-worker.ts';
 
 export interface NodeReclaimOptions {
   readonly parts: KubeletComponents;

@@ -2,13 +2,13 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { familyOf, pause } from '@wherry/basics';
 import { builtInConfigurationFile } from '@wherry/cni';
-import { recordPodEvent } from './events.ts';
-import { isOnBridge } from './network/bridge/bridge.ts';
-import { enableForwarding } from './network/bridge/sysctl.ts';
-import { CniNetwork } from './network/cni/cni-network.ts';
-import { NetworkReadiness } from './network/cni/network-readiness.ts';
-import { runtimeNetwork } from './network/cni/runtime-network.ts';
-import { findExistingSandboxes } from './network/existing-sandboxes.ts';
+import { recordPodEvent } from '../events.ts';
+import { isOnBridge } from '../network/bridge/bridge.ts';
+import { enableForwarding } from '../network/bridge/sysctl.ts';
+import { CniNetwork } from '../network/cni/cni-network.ts';
+import { NetworkReadiness } from '../network/cni/network-readiness.ts';
+import { runtimeNetwork } from '../network/cni/runtime-network.ts';
+import { findExistingSandboxes } from '../network/existing-sandboxes.ts';
 import {
   cniConfigFolder,
   type NetworkOpener,

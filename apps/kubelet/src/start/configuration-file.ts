@@ -2,7 +2,7 @@ import { dirname, resolve } from 'node:path';
 import { deepEqual, getOwn, isMap, type JsonMap } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
 import { commonFlags, flagName, parseFlagValue } from '@wherry/daemon';
-import { kubeletFlags, type KubeletOptions } from './options.ts';
+import { kubeletFlags, type KubeletOptions } from '../options.ts';
 
 const apiVersion = 'kubelet.config.k8s.io/v1beta1';
 const kind = 'KubeletConfiguration';

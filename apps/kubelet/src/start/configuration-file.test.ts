@@ -1,8 +1,8 @@
 import { parseFlags } from '@wherry/daemon';
 import { expect, test } from 'vitest';
 import { configurationWarnings, readConfigurationFile, type ConfigurationFile } from './configuration-file.ts';
-import { checkKubeletFlags, kubeletFlags } from './options.ts';
-import { configz } from './server/configz.ts';
+import { checkKubeletFlags, kubeletFlags } from '../options.ts';
+import { configz } from '../server/configz.ts';
 
 const header = 'apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n';
 const program = {

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { KubeletContext } from './options.ts';
-import { DeviceManager } from './plugins/devices/device-manager.ts';
-import { listenForDevicePlugins } from './plugins/devices/registration-socket.ts';
-import type { PluginHandler } from './plugins/plugin-handler.ts';
-import type { PodManager } from './worker/pod-manager.ts';
+import type { KubeletContext } from '../options.ts';
+import { DeviceManager } from '../plugins/devices/device-manager.ts';
+import { listenForDevicePlugins } from '../plugins/devices/registration-socket.ts';
+import type { PluginHandler } from '../plugins/plugin-handler.ts';
+import type { PodManager } from '../worker/pod-manager.ts';
 
 /**
  * Reads the allocations of devices. Plugins cannot register yet.

@@ -2,13 +2,13 @@ import { mkdir } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { quantityValue } from '@wherry/apimachinery';
 import { findRuntimeProtocol, makeShared, pause } from '@wherry/basics';
-import type { KubeletMetrics } from './metrics/kubelet-metrics.ts';
-import { nodeNameOf, lowestOomScore, readHostInfo } from './node/host-info.ts';
-import type { LocalNode } from './node/node-observer.ts';
-import type { KubeletContext } from './options.ts';
-import type { RuntimeOptions } from './runtime/container-config.ts';
-import { openFilesLimit } from './runtime/open-files.ts';
-import { readNodeMemory } from './stats/node-usage.ts';
+import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
+import { nodeNameOf, lowestOomScore, readHostInfo } from '../node/host-info.ts';
+import type { LocalNode } from '../node/node-observer.ts';
+import type { KubeletContext } from '../options.ts';
+import type { RuntimeOptions } from '../runtime/container-config.ts';
+import { openFilesLimit } from '../runtime/open-files.ts';
+import { readNodeMemory } from '../stats/node-usage.ts';
 
 type OpenRuntime = Pick<LocalNode, 'runtime' | 'imageService'>;
 
@@ -66,9 +66,9 @@ async function waitForRuntime(context: KubeletContext, options: RuntimeOptions):
 /** Loads only the code for the runtime that answers on the socket. */
 async function openRuntime({ flags, log, signal }: KubeletContext, options: RuntimeOptions): Promise<OpenRuntime> {
   if ((await findRuntimeProtocol(options.endpoint)) === 'docker') {
-    const { openDocker } = await import('./runtime/docker/docker-runtime.ts');
+    const { openDocker } = await import('../runtime/docker/docker-runtime.ts');
     return openDocker(options, signal);
   }
-  const { openCri } = await import('./runtime/cri/open-cri.ts');
+  const { openCri } = await import('../runtime/cri/open-cri.ts');
   return openCri({ ...options, podLogsDir: resolve(flags.podLogsDir), log }, signal);
 }

@@ -1,9 +1,9 @@
 import type { Node, Pod } from '@wherry/api';
 import type { EventRecorder, Informer, RestClient } from '@wherry/client';
-import type { Logger } from './logger.ts';
-import type { NetworkSettings } from './network/bridge/network-settings.ts';
-import type { NodeObserver, LocalNode } from './node/node-observer.ts';
-import type { KubeletOptions } from './options.ts';
+import type { Logger } from '../logger.ts';
+import type { NetworkSettings } from '../network/bridge/network-settings.ts';
+import type { NodeObserver, LocalNode } from '../node/node-observer.ts';
+import type { KubeletOptions } from '../options.ts';
 
 export interface PodNetworkOptions {
   readonly options: KubeletOptions;

@@ -1,13 +1,13 @@
 import type { Pod } from '@wherry/api';
 import { recordCgroups } from '@wherry/basics';
 import type { EventRecorder } from '@wherry/client';
-import { parseCgroupRoot } from './cgroups/cgroup-paths.ts';
-import { CgroupTree } from './cgroups/cgroup-tree.ts';
-import { parseReserved } from './cgroups/reserved-resources.ts';
-import { nodeReference } from './events.ts';
-import type { LocalNode } from './node/node-observer.ts';
-import type { KubeletContext } from './options.ts';
-import { readProcessCount } from './stats/node-usage.ts';
+import { parseCgroupRoot } from '../cgroups/cgroup-paths.ts';
+import { CgroupTree } from '../cgroups/cgroup-tree.ts';
+import { parseReserved } from '../cgroups/reserved-resources.ts';
+import { nodeReference } from '../events.ts';
+import type { LocalNode } from '../node/node-observer.ts';
+import type { KubeletContext } from '../options.ts';
+import { readProcessCount } from '../stats/node-usage.ts';
 
 /**
  * Creates the cgroups for the pods of this node. If that fails, the node gets an event and pods run without them.

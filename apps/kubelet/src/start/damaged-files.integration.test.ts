@@ -7,19 +7,19 @@ import { volumeRecordsFolder } from '@wherry/api';
 import { recordCgroups } from '@wherry/basics';
 import { createCa, issue } from '@wherry/pki';
 import { beforeEach, expect, test, vi } from 'vitest';
-import { damageCases, damages } from '../../../test/harness/file-damage.ts';
-import { CertificateFiles } from './bootstrap/certificate-files.ts';
-import { openClientCredentials } from './bootstrap/client-credentials.ts';
-import { findServingCertificate } from './bootstrap/serving-renewal.ts';
-import { PulledImages } from './garbage-collection/pulled-images.ts';
-import { PullRecords } from './images/pull-records.ts';
-import { AddressAllocator } from './network/bridge/address-allocator.ts';
-import { mustParsePodRange } from './network/bridge/pod-range.ts';
-import { readRecordedRange, recordRange } from './network/bridge/recorded-range.ts';
-import type { Image, ImageService } from './runtime/image-service.ts';
-import { selfSignedCertificate } from './server/serving-certificate.ts';
-import { ManifestFolder } from './static-pods/manifest-folder.ts';
-import { VolumeRecords } from './volumes/disk/volume-records.ts';
+import { damageCases, damages } from '../../../../test/harness/file-damage.ts';
+import { CertificateFiles } from '../bootstrap/certificate-files.ts';
+import { openClientCredentials } from '../bootstrap/client-credentials.ts';
+import { findServingCertificate } from '../bootstrap/serving-renewal.ts';
+import { PulledImages } from '../garbage-collection/pulled-images.ts';
+import { PullRecords } from '../images/pull-records.ts';
+import { AddressAllocator } from '../network/bridge/address-allocator.ts';
+import { mustParsePodRange } from '../network/bridge/pod-range.ts';
+import { readRecordedRange, recordRange } from '../network/bridge/recorded-range.ts';
+import type { Image, ImageService } from '../runtime/image-service.ts';
+import { selfSignedCertificate } from '../server/serving-certificate.ts';
+import { ManifestFolder } from '../static-pods/manifest-folder.ts';
+import { VolumeRecords } from '../volumes/disk/volume-records.ts';
 
 // The records of devices and CSI volumes have such tests beside their sources. test/node/kubelet/recovery.test.ts has
 // those that need running containers.

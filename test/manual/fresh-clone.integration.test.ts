@@ -79,3 +79,27 @@ test.each([
   const [first] = await callsOf(command);
   expect(first).toMatch(/^npm install /);
 });
+
+test('scripts/install links the pinned Node if npm has not, also in a finished installation', async () => {
+  const pinned = `node_modules/node-linux-${process.arch}/bin`;
+  for (const path of [pinned, 'node_modules/.bin']) mkdirSync(join(clone, path), { recursive: true });
+  standIn(`clone/${pinned}/node`, `echo pinned >> ${folder}/calls`);
+  const command = 'scripts/install && node_modules/.bin/node && rm node_modules/.bin/node';
+  expect(await callsOf(`${command} && ${command}`)).toEqual([
+    expect.stringMatching(/^npm install /),
+    'pinned',
+    'pinned',
+  ]);
+});
+
+test('npm pack completes an installation of --omit=dev, and keeps the link to Node', async () => {
+  const build = 'apps/npm-package/src/build';
+  cpSync(join(root, build, 'prepare.mjs'), join(clone, build, 'prepare.mjs'));
+  for (const name of ['esbuild', '.bin']) mkdirSync(join(clone, 'node_modules', name), { recursive: true });
+  symlinkSync(join(folder, 'bin/node'), join(clone, 'node_modules/.bin/node'));
+  writeFileSync(join(clone, build, 'main.ts'), '');
+  const npm10 = `const fs = require('fs'); fs.rmSync('node_modules/.bin/node'); fs.writeFileSync('../calls', 'npm\\n');`;
+  writeFileSync(join(clone, 'npm.cjs'), npm10);
+  const prepare = `npm_command=pack npm_execpath=npm.cjs ${process.execPath} ${build}/prepare.mjs`;
+  expect(await callsOf(`${prepare} && node_modules/.bin/node -v`)).toEqual(['npm', 'node -v']);
+});

@@ -1,7 +1,7 @@
 // npm runs this program when it packs a checkout or installs Wherry from git. It is JavaScript and imports no packages,
 // because it also runs on an older Node, and before the dependencies are installed.
 import { spawnSync } from 'node:child_process';
-import { existsSync, realpathSync } from 'node:fs';
+import { existsSync, readlinkSync, realpathSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -10,9 +10,16 @@ const { npm_command: command, npm_config_local_prefix: project, npm_execpath: np
 
 // npm also runs the program after `npm install` in a checkout, where dist/ is not needed.
 if ((command === 'install' || command === 'ci') && project && realpathSync.native(project) === root) process.exit(0);
-if (!existsSync(join(root, 'node_modules/esbuild')))
-  run(process.execPath, [npm, 'install', '--ignore-scripts', '--no-save', '--no-dry-run', '--loglevel=error']);
+if (!existsSync(join(root, 'node_modules/typescript'))) install();
 run(findNode(), [fileURLToPath(new URL('main.ts', import.meta.url))]);
+
+/** npm 10 removes the link to the pinned Node when it skips the Node of the other architecture. */
+function install() {
+  const link = join(root, 'node_modules/.bin/node');
+  const target = existsSync(link) && readlinkSync(link);
+  run(process.execPath, [npm, 'install', '--ignore-scripts', '--no-save', '--no-dry-run', '--loglevel=error']);
+  if (target && !existsSync(link)) symlinkSync(target, link);
+}
 
 /** Returns a Node that runs TypeScript. On Linux, the dependencies contain one. */
 function findNode() {

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { withHeadlines, withMeasurement } from './document.ts';
-import { compareCost, compareRate } from './report.ts';
+import { compareCost, compareRate, ratio } from './report.ts';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const page = `- Machine A: old
@@ -24,7 +24,10 @@ test('a measurement replaces only the table of its part', () => {
   expect(measured('start', 'old')).toBe(
     page.replace('2020-01-01', '2021-02-03').replace('1 ms', '5 ms').replace('| Second | 2 ms |\n', ''),
   );
-  expect(() => measured('load', 'old')).toThrow('no table of the part load');
+});
+
+test('a part without a table leaves the page as it is', () => {
+  expect(measured('load', 'new')).toBe(page);
 });
 
 test('the page lists exactly the machines of its tables', () => {
@@ -33,14 +36,19 @@ test('the page lists exactly the machines of its tables', () => {
 });
 
 test('a measurement updates the figures of the README, and no other table', () => {
-  const readme = '## Figures\n\n| First | 1 ms |\n| Gets | 3/s |\n\n## Manual\n\n| First | page |\n';
-  expect(withHeadlines(readme, table)).toBe(readme.replace('1 ms', '5 ms'));
+  const readme = '## Figures\n\n| First | 1 ms | 2 ms | etcd |\n| Gets | 3/s |\n\n## Manual\n\n| First | page |\n';
+  const rows = [['First', '5 ms', '6 ms', '1.2']];
+  expect(withHeadlines(readme, { ...table, rows })).toBe(readme.replace('1 ms | 2 ms', '5 ms | 6 ms'));
 });
 
 test('a ratio above 1 means a higher rate or a lower cost', () => {
-  expect(compareRate(3_000, 1_500)).toEqual(['3,000/s', '1,500/s', '2.00']);
-  expect(compareCost(500, 2_000)).toEqual(['500 ms', '2.0 s', '4.00']);
+  expect(compareRate(3_000, 1_500)).toEqual(['3,000/s', '1,500/s', '2.0']);
+  expect(compareCost(500, 2_000)).toEqual(['500 ms', '2.0 s', '4.0']);
   expect(compareCost(500, undefined)).toEqual(['500 ms', '', '']);
+});
+
+test('a ratio has two digits', () => {
+  expect([0.624, 0.999, 7.14, 15.18, 107.42].map(ratio)).toEqual(['0.62', '1.0', '7.1', '15', '110']);
 });
 
 test('the five figures of the README are rows of docs/benchmarks.md, whose names no other row has', () => {
@@ -49,5 +57,7 @@ test('the five figures of the README are rows of docs/benchmarks.md, whose names
   expect(rows).toHaveLength(5);
   const lines = read('docs/benchmarks.md').split('\n');
   const nameOf = (line: string) => line.split('|')[1];
-  for (const row of rows) expect(lines.filter((line) => nameOf(line) === nameOf(row))).toEqual([row]);
+  const figuresOf = (line: string) => line.split('|').slice(2, 4);
+  for (const row of rows)
+    expect(lines.filter((line) => nameOf(line) === nameOf(row)).map(figuresOf)).toEqual([figuresOf(row)]);
 });

@@ -17,11 +17,11 @@ export function markdownOf({ header: [title, ...columns], rows }: Table, notes: 
 
 /**
  * Replaces the table of a part in docs/benchmarks.md. The title of a table names its part, its date and the letter of
- * its machine. The page lists each machine once, as long as a table refers to it.
+ * its machine. The page lists each machine once, as long as a table refers to it. A page without the table stays as it is.
  */
 export function withMeasurement(page: string, { part, table, date, machine }: Measurement): string {
   const oldTable = new RegExp(`^\\| [^|\\n]*\\(\`${part}\`, .*\\n(?:\\|.*\\n)+`, 'm');
-  if (!oldTable.test(page)) throw new Error(`the page has no table of the part ${part}`);
+  if (!oldTable.test(page)) return page;
   const letters = new Map([...page.matchAll(/^- Machine ([A-Z]): (.*)$/gm)].map((match) => [match[2]!, match[1]!]));
   const used = new Set(letters.values());
   const letter = letters.get(machine) ?? 'ABCDEFGHIJKLMNOPQRSTUVWXYZ'.split('').find((one) => !used.has(one))!;
@@ -33,11 +33,11 @@ export function withMeasurement(page: string, { part, table, date, machine }: Me
   return updated.replace(machineLines, () => lines.join(''));
 }
 
-/** Updates the rows that the README repeats. They are recognised by their first cell. */
+/** Updates the two figures of each row that the README repeats. Rows are recognised by their first cell. */
 export function withHeadlines(readme: string, { rows }: Table): string {
   const update = (line: string): string => {
     const row = rows.find(([name]) => line.startsWith(`| ${name} |`));
-    return row === undefined ? line : lineOf(row);
+    return row === undefined ? line : [`| ${row[0]}`, row[1], row[2], ...line.split(' | ').slice(3)].join(' | ');
   };
   return readme.replace(/^## Figures\n[^#]*/m, (section) => section.replaceAll(/^\|.*\n/gm, update));
 }

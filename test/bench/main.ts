@@ -37,8 +37,8 @@ import { etcdComparison } from './store/etcd-comparison.ts';
 import { failover } from './store/failover.ts';
 
 /**
- * `npm run bench -- [--write] [part...]` measures and prints Markdown. With --write, it also updates the tables in
- * docs/benchmarks.md and in the README.
+ * `npm run bench -- [--write] [part...]` measures and prints Markdown. With --write, it also updates the tables that
+ * docs/benchmarks.md has, and the figures of the README.
  */
 const parts: Record<string, Part> = {
   readiness,

@@ -15,7 +15,9 @@ export const count: Format = (value) => Math.round(value).toLocaleString('en-US'
 export const perSecond: Format = (value) => `${count(value)}/s`;
 export const mebibytes: Format = (bytes) => `${count(bytes / 2 ** 20)} MiB`;
 export const percent: Format = (share) => `${(share * 100).toFixed(1)} %`;
-export const ratio: Format = (value) => value.toFixed(2);
+/** A ratio has two digits, because a third one would differ between any two runs. */
+export const ratio: Format = (value) =>
+  value.toLocaleString('en-US', { minimumSignificantDigits: 2, maximumSignificantDigits: 2 });
 
 export function duration(ms: number): string {
   if (ms >= 1_000) return `${(ms / 1_000).toFixed(1)} s`;

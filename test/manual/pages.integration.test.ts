@@ -1,5 +1,5 @@
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, normalize } from 'node:path';
+import { basename, dirname, join, normalize } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { flagsOf } from './command-flags.ts';
@@ -108,9 +108,10 @@ const shownSources = manual.flatMap((path) =>
     text,
   })),
 );
-test('the pages show all programs in docs/', () => {
-  const sources = globSync('docs/*/*.ts', { cwd: root });
-  expect(shownSources.map(({ file }) => file)).toEqual(expect.arrayContaining(sources));
+test('the pages show or link all programs in docs/', () => {
+  const text = manual.map(read).join('');
+  const sources = globSync('*/*.ts', { cwd: join(root, 'docs') });
+  expect(sources.filter((path) => !text.includes(path))).toEqual([]);
 });
 /** A line `// ...` in a page stands for omitted lines of the file. */
 test.each(shownSources)('$path shows the current content of $file', ({ file, text }) => {
@@ -140,10 +141,17 @@ test('a test runs every page with commands', () => {
   expect(forgotten).toEqual([]);
 });
 
-test('the README lists all pages', () => {
-  const index = read('README.md');
-  const missing = manual.filter((path) => /^docs\/(?!README)/.test(path) && !index.includes(`](${path})`));
+test('the index lists all pages', () => {
+  const index = read('docs/README.md');
+  const missing = manual.filter((path) => /^docs\/(?!README)/.test(path) && !index.includes(`](${basename(path)})`));
   expect(missing).toEqual([]);
+});
+
+test('the table of versions has the current version and all released commits', () => {
+  const page = read('docs/versions.md');
+  const commits = [...page.matchAll(/^\| [\d.]+ \| `(\w+)` \|/gm)].map(([, commit]) => commit);
+  expect(commits.toReversed()).toEqual(read('test/harness/versions.txt').trim().split('\n'));
+  expect(page).toContain(`| ${(JSON.parse(read('package.json')) as { version: string }).version} |`);
 });
 
 test('the pictures are small, and pages show all of them', () => {

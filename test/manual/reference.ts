@@ -10,14 +10,22 @@ import { daemons } from './released/daemons.ts';
 const generated =
   'This page is generated from the code. `npx vitest run --project integration reference -u` updates it.';
 
+/** A flag is described only once if at least this many commands have it, with the same default and help. */
+const minSharingCommands = 10;
+
+type Row = readonly [name: string, initial: string, help: string];
+
 /** Returns the text of docs/commands.md. */
 export async function commandReference(): Promise<string> {
+  const commands = await Promise.all(
+    wherryCommands.map(async (entry) => ({ group: entry.group, spec: await entry.load() })),
+  );
+  const shared = sharedRows(commands.map(({ spec }) => spec));
   const parts = ['# Commands of wherry', `\`wherry COMMAND --help\` also has examples. ${generated}`];
-  parts.push('## Flags of all commands', commandFlagTable(globalFlags));
-  for (const [group, entries] of Map.groupBy(wherryCommands, (entry) => entry.group)) {
-    parts.push(`## ${group}`);
-    for (const entry of entries) parts.push(...describeCommand(await entry.load(), 'wherry'));
-  }
+  parts.push('## Flags of all commands', table(rowsOf(globalFlags)));
+  parts.push('## Shared flags', 'Each command names those that it has.', table(shared));
+  for (const [group, entries] of Map.groupBy(commands, (entry) => entry.group))
+    parts.push(`## ${group}`, ...entries.flatMap(({ spec }) => describeCommand(spec, 'wherry', shared)));
   return page(parts);
 }
 
@@ -39,23 +47,34 @@ export function daemonReference(): string {
   return page(['# Flags of the daemons', introduction, ...sections]);
 }
 
-function describeCommand(spec: CommandSpec, parent: string): string[] {
+/** Returns the frequent flags. Of several with one name, only the most frequent is shared. */
+function sharedRows(specs: readonly CommandSpec[]): Row[] {
+  const allRows = (spec: CommandSpec): Row[] => [...rowsOf(spec.flags), ...(spec.subcommands ?? []).flatMap(allRows)];
+  const frequent = [...Map.groupBy(specs.flatMap(allRows), String).values()]
+    .filter((uses) => uses.length >= minSharingCommands)
+    .toSorted((a, b) => a.length - b.length);
+  return [...new Map(frequent.flat().map((row) => [row[0], row])).values()];
+}
+
+function describeCommand(spec: CommandSpec, parent: string, shared: readonly Row[]): string[] {
   const path = `${parent} ${spec.name}`;
   const aliases = spec.aliases?.length ? ` Aliases: ${spec.aliases.join(', ')}.` : '';
   const usage = spec.run === undefined ? '' : ` Usage: \`${`${path} ${spec.usage}`.trim()}\``;
+  const isShared = (row: Row): boolean => shared.some((other) => String(other) === String(row));
+  const rows = rowsOf(spec.flags);
+  const names = rows.filter(isShared).map(([name]) => `\`--${name}\``);
+  const alsoTakes = names.length === 0 ? '' : `. [Shared flags](#shared-flags): ${names.toSorted().join(', ')}`;
   return [
     `### ${path}`,
-    `${escape(spec.summary).replace(/\.?$/, '.')}${aliases}${usage}`,
-    commandFlagTable(spec.flags),
-    ...(spec.subcommands ?? []).flatMap((subcommand) => describeCommand(subcommand, path)),
+    `${escape(spec.summary).replace(/\.?$/, '.')}${aliases}${usage}${alsoTakes}`,
+    table(rows.filter((row) => !isShared(row))),
+    ...(spec.subcommands ?? []).flatMap((subcommand) => describeCommand(subcommand, path, shared)),
   ];
 }
 
-function commandFlagTable(flags: Flags): string {
+function rowsOf(flags: Flags): Row[] {
   const shown = Object.entries(flags).filter(([, { hidden }]) => hidden !== true);
-  return table(
-    shown.map(([name, flag]) => [flag.short ? `${name}, -${flag.short}` : name, defaultOf(flag), flag.help]),
-  );
+  return shown.map(([name, flag]) => [flag.short ? `${name}, -${flag.short}` : name, defaultOf(flag), flag.help]);
 }
 
 function defaultOf({ kind, initial }: Flag<unknown>): string {
@@ -63,7 +82,7 @@ function defaultOf({ kind, initial }: Flag<unknown>): string {
   return kind === 'duration' ? `${Number(initial) / 1000}s` : String(initial);
 }
 
-function table(rows: readonly (readonly [name: string, initial: string, help: string])[]): string {
+function table(rows: readonly Row[]): string {
   const lines = rows
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, initial, help]) => `| \`--${name}\` | ${initial && `\`${initial}\``} | ${escape(help)} |`);

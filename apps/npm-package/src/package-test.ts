@@ -7,7 +7,7 @@ import { ProgramError, runProgram } from '@wherry/basics';
 
 /**
  * This program installs the npm package as its users do, from git and from the tarball of `npm pack`, each in an empty
- * folder. There it runs the example of the README and the programs in ../consumer. It needs only Node, npm and git.
+ * folder. There it runs the example of the manual and the programs in ../consumer. It needs only Node, npm and git.
  */
 const root = fileURLToPath(new URL('../../../', import.meta.url));
 const jest = 'jest@30.5.2';
@@ -56,12 +56,12 @@ async function install(form: string, source: string, installer = npm): Promise<s
   await step(`installation from ${form}`, async () => {
     await mkdir(folder);
     await writeFile(join(folder, 'package.json'), '{}');
-    const readme = await readFile(join(root, 'README.md'), 'utf8');
-    const command = /^npm (install.*) git\+file:/m.exec(readme)?.[1];
-    assert.ok(command, 'README.md contains no command that installs the package');
+    const read = (page: string) => readFile(join(root, page), 'utf8');
+    const command = /^npm (install.*) git\+file:/m.exec(await read('docs/install.md'))?.[1];
+    assert.ok(command, 'docs/install.md contains no command that installs the package');
     await installer(folder, ...command.split(' '), source);
-    const example = /^```js\n(.*?)^```/ms.exec(readme)?.[1];
-    assert.ok(example, 'README.md contains no JavaScript example');
+    const example = /^```js\n(.*?)^```/ms.exec(await read('docs/testing-operators.md'))?.[1];
+    assert.ok(example, 'docs/testing-operators.md contains no JavaScript example');
     await writeFile(join(folder, 'example.mjs'), example);
     assert.equal(await node(folder, 'example.mjs'), 'web: 3 pods are ready\n');
     await npm(folder, 'exec', '--no', '--', 'wherry', 'version', '--client');
@@ -75,7 +75,7 @@ async function install(form: string, source: string, installer = npm): Promise<s
 
 /** Compiles programs with plain settings, and without skipLibCheck. */
 async function checkTypes(folder: string): Promise<void> {
-  await cp(join(root, 'docs/standalone/website-operator.ts'), join(folder, 'website-operator.mts'));
+  await cp(join(root, 'docs/testing-operators/website-operator.ts'), join(folder, 'website-operator.mts'));
   const files = ['website-operator.mts', 'types.mts', 'types.cts'];
   for (const [compiler, ...settings] of [
     ['typescript', '--module', 'node16'],

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { deployments } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { startCluster } from '@wherry/standalone';
-import { count, duration, mebibytes, median, type Table } from '../report.ts';
+import { count, duration, mebibytes, median, ratio, type Table } from '../report.ts';
 import { deployment } from './standalone.ts';
 
 const rounds = 5;
@@ -34,7 +34,7 @@ export async function playAndWhy(): Promise<Table> {
   const cells = (ownMs: number[], otherMs: number[]): string[] => [
     duration(median(ownMs)),
     duration(median(otherMs)),
-    (median(ownMs) / median(otherMs)).toFixed(2),
+    ratio(median(ownMs) / median(otherMs)),
   ];
   return {
     header: ['Commands of the npm package', 'time', 'other command', 'times as long', 'memory (PSS)'],

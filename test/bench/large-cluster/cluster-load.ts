@@ -56,12 +56,13 @@ export async function clusterLoad(): Promise<Table> {
   const [ours] = (await measureSizes(false, [nodes])) as [Figures];
   const [theirs] = process.env['WHERRY_UPSTREAM'] === undefined ? [] : await measureSizes(true, [nodes]);
   return {
-    header: [sizeOf(ours), 'Wherry', 'upstream 1.34', 'ratio'],
+    header: [sizeOf(ours), 'Wherry', 'upstream 1.34'],
+    // Upstream can be overloaded at this size, so the ratios are left out.
     rows: [
       ['New pods', ...compareRate(ours.podsPerSecond, theirs?.podsPerSecond)],
       ...costs.map(([name, of, format]) => [name, ...compareCost(of(ours), theirs && of(theirs), format)]),
       ...lossesOf(ours, theirs),
-    ],
+    ].map((row) => row.slice(0, 3)),
   };
 }
 

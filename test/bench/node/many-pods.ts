@@ -24,7 +24,7 @@ export async function manyPods(): Promise<Table> {
     ['pods on the host network', true, ['--network=host']],
   ] as const) {
     const podsMs = await timePods(client, hostNetwork);
-    rows.push([`${podCount} ${kind}`, ...compareCost(podsMs, await timeBare(sandboxImage, options))]);
+    rows.push([`Start of ${podCount} ${kind}`, ...compareCost(podsMs, await timeBare(sandboxImage, options))]);
   }
   return { header: ['Pods created at once, until all are ready', 'Wherry', 'docker run', 'ratio'], rows };
 }

@@ -57,7 +57,7 @@ async function compare(size: number, program: string): Promise<Record<string, Ro
   return {
     'Puts, 1 client': compareRate(...single),
     [`Puts, ${atOnce} clients`]: compareRate(...many),
-    'The same inside the process, as the apiserver writes': compareRate(inProcess, many[1]),
+    'The same inside the process, as the apiserver writes': compareRate(inProcess, undefined),
     [`Linearizable reads, ${atOnce} clients`]: compareRate(...reads),
   };
 }

@@ -7,12 +7,12 @@ import { readerHere } from '../../harness/pages/readers.ts';
 import { checkoutRoot } from '../../harness/run.ts';
 import { tryWherry } from './machine.ts';
 
-test('the commands in docs/clusters.md have the documented results', async () => {
+test('the commands in docs/named-clusters.md have the documented results', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-docs-reader-'));
   onTestFinished(async () => {
     await tryWherry('down', '--name=dev', '--delete-volumes');
     rmSync(folder, { recursive: true });
   });
   const here = readerHere(join(folder, 'bin'));
-  await runPage(join(checkoutRoot, 'docs/clusters.md'), { reader: () => here });
+  await runPage(join(checkoutRoot, 'docs/named-clusters.md'), { reader: () => here });
 });

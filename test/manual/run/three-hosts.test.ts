@@ -7,7 +7,7 @@ import type { Reader } from '../../harness/pages/shell.ts';
 import { readerOn } from '../../harness/pages/readers.ts';
 import { isInTurn } from './turns.ts';
 
-describe.runIf(isInTurn('docs/three-hosts.md'))('docs/three-hosts.md', () => {
+describe.runIf(isInTurn('docs/several-hosts.md'))('docs/several-hosts.md', () => {
   let hosts: Hosts;
   beforeAll(async () => {
     hosts = await startHosts(4);
@@ -23,6 +23,6 @@ describe.runIf(isInTurn('docs/three-hosts.md'))('docs/three-hosts.md', () => {
       if (found === undefined) throw new Error(`there is no ${name}`);
       return found;
     };
-    await runPage(join(checkoutRoot, 'docs/three-hosts.md'), { reader });
+    await runPage(join(checkoutRoot, 'docs/several-hosts.md'), { reader });
   });
 });

@@ -1,6 +1,6 @@
 import { sliceOf } from '../../rotation.ts';
 
-const costly = ['docs/three-hosts.md', 'docs/compose.md'];
+const costly = ['docs/several-hosts.md', 'docs/compose.md'];
 const chosen = sliceOf('pages that need a cluster of their own', costly, costly.length);
 
 /**

@@ -1,4 +1,4 @@
-/** Messages of the apiserver's trace (docs/trace.md). */
+/** Messages of the apiserver's trace (docs/tracing.md). */
 export type TraceMessage = TraceOpened | TraceStore | TraceRequest | TraceEvent | TraceLost;
 
 export interface TraceOpened {

@@ -121,8 +121,12 @@ test('the commands in docs/tracing.md have the documented results', async () => 
   const page = join(checkoutRoot, 'docs/tracing.md');
   const turnsOn = ({ text }: { text: string }): boolean => text.includes('wherry settings set');
   await runPage(page, { reader: () => reader, includes: turnsOn });
-  await waitForDaemons('before-page');
-  await runPage(page, { reader: () => reader, includes: (block) => !turnsOn(block) });
+  await waitForDaemons('before-page'); // test/manual runs the sections that need no collector.
+  const elsewhere = ['Trace an object', 'Read the trace of the apiserver'];
+  await runPage(page, {
+    reader: () => reader,
+    includes: (block) => !turnsOn(block) && !elsewhere.includes(block.section),
+  });
 });
 
 type Caller = Pick<Span, 'traceId' | 'spanId'>;

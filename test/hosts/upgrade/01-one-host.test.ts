@@ -32,7 +32,7 @@ beforeAll(async () => {
   const address = await kubectl(['get', 'service', 'web', '--namespace=kept', '--output=jsonpath={.spec.clusterIP}']);
   await using agent = await Agent.on({ name: 'host', home: join(folder, 'agent'), enter: [] });
   await using client = new HttpLoad(agent, `http://${address}/`).start();
-  // The command in docs/operations.md.
+  // The command in docs/versions.md.
   expect(await ok(wherry, ['upgrade'], { timeoutMs: upTimeoutMs })).toMatch(
     new RegExp(`${released.name.source} -> \\d`),
   );

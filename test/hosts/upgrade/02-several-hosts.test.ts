@@ -56,7 +56,7 @@ afterAll(async () => {
 });
 
 /**
- * Upgrades a host as in docs/operations.md. Using another `wherry` command has the same effect as installing a package.
+ * Upgrades a host as in docs/versions.md. Using another `wherry` command has the same effect as installing a package.
  */
 async function upgrade(host: Host): Promise<void> {
   host.installation = thisCheckout;

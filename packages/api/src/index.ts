@@ -101,4 +101,4 @@ export {
   volumeAnnotations,
   volumeMismatchReason,
 } from './logic/volume-binding.ts';
-export { apiVersionOf, splitApiVersion, type Column, type Resource, type ResourceRules } from './resources/resource.ts';
+export { apiVersionOf, splitApiVersion, type Column, type Resource, type ResourceRules } from './resource.ts';

@@ -26,7 +26,7 @@ export { customResource, type CustomResourceNames } from './rest/custom-resource
 export { EventCorrelator, type EventWrite, type ReportedEvent } from './events/event-correlator.ts';
 export { EventRecorder, type EventRecorderOptions } from './events/event-recorder.ts';
 export { deadline, type Deadline } from './deadline.ts';
-export { runExecPlugin, type ExecCredential } from './kubeconfig/exec-credential.ts';
+export { runExecPlugin, type ExecCredential } from './rest/exec-credential.ts';
 export { followServers, nextServers, type FollowServersOptions } from './kubeconfig/follow-servers.ts';
 export { Informer, type Handler, type InformerOptions } from './informer/informer.ts';
 export { stepInformer, type InformerInput, type InformerState } from './informer/informer-state.ts';

@@ -1,9 +1,9 @@
 import { html } from 'htm/preact';
 import type { ComponentChildren, VNode } from 'preact';
 import { useState } from 'preact/hooks';
+import { showToast } from '../state/toasts.ts';
 import { Dialog } from '../ui/dialog.ts';
 import { ErrorNotice } from '../ui/notice.ts';
-import { showToast } from '../ui/toast.ts';
 import { KubectlHint } from './kubectl-hint.ts';
 
 export interface ActionDialogProps {

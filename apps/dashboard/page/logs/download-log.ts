@@ -1,6 +1,6 @@
 import { objectPath, type ObjectRef } from '../client/resource.ts';
 import { stream } from '../client/stream.ts';
-import { showToast } from '../ui/toast.ts';
+import { showToast } from '../state/toasts.ts';
 
 /** Time for the browser to begin saving the file. */
 const keepMs = 60_000;

@@ -2,9 +2,9 @@ import { StatusError } from '@wherry/apimachinery';
 import { useEffect, useState } from 'preact/hooks';
 import { request } from '../client/request.ts';
 import { streamLines } from '../client/stream.ts';
-import { showToast } from '../ui/toast.ts';
 import { setQuery, useAddress } from './address.ts';
 import { createStore, useStore } from './store.ts';
+import { showToast } from './toasts.ts';
 
 /** A past state of the cluster: its resourceVersion, and the time at which it was written. */
 export interface Moment {

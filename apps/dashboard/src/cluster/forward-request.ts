@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import type { RestClient } from '@wherry/client';
 import type { FastifyReply, FastifyRequest } from 'fastify';
-import type { Credentials } from '../server/access.ts';
+import type { Credentials } from '../credential-headers.ts';
 
 /** Maximum size of a request body. It is slightly more than the limit of the apiserver, which is 3 MiB. */
 export const maxBodyBytes: number = 4 << 20;

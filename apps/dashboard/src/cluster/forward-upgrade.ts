@@ -2,7 +2,7 @@ import { type IncomingMessage, STATUS_CODES } from 'node:http';
 import type { Duplex } from 'node:stream';
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { keyProtocol, readProtocols, type Credentials } from '../server/access.ts';
+import { type Credentials, keyProtocol, readProtocols } from '../credential-headers.ts';
 import { pick } from './forward-request.ts';
 import { relayStream, streamProtocols } from './relay-stream.ts';
 

@@ -1,13 +1,5 @@
-import {
-  cookieName,
-  isEqual,
-  randomToken,
-  readCookie,
-  setCookie,
-  type Access,
-  type Credentials,
-  type NewSession,
-} from './access.ts';
+import type { Credentials } from '../credential-headers.ts';
+import { cookieName, isEqual, randomToken, readCookie, setCookie, type Access, type NewSession } from './access.ts';
 
 /**
  * Access for the one user who knows the address that the server has printed. Requests have the credentials of the

@@ -1,15 +1,7 @@
 import { StatusError } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import {
-  cookieName,
-  isEqual,
-  randomToken,
-  readCookie,
-  setCookie,
-  type Access,
-  type Credentials,
-  type NewSession,
-} from './access.ts';
+import type { Credentials } from '../credential-headers.ts';
+import { cookieName, isEqual, randomToken, readCookie, setCookie, type Access, type NewSession } from './access.ts';
 
 interface Session {
   readonly token: string;

@@ -6,9 +6,10 @@ import { fastify, type FastifyError, type FastifyInstance, type FastifyReply, ty
 import { Apiservers } from '../cluster/apiservers.ts';
 import { forwardRequest, maxBodyBytes } from '../cluster/forward-request.ts';
 import { forwardUpgrade, rejectUpgrade } from '../cluster/forward-upgrade.ts';
+import { type Credentials, readSessionKey } from '../credential-headers.ts';
 import type { Page } from '../page/page.ts';
 import { readSource } from '../page/source-text.ts';
-import { readSessionKey, type Access, type Credentials } from './access.ts';
+import type { Access } from './access.ts';
 import type { AddressToken } from './address-token.ts';
 import { findForeignOrigin, isActiveContent, isLoopbackHost } from './check-request.ts';
 import { sendDocument, sendLocked, sendLogin } from './document.ts';

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { internalError, serviceUnavailable, StatusError } from '@wherry/apimachinery';
 import type { Clock } from '@wherry/client';
 import type { MetricsApi } from '@wherry/metrics-server/api';
-import type { ClusterCredentials } from '../cluster/credentials.ts';
+import type { ClusterCredentials } from '../credentials.ts';
 import type { SimulationState } from '../nodes/simulated-nodes.ts';
 import { sendLog } from './simulated-logs.ts';
 import { createMetricsApi } from './simulated-metrics.ts';

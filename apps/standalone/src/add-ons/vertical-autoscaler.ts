@@ -10,7 +10,7 @@ import {
   serveWebhook,
   type Settings,
 } from '@wherry/vertical-pod-autoscaler';
-import type { ClusterCredentials } from '../cluster/credentials.ts';
+import type { ClusterCredentials } from '../credentials.ts';
 import { apply } from '../kit/apply.ts';
 
 export interface AutoscalerContext {

@@ -8,7 +8,7 @@ import {
   type Options,
 } from '@wherry/controller-manager';
 import type { Logger } from '@wherry/daemon';
-import type { ClusterCredentials } from './credentials.ts';
+import type { ClusterCredentials } from '../credentials.ts';
 import type { ControllerOptions } from './options.ts';
 
 export interface ComponentContext {

@@ -31,7 +31,7 @@ import {
   createComponentTokens,
   type ClusterCredentials,
   type ComponentName,
-} from './credentials.ts';
+} from '../credentials.ts';
 import { createUserKubeconfig, kubeconfigOf, type KubeconfigUser } from './kubeconfig.ts';
 import type { ClusterOptions, NodeOptions } from './options.ts';
 import { prepareControllers } from './run-controllers.ts';

@@ -6,7 +6,7 @@ import { admissionPluginNames } from '@wherry/apiserver/admission-plugins';
 import { runApiserver } from '@wherry/apiserver/run';
 import type { DaemonContext } from '@wherry/daemon';
 import { writePublicFile, writeSecretFile } from '@wherry/pki';
-import { createCredentials, type ClusterCredentials } from '../cluster/credentials.ts';
+import { createCredentials, type ClusterCredentials } from '../credentials.ts';
 import type { ClusterOptions } from '../cluster/options.ts';
 import { startClusterWith } from '../cluster/start-cluster.ts';
 import { readStoreSettings } from './etcd.ts';

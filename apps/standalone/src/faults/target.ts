@@ -1,5 +1,5 @@
 import type { FaultRequest } from '@wherry/apiserver';
-import { componentUsers } from '../cluster/credentials.ts';
+import { componentUsers } from '../credentials.ts';
 import { faultVerbs, type Fault, type FaultVerb } from './fault.ts';
 
 /** Selects the requests to which a fault applies. A request must match all given fields. */

@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { CertificateSigningRequest } from '../types/certificates.ts';
 import type { RoleBinding, Subject } from '../types/rbac.ts';
 import { ageColumn, column, nameColumn, wideColumn } from './column.ts';

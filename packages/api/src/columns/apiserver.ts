@@ -1,6 +1,6 @@
 import { formatLabelSelector, type KubeObject } from '@wherry/apimachinery';
 import { getCondition } from '../logic/conditions.ts';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type {
   MutatingAdmissionPolicy,
   MutatingAdmissionPolicyBinding,

@@ -1,5 +1,5 @@
 import { autoscalerFromV1 } from '../conversion.ts';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type {
   AutoscalingV1HorizontalPodAutoscaler,
   HorizontalPodAutoscaler,

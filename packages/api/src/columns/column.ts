@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 
 type CellFunction<T> = Column<T>['cell'];
 

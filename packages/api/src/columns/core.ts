@@ -1,4 +1,4 @@
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { ComponentStatus } from '../types/core/component-status.ts';
 import type { ConfigMap, Secret } from '../types/core/config.ts';
 import type { Namespace } from '../types/core/namespace.ts';

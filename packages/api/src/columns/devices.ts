@@ -1,4 +1,4 @@
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { ResourceSlice } from '../types/resource-slice.ts';
 import type { DeviceClass, DynamicResourceClaim, ResourceClaimTemplate } from '../types/resource.ts';
 import { ageColumn, column, nameColumn } from './column.ts';

@@ -1,4 +1,4 @@
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { Event } from '../types/core/event.ts';
 import type { ObjectReference } from '../types/core/references.ts';
 import type { EventsV1Event } from '../types/events.ts';

@@ -1,5 +1,5 @@
 import { formatLabels, formatLabelSelector } from '@wherry/apimachinery';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { Endpoints, EndpointSubset, Service } from '../types/core/service.ts';
 import type { EndpointSlice } from '../types/discovery.ts';
 import type { Ingress, IngressClass, IPAddress, NetworkPolicy, ServiceCIDR } from '../types/networking.ts';

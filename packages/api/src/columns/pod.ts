@@ -1,6 +1,6 @@
 import { getCondition, isPodTerminal } from '../logic/conditions.ts';
 import { isSidecar } from '../logic/pod-requests.ts';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { ContainerState, ContainerStatus } from '../types/core/pod-status.ts';
 import type { Pod } from '../types/core/pod.ts';
 import { ageColumn, ageSince, column, nameColumn, wideColumn } from './column.ts';

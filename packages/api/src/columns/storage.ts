@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { storageClassOf } from '../logic/volume-binding.ts';
-import type { Column } from '../resources/resource.ts';
+import type { Column } from '../resource.ts';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
 import type { PersistentVolume } from '../types/core/persistent-volume.ts';
 import {

@@ -1,6 +1,6 @@
 import { formatLabels, formatLabelSelector, type LabelSelector } from '@wherry/apimachinery';
 import { humanDuration } from '@wherry/basics/duration';
-import { splitApiVersion, type Column } from '../resources/resource.ts';
+import { splitApiVersion, type Column } from '../resource.ts';
 import type { ControllerRevision, DaemonSet, Deployment, ReplicaSet, StatefulSet } from '../types/apps.ts';
 import type { CronJob, Job } from '../types/batch.ts';
 import type { PodTemplate, PodTemplateSpec } from '../types/core/pod.ts';

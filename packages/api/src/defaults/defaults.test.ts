@@ -12,7 +12,7 @@ import {
   secrets,
   services,
 } from '../resources/index.ts';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import { applyDefaults } from './index.ts';
 
 function withDefaults(resource: Resource, json: object): Record<string, unknown> {

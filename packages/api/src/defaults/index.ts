@@ -1,5 +1,5 @@
 import { setOwn, type KubeObject } from '@wherry/apimachinery';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import type { Secret } from '../types/core/config.ts';
 import type { Namespace } from '../types/core/namespace.ts';
 import type { Node } from '../types/core/node.ts';

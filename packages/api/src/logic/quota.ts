@@ -7,7 +7,7 @@ import {
   type KubeObject,
   type Quantity,
 } from '@wherry/apimachinery';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import type { Container } from '../types/core/container.ts';
 import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
 import type { Pod } from '../types/core/pod.ts';

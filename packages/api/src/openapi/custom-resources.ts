@@ -1,4 +1,4 @@
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import type { JSONSchemaProps } from '../types/apiextensions.ts';
 import { schemaReference, type JsonObject, type OpenApiVersion } from './shared-schemas.ts';
 

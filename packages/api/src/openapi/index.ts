@@ -1,4 +1,4 @@
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import { openApiV2Paths } from './paths-v2.ts';
 import { openApiPaths } from './paths.ts';
 import { componentSchemas } from './schemas.ts';

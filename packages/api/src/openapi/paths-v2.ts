@@ -1,4 +1,4 @@
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import { openApiPaths } from './paths.ts';
 import { schemaReference, type JsonObject } from './shared-schemas.ts';
 

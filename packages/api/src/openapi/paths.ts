@@ -1,4 +1,4 @@
-import { apiVersionOf, type Resource } from '../resources/resource.ts';
+import { apiVersionOf, type Resource } from '../resource.ts';
 import { groupVersionKind, subresourceBodies } from './schemas.ts';
 import { schemaReference, type JsonObject } from './shared-schemas.ts';
 

@@ -1,5 +1,5 @@
 import { ObjectMeta, type Field, type ObjectSchema, type Schema } from '@wherry/apimachinery';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import { TokenRequest } from '../types/authentication.ts';
 import { Scale } from '../types/autoscaling.ts';
 import { Binding } from '../types/core/pod.ts';

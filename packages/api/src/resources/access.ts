@@ -9,7 +9,7 @@ import {
 import { CertificateSigningRequest } from '../types/certificates.ts';
 import { ClusterRole, ClusterRoleBinding, Role, RoleBinding } from '../types/rbac.ts';
 import { clusterScopedSelectableFields, defineResource } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const tokenReviews: Resource<TokenReview> = defineResource<TokenReview>({
   group: 'authentication.k8s.io',

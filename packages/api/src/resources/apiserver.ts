@@ -23,7 +23,7 @@ import { Lease } from '../types/coordination.ts';
 import { EventsV1Event } from '../types/events.ts';
 import { FlowSchema, PriorityLevelConfiguration } from '../types/flowcontrol.ts';
 import { defineResource, namespacedSelectableFields } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const mutatingWebhookConfigurations: Resource<MutatingWebhookConfiguration> =
   defineResource<MutatingWebhookConfiguration>({

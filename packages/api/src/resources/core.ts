@@ -26,7 +26,7 @@ import { ReplicationController } from '../types/core/replication-controller.ts';
 import { ServiceAccount } from '../types/core/service-account.ts';
 import { Endpoints, Service } from '../types/core/service.ts';
 import { clusterScopedSelectableFields, defineResource, namespacedSelectableFields } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const pods: Resource<Pod> = defineResource<Pod>({
   group: '',

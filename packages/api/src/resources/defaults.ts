@@ -1,6 +1,6 @@
 import type { KubeObject } from '@wherry/apimachinery';
 import { ageColumn, nameColumn } from '../columns/column.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 /** Selectable fields of all namespaced objects. */
 export const namespacedSelectableFields = {

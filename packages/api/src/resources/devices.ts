@@ -7,7 +7,7 @@ import {
 import { ResourceSlice } from '../types/resource-slice.ts';
 import { DeviceClass, DynamicResourceClaim, ResourceClaimTemplate } from '../types/resource.ts';
 import { clusterScopedSelectableFields, defineResource } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const deviceClasses: Resource<DeviceClass> = defineResource<DeviceClass>({
   group: 'resource.k8s.io',

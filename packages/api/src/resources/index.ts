@@ -46,7 +46,7 @@ import {
 } from './core.ts';
 import { deviceClasses, resourceClaims, resourceClaimTemplates, resourceSlices } from './devices.ts';
 import { endpointSlices, ingressClasses, ingresses, ipAddresses, networkPolicies, serviceCidrs } from './networking.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 import {
   csiDrivers,
   csiNodes,

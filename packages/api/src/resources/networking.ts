@@ -9,7 +9,7 @@ import {
 import { EndpointSlice } from '../types/discovery.ts';
 import { Ingress, IngressClass, IPAddress, NetworkPolicy, ServiceCIDR } from '../types/networking.ts';
 import { defineResource } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const ingresses: Resource<Ingress> = defineResource<Ingress>({
   group: 'networking.k8s.io',

@@ -15,7 +15,7 @@ import {
   VolumeAttributesClass,
 } from '../types/storage.ts';
 import { defineResource } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const storageClasses: Resource<StorageClass> = defineResource<StorageClass>({
   group: 'storage.k8s.io',

@@ -18,7 +18,7 @@ import { RuntimeClass } from '../types/node.ts';
 import { PodDisruptionBudget } from '../types/policy.ts';
 import { PriorityClass } from '../types/scheduling.ts';
 import { defineResource, namespacedSelectableFields } from './defaults.ts';
-import type { Resource } from './resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const replicaSets: Resource<ReplicaSet> = defineResource<ReplicaSet>({
   group: 'apps',

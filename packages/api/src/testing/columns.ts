@@ -1,6 +1,6 @@
 import { decode, type KubeObject } from '@wherry/apimachinery';
 import { expect } from 'vitest';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 
 export const now = new Date('2024-05-01T12:00:00Z');
 export const creationTimestamp = '2024-05-01T11:55:00Z';

@@ -1,7 +1,7 @@
 import { clone, decode, formatFieldError, type KubeObject } from '@wherry/apimachinery';
 import { expect } from 'vitest';
 import { applyDefaults } from '../defaults/index.ts';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import { validateCreate, validateStatusUpdate, validateUpdate } from '../validation/index.ts';
 
 /** Decodes the JSON strictly and applies defaults, like the apiserver. */

@@ -6,7 +6,7 @@ import {
   type FieldError,
   type KubeObject,
 } from '@wherry/apimachinery';
-import type { Resource } from '../resources/resource.ts';
+import type { Resource } from '../resource.ts';
 import {
   validateMutatingAdmissionPolicy,
   validateMutatingAdmissionPolicyBinding,
@@ -269,8 +269,6 @@ export function findValidator({
 
 export { validateApproval } from './apiserver/certificates.ts';
 export { validateAnnotations, validateLabels } from './metadata.ts';
-export { unsupportedFields, unsupportedVolumeTypes } from '../warnings/unsupported.ts';
-export { warningsAbout } from '../warnings/warnings.ts';
 export { validateDomainPrefixedPath } from './rules.ts';
 export { addedErrors } from './stored-errors.ts';
 export { validateBinding, validatePodEphemeralContainersUpdate, validatePodResize } from './pod/subresources.ts';
@@ -368,3 +366,5 @@ function* inheritableErrors(sources: readonly TemplateSource[]): FieldErrors {
     yield* ['StatefulSet', 'ControllerRevision'].includes(resource.kind) ? errorsOfNewerRules(errors) : errors;
   }
 }
+export { unsupportedFields, unsupportedVolumeTypes } from './warnings/unsupported.ts';
+export { warningsAbout } from './warnings/warnings.ts';

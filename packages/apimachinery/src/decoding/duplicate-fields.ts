@@ -1,6 +1,6 @@
+import { childSchema } from '../shape.ts';
 import { formatSteps, maxReportedErrors } from './decode-errors.ts';
 import { endOfString } from './exact-json.ts';
-import { childSchema } from '../managed-fields/shape.ts';
 import { any, type Schema } from '../schema.ts';
 
 /**

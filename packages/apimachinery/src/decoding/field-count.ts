@@ -1,6 +1,6 @@
 import { isMap } from '../json.ts';
-import { childSchema, shapeOf } from '../managed-fields/shape.ts';
 import { any, type Schema } from '../schema.ts';
+import { shapeOf, childSchema } from '../shape.ts';
 import { requestTooLarge, type StatusError } from '../status.ts';
 
 /**

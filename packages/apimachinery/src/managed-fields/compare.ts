@@ -1,5 +1,6 @@
 import { deepEqual, getOwn, type UnequalParts } from '../json.ts';
 import { any, type ListSchema, type Schema } from '../schema.ts';
+import { type Shape, shapeOf, childSchema } from '../shape.ts';
 import {
   FieldSetBuilder,
   isEmptyFieldSet,
@@ -9,7 +10,7 @@ import {
   union,
   type FieldSet,
 } from './field-set.ts';
-import { asList, asMap, childSchema, indexItems, isEmptyMap, shapeOf, type Shape } from './shape.ts';
+import { asList, asMap, indexItems, isEmptyMap } from './items.ts';
 
 /** The fields by which two objects differ. */
 export interface Comparison {

@@ -4,7 +4,7 @@ export { difference, emptyFieldSet, isEmptyFieldSet, type FieldSet } from './fie
 export { decodeStoredManagers, equalManagers, formatManagers, parseManagers, type FieldManager } from './managers.ts';
 export { mergeConfiguration } from './merge.ts';
 export { fieldsAtPaths, formatFieldPaths, omitFields } from './omit-fields.ts';
-export { ListItemError } from './shape.ts';
+export { ListItemError } from './items.ts';
 export {
   applyConfiguration,
   applyConflict,

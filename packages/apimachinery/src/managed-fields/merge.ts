@@ -1,7 +1,8 @@
 import { getOwn, setOwn, type JsonMap } from '../json.ts';
 import { any, type ListSchema, type Schema } from '../schema.ts';
+import { shapeOf, childSchema } from '../shape.ts';
 import { isEmptyFieldSet, isMember, type FieldSet } from './field-set.ts';
-import { asList, asMap, childSchema, indexItems, isEmptyMap, listItemElement, shapeOf } from './shape.ts';
+import { asList, asMap, indexItems, isEmptyMap, listItemElement } from './items.ts';
 
 /**
  * Merges an applied configuration into the live object. The result shares parts with both arguments, which are not

@@ -1,7 +1,8 @@
 import { isMap } from '../json.ts';
 import { any, type Schema } from '../schema.ts';
+import { shapeOf, childSchema, isNamedField } from '../shape.ts';
 import { FieldSetBuilder, isEmptyFieldSet, leafNode, type FieldSet } from './field-set.ts';
-import { asList, asMap, childSchema, indexItems, isEmptyMap, isNamedField, shapeOf } from './shape.ts';
+import { asList, asMap, indexItems, isEmptyMap } from './items.ts';
 
 /** Returns the set of fields that a configuration sets: scalars, atomic values, list items, empty maps and nulls. */
 export function toFieldSet(schema: Schema, value: unknown): FieldSet {

@@ -1,9 +1,10 @@
 import { formatGoValue } from '../go-format.ts';
 import { isMap } from '../json.ts';
 import type { ListSchema, Schema } from '../schema.ts';
+import { shapeOf, childSchema } from '../shape.ts';
 import { shortenText, shortenValue } from '../shorten.ts';
 import { formatElement } from './parse.ts';
-import { childSchema, ListItemError, listItemElement, shapeOf } from './shape.ts';
+import { ListItemError, listItemElement } from './items.ts';
 
 /** The maximum number of errors in one response. */
 const maxReportedErrors = 100;

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import type { ClientConfig, Impersonation } from '../client-config.ts';
-import { checkExecPlugin } from './exec-credential.ts';
+import { checkExecPlugin } from '../rest/exec-credential.ts';
 import {
   clusterServers,
   mergeKubeconfigs,

@@ -43,7 +43,7 @@ export class Credentials {
   }
 
   async #renewToken(exec: ExecPlugin): Promise<void> {
-    const { runExecPlugin } = await import('../kubeconfig/exec-credential.ts');
+    const { runExecPlugin } = await import('./exec-credential.ts');
     const { token, expiresAtMs } = await runExecPlugin(exec, this.#config, { env: process.env, interactive: false });
     this.#expiresAtMs = expiresAtMs ?? Number.POSITIVE_INFINITY;
     if (token !== undefined) this.#staticHeaders = { ...this.#staticHeaders, authorization: `Bearer ${token}` };

@@ -1,25 +1,12 @@
 import type { ClusterRoleBinding, PolicyRule, RoleBinding, Subject } from '@wherry/api';
 import { ClusterView } from '../cluster-view.ts';
 import { refOf, type Explanation, type ObjectRef } from '../finding.ts';
-import { editCommands, kubectl } from '../repairs/commands.ts';
+import { editCommands } from '../repairs/commands.ts';
+import { type AccessQuestion, grantCommands, serviceAccountOf } from '../repairs/grant-access.ts';
 import { recreateCommands } from '../repairs/recreate.ts';
 import type { Snapshot } from '../snapshot.ts';
 import { listNames, namesOf, similarName, suggestion, titleOf } from '../wording.ts';
 import type { Answer } from './answer.ts';
-
-export interface AccessQuestion {
-  readonly user: string;
-  /** Groups in addition to those that all users or service accounts have. */
-  readonly groups?: readonly string[] | undefined;
-  readonly verb: string;
-  /** The plural, and a subresource after a slash: `pods/log`. */
-  readonly resource: string;
-  /** API group of the resource; empty for the core group. */
-  readonly group: string;
-  /** Undefined for all namespaces, and for resources without namespaces. */
-  readonly namespace?: string | undefined;
-  readonly name?: string | undefined;
-}
 
 /** A binding with the rules of its role, which are undefined if the role does not exist. */
 interface Grant {
@@ -56,32 +43,6 @@ export function explainAccess(snapshot: Snapshot, question: AccessQuestion): Ans
   ];
   const steps = [{ ok: false, text: `No binding allows ${question.user} ${requestText(question)}.` }];
   return { allowed: false, steps, findings: [{ reason, cause, chain, affected: chain, evidence, repair }] };
-}
-
-/** Reads a request from the apiserver's message that refuses it. */
-export function parseForbiddenMessage(line: string): AccessQuestion | undefined {
-  const pattern =
-    /User "([^"]+)" cannot (\w+) resource "([\w/-]+)" in API group "([\w.-]*)"(?: in the namespace "([^"]+)")?/;
-  const [, user, verb = '', resource = '', group = '', namespace] = pattern.exec(line.replaceAll('\\"', '"')) ?? [];
-  return user === undefined ? undefined : { user, verb, resource, group, namespace };
-}
-
-/** Returns the commands that allow exactly one request. */
-export function grantCommands({ user, verb, resource, group, namespace, name }: AccessQuestion): string {
-  const [plural, subresource] = resource.split('/');
-  const qualified = `${plural}${group && `.${group}`}${subresource ? `/${subresource}` : ''}`;
-  const account = serviceAccountOf(user);
-  const role = `${account?.name ?? user}-${verb}-${resource}`
-    .toLowerCase()
-    .replaceAll(/[^a-z0-9]+/g, '-')
-    .replace(/^-/, '');
-  const kind = namespace === undefined ? 'clusterrole' : 'role';
-  const subject = account ? `--serviceaccount=${account.namespace}:${account.name}` : `--user=${user}`;
-  const rule = [`--verb=${verb}`, `--resource=${qualified}`, ...(name ? [`--resource-name=${name}`] : [])];
-  return [
-    kubectl(namespace, 'create', kind, role, ...rule),
-    kubectl(namespace, 'create', `${kind}binding`, role, `--${kind}=${role}`, subject),
-  ].join('\n');
 }
 
 function findNearest(
@@ -192,11 +153,6 @@ function groupsOf({ user, groups = [] }: AccessQuestion): string[] {
   const account = serviceAccountOf(user);
   const ofAccount = account ? ['system:serviceaccounts', `system:serviceaccounts:${account.namespace}`] : [];
   return [...groups, ...ofAccount, user === 'system:anonymous' ? 'system:unauthenticated' : 'system:authenticated'];
-}
-
-function serviceAccountOf(user: string): { namespace: string; name: string } | undefined {
-  const [, namespace, name] = /^system:serviceaccount:([^:]+):([^:]+)$/.exec(user) ?? [];
-  return namespace === undefined || name === undefined ? undefined : { namespace, name };
 }
 
 function requestText({ verb, resource, namespace, name }: AccessQuestion): string {

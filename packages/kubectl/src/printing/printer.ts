@@ -2,7 +2,7 @@ import { readTextFile } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { singularName } from '../resources/api-resource.ts';
 import { fieldAt, type Unstructured } from '../resources/unstructured.ts';
-import { escapeJson, toJson } from './json.ts';
+import { escapeJson, toJson } from '../json.ts';
 import { toYaml } from './yaml.ts';
 
 export interface Printer {

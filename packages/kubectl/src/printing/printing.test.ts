@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { descriptionLayout, alignColumns, tableLayout } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
 import { formatCustomColumns, parseCustomColumns, parseCustomColumnsFile } from './custom-columns.ts';
-import { toJson } from './json.ts';
+import { toJson } from '../json.ts';
 import { createPrinter, qualifiedObjectName } from './printer.ts';
 import { naturalOrder, sortByPath } from './sort.ts';
 import { formatTable, type TableColumn } from './table.ts';

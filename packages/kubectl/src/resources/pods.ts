@@ -1,4 +1,4 @@
-import type { Container, Pod } from '@wherry/api';
+import type { Container, Pod, PodTemplateSpec, ReplicaSet } from '@wherry/api';
 import type { LabelSelector } from '@wherry/apimachinery';
 import { poll } from '@wherry/basics';
 import { CliError, type Session } from '@wherry/command-line';
@@ -147,4 +147,11 @@ export function chooseContainer(pod: Pod, requested: string, note: (text: string
 export function podPath(pod: Pod, subresource?: string): string {
   const resource = { group: '', version: 'v1', plural: 'pods', namespaced: true } as ApiResource;
   return resourcePath(resource, pod.metadata.namespace, pod.metadata.name, subresource);
+}
+
+/** Returns the pod template of a ReplicaSet without the pod-template-hash label of its Deployment. */
+export function podTemplateOfReplicaSet(replicaSet: ReplicaSet): PodTemplateSpec {
+  const template: Partial<PodTemplateSpec> = replicaSet.spec?.template ?? {};
+  const { 'pod-template-hash': _, ...labels } = template.metadata?.labels ?? {};
+  return { ...template, metadata: { ...template.metadata, labels } } as PodTemplateSpec;
 }

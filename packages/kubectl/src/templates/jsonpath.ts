@@ -1,4 +1,4 @@
-import { toCompactJson } from '../printing/json.ts';
+import { toCompactJson } from '../json.ts';
 import { formatGoValue } from './go-text.ts';
 import {
   JsonPathError,

@@ -9,7 +9,7 @@ import {
   type TimelineStep,
 } from '@wherry/client/trace';
 import type { ObjectName } from '../view/selection.ts';
-import { groupOf, hasStory, pathOf } from './kinds.ts';
+import { groupOf, hasStory, pathOf } from '../model/story-kinds.ts';
 
 /** Reads JSON from the apiserver. @throws {Error} with the message of the apiserver */
 export type ReadJson = (path: string) => Promise<unknown>;

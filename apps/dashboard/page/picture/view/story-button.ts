@@ -1,6 +1,6 @@
 import { html } from 'htm/preact';
 import type { ComponentChildren, VNode } from 'preact';
-import { hasStory } from '../story/kinds.ts';
+import { hasStory } from '../model/story-kinds.ts';
 import type { ObjectName, Select } from './selection.ts';
 
 interface Props {

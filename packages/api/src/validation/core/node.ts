@@ -3,7 +3,7 @@ import type { Node } from '../../types/core/node.ts';
 import { Taint } from '../../types/core/scheduling.ts';
 import { hasOneOfEachFamily, validateCidr } from '../ip.ts';
 import { validateJsonAnnotation } from '../json-annotation.ts';
-import { validateResourceQuantityValue } from '../pod/container-resources.ts';
+import { validateResourceQuantityValue } from '../resource-requirements.ts';
 import { validateTaints } from '../pod/scheduling.ts';
 import { invalidIf, type FieldErrors } from '../rules.ts';
 

@@ -18,7 +18,7 @@ import {
   countedResources,
   validateContainerResourceName,
   validateResourceQuantityValue,
-} from '../pod/container-resources.ts';
+} from '../resource-requirements.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
 
 const computeResources = ['cpu', 'memory', 'requests.cpu', 'requests.memory', 'limits.cpu', 'limits.memory'];

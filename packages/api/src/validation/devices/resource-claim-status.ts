@@ -8,7 +8,7 @@ import type {
 } from '../../types/resource.ts';
 import { validateInterfaceAddress } from '../ip.ts';
 import { byteLength, validateConditions, validateImmutable } from '../metadata.ts';
-import { validateNodeSelector } from '../pod/scheduling.ts';
+import { validateNodeSelector } from '../node-selector.ts';
 import { invalidIf, validateDns1123Label, validateRequired, validateRequiredEnum, type FieldErrors } from '../rules.ts';
 import { validateCsiDriverName } from '../storage/csi.ts';
 import {

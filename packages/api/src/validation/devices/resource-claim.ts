@@ -11,7 +11,7 @@ import type {
   ResourceClaimTemplate,
 } from '../../types/resource.ts';
 import { validateImmutable, validateTemplateMetadata } from '../metadata.ts';
-import { isExtendedResource } from '../pod/container-resources.ts';
+import { isExtendedResource } from '../resource-requirements.ts';
 import {
   invalidIf,
   invalidWithMessages,

@@ -18,7 +18,7 @@ import type {
   ResourceSlice,
 } from '../../types/resource-slice.ts';
 import { byteLength, validateImmutable } from '../metadata.ts';
-import { validateNodeSelector } from '../pod/scheduling.ts';
+import { validateNodeSelector } from '../node-selector.ts';
 import {
   invalidIf,
   invalidWithMessages,

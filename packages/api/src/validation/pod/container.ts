@@ -18,7 +18,7 @@ import {
   type FieldErrors,
 } from '../rules.ts';
 import { validateEnv, validateEnvFrom } from './container-env.ts';
-import { validateResourceRequirements } from './container-resources.ts';
+import { validateResourceRequirements } from '../resource-requirements.ts';
 import { validateLifecycle, validateLivenessOrStartupProbe, validateReadinessProbe } from './probe.ts';
 import { validateProcMount, validateSecurityContext } from './security-context.ts';
 import { validateVolumeDevices, validateVolumeMounts } from './volume-mount.ts';

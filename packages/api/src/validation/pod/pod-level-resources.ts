@@ -11,7 +11,7 @@ import {
 import { podLimits, podRequests, type PodResources } from '../../logic/pod-requests.ts';
 import type { PodSpec } from '../../types/core/pod.ts';
 import { invalidWithMessages, type FieldErrors } from '../rules.ts';
-import { validateResourceRequirements } from './container-resources.ts';
+import { validateResourceRequirements } from '../resource-requirements.ts';
 
 const hugePagesPrefix = 'hugepages-';
 const supportedNames = ['cpu', hugePagesPrefix, 'memory'];

@@ -24,7 +24,7 @@ import { asFollowUp, asNewerRule } from '../stored-errors.ts';
 import { validatePodAnnotations, validateProfilesMatchAnnotations } from './annotations.ts';
 import { validateFileKeyVolumes } from './container-env.ts';
 import { containersWithPaths } from './container-paths.ts';
-import { validateResourceRequirements } from './container-resources.ts';
+import { validateResourceRequirements } from '../resource-requirements.ts';
 import { validateAllContainers } from './container.ts';
 import { validateLabelKeys } from './label-keys.ts';
 import { validateOperatingSystemFields } from './operating-system.ts';

@@ -2,7 +2,6 @@ import {
   fieldDuplicate,
   fieldForbidden,
   fieldInvalid,
-  fieldNotSupported,
   fieldRequired,
   parseQuantity,
   type FieldError,
@@ -22,12 +21,9 @@ import {
 import { validateCsiDriverName } from '../storage/csi.ts';
 import { validateLegacyVolumeSource } from '../storage/legacy-volume-sources.ts';
 import { validatePersistentVolumeClaimSpec } from '../storage/persistent-volume-claim.ts';
+import { validateHostPath, validateNfs, validatePathNoBacksteps } from '../storage/volume-paths.ts';
 import { asNewerRule, withSubject } from '../stored-errors.ts';
 import { validateObjectFieldSelector, validateResourceFieldSelector } from './container-env.ts';
-
-export function* validatePathNoBacksteps(path: string, field: string): FieldErrors {
-  if (path.split('/').includes('..')) yield fieldInvalid(field, path, "must not contain '..'");
-}
 
 /** Validates a relative path, which must not contain `..`. */
 export function* validateLocalDescendingPath(path: string, field: string): FieldErrors {
@@ -44,16 +40,6 @@ function* validateLocalNonReservedPath(path: string, field: string): FieldErrors
 }
 
 const pullPolicies = ['Always', 'IfNotPresent', 'Never'];
-const hostPathTypes = [
-  '',
-  'BlockDevice',
-  'CharDevice',
-  'Directory',
-  'DirectoryOrCreate',
-  'File',
-  'FileOrCreate',
-  'Socket',
-];
 const volumeFieldPaths = [
   'metadata.annotations',
   'metadata.labels',
@@ -162,22 +148,6 @@ function* validateEmptyDir(sizeLimit: string | undefined, field: string): FieldE
   if (sizeLimit !== undefined && parseQuantity(sizeLimit).nano < 0n) {
     yield fieldForbidden(`${field}.sizeLimit`, 'SizeLimit field must be a valid resource quantity');
   }
-}
-
-export function* validateHostPath(path: string, type: string | undefined, field: string): FieldErrors {
-  if (path === '') {
-    yield fieldRequired(`${field}.path`);
-    return;
-  }
-  yield* validatePathNoBacksteps(path, `${field}.path`);
-  if (type !== undefined && !hostPathTypes.includes(type))
-    yield fieldNotSupported(`${field}.type`, type, hostPathTypes);
-}
-
-export function* validateNfs(server: string, path: string, field: string): FieldErrors {
-  yield* validateRequired(server, `${field}.server`);
-  yield* validateRequired(path, `${field}.path`);
-  if (path !== '' && !path.startsWith('/')) yield fieldInvalid(`${field}.path`, path, 'must be an absolute path');
 }
 
 function* validateFileMode(value: number | undefined, field: string): FieldErrors {

@@ -11,7 +11,7 @@ import {
 import type { PersistentVolumeClaim, PersistentVolumeClaimSpec } from '../../types/core/persistent-volume-claim.ts';
 import type { TypedLocalObjectReference, TypedObjectReference } from '../../types/core/references.ts';
 import { validateImmutable, validateLabelSelector } from '../metadata.ts';
-import { isNativeResource, validateResourceQuantityValue } from '../pod/container-resources.ts';
+import { isNativeResource, validateResourceQuantityValue } from '../resource-requirements.ts';
 import {
   validateDns1123Label,
   validateDns1123Subdomain,

@@ -1,9 +1,9 @@
 import { fieldRequired } from '@wherry/apimachinery';
 import type { PersistentVolumeSpec } from '../../types/core/persistent-volume.ts';
-import { validateHostPath, validateNfs, validatePathNoBacksteps } from '../pod/volume.ts';
 import { validateDns1123Label, validateDns1123Subdomain, validateRequired, type FieldErrors } from '../rules.ts';
 import { validateCsiDriverName } from './csi.ts';
 import { validateLegacyVolumeSource } from './legacy-volume-sources.ts';
+import { validateHostPath, validateNfs, validatePathNoBacksteps } from './volume-paths.ts';
 
 /** The sources of a PersistentVolume, in the order in which upstream looks for them. */
 export const persistentVolumeSourceTypes = [

@@ -9,7 +9,7 @@ import {
 } from '@wherry/apimachinery';
 import type { PersistentVolume, PersistentVolumeSpec } from '../../types/core/persistent-volume.ts';
 import { validateImmutable } from '../metadata.ts';
-import { validateNodeSelector } from '../pod/scheduling.ts';
+import { validateNodeSelector } from '../node-selector.ts';
 import { validateDns1123Subdomain, validateOptionalEnum, type FieldErrors } from '../rules.ts';
 import { formatSpecDifference } from '../spec-difference.ts';
 import { validateAccessModes } from './persistent-volume-claim.ts';

@@ -10,7 +10,7 @@ import type {
   PodsMetricSource,
   ResourceMetricSource,
 } from '../../types/autoscaling.ts';
-import { validateContainerResourceName } from '../pod/container-resources.ts';
+import { validateContainerResourceName } from '../resource-requirements.ts';
 import {
   validateDns1123Label,
   validatePathSegmentName,

@@ -2,7 +2,7 @@ import { fieldDuplicate, fieldForbidden, isDns1123Label } from '@wherry/apimachi
 import type { RuntimeClass } from '../../types/node.ts';
 import { systemPriorityClasses, type PriorityClass } from '../../types/scheduling.ts';
 import { validateImmutable, validateLabels } from '../metadata.ts';
-import { validateResourceRequirements } from '../pod/container-resources.ts';
+import { validateResourceRequirements } from '../resource-requirements.ts';
 import { validateTolerations } from '../pod/scheduling.ts';
 import { invalidWithMessages, validateRequiredEnum, type FieldErrors } from '../rules.ts';
 

@@ -7,7 +7,7 @@ import {
   replicationControllers,
   statefulSets,
 } from '../../resources/index.ts';
-import type { Resource } from '../../resources/resource.ts';
+import type { Resource } from '../../resource.ts';
 import { container, createErrors, decodeWithDefaults, metadata, updateErrors } from '../../testing/validation.ts';
 import { validateStatusUpdate } from '../index.ts';
 

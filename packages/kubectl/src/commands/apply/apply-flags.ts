@@ -2,7 +2,7 @@ import { bool, duration, int, type Invocation, list, string } from '@wherry/comm
 import { outputFlags } from '../../printing/result-printer.ts';
 import { selectionFlags } from '../../resources/select.ts';
 import { dryRunFlag, validateFlag } from '../../resources/write-options.ts';
-import { clientSideApplyManager } from './last-applied.ts';
+import { clientSideApplyManager } from '../../resources/last-applied.ts';
 
 const { filename, recursive, selector } = selectionFlags;
 export const applyFlags = {

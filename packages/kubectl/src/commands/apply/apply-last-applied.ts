@@ -1,5 +1,5 @@
 import { bool, CliError, defineCommand, type Session, string, throwCollected } from '@wherry/command-line';
-import { toCompactJson, toJson } from '../../printing/json.ts';
+import { toCompactJson, toJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
@@ -7,7 +7,12 @@ import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { type DryRun, dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
-import { hasLastApplied, lastAppliedAnnotation, lastAppliedOf, withoutLastApplied } from './last-applied.ts';
+import {
+  hasLastApplied,
+  lastAppliedAnnotation,
+  lastAppliedOf,
+  withoutLastApplied,
+} from '../../resources/last-applied.ts';
 
 const { all, filename, recursive, selector } = selectionFlags;
 

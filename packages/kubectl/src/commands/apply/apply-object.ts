@@ -1,5 +1,5 @@
 import { CliError, isStatusReason, addSourceToError } from '@wherry/command-line';
-import { sortKeys } from '../../printing/json.ts';
+import { sortKeys } from '../../json.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { getObjectIfExists, getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
@@ -11,7 +11,7 @@ import {
   lastAppliedOf,
   serverSideApplyManager,
   withLastApplied,
-} from './last-applied.ts';
+} from '../../resources/last-applied.ts';
 
 interface Applied {
   readonly object: Unstructured;

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { ApiResource } from '../../resources/api-resource.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { createApplyPatch } from './apply-patch.ts';
-import { lastAppliedOf, withLastApplied } from './last-applied.ts';
+import { lastAppliedOf, withLastApplied } from '../../resources/last-applied.ts';
 
 const deployments = { group: 'apps', version: 'v1', plural: 'deployments' } as ApiResource;
 const crontabs = { group: 'example.com', version: 'v1', plural: 'crontabs' } as ApiResource;

@@ -15,7 +15,7 @@ import {
   throwCollected,
   addSourceToError,
 } from '@wherry/command-line';
-import { sortKeys } from '../../printing/json.ts';
+import { sortKeys } from '../../json.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
@@ -24,7 +24,12 @@ import { filterBySelector, resolveTargets, selectionFlags } from '../../resource
 import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { writeQuery } from '../../resources/write-options.ts';
 import { createApplyPatch } from './apply-patch.ts';
-import { clientSideApplyManager, lastAppliedOf, serverSideApplyManager, withoutLastApplied } from './last-applied.ts';
+import {
+  clientSideApplyManager,
+  lastAppliedOf,
+  serverSideApplyManager,
+  withoutLastApplied,
+} from '../../resources/last-applied.ts';
 
 const { filename, recursive, selector } = selectionFlags;
 

@@ -3,7 +3,7 @@ import { type ApiResource, apiVersionOf, resourcePath } from '../../resources/ap
 import { type ResourceInfo, listObjects } from '../../resources/read-objects.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import type { DryRun } from '../../resources/write-options.ts';
-import { hasLastApplied } from './last-applied.ts';
+import { hasLastApplied } from '../../resources/last-applied.ts';
 
 /** Kinds that --prune deletes if there is no --prune-allowlist, as `group/version/kind`. */
 const defaultKinds = [

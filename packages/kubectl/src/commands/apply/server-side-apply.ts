@@ -4,7 +4,7 @@ import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { type DryRun, writeQuery } from '../../resources/write-options.ts';
 import { transferFieldOwnership, managedFieldsOf, lastAppliedOwners } from './managed-fields.ts';
-import { lastAppliedAnnotation, serverSideApplyManager } from './last-applied.ts';
+import { lastAppliedAnnotation, serverSideApplyManager } from '../../resources/last-applied.ts';
 
 export interface ServerSideApplyOptions {
   readonly dryRun: DryRun;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { bool, CliError, type FlagValues, type Invocation, statusOf, string } from '@wherry/command-line';
-import { withLastApplied } from '../apply/last-applied.ts';
-import { sortKeys, toCompactJson } from '../../printing/json.ts';
+import { withLastApplied } from '../../resources/last-applied.ts';
+import { sortKeys, toCompactJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { type ApiResource, apiVersionOf, resourcePath } from '../../resources/api-resource.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';

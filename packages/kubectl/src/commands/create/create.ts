@@ -8,7 +8,7 @@ import {
   throwCollected,
   addSourceToError,
 } from '@wherry/command-line';
-import { withLastApplied } from '../apply/last-applied.ts';
+import { withLastApplied } from '../../resources/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { resolveTargets } from '../../resources/select.ts';

@@ -7,9 +7,9 @@ import type {
   ReplicationController,
   StatefulSet,
 } from '@wherry/api';
-import { sortKeys } from '../../printing/json.ts';
+import { sortKeys } from '../../json.ts';
+import { podTemplateOfReplicaSet } from '../../resources/pods.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
-import { podTemplateOfReplicaSet } from '../rollout/history.ts';
 import {
   writeAnnotations,
   writeControlledBy,

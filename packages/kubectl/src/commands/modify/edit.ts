@@ -13,7 +13,7 @@ import {
   statusOf,
   string,
 } from '@wherry/command-line';
-import { toJson } from '../../printing/json.ts';
+import { toJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';

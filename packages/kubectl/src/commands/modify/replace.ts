@@ -9,7 +9,7 @@ import {
   throwCollected,
   addSourceToError,
 } from '@wherry/command-line';
-import { hasLastApplied, withLastApplied } from '../apply/last-applied.ts';
+import { hasLastApplied, withLastApplied } from '../../resources/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath, singularName } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';

@@ -1,5 +1,5 @@
 import { jsonInteger } from '@wherry/apimachinery';
-import type { Deployment, PodTemplateSpec, ReplicaSet } from '@wherry/api';
+import type { Deployment, ReplicaSet } from '@wherry/api';
 import { CliError, alignColumns, plainLayout } from '@wherry/command-line';
 
 const revisionAnnotation = 'deployment.kubernetes.io/revision';
@@ -63,13 +63,6 @@ export function deploymentRevisionForUndo(
   const previous = revisions.at(-2);
   if (!previous) throw new CliError(`no rollout history found for deployment ${JSON.stringify(name)}`);
   return previous;
-}
-
-/** Returns the pod template of a ReplicaSet without the pod-template-hash label of its Deployment. */
-export function podTemplateOfReplicaSet(replicaSet: ReplicaSet): PodTemplateSpec {
-  const template: Partial<PodTemplateSpec> = replicaSet.spec?.template ?? {};
-  const { 'pod-template-hash': _, ...labels } = template.metadata?.labels ?? {};
-  return { ...template, metadata: { ...template.metadata, labels } } as PodTemplateSpec;
 }
 
 const controllerAnnotations = new Set([

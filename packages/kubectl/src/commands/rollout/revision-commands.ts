@@ -1,10 +1,11 @@
 import type { ControllerRevision, Deployment, ReplicaSet } from '@wherry/api';
 import { CliError, defineCommand, int, type Invocation } from '@wherry/command-line';
-import { hasLastApplied } from '../apply/last-applied.ts';
-import { sortKeys } from '../../printing/json.ts';
+import { hasLastApplied } from '../../resources/last-applied.ts';
+import { sortKeys } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
 import { singularName } from '../../resources/api-resource.ts';
+import { podTemplateOfReplicaSet } from '../../resources/pods.ts';
 import { getObject, type ResourceInfo, listObjects } from '../../resources/read-objects.ts';
 import { requireResource } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
@@ -22,7 +23,6 @@ import {
   type DeploymentRevision,
   deploymentRevisionsOf,
   deploymentRevisionForUndo,
-  podTemplateOfReplicaSet,
 } from './history.ts';
 import {
   forEachRolloutTarget,

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import type { DaemonSet, Deployment, ReplicaSet, StatefulSet } from '@wherry/api';
+import { podTemplateOfReplicaSet } from '../../resources/pods.ts';
 import {
   annotationsAfterUndo,
   formatRolloutHistory,
   deploymentRevisionsOf,
   deploymentRevisionForUndo,
-  podTemplateOfReplicaSet,
 } from './history.ts';
 import { daemonSetRolloutStatus, deploymentRolloutStatus, statefulSetRolloutStatus } from './status.ts';
 

@@ -1,6 +1,6 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, CliError, defineCommand, string } from '@wherry/command-line';
-import { toJson } from '../../printing/json.ts';
+import { toJson } from '../../json.ts';
 import { toYaml } from '../../printing/yaml.ts';
 
 /** Kubernetes version whose kubectl these commands correspond to. */

@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import type { ClientConfig, ExecPlugin } from '../client-config.ts';
-import { Credentials } from '../rest/credentials.ts';
+import { Credentials } from './credentials.ts';
 import { checkExecPlugin, parseExecCredential, runExecPlugin } from './exec-credential.ts';
-import { parseKubeconfig } from './kubeconfig-file.ts';
-import { resolveKubeconfig } from './kubeconfig.ts';
+import { parseKubeconfig } from '../kubeconfig/kubeconfig-file.ts';
+import { resolveKubeconfig } from '../kubeconfig/kubeconfig.ts';
 
 const apiVersion = 'client.authentication.k8s.io/v1';
 const dir = mkdtempSync(join(tmpdir(), 'exec-credential-'));

@@ -7,9 +7,9 @@ import {
   parseQuantity,
   tryParseQuantity,
 } from '@wherry/apimachinery';
-import type { ResourceRequirements } from '../../types/core/container.ts';
-import { invalidWithMessages, type FieldErrors } from '../rules.ts';
-import { asNewerRule } from '../stored-errors.ts';
+import type { ResourceRequirements } from '../types/core/container.ts';
+import { invalidWithMessages, type FieldErrors } from './rules.ts';
+import { asNewerRule } from './stored-errors.ts';
 
 const standardContainerResources = new Set(['cpu', 'memory', 'ephemeral-storage']);
 const isHugePagesResource = (name: string): boolean => name.startsWith('hugepages-');

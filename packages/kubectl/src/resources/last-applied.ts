@@ -1,6 +1,6 @@
 import { parseExactJson } from '@wherry/apimachinery';
-import { toCompactJson } from '../../printing/json.ts';
-import type { Unstructured } from '../../resources/unstructured.ts';
+import { toCompactJson } from '../json.ts';
+import type { Unstructured } from './unstructured.ts';
 
 export const lastAppliedAnnotation = 'kubectl.kubernetes.io/last-applied-configuration';
 

@@ -1,14 +1,14 @@
 import type { KubeObject, TemplateMeta } from '@wherry/apimachinery';
-import { localPath } from '../logic/local-path.ts';
-import type { StatefulSet } from '../types/apps.ts';
-import type { CronJob } from '../types/batch.ts';
-import type { PersistentVolumeClaim } from '../types/core/persistent-volume-claim.ts';
-import type { PersistentVolume } from '../types/core/persistent-volume.ts';
-import type { PodTemplate, PodTemplateSpec } from '../types/core/pod.ts';
-import type { ResourceQuota } from '../types/core/quota.ts';
-import type { Volume } from '../types/core/volume.ts';
-import type { EndpointSlice } from '../types/discovery.ts';
-import type { StorageClass, VolumeAttachment } from '../types/storage.ts';
+import { localPath } from '../../logic/local-path.ts';
+import type { StatefulSet } from '../../types/apps.ts';
+import type { CronJob } from '../../types/batch.ts';
+import type { PersistentVolumeClaim } from '../../types/core/persistent-volume-claim.ts';
+import type { PersistentVolume } from '../../types/core/persistent-volume.ts';
+import type { PodTemplate, PodTemplateSpec } from '../../types/core/pod.ts';
+import type { ResourceQuota } from '../../types/core/quota.ts';
+import type { Volume } from '../../types/core/volume.ts';
+import type { EndpointSlice } from '../../types/discovery.ts';
+import type { StorageClass, VolumeAttachment } from '../../types/storage.ts';
 
 /**
  * A use of a field that upstream implements and Wherry does not. `effect` states what happens instead. The warning

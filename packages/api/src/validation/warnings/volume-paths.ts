@@ -1,4 +1,4 @@
-import type { Volume, VolumeProjection } from '../types/core/volume.ts';
+import type { Volume, VolumeProjection } from '../../types/core/volume.ts';
 
 interface VolumeFile {
   readonly path: string;

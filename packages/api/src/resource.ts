@@ -1,5 +1,5 @@
 import type { FieldError, KubeObject, ObjectSchema, Typed } from '@wherry/apimachinery';
-import type { JSONSchemaProps } from '../types/apiextensions.ts';
+import type { JSONSchemaProps } from './types/apiextensions.ts';
 
 /** A printer column of `kubectl get`. */
 export interface Column<T> {

@@ -1,8 +1,8 @@
 import { isDns1123Label, isLabelValue, quantityMilliValue, type TemplateMeta } from '@wherry/apimachinery';
-import type { Container, ContainerPort, EnvVar } from '../types/core/container.ts';
-import type { Pod, PodSpec, PodTemplateSpec } from '../types/core/pod.ts';
-import type { PersistentVolumeClaimSpec } from '../types/core/persistent-volume-claim.ts';
-import type { NodeAffinity, NodeSelectorTerm, PodAffinity } from '../types/core/scheduling.ts';
+import type { Container, ContainerPort, EnvVar } from '../../types/core/container.ts';
+import type { Pod, PodSpec, PodTemplateSpec } from '../../types/core/pod.ts';
+import type { PersistentVolumeClaimSpec } from '../../types/core/persistent-volume-claim.ts';
+import type { NodeAffinity, NodeSelectorTerm, PodAffinity } from '../../types/core/scheduling.ts';
 import { addressWarnings } from './addresses.ts';
 import { labelDeprecation, removedVolumeWarnings } from './deprecated.ts';
 import { volumePathWarnings } from './volume-paths.ts';

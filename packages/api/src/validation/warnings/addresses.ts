@@ -1,5 +1,5 @@
 import { bitsOf, formatIp, networkOf, parseCidr, parseIp, unmapIp } from '@wherry/basics/ip';
-import { toCanonicalIp } from '../validation/ip.ts';
+import { toCanonicalIp } from '../ip.ts';
 
 /** Warns of IPv6 addresses that are not written in the canonical form, because other programs compare them as text. */
 export function* addressWarnings(address: string | undefined, path: string): Iterable<string> {

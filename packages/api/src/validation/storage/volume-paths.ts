@@ -1,0 +1,33 @@
+import { fieldNotSupported, fieldRequired, fieldInvalid } from '@wherry/apimachinery';
+import { type FieldErrors, validateRequired } from '../rules.ts';
+
+const hostPathTypes = [
+  '',
+  'BlockDevice',
+  'CharDevice',
+  'Directory',
+  'DirectoryOrCreate',
+  'File',
+  'FileOrCreate',
+  'Socket',
+];
+
+export function* validateHostPath(path: string, type: string | undefined, field: string): FieldErrors {
+  if (path === '') {
+    yield fieldRequired(`${field}.path`);
+    return;
+  }
+  yield* validatePathNoBacksteps(path, `${field}.path`);
+  if (type !== undefined && !hostPathTypes.includes(type))
+    yield fieldNotSupported(`${field}.type`, type, hostPathTypes);
+}
+
+export function* validateNfs(server: string, path: string, field: string): FieldErrors {
+  yield* validateRequired(server, `${field}.server`);
+  yield* validateRequired(path, `${field}.path`);
+  if (path !== '' && !path.startsWith('/')) yield fieldInvalid(`${field}.path`, path, 'must be an absolute path');
+}
+
+export function* validatePathNoBacksteps(path: string, field: string): FieldErrors {
+  if (path.split('/').includes('..')) yield fieldInvalid(field, path, "must not contain '..'");
+}

@@ -21,6 +21,7 @@ const ladder = {
   cri: ['grpc'],
   'kubelet-plugins': ['grpc'],
   cni: [],
+  bundle: ['pki'],
 };
 const others = (allowed) => `^packages/(?!(basics|build-info|${allowed.join('|')})/)`;
 
@@ -101,13 +102,39 @@ const proxyLayers = {
 };
 const proxy = '^apps/kube-proxy/src/';
 
+/** The layers of the command line (apps/wherry/README.md), from the top. */
+const wherryLayers = ['commands', 'life-cycle', 'checks', 'runtimes|daemons|certs|store|add-ons', 'host', 'config'];
+const wherry = '^apps/wherry/src/';
+const wherryRules = [
+  ...wherryLayers.map((layer, index) => ({
+    name: `wherry-layer-${layer}`,
+    from: { path: `${wherry}(${layer})/`, pathNot: test },
+    to: { path: `${wherry}(?!(${wherryLayers.slice(index).join('|')})/)` },
+  })),
+  {
+    name: 'only-the-list-imports-commands',
+    from: { path: `${wherry}(?!command-list\\.ts)`, pathNot: test },
+    to: { path: `${wherry}commands/.*-command\\.ts$` },
+  },
+  {
+    name: 'no-io-in-the-config-of-wherry',
+    from: { path: `${wherry}config/`, pathNot: test },
+    to: { dependencyTypes: ['core'], pathNot: '^(node:)?(path|util)$' },
+  },
+  {
+    name: 'compose-imports-one-module-of-wherry',
+    from: { path: '^apps/compose/' },
+    to: { path: '^apps/(?!compose/|wherry/src/for-compose\\.ts)' },
+  },
+].map((rule) => ({ ...rule, severity: 'error' }));
+
 module.exports = {
   forbidden: [
     { name: 'no-circular', comment: 'Type imports included.', severity: 'error', from: {}, to: { circular: true } },
     {
       name: 'apps-do-not-import-apps',
       severity: 'error',
-      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|npm-package)/' },
+      from: { path: '^apps/([^/]+)/', pathNot: '^apps/(standalone|npm-package|compose)/' },
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
@@ -149,6 +176,7 @@ module.exports = {
       from: { path: kubelet, pathNot: [`${kubelet}(runtime/(docker|cri)/|start/open-local-node\\.ts)`, test] },
       to: { path: `${kubelet}runtime/(docker|cri)/` },
     },
+    ...wherryRules,
     ...Object.entries(proxyLayers).map(([layer, allowed]) => ({
       name: `kube-proxy-layer-${layer}`,
       severity: 'error',
@@ -178,14 +206,14 @@ module.exports = {
       name: 'only-the-apiserver-touches-the-store',
       severity: 'error',
       comment: 'standalone, the composition root, opens one and hands it to the apiserver.',
-      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|standalone)/' },
+      from: { path: '^apps/', pathNot: '^apps/(apiserver|wherry|compose|standalone)/' },
       to: { path: '^packages/store/' },
     },
     {
       name: 'the-command-line-speaks-to-the-store-from-outside',
       comment: 'wherry etcd: the messages of the etcd v3 API, backups and data directories; never a running store.',
       severity: 'error',
-      from: { path: '^apps/wherry/' },
+      from: { path: '^apps/(wherry|compose)/' },
       to: { path: '^packages/store/', pathNot: '^packages/store/src/(etcd-proto/|(backup(-files)?|first-start)\\.ts$)' },
     },
     {

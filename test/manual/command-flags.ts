@@ -1,5 +1,5 @@
 import { type CommandSpec, type Flags, globalFlags } from '@wherry/command-line';
-import { wherryCommands } from '../../apps/wherry/src/commands/command-list.ts';
+import { wherryCommands } from '../../apps/wherry/src/command-list.ts';
 import type { FlagsOf } from './lint.ts';
 
 /** Returns the flags of a `wherry` command. Those for objects are the flags of kubectl. */

@@ -6,14 +6,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
 import { expect, vi } from 'vitest';
-import {
-  apiserverComponent,
-  type Component,
-  controllerManagerComponent,
-} from '../../apps/wherry/src/daemons/components.ts';
+import { apiserverComponent, controllerManagerComponent } from '../../apps/wherry/src/daemons/components.ts';
+import type { Component, Host } from '../../apps/wherry/src/config/host.ts';
 import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
 import { ensureControlPlaneCertificates } from '../../apps/wherry/src/certs/certificates.ts';
-import type { Host } from '../../apps/wherry/src/host/host.ts';
 import { clusterClientConfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';

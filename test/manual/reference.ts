@@ -4,7 +4,7 @@ import { cloudFlags } from '../../apps/cloud-controller-manager/src/flags.ts';
 import { dashboardFlags } from '../../apps/dashboard/src/flags.ts';
 import { metricsFlags } from '../../apps/metrics-server/src/flags.ts';
 import { autoscalerFlags } from '../../apps/vertical-pod-autoscaler/src/flags.ts';
-import { wherryCommands } from '../../apps/wherry/src/commands/command-list.ts';
+import { wherryCommands } from '../../apps/wherry/src/command-list.ts';
 import { daemons } from './released/daemons.ts';
 
 const generated =

@@ -1,6 +1,6 @@
 import process from 'node:process';
 import { runProgram } from '@wherry/command-line/program';
-import { wherryCommands } from './commands/command-list.ts';
+import { wherryCommands } from './command-list.ts';
 
 const stop = new AbortController();
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {

@@ -1,4 +1,4 @@
-# apps/wherry/src/compose/run-node.ts adds the node's name and address, and --pod-network-backend.
+# apps/compose/src/run-node.ts adds the node's name and address, and --pod-network-backend.
 kubeconfig: /etc/wherry/own/kubelet.kubeconfig
 clientCaFile: /etc/wherry/own/pki/ca.crt
 # The cluster signs the kubelet's serving certificate, because the container's address is not known in advance.

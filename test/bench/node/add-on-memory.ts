@@ -12,7 +12,7 @@ import {
   nodeWithKubelet,
   startFakeKubelet,
 } from '../../../apps/metrics-server/src/testing/fake-kubelet.ts';
-import { bundlePodPrograms } from '../../../apps/wherry/src/bundle/bundle.ts';
+import { bundlePodPrograms } from '../../../packages/bundle/src/bundle.ts';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { cpuSeconds } from '../../harness/usage.ts';
 import type { Table } from '../report.ts';

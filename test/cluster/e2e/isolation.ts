@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { readFileIfExists } from '../../../apps/wherry/src/host/proc.ts';
+import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { ok, run } from '../../harness/run.ts';
 
 /**

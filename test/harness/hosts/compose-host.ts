@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { readFileIfExists } from '../../../apps/wherry/src/host/proc.ts';
+import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from './leftovers.ts';
 import { eventually, kubectl, ok, checkoutRoot } from '../run.ts';
 

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { readFileIfExists } from '../../../apps/wherry/src/host/proc.ts';
+import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { Fabric, type Family } from '../network/fabric.ts';
 import { Host } from './host.ts';
 import { unmountBelow } from './leftovers.ts';

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hasEnded } from '../../../apps/wherry/src/host/proc.ts';
+import { hasEnded } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { eventually, ok } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';

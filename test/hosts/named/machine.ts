@@ -1,5 +1,5 @@
 import { globSync, readdirSync } from 'node:fs';
-import { commandLineOf } from '../../../apps/wherry/src/host/proc.ts';
+import { commandLineOf } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { hostState } from '../../harness/hosts/host-state.ts';
 import { eventually, kubectl, ok, type Result, run, wherry } from '../../harness/run.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { logFilePath, writePidFile } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
-import { commandLineOf } from '../../../apps/wherry/src/host/proc.ts';
+import { commandLineOf } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { findDaemonInProc, findSupervisedDaemon } from '../../../apps/wherry/src/daemons/supervisor/daemon-process.ts';
 
 test('a supervisor does not take over a daemon of another node with the same command line and log path', async () => {

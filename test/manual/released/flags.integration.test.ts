@@ -3,7 +3,7 @@ import { type FlagTable, integerFlag, stringFlag } from '@wherry/daemon';
 import { kubectlCommands } from '@wherry/kubectl';
 import { globSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { clusterCommands } from '../../../apps/wherry/src/commands/command-list.ts';
+import { clusterCommands } from '../../../apps/wherry/src/command-list.ts';
 import { checkoutRoot } from '../../harness/run.ts';
 import { flagsOf } from '../command-flags.ts';
 import { lintBlock } from '../lint.ts';
@@ -22,7 +22,7 @@ const firstModules = [
   'apps/wherry/src/cli/global-flags.ts',
 ] as const;
 const laterModules = [
-  'apps/wherry/src/commands/command-list.ts',
+  'apps/wherry/src/command-list.ts',
   'packages/kubectl/src/command-list.ts',
   'packages/command-line/src/global-flags.ts',
 ] as const;

@@ -4,9 +4,9 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { wantedImages } from '../../../apps/wherry/src/add-ons/images/image-record.ts';
-import { lockHost } from '../../../apps/wherry/src/host/host-lock.ts';
+import { lockHost } from '../../../apps/wherry/src/host/files/host-lock.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
-import { effectiveCapabilities } from '../../../apps/wherry/src/host/proc.ts';
+import { effectiveCapabilities } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { anyOwnAddress } from '../../../apps/wherry/src/host/network/host-address.ts';
 import { eventually, kubectl, ok, run, wherry } from '../../harness/run.ts';
 import { downloaded } from '../../harness/node/containerd.ts';

@@ -1,7 +1,7 @@
 import { chmodSync, cpSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { bundlePrograms, copyDeployFiles } from '@wherry/wherry/bundle';
+import { bundlePrograms, copyDeployFiles } from '@wherry/bundle';
 import { writeDeclarations } from './declarations.ts';
 import { writeEntryPoints } from './entry-points.ts';
 

@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs';
-import { deployFilePath } from '../host/program-path.ts';
+import { deployFilePath } from '@wherry/bundle/program-path';
 
 export interface AddOn {
   /** Name of the manifest in deploy/addons, without its extension. */

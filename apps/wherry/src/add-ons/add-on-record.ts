@@ -1,5 +1,5 @@
-import type { FieldSet } from '@wherry/apimachinery/managed-fields';
 import { configMaps } from '@wherry/api';
+import type { FieldSet } from '@wherry/apimachinery/managed-fields';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
 import type { ManifestValues } from './manifest.ts';

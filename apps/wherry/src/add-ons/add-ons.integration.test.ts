@@ -21,9 +21,9 @@ import { type Cluster, startCluster } from '../../../../test/harness/control-pla
 import { Progress } from '../host/progress.ts';
 import { type CommandResult, runCommand } from '../testing/run-command.ts';
 import { addOns } from './add-on-list.ts';
+import { readAddOnRecords, recordAppliedAddOn, recordAddOnChoice } from './add-on-record.ts';
 import { type AddOnResult, keepAddOnsCurrent } from './keep-add-ons-current.ts';
 import { sortForCreation, renderManifest, readManifest, addOnResourceOf } from './manifest.ts';
-import { readAddOnRecords, recordAppliedAddOn, recordAddOnChoice } from './add-on-record.ts';
 import { updateAddOn } from './update-add-on.ts';
 
 const released = ['dns', 'storage'];

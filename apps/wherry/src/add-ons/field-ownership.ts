@@ -1,3 +1,4 @@
+import type { Resource } from '@wherry/api';
 import type { KubeObject, ManagedFieldsEntry } from '@wherry/apimachinery';
 import {
   decodeStoredManagers,
@@ -8,11 +9,10 @@ import {
   type FieldManager,
   type FieldSet,
 } from '@wherry/apimachinery/managed-fields';
-import type { Resource } from '@wherry/api';
 import { statusOf } from '@wherry/command-line';
 import type { AddOn } from './add-on-list.ts';
-import { addOnLabel } from './manifest.ts';
 import { type AddOnRecord, addOnFieldManager } from './add-on-record.ts';
+import { addOnLabel } from './manifest.ts';
 
 /** Field manager of `wherry apply` and `kubectl apply`, with which earlier versions created add-ons. */
 const clientSideManager = 'kubectl-client-side-apply';

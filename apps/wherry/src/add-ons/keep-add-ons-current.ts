@@ -1,9 +1,9 @@
 import type { RestClient } from '@wherry/client';
 import { Progress } from '../host/progress.ts';
 import { type AddOn, addOns } from './add-on-list.ts';
-import { wherryAppsOf, type ManifestValues, renderManifest, readManifest } from './manifest.ts';
 import { type AddOnRecord, readAddOnRecords, recordAppliedAddOn } from './add-on-record.ts';
 import { readMissingVersions } from './gateway/install-definitions.ts';
+import { wherryAppsOf, type ManifestValues, renderManifest, readManifest } from './manifest.ts';
 import { releaseUserObjects } from './release-user-objects.ts';
 import { manifestAndRecordedObjects, deleteAddOnObjects, updateAddOn } from './update-add-on.ts';
 

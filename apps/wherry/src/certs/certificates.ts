@@ -7,11 +7,11 @@ import {
   type IssueOptions,
   type KeyPair,
 } from '@wherry/pki';
-import { hasHadKeys, requireClusterKeys } from './lost-keys.ts';
 import { apiServiceIp, parseEndpoint } from '../config/cluster-configuration.ts';
-import { type Host, isSingleHost } from '../host/host.ts';
+import { type Host, isSingleHost } from '../config/host.ts';
 import { listAddresses, type NodeAddresses } from '../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { hasHadKeys, requireClusterKeys } from './lost-keys.ts';
 
 const serviceNames = ['kubernetes', 'kubernetes.default', 'kubernetes.default.svc'];
 

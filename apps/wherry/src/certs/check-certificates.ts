@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { Finding } from '../checks/facts/host-facts.ts';
+import type { Finding } from '../host/finding.ts';
 import type { FoundAuthority, FoundCertificate, HostCertificates } from './find-certificates.ts';
 import { isOwnCertificate } from './renewal-plan.ts';
 

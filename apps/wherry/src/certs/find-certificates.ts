@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { certificateProblem, pemFileProblem } from '@wherry/basics';
 import { parseKubeconfig } from '@wherry/client';
 import type { ClusterPaths } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { readFileIfExists } from '../host/processes/proc.ts';
 import {
   certificateAuthorities,
   type CertificateAuthorityName,

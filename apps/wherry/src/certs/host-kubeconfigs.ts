@@ -1,11 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import type { FileProblem } from '@wherry/basics';
 import { clusterServers, parseKubeconfig } from '@wherry/client';
+import type { Host } from '../config/host.ts';
 import { kubeconfigPath } from '../daemons/components.ts';
-import type { Host } from '../host/host.ts';
 import type { IdentityName } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { readFileIfExists } from '../host/processes/proc.ts';
 
 interface KnownCluster {
   readonly servers: readonly string[];

@@ -1,11 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clusterLeaves, etcdLeaves, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
-import { certificatePath } from './find-certificates.ts';
-import { kubeletClientCertificate } from './known-certificates.ts';
-import { requestAsNode, saveCertificate } from './renew-certificates.ts';
-import { apiserverNames, memberNames, servingLeaves } from './certificates.ts';
-import { controlPlanesOf, type Host, isSingleHost } from '../host/host.ts';
+import { apiserverUrls } from '../config/cluster-configuration.ts';
+import { controlPlanesOf, type Host, isSingleHost } from '../config/host.ts';
 import {
   certificateUser,
   clientLeaves,
@@ -15,8 +12,11 @@ import {
 } from '../host/kubeconfigs/kubeconfigs.ts';
 import { chooseAddresses } from '../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { apiserverUrls } from '../config/cluster-configuration.ts';
+import { apiserverNames, memberNames, servingLeaves } from './certificates.ts';
+import { certificatePath } from './find-certificates.ts';
 import { intactKubeconfigs } from './host-kubeconfigs.ts';
+import { kubeletClientCertificate } from './known-certificates.ts';
+import { requestAsNode, saveCertificate } from './renew-certificates.ts';
 
 /** Issues one certificate of a control plane as at its set-up. `name` and `signer` are paths below the `pki` folder. */
 export async function issuePair(

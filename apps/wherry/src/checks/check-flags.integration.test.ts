@@ -2,10 +2,10 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { clusterPaths } from '../host/paths.ts';
-import { singleHost } from '../host/single-host.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { type DaemonName, daemonNames } from '../config/extra-args.ts';
+import { clusterPaths } from '../host/paths.ts';
+import { singleHost } from '../host/single-host.ts';
 import { checkHostFlags } from './check-flags.ts';
 
 const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-new-host-')));

@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs';
 import { isAbsolute, resolve } from 'node:path';
 import { ProgramError, runProgram } from '@wherry/basics';
-import type { Host } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
-import { failOnProblems } from './host-checks.ts';
 import { daemonNames, type ExtraArg, type ExtraArgs, filesInFlags } from '../config/extra-args.ts';
+import type { Host, Component } from '../config/host.ts';
 import { extraArgsOf } from '../config/settings.ts';
-import type { Component } from '../daemons/components.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 import { daemonCommandLine, daemonEnvironment } from '../host/processes/processes.ts';
+import { failOnProblems } from './host-checks.ts';
 import { createStandInCredentials } from './stand-in-credentials.ts';
 
 /** Time limit for a daemon to check its flags, which takes much less time even on a busy host. */

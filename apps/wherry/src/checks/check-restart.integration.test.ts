@@ -5,17 +5,18 @@ import { leases, secrets } from '@wherry/api';
 import { kvService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { freePort } from '../../../../test/harness/free-port.ts';
-import { apiserverComponent, type Component } from '../daemons/components.ts';
-import { EtcdClient } from '../store/etcd-client.ts';
 import { ensureControlPlaneCertificates } from '../certs/certificates.ts';
-import { writeKubeconfigs } from '../host/kubeconfigs/kubeconfigs.ts';
-import { clusterPaths } from '../host/paths.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
-import { firstControlPlane } from '../life-cycle/create/init.ts';
-import { hostAdminClient } from '../life-cycle/steps/start-control-plane.ts';
-import { checkReplacements, checkRestart } from './check-restart.ts';
+import type { Component } from '../config/host.ts';
+import { apiserverComponent } from '../daemons/components.ts';
 import { waitUntilHealthy } from '../daemons/managers/health.ts';
 import { supervisorManager } from '../daemons/managers/supervisor-manager.ts';
+import { writeKubeconfigs } from '../host/kubeconfigs/kubeconfigs.ts';
+import { clusterPaths } from '../host/paths.ts';
+import { firstControlPlane } from '../life-cycle/create/init.ts';
+import { hostAdminClient } from '../life-cycle/steps/start-control-plane.ts';
+import { EtcdClient } from '../store/etcd-client.ts';
+import { checkReplacements, checkRestart } from './check-restart.ts';
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
 

@@ -1,9 +1,9 @@
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { findStartProblems } from './check-flags.ts';
-import type { Component } from '../daemons/components.ts';
-import type { ClusterPaths } from '../host/paths.ts';
+import type { Component } from '../config/host.ts';
 import type { DaemonManager } from '../daemons/managers/daemon-manager.ts';
+import type { ClusterPaths } from '../host/paths.ts';
+import { findStartProblems } from './check-flags.ts';
 
 /**
  * Checks that those of the given daemons that run would start again with their flags. A daemon that does not run has

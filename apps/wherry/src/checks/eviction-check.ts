@@ -1,5 +1,5 @@
 import { quantityValue, tryParseQuantity } from '@wherry/apimachinery';
-import type { Component } from '../daemons/components.ts';
+import type { Component } from '../config/host.ts';
 import type { DiskFacts } from './facts/host-facts.ts';
 
 /** Free disk space below which the kubelet evicts pods, by eviction signal. The values are upstream's defaults. */

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Host } from '../host/host.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
+import type { Host } from '../config/host.ts';
 import {
   addressesInRanges,
   blockingProblems,

@@ -1,10 +1,10 @@
 import { familyOf } from '@wherry/basics';
 import { CliError, statusOf } from '@wherry/command-line';
-import type { Finding } from './facts/host-facts.ts';
-import { hasAddress } from '../host/network/host-address.ts';
-import type { Host } from '../host/host.ts';
-import { listAddresses, type NodeAddresses } from '../host/network/node-addresses.ts';
 import { isClusterAddress } from '../config/cluster-configuration.ts';
+import type { Host } from '../config/host.ts';
+import type { Finding } from '../host/finding.ts';
+import { hasAddress } from '../host/network/host-address.ts';
+import { listAddresses, type NodeAddresses } from '../host/network/node-addresses.ts';
 
 /** @throws {CliError} with one line for each problem, if there are any */
 export function failOnProblems(problems: readonly string[]): void {

@@ -1,7 +1,7 @@
 import { lstatSync } from 'node:fs';
 import { wantedImages } from '../add-ons/images/image-record.ts';
+import type { Host } from '../config/host.ts';
 import { chooseDaemonManager } from '../daemons/managers/choose-manager.ts';
-import type { Host } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findRunningDaemons } from '../host/processes/running-daemons.ts';
 import { findMissingImages } from '../runtimes/missing-images.ts';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { configurationProblems, defaultClusterConfiguration } from './cluster-configuration.ts';
 import { changedFixedFields, setSettings, unsetSettings } from './change-settings.ts';
-import type { Settings } from './settings.ts';
+import { configurationProblems, defaultClusterConfiguration } from './cluster-configuration.ts';
 import { parseSettings, formatSettings } from './settings-text.ts';
+import type { Settings } from './settings.ts';
 
 const cluster = defaultClusterConfiguration();
 const settings: Settings = { cluster };

@@ -2,8 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '@wherry/command-line';
 import type { ClusterConfiguration } from './cluster-configuration.ts';
 import type { ExtraArg } from './extra-args.ts';
-import type { Settings } from './settings.ts';
-import { removeEmptyFields } from './without-empty.ts';
+import { type Settings, removeEmptyFields } from './settings.ts';
 
 /**
  * Sets the values of `NAME=VALUE` texts. All earlier values of a flag are replaced, and a flag can occur several times.

@@ -9,9 +9,9 @@ import {
   parseIp,
 } from '@wherry/basics';
 import { type BackupConfiguration, backupProblems } from './backup-settings.ts';
+import { type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
 import { type ExtraArg, type ExtraArgs, extraArgsProblems } from './extra-args.ts';
 import { proxyModeProblems } from './proxy-mode.ts';
-import { type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
 
 /** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
 export interface ClusterConfiguration {

@@ -15,13 +15,13 @@ import {
   type Typed,
 } from '@wherry/apimachinery';
 import { parseAllDocuments } from 'yaml';
-import type { ExtraArg } from './extra-args.ts';
 import {
   type ClusterConfiguration,
   configurationVersion,
   defaultClusterConfiguration,
   configurationProblems,
 } from './cluster-configuration.ts';
+import type { ExtraArg } from './extra-args.ts';
 
 // All single values are pointers, so that an empty text or 0 is validated like any other value.
 const text = pointer(string);

@@ -1,7 +1,7 @@
 import { stringify } from 'yaml';
+import { withGivenCluster } from './change-settings.ts';
 import { configurationVersion } from './cluster-configuration.ts';
 import { parseConfiguration } from './configuration-file.ts';
-import { withGivenCluster } from './change-settings.ts';
 import type { Settings } from './settings.ts';
 
 /** Formats settings as a file for --config of `up`, `init` and `settings apply`. */

@@ -1,7 +1,6 @@
 import { join } from 'node:path';
-import type { ClusterPaths } from '../host/paths.ts';
-import { type ClusterConfiguration, clusterExtraArgs } from './cluster-configuration.ts';
 import { backupArgs, type HostBackup } from './backup-settings.ts';
+import { type ClusterConfiguration, clusterExtraArgs } from './cluster-configuration.ts';
 import type { ExtraArg, ExtraArgs } from './extra-args.ts';
 
 /** Settings that can be changed while a cluster runs. `cluster` is the same on all hosts. */
@@ -17,7 +16,10 @@ export function settingsOf({ cluster, kubeletExtraArgs, hostBackup }: Settings):
 }
 
 /** Returns the additional flags of all daemons of a host. */
-export function extraArgsOf({ cluster, kubeletExtraArgs = [], hostBackup }: Settings, paths: ClusterPaths): ExtraArgs {
+export function extraArgsOf(
+  { cluster, kubeletExtraArgs = [], hostBackup }: Settings,
+  paths: { state: string },
+): ExtraArgs {
   const extraArgs = clusterExtraArgs(cluster);
   return {
     ...extraArgs,
@@ -27,4 +29,16 @@ export function extraArgsOf({ cluster, kubeletExtraArgs = [], hostBackup }: Sett
     ],
     kubelet: kubeletExtraArgs,
   };
+}
+
+/** Returns a copy of a configuration without undefined fields and empty sections. */
+export function removeEmptyFields<T>(value: T): T {
+  if (Array.isArray(value)) return value.map(removeEmptyFields) as T;
+  if (typeof value !== 'object' || value === null) return value;
+  const entries = Object.entries(value).map(([key, item]) => [key, removeEmptyFields(item) as unknown] as const);
+  return Object.fromEntries(entries.filter(([, item]) => !isEmpty(item))) as T;
+}
+
+function isEmpty(value: unknown): boolean {
+  return value === undefined || (typeof value === 'object' && value !== null && Object.keys(value).length === 0);
 }

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { ProgramError, runProgram } from '@wherry/basics';
+import type { Component } from '../config/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import type { Component } from './components.ts';
 import { daemonEnvironment, daemonCommandLine, findRunningDaemon } from '../host/processes/processes.ts';
 
 /** Time limit for compiling the code of one daemon, which takes much less time even on a busy host. */

@@ -1,9 +1,11 @@
 import { join } from 'node:path';
-import { hasKubeletLink } from '../host/kubelet-link.ts';
+import { deployFilePath } from '@wherry/bundle/program-path';
+import type { ControlPlane } from '../config/control-plane.ts';
+import type { Component } from '../config/host.ts';
+import { hasKubeletLink } from '../host/files/kubelet-link.ts';
+import { apiserverDataFolder } from '../host/host.ts';
 import { listAddresses } from '../host/network/node-addresses.ts';
 import { cgroupRootOf, clusterPaths, type ClusterPaths } from '../host/paths.ts';
-import { type ControlPlane, apiserverDataFolder } from '../host/control-plane.ts';
-import { deployFilePath } from '../host/program-path.ts';
 
 /** Values for the flags of daemons. */
 interface ClusterSettings {
@@ -17,16 +19,6 @@ interface ClusterSettings {
   runtimeEndpoint: string;
   /** Resolver configuration for pods, if /etc/resolv.conf is not suitable. */
   resolvConf?: string | undefined;
-}
-
-/** Daemon of a cluster on this host, with its command line and its health endpoint. */
-export interface Component {
-  /** Name of the daemon's process, log file and data directory. */
-  name: string;
-  /** Folder of the program in apps/, if it differs from the name. */
-  app?: string;
-  args: string[];
-  health: { url: string; path: string };
 }
 
 /** Maximum number of threads in a pod, so that one pod cannot reach the limit of the node. */

@@ -1,17 +1,18 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { deployFilePath } from '@wherry/bundle/program-path';
 import { expect, test } from 'vitest';
 import { initInstructions } from '../certs/bootstrap/join-instructions.ts';
-import { renderUnit } from './managers/systemd-unit.ts';
 import { apiserverNames } from '../certs/certificates.ts';
-import { type Host, requiredPorts, readHost, knownStoreEndpoints, writeHost } from '../host/host.ts';
+import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
+import { type Host, requiredPorts, knownStoreEndpoints } from '../config/host.ts';
+import { readHost, writeHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { singleHost } from '../host/single-host.ts';
-import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { apiserverUrlsForHost, joinEndpoint } from '../life-cycle/steps/start-control-plane.ts';
 import { hostDaemons } from './host-daemons.ts';
-import { deployFilePath } from '../host/program-path.ts';
+import { renderUnit } from './managers/systemd-unit.ts';
 
 const paths = clusterPaths('/nowhere');
 const cluster = defaultClusterConfiguration();

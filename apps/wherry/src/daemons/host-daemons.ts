@@ -1,15 +1,15 @@
 import { join } from 'node:path';
-import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../host/host.ts';
-import type { ClusterPaths } from '../host/paths.ts';
 import { dnsServiceIp } from '../config/cluster-configuration.ts';
 import { canonicalRanges, familiesOf } from '../config/cluster-ranges.ts';
 import { type DaemonName, withExtraArgs } from '../config/extra-args.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost, type Component } from '../config/host.ts';
 import { proxyModeOf } from '../config/proxy-mode.ts';
 import { extraArgsOf } from '../config/settings.ts';
+import { resolvConfForPods } from '../host/network/resolv-conf.ts';
+import type { ClusterPaths } from '../host/paths.ts';
 import {
   apiserverComponent,
   clientCaFlag,
-  type Component,
   controllerManagerComponent,
   kubeconfigPath,
   kubeletComponent,
@@ -18,7 +18,6 @@ import {
   type StoreMember,
   servingFlags,
 } from './components.ts';
-import { resolvConfForPods } from '../host/network/resolv-conf.ts';
 
 /** Maximum number of instances of the controller-manager and of the scheduler. Only the leader among them is active. */
 const maxReplicas = 2;

@@ -1,9 +1,9 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Component } from './components.ts';
-import { daemonCommandLine } from '../host/processes/processes.ts';
+import type { Component } from '../config/host.ts';
+import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/files/record-file.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/record-file.ts';
+import { daemonCommandLine } from '../host/processes/processes.ts';
 
 /** Desired state of a daemon, stored in `<state>/services/<name>.json`. */
 export interface ServiceFile {

@@ -1,29 +1,14 @@
 import { join } from 'node:path';
 import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError, string } from '@wherry/command-line';
-import { countControlPlanes } from './control-plane.ts';
-import { readHost } from './host.ts';
+import { readRecord, recordFile, writeRecord } from './files/record-file.ts';
+import { countControlPlanes, readHost } from './host.ts';
 import { type ClusterPaths, commandFor, defaultContainerdEndpoint, defaultDockerEndpoint } from './paths.ts';
-import { readRecord, recordFile, writeRecord } from './record-file.ts';
-
-export const runtimeFlags = {
-  'container-runtime': string(
-    'Container runtime: docker, containerd, or the socket of Docker or of a CRI runtime (default: Docker if it answers, otherwise containerd)',
-  ),
-  'container-runtime-endpoint': string('Alias of --container-runtime'),
-  'cri-socket': string('Alias of --container-runtime', '', { hidden: true }),
-};
 
 const named = new Map([
   ['docker', defaultDockerEndpoint],
   ['containerd', defaultContainerdEndpoint],
 ]);
-
-/** Returns the socket that one of `runtimeFlags` names. */
-export function givenRuntime(flags: Readonly<Record<keyof typeof runtimeFlags, string>>): string | undefined {
-  const given = flags['container-runtime'] || flags['container-runtime-endpoint'] || flags['cri-socket'];
-  return given === '' ? undefined : toSocketUrl(given);
-}
 
 /** Converts the name of a runtime or a path to the URL of a socket. Upstream's tools accept paths too. */
 export function toSocketUrl(text: string): string {

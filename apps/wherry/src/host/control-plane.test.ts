@@ -2,12 +2,13 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { clusterPaths } from './paths.ts';
-import { singleHost } from './single-host.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
-import { controlPlaneAt, apiserverDataFolder, countControlPlanes, desiredControlPlanes } from './control-plane.ts';
+import { controlPlaneAt, desiredControlPlanes } from '../config/control-plane.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
+import { apiserverDataFolder, countControlPlanes } from './host.ts';
+import { clusterPaths } from './paths.ts';
 import { daemonCommandLine } from './processes/processes.ts';
+import { singleHost } from './single-host.ts';
 
 const paths = clusterPaths('/nowhere');
 const of = (count: number) =>

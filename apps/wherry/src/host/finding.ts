@@ -1,4 +1,16 @@
-import type { Finding } from '../checks/facts/host-facts.ts';
+/** Result of one check of a host. */
+export interface Finding {
+  /** Short name of the check for tables, such as `root`, `Docker` or `port 6443`. */
+  check: string;
+  ok: boolean;
+  /** Detected value, which is also shown if the check succeeds. */
+  found?: string | undefined;
+  problem?: string | undefined;
+  /** Suggested fix, as a command if possible. */
+  remedy?: string | undefined;
+  /** Whether a cluster cannot work on this host until the problem is fixed. */
+  fatal: boolean;
+}
 
 export const onlyRootMessage = 'not checked: only root can see this';
 

@@ -2,14 +2,14 @@ import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CliError } from '@wherry/command-line';
-import { countControlPlanes } from './control-plane.ts';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
-import { readUpRuntime, upRuntimePath } from './choose-runtime.ts';
+import type { Host } from '../config/host.ts';
 import { type Settings, settingsOf } from '../config/settings.ts';
-import { type Host, readHost } from './host.ts';
+import { readUpRuntime, upRuntimePath } from './choose-runtime.ts';
+import { extractionAdvice, readRecord, recordFile, writeRecord } from './files/record-file.ts';
+import { countControlPlanes, readHost } from './host.ts';
 import { chooseAddresses } from './network/node-addresses.ts';
 import { type ClusterPaths, commandFor, defaultDockerEndpoint } from './paths.ts';
-import { extractionAdvice, readRecord, recordFile, writeRecord } from './record-file.ts';
 
 /**
  * Describes this host as the only one of a cluster of `wherry up`.

@@ -2,13 +2,13 @@ import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { gatherRuntime } from './gather-engine.ts';
+import { readJsonOrWarn } from '../host/files/record-file.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { readFileIfExists } from '../host/processes/proc.ts';
 import type { Progress } from '../host/progress.ts';
-import { readJsonOrWarn } from '../host/record-file.ts';
 import { changeDockerConfiguration } from './docker-configuration.ts';
 import { dockerClient } from './docker-engine.ts';
+import { gatherRuntime } from './engine-facts.ts';
 import { readRegistriesFile, type Registries } from './registries-file.ts';
 
 /** The settings of the runtime that Wherry has made. It changes and removes no others. */

@@ -2,6 +2,9 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { retry, runProgram } from '@wherry/basics';
 import { usualPluginFolders } from '@wherry/cni';
+import { protocolAt } from '../host/choose-runtime.ts';
+import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
+import { effectiveCapabilities } from '../host/processes/proc.ts';
 import {
   findRunningProcess,
   readLogTail,
@@ -9,10 +12,7 @@ import {
   startProcess,
   stopProcess,
 } from '../host/processes/processes.ts';
-import { gatherRuntime } from './gather-engine.ts';
-import { type ClusterPaths, defaultContainerdEndpoint } from '../host/paths.ts';
-import { effectiveCapabilities } from '../host/proc.ts';
-import { protocolAt } from '../host/choose-runtime.ts';
+import { gatherRuntime } from './engine-facts.ts';
 
 const readyTimeoutMs = 60_000;
 const sysResource = 1n << 24n;

@@ -15,7 +15,7 @@ import {
   writeImageArchive,
 } from '@wherry/cri';
 import type { ClusterPaths } from '../host/paths.ts';
-import { readFileIfExists } from '../host/proc.ts';
+import { readFileIfExists } from '../host/processes/proc.ts';
 import {
   clusterLabels,
   contentLabel,

@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { poll, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { defaultDockerEndpoint } from '../host/paths.ts';
-import { commandLineOf, readFileIfExists, signalProcess } from '../host/proc.ts';
+import { commandLineOf, readFileIfExists, signalProcess } from '../host/processes/proc.ts';
 
 export const dockerConfigurationPath = '/etc/docker/daemon.json';
 const pidPath = '/var/run/docker.pid';

@@ -1,6 +1,8 @@
-import Docker from 'dockerode';
 import { existsSync } from 'node:fs';
 import { poll, runProgram } from '@wherry/basics';
+import Docker from 'dockerode';
+import { findPackageManager, installHint } from '../host/packages.ts';
+import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
 import {
   stopProcess,
   removePidFile,
@@ -8,9 +10,7 @@ import {
   findRunningProcess,
   startProcess,
 } from '../host/processes/processes.ts';
-import { gatherDockerEngine } from './gather-engine.ts';
-import { findPackageManager, installHint } from '../host/packages.ts';
-import { type ClusterPaths, defaultDockerEndpoint } from '../host/paths.ts';
+import { gatherDockerEngine } from './engine-facts.ts';
 
 const readyTimeoutMs = 60_000;
 

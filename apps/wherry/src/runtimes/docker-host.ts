@@ -1,8 +1,8 @@
-import type Docker from 'dockerode';
 import { randomBytes } from 'node:crypto';
 import { retry } from '@wherry/basics';
+import type Docker from 'dockerode';
 import type { ClusterPaths } from '../host/paths.ts';
-import { startTimeOf } from '../host/proc.ts';
+import { startTimeOf } from '../host/processes/proc.ts';
 import {
   clusterLabels,
   contentLabel,

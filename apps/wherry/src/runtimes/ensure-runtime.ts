@@ -1,4 +1,6 @@
 import { runProgram } from '@wherry/basics';
+import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
+import { answeringRuntime, protocolAt } from '../host/choose-runtime.ts';
 import {
   findPackageManager,
   type HostProgram,
@@ -8,9 +10,7 @@ import {
   packagesOf,
 } from '../host/packages.ts';
 import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
-import type { ClusterConfiguration } from '../config/cluster-configuration.ts';
-import { installError } from './requirements.ts';
-import { answeringRuntime, protocolAt } from '../host/choose-runtime.ts';
+import { installError } from '../host/requirements.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
 

@@ -1,14 +1,7 @@
-import { bool } from '@wherry/command-line';
-import { gatherDockerEngine } from './gather-engine.ts';
-import { changeDockerConfiguration, dockerConfigurationPath as configurationPath } from './docker-configuration.ts';
+import { changeDockerConfiguration, dockerConfigurationPath } from './docker-configuration.ts';
+import { gatherDockerEngine } from './engine-facts.ts';
 
-export const liveRestoreFlag = {
-  'docker-live-restore': bool(
-    `Set live-restore in ${configurationPath}, so that pods keep running while Docker restarts or is upgraded`,
-  ),
-};
-
-export const liveRestoreRemedy = `add "live-restore": true to ${configurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore`;
+export const liveRestoreRemedy = `add "live-restore": true to ${dockerConfigurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore`;
 
 /**
  * Turns on the live-restore of the host's Docker engine, without a restart.
@@ -22,5 +15,5 @@ export async function enableLiveRestore(endpoint: string): Promise<string> {
   if (await isOn()) return 'already on';
   const change = (settings: object) => ({ ...settings, 'live-restore': true });
   await changeDockerConfiguration(endpoint, { name: 'live-restore', change, isInForce: isOn });
-  return `set in ${configurationPath}`;
+  return `set in ${dockerConfigurationPath}`;
 }

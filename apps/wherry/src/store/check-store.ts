@@ -1,7 +1,6 @@
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import { EtcdClient } from './etcd-client.ts';
-import type { EtcdMember } from './members.ts';
-import { formatMemberId } from './output.ts';
+import { formatMemberId, type EtcdMember } from './members.ts';
 
 const timeoutMs = 4_000;
 

@@ -4,23 +4,14 @@ import { join } from 'node:path';
 import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, connectivityState, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { checkServerIdentity, hostOfUrl, requirePemFiles, trustAnchors } from '@wherry/basics';
+import { CliError, string } from '@wherry/command-line';
 import type { GrpcMethod } from '@wherry/store/etcd-proto';
-import { CliError, duration, list, string } from '@wherry/command-line';
-import { etcdClientUrls } from '../host/control-plane.ts';
-import { readHost, knownStoreEndpoints } from '../host/host.ts';
+import { etcdClientUrls } from '../config/control-plane.ts';
+import { knownStoreEndpoints } from '../config/host.ts';
+import { readHost } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 
-const commandTimeoutMs = 10_000;
-
-/** Connection flags with etcdctl's names. By default, the certificates of this host's cluster are used. */
-export const etcdConnectionFlags = {
-  endpoints: list('URLs of the etcd v3 API (default: all members of this cluster)'),
-  cacert: string('CA bundle for verifying the serving certificates of the etcd v3 API (PEM)'),
-  cert: string('Client certificate for the etcd v3 API (PEM)'),
-  key: string('Private key of --cert (PEM)'),
-  home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
-  'command-timeout': duration('Timeout of each request', commandTimeoutMs),
-};
+export const commandTimeoutMs = 10_000;
 
 export interface EtcdConnectionFlagValues {
   readonly endpoints: readonly string[];

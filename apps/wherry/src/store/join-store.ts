@@ -1,11 +1,11 @@
 import { retry } from '@wherry/basics';
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane } from '../host/control-plane.ts';
-import { EtcdClient } from './etcd-client.ts';
-import { listEtcdMembers, type EtcdMember, isMemberStarted } from './members.ts';
-import { formatMemberId } from './output.ts';
+import type { ControlPlane } from '../config/control-plane.ts';
+import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { EtcdClient } from './etcd-client.ts';
+import { formatMemberId, listEtcdMembers, type EtcdMember, isMemberStarted } from './members.ts';
 
 const timeoutMs = 60_000;
 const retryMs = 200;

@@ -2,11 +2,12 @@ import { retry } from '@wherry/basics';
 import { readStoredMembers } from '@wherry/store/backup';
 import { clusterService } from '@wherry/store/etcd-proto';
 import { isStoreMissing } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane, controlPlaneAt, listControlPlanes } from '../host/control-plane.ts';
-import { EtcdClient } from './etcd-client.ts';
-import { type EtcdMember, isMemberStarted } from './members.ts';
+import { type ControlPlane, controlPlaneAt, listControlPlanes } from '../config/control-plane.ts';
+import { apiserverDataFolder } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
+import { EtcdClient } from './etcd-client.ts';
+import { type EtcdMember, isMemberStarted } from './members.ts';
 import { requireStore } from './missing-store.ts';
 
 /** An apiserver that is starting has locked its data directory, but does not answer yet. */

@@ -1,8 +1,8 @@
 import { shellWord } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { isStoreMissing } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane, hasHadStore } from '../host/control-plane.ts';
-import { readHost } from '../host/host.ts';
+import type { ControlPlane } from '../config/control-plane.ts';
+import { apiserverDataFolder, hasHadStore, readHost } from '../host/host.ts';
 import { type ClusterPaths, commandFor } from '../host/paths.ts';
 
 type Plane = Pick<ControlPlane, 'name'>;

@@ -2,10 +2,11 @@ import { cpSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { flushFolderSync } from '@wherry/basics';
 import { containsStore } from '@wherry/store/first-start';
-import { apiserverDataFolder, type ControlPlane } from '../host/control-plane.ts';
+import type { ControlPlane } from '../config/control-plane.ts';
+import { mountPoints, realPathOf } from '../host/files/mounts.ts';
+import { listEntries, removeFolder } from '../host/files/remove-folder.ts';
+import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { mountPoints, realPathOf } from '../host/mounts.ts';
-import { listEntries, removeFolder } from '../host/remove-folder.ts';
 
 /** Returns a new path for data that a command keeps instead of deleting it. No command removes such a path. */
 export function keptPath(paths: ClusterPaths, command: string): string {

@@ -1,9 +1,9 @@
 import { CliError } from '@wherry/command-line';
 import { maintenanceService } from '@wherry/store/etcd-proto';
-import { apiserverDataFolder } from '../host/control-plane.ts';
+import { apiserverDataFolder } from '../host/host.ts';
+import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { verifiedSnapshot } from './backup-file.ts';
 import { EtcdClient, type EtcdClientOptions, NoMemberError } from './etcd-client.ts';
-import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { requireStore } from './missing-store.ts';
 
 /** Yields a snapshot from a member that answers. If none does, and no endpoint was chosen, it reads this host's disk. */

@@ -1,6 +1,6 @@
 import { Readable, Writable } from 'node:stream';
 import { runProgram } from '@wherry/command-line/program';
-import { wherryCommands } from '../commands/command-list.ts';
+import { wherryCommands } from '../command-list.ts';
 
 export interface CommandResult {
   code: number;

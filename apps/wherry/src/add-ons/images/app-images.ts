@@ -3,13 +3,17 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildInfo } from '@wherry/build-info';
-import { withBundleCache } from '../../bundle/bundle-cache.ts';
-import type { BundledProgram } from '../../bundle/bundle.ts';
-import { licenseNoticesFile } from '../../bundle/license-notices.ts';
-import { podPrograms } from '../../host/pod-programs.ts';
-import { daemonEnvironment } from '../../host/processes/processes.ts';
-import { installationFolder, isBundle, programPath } from '../../host/program-path.ts';
+import type { BundledProgram } from '@wherry/bundle';
+import { withBundleCache } from '@wherry/bundle/cache';
+import {
+  licenseNoticesFile,
+  podPrograms,
+  installationFolder,
+  isBundle,
+  programPath,
+} from '@wherry/bundle/program-path';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { daemonEnvironment } from '../../host/processes/processes.ts';
 import { allOf, runInBackground } from '../../host/progress.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
@@ -123,7 +127,7 @@ async function buildAppImage({ app, paths, aliases, base, programs }: AppImage):
 async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
   if (!isBundle) {
     // The module is imported on demand, because it loads esbuild.
-    const build = async () => (await import('../../bundle/bundle.ts')).bundlePodPrograms();
+    const build = async () => (await import('@wherry/bundle')).bundlePodPrograms();
     return withBundleCache(installationFolder(), await buildInfo(), build);
   }
   const notices = readFileSync(join(dirname(programPath('wherry')), licenseNoticesFile), 'utf8');

@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { joinHostPort, retry } from '@wherry/basics';
-import { ensureNodeImage } from './node-image.ts';
-import { deployFilePath } from '../../host/program-path.ts';
+import { deployFilePath } from '@wherry/bundle/program-path';
 import type { ClusterPaths } from '../../host/paths.ts';
-import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { runWherry } from '../../host/processes/run-wherry.ts';
+import type { HostRuntime } from '../../runtimes/host-runtime.ts';
+import { ensureNodeImage } from './node-image.ts';
 
 export const demoImage = 'wherry/demo:1';
 const server = deployFilePath('demo/server.mjs');

@@ -1,9 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
-import { podPrograms } from '../../host/pod-programs.ts';
+import { podPrograms } from '@wherry/bundle/program-path';
+import { readJsonFile } from '../../host/files/record-file.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { readJsonFile } from '../../host/record-file.ts';
 
 /** Tag of images in the manifests of deploy/addons. */
 export const sharedTag = '1';

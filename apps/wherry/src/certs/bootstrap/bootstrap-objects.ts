@@ -1,4 +1,3 @@
-import type { KubeObject } from '@wherry/apimachinery';
 import {
   clusterRoleBindings,
   clusterRoles,
@@ -11,11 +10,12 @@ import {
   type RoleBinding,
   type Subject,
 } from '@wherry/api';
+import type { KubeObject } from '@wherry/apimachinery';
 import type { RestClient } from '@wherry/client';
-import { stringify } from 'yaml';
 import { isStatusReason } from '@wherry/command-line';
-import { clusterInfoKubeconfig, clusterInfoName, clusterInfoNamespace } from './cluster-info.ts';
+import { stringify } from 'yaml';
 import { certificatesSecretName } from './certificates-secret.ts';
+import { clusterInfoKubeconfig, clusterInfoName, clusterInfoNamespace } from './cluster-info.ts';
 import { defaultBootstrapTokenGroup } from './token.ts';
 
 export interface BootstrapObjectsOptions {

@@ -8,13 +8,13 @@ import { createCa, ensureClusterPki, ensureEtcdPki } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
 import { evaluateClocks } from '../../checks/host/evaluate-host.ts';
-import type { ClockDifference } from '../../checks/facts/host-facts.ts';
+import type { ClockDifference } from '../../host/clock.ts';
 import { ensureBootstrapObjects } from './bootstrap-objects.ts';
 import { caCertHash } from './ca-cert-hash.ts';
 import { downloadCertificates, generateCertificateKey, uploadCertificates } from './certificates-secret.ts';
-import { createBootstrapToken, defaultBootstrapTokenGroup } from './token.ts';
 import { discoverClusterInfo } from './discover.ts';
 import { requestClientCertificate } from './request-client-certificate.ts';
+import { createBootstrapToken, defaultBootstrapTokenGroup } from './token.ts';
 
 let cluster: Cluster;
 let ca: string;

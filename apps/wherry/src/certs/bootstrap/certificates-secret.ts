@@ -2,8 +2,8 @@ import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type Secret, secrets } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { readFileIfPresent, writePublicFile, writeSecretFile } from '@wherry/pki';
 import { isStatusReason } from '@wherry/command-line';
+import { readFileIfPresent, writePublicFile, writeSecretFile } from '@wherry/pki';
 import {
   createBootstrapToken,
   parseBootstrapToken,

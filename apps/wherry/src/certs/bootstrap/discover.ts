@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { configMaps } from '@wherry/api';
 import { type ClientConfig, ConnectionError, RestClient } from '@wherry/client';
-import { type ClockDifference, compareClock } from '../../checks/facts/host-facts.ts';
+import { type ClockDifference, compareClock } from '../../host/clock.ts';
 import { areCaCertsPinned, caCertHashes, parseCaCertHash } from './ca-cert-hash.ts';
 import {
   clusterInfoName,

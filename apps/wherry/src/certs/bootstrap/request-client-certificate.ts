@@ -1,7 +1,7 @@
 import { retry } from '@wherry/basics';
 import { isTemporaryFailure, requestCertificate, type RestClient, type CertificateWaitOptions } from '@wherry/client';
-import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import type { KeyPair } from '@wherry/pki';
+import { createCertificateRequest } from '@wherry/pki/certificate-request';
 
 export interface ClientIdentity {
   readonly commonName: string;

@@ -1,8 +1,8 @@
 import { createHmac } from 'node:crypto';
+import { shortDuration } from '@wherry/command-line';
 import { createCa } from '@wherry/pki';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { shortDuration } from '@wherry/command-line';
 import { areCaCertsPinned, caCertHash, caCertHashes, parseCaCertHash } from './ca-cert-hash.ts';
 import { clusterInfoKubeconfig, isSignedWithToken, parseClusterInfo } from './cluster-info.ts';
 import {

@@ -1,6 +1,5 @@
 import type { Pod, Subject } from '@wherry/api';
 import { shellWord } from '@wherry/basics';
-import { ruleAllows, type RbacGrant, rbacGrantsOf, isEverybody, isSystemSubject } from './rbac-grants.ts';
 import { auditPolicyProblems } from './audit-policy.ts';
 import {
   type ControlCheck,
@@ -12,8 +11,9 @@ import {
   pass,
   type ControlVerdict,
 } from './control.ts';
-import { flagIsSet } from './flag-check.ts';
 import type { ClusterObjects } from './facts.ts';
+import { flagIsSet } from './flag-check.ts';
+import { ruleAllows, type RbacGrant, rbacGrantsOf, isEverybody, isSystemSubject } from './rbac-grants.ts';
 
 const bootstrapGroup = 'system:bootstrappers';
 /** Roles that new hosts need to join. */

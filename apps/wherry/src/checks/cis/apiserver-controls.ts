@@ -1,4 +1,3 @@
-import { unneededAnonymousBindings } from './rbac-grants.ts';
 import {
   alwaysPass,
   type ControlCheck,
@@ -9,8 +8,9 @@ import {
   notApplicable,
   pass,
 } from './control.ts';
-import { allChecks, flagCheck, flagIsSet, splitFlagList, daemonNotRunning } from './flag-check.ts';
 import type { DaemonFacts } from './facts.ts';
+import { allChecks, flagCheck, flagIsSet, splitFlagList, daemonNotRunning } from './flag-check.ts';
+import { unneededAnonymousBindings } from './rbac-grants.ts';
 
 const embeddedStore = 'the store is part of the apiserver, without a connection between them';
 const minLogDays = 30;

@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import type { ClusterRole, ClusterRoleBinding, Pod, PodSpec, PolicyRule } from '@wherry/api';
+import { deployFilePath } from '@wherry/bundle/program-path';
 import { describe, expect, test } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import type { Component } from '../../daemons/components.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
-import { daemonCommandLine } from '../../host/processes/processes.ts';
-import { deployFilePath } from '../../host/program-path.ts';
-import { clusterPaths } from '../../host/paths.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { DaemonName } from '../../config/extra-args.ts';
+import type { Component } from '../../config/host.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { daemonCommandLine } from '../../host/processes/processes.ts';
 import {
   cisControls,
   type ControlResult,

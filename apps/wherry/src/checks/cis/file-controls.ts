@@ -1,5 +1,5 @@
 import { shellWord } from '@wherry/basics';
-import { daemonNotRunning } from './flag-check.ts';
+import type { DaemonName } from '../../config/extra-args.ts';
 import {
   type ControlCheck,
   type CisControl,
@@ -9,8 +9,8 @@ import {
   notApplicable,
   pass,
 } from './control.ts';
-import type { DaemonName } from '../../config/extra-args.ts';
 import type { CisFacts, FileFacts, FileGroups } from './facts.ts';
+import { daemonNotRunning } from './flag-check.ts';
 
 type Select = (files: FileGroups) => readonly FileFacts[];
 

@@ -13,9 +13,9 @@ import {
 import { readTextFileSync } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { parse } from 'yaml';
+import type { DaemonName } from '../../config/extra-args.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons, type RunningDaemon } from '../../host/processes/running-daemons.ts';
-import type { DaemonName } from '../../config/extra-args.ts';
 import type { AuditPolicy, CisFacts, ClusterObjects, DaemonFacts, EncryptionConfiguration } from './facts.ts';
 import { gatherCisFiles } from './gather-files.ts';
 

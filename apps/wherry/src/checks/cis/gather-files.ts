@@ -1,12 +1,12 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { serviceFilePath } from '../../daemons/service-files.ts';
-import { unitName } from '../../daemons/managers/systemd-manager.ts';
+import { daemonNames, type DaemonName } from '../../config/extra-args.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
+import { unitName } from '../../daemons/managers/systemd-manager.ts';
+import { serviceFilePath } from '../../daemons/service-files.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { upSettingsPath } from '../../host/single-host.ts';
-import { daemonNames, type DaemonName } from '../../config/extra-args.ts';
 import type { DaemonFacts, FileFacts, FileGroups } from './facts.ts';
 
 const unitFolder = '/etc/systemd/system';

@@ -2,7 +2,7 @@ import type { ConfigMap, Endpoints } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, RestClient } from '@wherry/client';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';
-import { type ClockDifference, compareClock } from '../facts/host-facts.ts';
+import { type ClockDifference, compareClock } from '../../host/clock.ts';
 
 const timeoutMs = 4_000;
 

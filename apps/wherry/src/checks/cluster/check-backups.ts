@@ -2,11 +2,11 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDuration, shellWord } from '@wherry/basics';
 import { backupErrorFileName } from '@wherry/store/backup-files';
-import { type BackupSchedule, findScheduledBackups, scheduleOf } from '../../store/backups/schedule.ts';
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { readFileIfExists } from '../../host/proc.ts';
+import { readFileIfExists } from '../../host/processes/proc.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
+import { type BackupSchedule, findScheduledBackups, scheduleOf } from '../../store/backups/schedule.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;

@@ -1,8 +1,8 @@
 import type { Node } from '@wherry/api';
-import type { Host } from '../../host/host.ts';
-import { isNodeReady } from '../../life-cycle/steps/start-node.ts';
+import type { Host } from '../../config/host.ts';
+import type { Finding } from '../../host/finding.ts';
+import { isNodeReady } from '../node-state.ts';
 import { internalIpOf } from './check-network.ts';
-import type { Finding } from '../facts/host-facts.ts';
 
 const check = 'identity';
 

@@ -1,8 +1,8 @@
 import type { Node, NodeCondition, NodeStatus } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { checkIdentity } from './check-identity.ts';
 import { checkRanges } from '../host/check-ranges.ts';
+import { checkIdentity } from './check-identity.ts';
 
 const ownRoutes = [
   { dst: 'default', dev: 'eth0' },

@@ -3,19 +3,18 @@ import { shellWord } from '@wherry/basics';
 import { RestClient } from '@wherry/client';
 import { checkCertificates } from '../../certs/check-certificates.ts';
 import { findCertificates } from '../../certs/find-certificates.ts';
-import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import type { Host } from '../../config/host.ts';
+import { finding, type Finding } from '../../host/finding.ts';
 import { apiRemedy } from '../../host/kubeconfigs/api-problem.ts';
-import { checkFiles } from '../files/repair-files.ts';
-import type { Host } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { familiesOf } from '../../config/cluster-ranges.ts';
+import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { checkFiles } from '../files/repair-files.ts';
+import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
 import { findLostImages } from '../lost-parts.ts';
 import { checkIdentity } from './check-identity.ts';
 import { checkClusterDns, checkOtherNodes, checkOtherPods } from './check-network.ts';
-import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
-import { finding } from '../../host/finding.ts';
-import type { Finding } from '../facts/host-facts.ts';
 
 const timeoutMs = 4_000;
 

@@ -5,16 +5,15 @@ import type { Endpoints, EndpointSlice, NetworkPolicy, Node } from '@wherry/api'
 import { addressAt, cidrContains, familyOf, formatIp, joinHostPort, parseCidr, parseIp } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
-import { kubeconfigPath } from '../../daemons/components.ts';
-import { hasAddress } from '../../host/network/host-address.ts';
-import { type Host, kubeletPort } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
 import { dnsServiceIp } from '../../config/cluster-configuration.ts';
 import { type Family, familiesOf } from '../../config/cluster-ranges.ts';
-import { isNodeReady } from '../../life-cycle/steps/start-node.ts';
+import { type Host, kubeletPort } from '../../config/host.ts';
+import { kubeconfigPath } from '../../daemons/components.ts';
 import { versionAnnotation } from '../../daemons/managers/versions.ts';
-import { asWarning } from '../../host/finding.ts';
-import type { Finding } from '../facts/host-facts.ts';
+import { asWarning, type Finding } from '../../host/finding.ts';
+import { hasAddress } from '../../host/network/host-address.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { isNodeReady } from '../node-state.ts';
 
 const timeoutMs = 4_000;
 /** All nodes are tried at the same time, so their number needs a limit. */

@@ -1,20 +1,20 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
-import { type AddressInfo } from 'node:net';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { freePort } from '../../../../../test/harness/free-port.ts';
+import { formatClusterStatus } from '../../commands/inspect/status-text.ts';
 import type { ServiceManager, DaemonState } from '../../daemons/managers/daemon-manager.ts';
-import { evaluateClocks } from '../host/evaluate-host.ts';
-import { gatherClocks } from './gather-clocks.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { evaluateClocks } from '../host/evaluate-host.ts';
 import { nodeHealth } from './check-leaders-and-nodes.ts';
 import { type ClusterStatus, clusterStatus, statusProblems } from './cluster-status.ts';
-import { formatClusterStatus } from '../../commands/inspect/status-text.ts';
-import { freePort } from '../../../../../test/harness/free-port.ts';
+import { gatherClocks } from './gather-clocks.ts';
 
 const now = new Date('2026-11-21T12:00:00Z');
 

@@ -1,24 +1,25 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { RestClient } from '@wherry/client';
+import { etcdClientUrls } from '../../config/control-plane.ts';
+import { isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
-import { etcdClientUrls } from '../../host/control-plane.ts';
-import { checkLateLink } from '../host/check-link.ts';
-import { checkMembership } from './check-membership.ts';
-import { checkFirewall } from '../host/check-firewall.ts';
-import type { Finding } from '../facts/host-facts.ts';
-import { hasAddress } from '../../host/network/host-address.ts';
-import { isSingleHost, readHost, knownStoreEndpoints } from '../../host/host.ts';
+import type { Finding } from '../../host/finding.ts';
+import { readHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
+import { checkStore, type MemberHealth } from '../../store/check-store.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
+import { checkFirewall } from '../host/check-firewall.ts';
+import { checkLateLink } from '../host/check-link.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
-import { checkStore, type MemberHealth } from '../../store/check-store.ts';
+import { checkMembership } from './check-membership.ts';
 import { explainOutage } from './explain-outage.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */

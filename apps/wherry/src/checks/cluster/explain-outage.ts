@@ -1,8 +1,7 @@
-import { hasHadStore } from '../../host/control-plane.ts';
-import { readHost } from '../../host/host.ts';
+import { hasHadStore, readHost } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { lostMajorityProblem } from '../../store/majority.ts';
 import type { MemberHealth } from '../../store/check-store.ts';
+import { lostMajorityProblem } from '../../store/majority.ts';
 
 /**
  * Returns the reason why no apiserver is ready, with the ways out.

@@ -1,7 +1,7 @@
 import type { Lease } from '@wherry/api';
 import { type ClientConfig, RestClient } from '@wherry/client';
+import type { ClockDifference, UnknownClock } from '../../host/clock.ts';
 import { checkApiservers } from './check-apiservers.ts';
-import type { ClockDifference, UnknownClock } from '../facts/host-facts.ts';
 
 const timeoutMs = 4_000;
 

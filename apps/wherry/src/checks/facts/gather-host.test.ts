@@ -4,7 +4,7 @@ import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { clusterPaths } from '../../host/paths.ts';
-import { gatherDockerEngine } from '../../runtimes/gather-engine.ts';
+import { gatherDockerEngine } from '../../runtimes/engine-facts.ts';
 import { gatherHost } from './gather-host.ts';
 import { findPortsInUse, parseListeningSockets } from './gather-ports.ts';
 

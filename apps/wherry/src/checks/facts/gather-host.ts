@@ -5,12 +5,11 @@ import { dirname } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { findPackageManager, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { effectiveCapabilities, readFileIfExists } from '../../host/proc.ts';
-import { requiredPrograms } from '../host/evaluate-host.ts';
-import { gatherRuntime } from '../../runtimes/gather-engine.ts';
+import { effectiveCapabilities, readFileIfExists } from '../../host/processes/proc.ts';
+import { gatherRuntime, type RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherKernelModules } from './gather-kernel.ts';
 import { findPortsInUse } from './gather-ports.ts';
-import type { DiskFacts, HostFacts, RuntimeFacts } from './host-facts.ts';
+import { requiredPrograms, type DiskFacts, type HostFacts } from './host-facts.ts';
 
 const sysctls = ['net/ipv4/ip_forward', 'net/bridge/bridge-nf-call-iptables'];
 const lookupTimeoutMs = 3_000;
@@ -41,7 +40,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     sysctls: Object.fromEntries(sysctls.flatMap(sysctl)),
     modules,
     engine,
-    programs: Object.fromEntries([...requiredPrograms, 'ctr'].map((name) => [name, isOnPath(name)])),
+    programs: Object.fromEntries([...requiredPrograms, { name: 'ctr' }].map(({ name }) => [name, isOnPath(name)])),
     packageManager: findPackageManager(),
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },

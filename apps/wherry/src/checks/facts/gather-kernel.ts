@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { ProgramError, runProgram } from '@wherry/basics';
 import { isOnPath } from '../../host/packages.ts';
-import { readFileIfExists } from '../../host/proc.ts';
+import { readFileIfExists } from '../../host/processes/proc.ts';
 import type { HostFacts, IptablesFacts } from './host-facts.ts';
 
 const options = {

@@ -1,7 +1,7 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { commandLineOf, stdoutPathOf, readFileIfExists } from '../../host/proc.ts';
+import { commandLineOf, stdoutPathOf, readFileIfExists } from '../../host/processes/proc.ts';
 import type { PortInUse } from './host-facts.ts';
 
 const listenState = '0A';

@@ -1,5 +1,5 @@
-import type { CriProperties } from '@wherry/cri';
-import type { PackageManager } from '../../host/packages.ts';
+import type { PackageManager, HostProgram } from '../../host/packages.ts';
+import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 
 /** Facts about a host that can be read without changing it. */
 export interface HostFacts {
@@ -32,37 +32,6 @@ export interface HostFacts {
   now: Date;
 }
 
-export type RuntimeFacts = DockerEngineFacts | CriFacts;
-
-export interface CriFacts {
-  answers: true;
-  version: string;
-  imageRoot: string;
-  cri: CriProperties;
-}
-
-export type DockerEngineFacts =
-  | {
-      answers: true;
-      version: string;
-      apiVersion: string;
-      cgroupDriver: string;
-      storageDriver: string;
-      /** The folder with the images, which can be that of containerd. */
-      imageRoot: string;
-      swapLimit: boolean;
-      /** Whether containers keep running while the engine restarts. */
-      liveRestore: boolean;
-      unusable?: UnusableEngine | undefined;
-    }
-  | { answers: false; endpoint: string; problem: string };
-
-/** The reason why an engine that answers cannot run pods. */
-export interface UnusableEngine {
-  problem: string;
-  remedy: string;
-}
-
 export interface IptablesFacts {
   version: string;
   /** Backend of the program `iptables`. */
@@ -86,45 +55,9 @@ export interface DiskFacts {
   hasImages: boolean;
 }
 
-/** Difference between the clock of another machine and the clock of this host, with its maximum error. */
-export interface ClockDifference {
-  source: string;
-  aheadMs: number;
-  uncertaintyMs: number;
-}
-
-export interface UnknownClock {
-  source: string;
-  problem: string;
-}
-
-/** Result of one check of a host. */
-export interface Finding {
-  /** Short name of the check for tables, such as `root`, `Docker` or `port 6443`. */
-  check: string;
-  ok: boolean;
-  /** Detected value, which is also shown if the check succeeds. */
-  found?: string | undefined;
-  problem?: string | undefined;
-  /** Suggested fix, as a command if possible. */
-  remedy?: string | undefined;
-  /** Whether a cluster cannot work on this host until the problem is fixed. */
-  fatal: boolean;
-}
-
-const secondMs = 1_000;
-
-/**
- * Compares a server's clock with the clock of this host, by the Date header of a response. The header has a resolution
- * of one second, and was written between the request and the response.
- */
-export function compareClock(
-  date: unknown,
-  requestedAt: number,
-  respondedAt: number,
-): Omit<ClockDifference, 'source'> | undefined {
-  const at = typeof date === 'string' ? Date.parse(date) : Number.NaN;
-  if (Number.isNaN(at)) return undefined;
-  const aheadMs = at + secondMs / 2 - (requestedAt + respondedAt) / 2;
-  return { aheadMs, uncertaintyMs: (secondMs + respondedAt - requestedAt) / 2 };
-}
+export const requiredPrograms: readonly { name: HostProgram; fatal: boolean; without: string }[] = [
+  { name: 'ip', fatal: true, without: 'the pod network cannot be set up' },
+  { name: 'nsenter', fatal: true, without: 'the pod network cannot be set up' },
+  { name: 'mount', fatal: true, without: 'volumes cannot be mounted' },
+  { name: 'conntrack', fatal: false, without: 'UDP clients may keep sending to pods that no longer exist' },
+];

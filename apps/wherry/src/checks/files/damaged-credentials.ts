@@ -5,16 +5,16 @@ import { certificateProblem, type FileProblem, keyPairProblems, pemContentProble
 import { describeLostKeys, findLostKeys } from '@wherry/pki/cluster-keys';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
 import { certificatePath } from '../../certs/find-certificates.ts';
+import { intactKubeconfigs, kubeconfigNames, readHostKubeconfig } from '../../certs/host-kubeconfigs.ts';
 import { certificateAuthorities, knownCertificates, kubeletClientCertificate } from '../../certs/known-certificates.ts';
+import { copyRemedy } from '../../certs/lost-keys.ts';
+import { type Host, isSingleHost } from '../../config/host.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
-import { type Host, isSingleHost } from '../../host/host.ts';
+import type { Damage } from '../../host/files/damage.ts';
+import { extractionAdvice, writeRecordText } from '../../host/files/record-file.ts';
 import type { IdentityName } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { extractionAdvice, writeRecordText } from '../../host/record-file.ts';
-import type { Damage } from '../../host/damage.ts';
 import { hasStateFolder } from './damaged-records.ts';
-import { intactKubeconfigs, kubeconfigNames, readHostKubeconfig } from '../../certs/host-kubeconfigs.ts';
-import { copyRemedy } from '../../certs/lost-keys.ts';
 
 /** The supervisor looks for damage regularly, and must not load the X.509 library for that. */
 const issuer = () => import('../../certs/issue-again.ts');

@@ -1,16 +1,23 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { serviceFileFor, serviceRecord, writeServiceFile, readServiceFiles } from '../../daemons/service-files.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
-import { type Host, hostRecordPath, isSingleHost } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { readJsonFile, readRecord, type RecordFile, recordFile, writeRecordText } from '../../host/record-file.ts';
-import { upSettingsPath } from '../../host/single-host.ts';
-import { upRuntimePath } from '../../host/choose-runtime.ts';
-import { type DaemonName, filesInFlags } from '../../config/extra-args.ts';
-import { extraArgsOf } from '../../config/settings.ts';
-import type { Damage } from '../../host/damage.ts';
 import { copyRemedy } from '../../certs/lost-keys.ts';
+import { type DaemonName, filesInFlags } from '../../config/extra-args.ts';
+import { type Host, isSingleHost } from '../../config/host.ts';
+import { extraArgsOf } from '../../config/settings.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { serviceFileFor, serviceRecord, writeServiceFile, readServiceFiles } from '../../daemons/service-files.ts';
+import { upRuntimePath } from '../../host/choose-runtime.ts';
+import type { Damage } from '../../host/files/damage.ts';
+import {
+  readJsonFile,
+  readRecord,
+  type RecordFile,
+  recordFile,
+  writeRecordText,
+} from '../../host/files/record-file.ts';
+import { hostRecordPath } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { upSettingsPath } from '../../host/single-host.ts';
 
 /** Whether the state folder is the one that was set up. Nothing is rebuilt in a mount point without its disk. */
 export function hasStateFolder({ state }: ClusterPaths): boolean {

@@ -1,12 +1,13 @@
 import { CliError } from '@wherry/command-line';
-import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { hasHadKeys } from '../../certs/lost-keys.ts';
+import { type Host, isSingleHost } from '../../config/host.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
-import type { Finding } from '../facts/host-facts.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { type Host, isSingleHost } from '../../host/host.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import type { Damage } from '../../host/files/damage.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import type { Finding } from '../../host/finding.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
-import type { Damage } from '../../host/damage.ts';
 import { findDamagedCredentials } from './damaged-credentials.ts';
 import {
   copyRecord,
@@ -15,7 +16,6 @@ import {
   findLostSettingsFiles,
   findOutdatedCopies,
 } from './damaged-records.ts';
-import { hasHadKeys } from '../../certs/lost-keys.ts';
 
 export function needsRepair(paths: ClusterPaths, host: Host): boolean {
   return findDamage(paths, host).length > 0 || findOutdatedCopies(paths, host).length > 0;

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
+import type { CriFacts, RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import type { HostFacts } from '../facts/host-facts.ts';
 import { checkCniPlugins, checkCri } from './check-cri.ts';
-import type { CriFacts, HostFacts, RuntimeFacts } from '../facts/host-facts.ts';
 
 const containerd = (folder: string): CriFacts =>
   ({

@@ -2,9 +2,11 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { usualPluginFolders } from '@wherry/cni';
 import type { CriProperties } from '@wherry/cri';
-import { findPackageManager, installHint } from '../../host/packages.ts';
 import type { PodNetworkBackend } from '../../config/cluster-configuration.ts';
-import type { Finding, HostFacts, RuntimeFacts } from '../facts/host-facts.ts';
+import type { Finding } from '../../host/finding.ts';
+import { findPackageManager, installHint } from '../../host/packages.ts';
+import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import type { HostFacts } from '../facts/host-facts.ts';
 
 const configuration = '/etc/containerd/config.toml';
 const addOnFolder = '/opt/cni/bin';

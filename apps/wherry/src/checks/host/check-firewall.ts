@@ -1,8 +1,9 @@
 import { networkInterfaces } from 'node:os';
 import { familyOf, formatCidr, mustParseCidr, networkOf, parseIp, runProgram } from '@wherry/basics';
-import type { Host } from '../../host/host.ts';
-import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import { parseRanges } from '../../config/cluster-ranges.ts';
+import type { Host } from '../../config/host.ts';
+import type { Finding } from '../../host/finding.ts';
+import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import {
   acceptsAll,
   describeUfw,
@@ -12,7 +13,6 @@ import {
   podPolicyOf,
   type Ranges,
 } from './firewall.ts';
-import type { Finding } from '../facts/host-facts.ts';
 
 const timeoutMs = 10_000;
 

@@ -1,6 +1,6 @@
 import { parseIp, readAddressState } from '@wherry/basics';
+import type { Finding } from '../../host/finding.ts';
 import { linkRemedy } from '../../host/network/node-addresses.ts';
-import type { Finding } from '../facts/host-facts.ts';
 
 /**
  * Reports an address that only seems to be gone, because its interface does not work.

@@ -1,15 +1,15 @@
-import type { Host } from '../../host/host.ts';
-import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
+import type { Host } from '../../config/host.ts';
+import { asWarning, type Finding } from '../../host/finding.ts';
+import type { NodeAddresses } from '../../host/network/node-addresses.ts';
+import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
+import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkLateLink } from './check-link.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
 import { checkResolver } from './check-resolver.ts';
 import { evaluateHost } from './evaluate-host.ts';
-import { asWarning } from '../../host/finding.ts';
-import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
-import type { Finding, RuntimeFacts } from '../facts/host-facts.ts';
 import { checkNetworkSupport } from './network-support.ts';
 
 // The checks of `doctor`, `up`, `init`, `join` and `restore`. They are in two parts, because `join` learns the

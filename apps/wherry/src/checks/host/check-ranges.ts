@@ -8,11 +8,11 @@ import {
   parseIp,
   runProgram,
 } from '@wherry/basics';
-import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
-import { isOnPath } from '../../host/packages.ts';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type Family, parseRanges } from '../../config/cluster-ranges.ts';
-import type { Finding } from '../facts/host-facts.ts';
+import type { Finding } from '../../host/finding.ts';
+import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
+import { isOnPath } from '../../host/packages.ts';
 
 /** The fields of `ip -json route`. */
 export interface Route {

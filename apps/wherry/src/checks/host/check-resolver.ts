@@ -1,8 +1,8 @@
 import { Resolver } from 'node:dns/promises';
 import { joinHostPort } from '@wherry/basics';
-import { hasOnlyLoopbackServers, resolvConfForPods } from '../../host/network/resolv-conf.ts';
 import type { ExtraArg } from '../../config/extra-args.ts';
-import type { Finding } from '../facts/host-facts.ts';
+import type { Finding } from '../../host/finding.ts';
+import { hasOnlyLoopbackServers, resolvConfForPods } from '../../host/network/resolv-conf.ts';
 
 const check = 'resolver';
 

@@ -1,8 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import type { Finding } from '../../host/finding.ts';
+import { whyUnusable } from '../../runtimes/engine-facts.ts';
 import { healthyHost } from '../../testing/healthy-host.ts';
+import type { HostFacts } from '../facts/host-facts.ts';
 import { evaluateClocks, evaluateHost } from './evaluate-host.ts';
-import { whyUnusable } from '../../runtimes/gather-engine.ts';
-import type { Finding, HostFacts } from '../facts/host-facts.ts';
 
 const gib = 1 << 30;
 

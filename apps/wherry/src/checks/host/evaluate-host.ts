@@ -1,9 +1,10 @@
 import { familyOf, shellWord } from '@wherry/basics';
+import type { ClockDifference, UnknownClock } from '../../host/clock.ts';
+import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
+import { installHint } from '../../host/packages.ts';
 import { liveRestoreRemedy } from '../../runtimes/live-restore.ts';
-import { type HostProgram, installHint } from '../../host/packages.ts';
+import { type HostFacts, requiredPrograms } from '../facts/host-facts.ts';
 import { checkCri } from './check-cri.ts';
-import { finding, onlyRootMessage } from '../../host/finding.ts';
-import type { ClockDifference, Finding, HostFacts, UnknownClock } from '../facts/host-facts.ts';
 
 /** Numbers of Linux capabilities, see capabilities(7). */
 const capability = { NET_ADMIN: 12n, SYS_ADMIN: 21n, SYS_RESOURCE: 24n } as const;
@@ -141,17 +142,8 @@ function checkLiveRestore({ engine }: HostFacts): Finding[] {
   return [finding('live-restore', engine.liveRestore, { found: 'on', problem, remedy: liveRestoreRemedy })];
 }
 
-const programs: readonly { name: HostProgram; fatal: boolean; without: string }[] = [
-  { name: 'ip', fatal: true, without: 'the pod network cannot be set up' },
-  { name: 'nsenter', fatal: true, without: 'the pod network cannot be set up' },
-  { name: 'mount', fatal: true, without: 'volumes cannot be mounted' },
-  { name: 'conntrack', fatal: false, without: 'UDP clients may keep sending to pods that no longer exist' },
-];
-
-export const requiredPrograms: readonly string[] = programs.map(({ name }) => name);
-
 function checkPrograms({ programs: present, packageManager }: HostFacts): Finding[] {
-  return programs.map(({ name, fatal, without }) =>
+  return requiredPrograms.map(({ name, fatal, without }) =>
     finding(name, present[name] === true, {
       found: 'installed',
       fatal,

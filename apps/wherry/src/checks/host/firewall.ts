@@ -1,7 +1,7 @@
 import { cidrContains, cidrsOverlap, familyOf, parseCidr, parseIp, shellWord } from '@wherry/basics';
 import type { Family } from '../../config/cluster-ranges.ts';
+import type { Finding } from '../../host/finding.ts';
 import { parseDestination } from './check-ranges.ts';
-import type { Finding } from '../facts/host-facts.ts';
 
 /** The line of a zone of firewalld that accepts and forwards everything. */
 export const acceptsAll = /^\s*target: ACCEPT$/m;

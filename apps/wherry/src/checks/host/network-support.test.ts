@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { type NetworkFlags, withNetworkFlags } from '../../config/network-flags.ts';
 import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
 import { proxyPrograms } from '../../host/packages.ts';
-import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { blockingProblems, warningTexts } from '../host-checks.ts';
-import { type NetworkFlags, withNetworkFlags } from '../../life-cycle/create/network-flags.ts';
 import { evaluateNetworkSupport, type NetworkSupport } from './network-support.ts';
 
 const iptables = { version: '1.8.9', backend: 'nf_tables', rules: { nf_tables: 12, legacy: 0 } } as const;

@@ -1,6 +1,10 @@
 import { existsSync } from 'node:fs';
 import { shellWord } from '@wherry/basics';
 import { Nftables, NftablesError } from '@wherry/nftables';
+import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
+import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
 import {
   findPackageManager,
@@ -10,12 +14,8 @@ import {
   type PackageManager,
   proxyPrograms,
 } from '../../host/packages.ts';
-import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { familiesOf } from '../../config/cluster-ranges.ts';
-import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
-import { finding, onlyRootMessage } from '../../host/finding.ts';
 import { gatherIptables, isModuleAvailable } from '../facts/gather-kernel.ts';
-import type { Finding, IptablesFacts } from '../facts/host-facts.ts';
+import type { IptablesFacts } from '../facts/host-facts.ts';
 
 /** Facts about the programs and parts of the kernel that the IP families and the proxy mode of a cluster need. */
 export interface NetworkSupport {

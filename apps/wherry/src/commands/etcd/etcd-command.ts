@@ -2,7 +2,7 @@ import { CliError, type CommandSpec } from '@wherry/command-line';
 import { apiRemedy } from '../../host/kubeconfigs/api-problem.ts';
 import { StoreUnavailableError } from '../../store/etcd-client.ts';
 import { alarmCommand, compactCommand, defragCommand, moveLeaderCommand, etcdStatusCommand } from './maintenance.ts';
-import { memberCommand } from '../../store/members.ts';
+import { memberCommand } from './members.ts';
 import { rewriteCommand } from './rewrite.ts';
 import { snapshotCommand } from './snapshot.ts';
 

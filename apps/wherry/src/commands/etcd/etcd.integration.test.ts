@@ -8,10 +8,11 @@ import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
-import { type CommandResult, runCommand } from '../../testing/run-command.ts';
 import { verifiedSnapshot, writePrivateFile } from '../../store/backup-file.ts';
 import { EtcdClient } from '../../store/etcd-client.ts';
-import { formatBytes, formatMemberId, parseMemberId } from '../../store/output.ts';
+import { formatMemberId } from '../../store/members.ts';
+import { type CommandResult, runCommand } from '../../testing/run-command.ts';
+import { formatBytes, parseMemberId } from '../output.ts';
 
 let etcd: TestEtcd;
 let folder: string;

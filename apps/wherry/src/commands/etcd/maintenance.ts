@@ -1,3 +1,4 @@
+import { CliError, type CommandSpec, defineCommand, throwCollected } from '@wherry/command-line';
 import {
   AlarmAction,
   AlarmType,
@@ -8,10 +9,10 @@ import {
   type DecodedMessage,
   type statusResponse,
 } from '@wherry/store/etcd-proto';
-import { CliError, type CommandSpec, defineCommand, throwCollected } from '@wherry/command-line';
-import { etcdConnectionFlags, EtcdClient } from '../../store/etcd-client.ts';
-import { outputFlags, formatBytes, formatMemberId, parseMemberId, printTable } from '../../store/output.ts';
-import { requireArguments, listEtcdMembers, isMemberStarted, type EtcdMember } from '../../store/members.ts';
+import { EtcdClient } from '../../store/etcd-client.ts';
+import { listEtcdMembers, isMemberStarted, type EtcdMember, formatMemberId } from '../../store/members.ts';
+import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { outputFlags, formatBytes, parseMemberId, printTable } from '../output.ts';
 
 /** Compaction and defragmentation may rewrite all data, which takes longer than the default time limit. */
 const rewriteTimeoutMs = 60_000;

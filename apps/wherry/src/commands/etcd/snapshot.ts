@@ -1,17 +1,16 @@
-import { createReadStream, statSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { resolve, dirname } from 'node:path';
 import { CliError, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
-import { readStoreSnapshot, verifyBackup } from '../../store/backups/archive.ts';
-import { isBackupFile } from '../../store/backups/backup-head.ts';
-import { controlPlaneAt } from '../../host/control-plane.ts';
-import { hostControlPlane, readHost } from '../../host/host.ts';
+import { controlPlaneAt } from '../../config/control-plane.ts';
+import { hostControlPlane } from '../../config/host.ts';
+import { readHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { readStore } from '../../store/read-store.ts';
 import { writePrivateFile } from '../../store/backup-file.ts';
-import { etcdConnectionFlags } from '../../store/etcd-client.ts';
-import { requireArguments } from '../../store/members.ts';
-import { outputFlags, formatBytes, formatMemberId, printTable } from '../../store/output.ts';
+import { openSnapshot } from '../../store/backups/archive.ts';
+import { formatMemberId } from '../../store/members.ts';
+import { readStore } from '../../store/read-store.ts';
+import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { outputFlags, formatBytes, printTable } from '../output.ts';
 
 const saveCommand = defineCommand({
   name: 'save',
@@ -80,14 +79,6 @@ same backup file and the same --initial-cluster, and start the apiservers with t
     invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
   },
 });
-
-/** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
-export async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
-  // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
-  if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
-  await verifyBackup(path);
-  return () => readStoreSnapshot(path);
-}
 
 /** Returns the member of this host. With --home, the data directory is HOME/state/apiserver. */
 function thisHostAlone(dataDirectory: string): Record<string, string[]> {

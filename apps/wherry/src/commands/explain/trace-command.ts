@@ -1,10 +1,17 @@
-import { customResource } from '@wherry/client';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Resource } from '@wherry/api';
 import { humanDuration } from '@wherry/basics';
+import { customResource } from '@wherry/client';
 import { OwnerTree, RequestLog } from '@wherry/client/trace';
-import { bool, type CommandSpec, defineCommand, duration, string, UsageError } from '@wherry/command-line';
-import type { Invocation } from '@wherry/command-line';
+import {
+  bool,
+  type CommandSpec,
+  defineCommand,
+  duration,
+  string,
+  UsageError,
+  type Invocation,
+} from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
 import { CausePrinter } from './cause-printer.ts';
 import { observeFamily } from './observe-family.ts';

@@ -1,8 +1,17 @@
-import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
 import type { Pod } from '@wherry/api';
+import { isPodActive, isPodReady } from '@wherry/api/pod-logic';
 import type { KubeObject } from '@wherry/apimachinery';
-import { array, bool, CliError, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
-import type { CommandSpec, Invocation } from '@wherry/command-line';
+import {
+  array,
+  bool,
+  CliError,
+  defineCommand,
+  SilentExit,
+  string,
+  UsageError,
+  type CommandSpec,
+  type Invocation,
+} from '@wherry/command-line';
 import {
   diagnose,
   explainAccess,
@@ -17,8 +26,8 @@ import {
   type Snapshot,
 } from '@wherry/diagnosis';
 import { findApiResource, getObject, resolveTargets, serverResources } from '@wherry/kubectl/resources';
-import { escapeControls } from './format-step.ts';
 import { formatAnswer, formatFindings } from './format-findings.ts';
+import { escapeControls } from './format-step.ts';
 import { readCluster } from './read-cluster.ts';
 
 const flags = {

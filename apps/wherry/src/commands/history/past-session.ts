@@ -1,6 +1,6 @@
 import { notFound } from '@wherry/apimachinery';
-import { CliError, Session, statusOf, type Io } from '@wherry/command-line';
 import type { RestRequest } from '@wherry/client';
+import { CliError, Session, statusOf, type Io } from '@wherry/command-line';
 import type { Unstructured } from '@wherry/kubectl/resources';
 
 const path = '/debug/wherry/history';

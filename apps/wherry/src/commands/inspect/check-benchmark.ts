@@ -1,7 +1,4 @@
 import { CliError, SilentExit } from '@wherry/command-line';
-import { printTable } from '../../store/output.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
-import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import {
   cisBenchmarkVersion,
   controlResultRows,
@@ -9,6 +6,9 @@ import {
   formatBenchmarkSummary,
 } from '../../checks/cis/benchmark.ts';
 import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
+import { printTable } from '../output.ts';
 
 /** Prints the result of each control. The exit code is 1 if one fails. */
 export async function checkCisBenchmark(

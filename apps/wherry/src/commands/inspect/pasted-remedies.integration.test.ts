@@ -1,13 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { hostileTexts, paste, shells } from '../../../../../test/harness/shells.ts';
-import { printTable } from '../../store/output.ts';
-import { commandFor } from '../../host/paths.ts';
-import { formatClusterStatus } from './status-text.ts';
-import { healthyHost } from '../../testing/healthy-host.ts';
 import { runCisBenchmark } from '../../checks/cis/benchmark.ts';
 import type { CisFacts } from '../../checks/cis/facts.ts';
-import { evaluateHost } from '../../checks/host/evaluate-host.ts';
 import type { HostFacts } from '../../checks/facts/host-facts.ts';
+import { evaluateHost } from '../../checks/host/evaluate-host.ts';
+import { commandFor } from '../../host/paths.ts';
+import { healthyHost } from '../../testing/healthy-host.ts';
+import { printTable } from '../output.ts';
+import { formatClusterStatus } from './status-text.ts';
 
 const noObjects = {
   clusterRoles: [{ metadata: { name: 'view' }, rules: [{ verbs: ['get'], apiGroups: [''], resources: ['pods'] }] }],

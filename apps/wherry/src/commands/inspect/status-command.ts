@@ -1,9 +1,9 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { CliError, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
-import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { outputFlags } from '../../store/output.ts';
-import { clusterPaths } from '../../host/paths.ts';
 import { clusterStatus, statusProblems } from '../../checks/cluster/cluster-status.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { outputFlags } from '../output.ts';
 import { formatClusterStatus } from './status-text.ts';
 
 export const statusCommand: CommandSpec = defineCommand({

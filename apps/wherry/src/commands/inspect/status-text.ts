@@ -1,9 +1,9 @@
 import { humanDuration } from '@wherry/basics';
 import { alignColumns, tableLayout } from '@wherry/command-line';
-import type { Finding } from '../../checks/facts/host-facts.ts';
-import { formatBytes, printableLine } from '../../store/output.ts';
-import type { MemberHealth } from '../../store/check-store.ts';
 import type { ClusterStatus, StatusSection } from '../../checks/cluster/cluster-status.ts';
+import type { Finding } from '../../host/finding.ts';
+import type { MemberHealth } from '../../store/check-store.ts';
+import { formatBytes, printableLine } from '../output.ts';
 
 /** Formats the status, with one table for each part of the cluster. */
 export function formatClusterStatus({

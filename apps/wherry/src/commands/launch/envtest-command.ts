@@ -3,8 +3,8 @@ import { mkdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { writeFileAtomically } from '@wherry/basics';
+import { programPath } from '@wherry/bundle/program-path';
 import { CliError, defineCommand, fileErrorReason, string, UsageError } from '@wherry/command-line';
-import { programPath } from '../../host/program-path.ts';
 import { launcherFiles } from './launchers.ts';
 
 export const envtestCommand = defineCommand({

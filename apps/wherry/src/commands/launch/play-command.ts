@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { shellWord } from '@wherry/basics';
+import { programPath, userFacingCommand } from '@wherry/bundle/program-path';
 import type { ClientConfig } from '@wherry/client';
 import {
   array,
@@ -15,7 +16,6 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
-import { programPath, userFacingCommand } from '../../host/program-path.ts';
 import { openBrowser } from './open-browser.ts';
 import { startDashboard } from './start-dashboard.ts';
 

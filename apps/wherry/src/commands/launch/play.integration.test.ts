@@ -5,8 +5,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { programPath } from '@wherry/bundle/program-path';
 import { afterAll, expect, test } from 'vitest';
-import { programPath } from '../../host/program-path.ts';
 import { runCommand } from '../../testing/run-command.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-play-'));

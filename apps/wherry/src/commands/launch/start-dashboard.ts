@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { programPath } from '@wherry/bundle/program-path';
 import type { ClientConfig } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { programPath } from '../../host/program-path.ts';
 
 export interface RunningDashboard {
   /** Address to open in a browser. It contains a token for one use. */

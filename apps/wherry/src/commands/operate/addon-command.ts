@@ -9,16 +9,17 @@ import {
   string,
   UsageError,
 } from '@wherry/command-line';
-import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { type AddOn, addOns, withNeededAddOn } from '../../add-ons/add-on-list.ts';
+import { readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
 import { readGatewayProblem } from '../../add-ons/gateway/gateway-status.ts';
 import { installDefinitions, pinnedRelease } from '../../add-ons/gateway/install-definitions.ts';
 import { applyAddOn, removeAddOn } from '../../add-ons/keep-add-ons-current.ts';
 import { readManifest } from '../../add-ons/manifest.ts';
-import { readAddOnRecords, recordAddOnChoice } from '../../add-ons/add-on-record.ts';
 import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
 import { readWorkloadStatuses } from '../../add-ons/workload-status.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { adminClient } from '../admin-client.ts';
+import { homeFlag } from '../flags.ts';
 
 const waitMs = 120_000;
 

@@ -1,14 +1,13 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CliError, defineCommand } from '@wherry/command-line';
-import { writePrivateFile } from '../../store/backup-file.ts';
-import { etcdConnectionFlags } from '../../store/etcd-client.ts';
-import { requireArguments } from '../../store/members.ts';
-import { formatBytes } from '../../store/output.ts';
 import { readHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { readStore } from '../../store/read-store.ts';
+import { writePrivateFile } from '../../store/backup-file.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
+import { readStore } from '../../store/read-store.ts';
+import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { formatBytes } from '../output.ts';
 
 export const backupCommand = defineCommand({
   name: 'backup',

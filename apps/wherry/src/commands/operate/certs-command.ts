@@ -9,23 +9,24 @@ import {
   throwCollected,
   UsageError,
 } from '@wherry/command-line';
-import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
 import { generateCertificateKey, uploadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
-import { checkRestart } from '../../checks/check-restart.ts';
-import { chooseDaemonManager, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
-import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
-import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
-import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { formatExpirationTable } from './expiration-table.ts';
 import { findCertificates, type FoundCertificate, type HostCertificates } from '../../certs/find-certificates.ts';
 import { knownCertificates } from '../../certs/known-certificates.ts';
+import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { isValidAt } from '../../certs/renewal-plan.ts';
+import { checkRestart } from '../../checks/check-restart.ts';
+import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { chooseDaemonManager, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { adminClient } from '../admin-client.ts';
+import { homeFlag } from '../flags.ts';
+import { formatExpirationTable } from './expiration-table.ts';
 
 const checkCommand = defineCommand({
   name: 'check-expiration',

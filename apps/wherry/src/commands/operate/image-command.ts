@@ -1,10 +1,10 @@
 import type { Node } from '@wherry/api';
 import { type CommandSpec, defineCommand, list, SilentExit, string, UsageError } from '@wherry/command-line';
+import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
 import type { NodeImages } from '../../runtimes/images/image.ts';
 import { loadImagesOnNode, readNodeImages } from '../../runtimes/images/load-images.ts';
-import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
-import { formatBytes, formatImageTable, ImageLoadProgress } from './output.ts';
 import { selectNodes } from '../../runtimes/images/select-nodes.ts';
+import { formatBytes, formatImageTable, ImageLoadProgress } from './image-output.ts';
 
 /**
  * Number of nodes that receive images at the same time. More would not be faster: they share this host's connection.

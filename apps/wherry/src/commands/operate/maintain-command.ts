@@ -1,9 +1,9 @@
 import { type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
-import { homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
-import { lockHost } from '../../host/host-lock.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
+import { homeFlag } from '../flags.ts';
 
 export const maintainCommand: CommandSpec = defineCommand({
   name: 'maintain',

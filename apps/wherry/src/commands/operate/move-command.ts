@@ -1,11 +1,12 @@
 import { familyOf, readAddressState } from '@wherry/basics';
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
-import { homeFlag } from '../../host/kubeconfigs/admin-client.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { type Host, isSingleHost } from '../../config/host.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { type Host, isSingleHost } from '../../host/host.ts';
+import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { hasAddress } from '../../host/network/host-address.ts';
 import {
   chooseAddresses,
   givenAddressProblems,
@@ -15,11 +16,10 @@ import {
 } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
-import { hasAddress } from '../../host/network/host-address.ts';
 import { findNewAddress } from '../../life-cycle/maintenance/follow-address.ts';
 import { completeMove, moveHost } from '../../life-cycle/maintenance/move-host.ts';
 import { useSecondaryAddress } from '../../life-cycle/maintenance/secondary-address.ts';
+import { homeFlag } from '../flags.ts';
 
 export const moveCommand: CommandSpec = defineCommand({
   name: 'move',

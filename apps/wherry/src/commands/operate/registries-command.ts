@@ -1,10 +1,10 @@
 import { CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
-import { lockHost } from '../../host/host-lock.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { findCompleteHost, requireHost } from '../../host/single-host.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { registriesPath } from '../../runtimes/registries-file.ts';
 

@@ -1,16 +1,16 @@
 import { type CommandSpec, defineCommand, duration, string, CliError } from '@wherry/command-line';
-import { withRequiredStore } from '../../daemons/host-daemons.ts';
-import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
-import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
-import { requireStore } from '../../store/missing-store.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
+import { repairBeforeStart } from '../../checks/files/repair-files.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { withRequiredStore } from '../../daemons/host-daemons.ts';
 import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState, ServiceManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
+import { requireStore } from '../../store/missing-store.ts';
 
 export const restartCommand: CommandSpec = defineCommand({
   name: 'restart',

@@ -1,12 +1,10 @@
 import { resolve } from 'node:path';
 import { type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
-import { requireArguments } from '../../store/members.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
-import { liveRestoreFlag } from '../../runtimes/live-restore.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { givenRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
 import { restoreInPlace } from '../../life-cycle/restore/restore-in-place.ts';
 import { restore } from '../../life-cycle/restore/restore.ts';
+import { givenRuntime, liveRestoreFlag, runtimeFlags, requireArguments } from '../flags.ts';
 
 export const restoreCommand: CommandSpec = defineCommand({
   name: 'restore',

@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { programPath } from '@wherry/bundle/program-path';
 import {
   CliError,
   type CommandSpec,
@@ -11,16 +12,15 @@ import {
   string,
   UsageError,
 } from '@wherry/command-line';
-import { programPath } from '../../host/program-path.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
-import { clusterPaths } from '../../host/paths.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { applySettings, hasOutdatedDaemons } from '../../life-cycle/settings/apply-settings.ts';
 import { isSameSettings, setSettings, unsetSettings } from '../../config/change-settings.ts';
 import { daemonNames } from '../../config/extra-args.ts';
-import { openSettingsTarget } from '../../life-cycle/settings/host-target.ts';
 import { parseSettings, formatSettings } from '../../config/settings-text.ts';
 import type { Settings } from '../../config/settings.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { applySettings, hasOutdatedDaemons } from '../../life-cycle/settings/apply-settings.ts';
+import { openSettingsTarget } from '../../life-cycle/settings/host-target.ts';
 
 const flags = { home: string('Directory of the cluster, if "up", "init" or "join" was run with --home') };
 

@@ -1,7 +1,7 @@
 import { type CommandSpec, defineCommand, string } from '@wherry/command-line';
+import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 
 export const stopCommand: CommandSpec = defineCommand({
   name: 'stop',

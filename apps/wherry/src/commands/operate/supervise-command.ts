@@ -1,14 +1,14 @@
-import process from 'node:process';
-import { writeSync } from 'node:fs';
 import { createHash } from 'node:crypto';
+import { writeSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { resolve } from 'node:path';
+import process from 'node:process';
 import { bool, CliError, type CommandSpec, defineCommand, duration, string } from '@wherry/command-line';
+import { livenessTimeoutMs } from '../../daemons/supervisor/liveness-monitor.ts';
+import { Supervisor } from '../../daemons/supervisor/supervisor.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { keepHostMaintained } from '../../life-cycle/maintenance/maintenance-loop.ts';
 import { runWatchdog } from '../../life-cycle/maintenance/watchdog.ts';
-import { livenessTimeoutMs } from '../../daemons/supervisor/liveness-monitor.ts';
-import { Supervisor } from '../../daemons/supervisor/supervisor.ts';
 
 export const superviseCommand: CommandSpec = defineCommand({
   name: 'supervise',

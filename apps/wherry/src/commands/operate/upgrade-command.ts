@@ -1,16 +1,16 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { isSingleHost } from '../../config/host.ts';
+import { hostVersions } from '../../daemons/managers/versions.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
-import { isSingleHost } from '../../host/host.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { withPlainErrors } from '../../checks/host-checks.ts';
-import { hostAdminClient } from '../../life-cycle/steps/start-control-plane.ts';
 import { up } from '../../life-cycle/create/up.ts';
+import { hostAdminClient } from '../../life-cycle/steps/start-control-plane.ts';
 import { upgradeHost } from '../../life-cycle/upgrade/upgrade-host.ts';
-import { hostVersions } from '../../daemons/managers/versions.ts';
 
 export const upgradeCommand: CommandSpec = defineCommand({
   name: 'upgrade',

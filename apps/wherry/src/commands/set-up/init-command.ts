@@ -1,13 +1,13 @@
 import { hostname } from 'node:os';
 import { bool, type CommandSpec, defineCommand, duration, int, list, string, UsageError } from '@wherry/command-line';
+import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
+import { networkFlagProblems } from '../../config/network-flags.ts';
+import { defaultRuntime } from '../../host/choose-runtime.ts';
 import { readConfigurationFile, requireRoot } from '../../host/host-defaults.ts';
-import { defaultRuntime, givenRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
-import { liveRestoreFlag } from '../../runtimes/live-restore.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { initOptions, initProblems } from '../../life-cycle/create/init-options.ts';
 import { init } from '../../life-cycle/create/init.ts';
-import { networkFlagProblems, networkFlags, readNetworkFlags } from '../../life-cycle/create/network-flags.ts';
-import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
+import { givenRuntime, liveRestoreFlag, runtimeFlags, networkFlags, readNetworkFlags } from '../flags.ts';
 
 export const initCommand: CommandSpec = defineCommand({
   name: 'init',

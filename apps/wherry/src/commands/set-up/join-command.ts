@@ -1,15 +1,15 @@
 import { hostname } from 'node:os';
 import { bool, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
-import { recoverWorkerRecord } from '../../life-cycle/create/lost-records.ts';
+import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
+import { defaultRuntime, runtimeChangeProblems } from '../../host/choose-runtime.ts';
 import { readConfigurationFile, requireRoot } from '../../host/host-defaults.ts';
 import { readHost } from '../../host/host.ts';
-import { defaultRuntime, givenRuntime, runtimeChangeProblems, runtimeFlags } from '../../host/choose-runtime.ts';
-import { liveRestoreFlag } from '../../runtimes/live-restore.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
 import { joinOptions, joinProblems } from '../../life-cycle/create/join-options.ts';
 import { join } from '../../life-cycle/create/join.ts';
+import { recoverWorkerRecord } from '../../life-cycle/create/lost-records.ts';
 import { rejoin } from '../../life-cycle/create/rejoin.ts';
+import { givenRuntime, liveRestoreFlag, runtimeFlags } from '../flags.ts';
 
 export const joinCommand: CommandSpec = defineCommand({
   name: 'join',

@@ -10,10 +10,10 @@ import {
   tableLayout,
   UsageError,
 } from '@wherry/command-line';
-import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
+import { wherryCommandLine } from '../../host/processes/processes.ts';
 import {
   addNode,
   removeNode,

@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
-import { type CommandResult, runCommand } from '../../testing/run-command.ts';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { discoverClusterInfo } from '../../certs/bootstrap/discover.ts';
 import { bootstrapTokenPattern } from '../../certs/bootstrap/token.ts';
+import { type CommandResult, runCommand } from '../../testing/run-command.ts';
 
 let cluster: Cluster;
 let folder: string;

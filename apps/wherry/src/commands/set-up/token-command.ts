@@ -1,5 +1,4 @@
 import { secrets } from '@wherry/api';
-import { stringify } from 'yaml';
 import {
   bool,
   CliError,
@@ -11,9 +10,9 @@ import {
   string,
   UsageError,
 } from '@wherry/command-line';
-import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
-import { adminClient, homeFlag } from '../../host/kubeconfigs/admin-client.ts';
+import { stringify } from 'yaml';
 import { validateCertificateKey } from '../../certs/bootstrap/certificates-secret.ts';
+import { buildJoinCommand } from '../../certs/bootstrap/join-instructions.ts';
 import {
   createBootstrapToken,
   defaultBootstrapTokenGroup,
@@ -26,7 +25,9 @@ import {
   bootstrapTokenSecretName,
   bootstrapTokenType,
 } from '../../certs/bootstrap/token.ts';
-import { buildJoinCommand } from '../../certs/bootstrap/join-instructions.ts';
+import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
+import { adminClient } from '../admin-client.ts';
+import { homeFlag } from '../flags.ts';
 import { toKubeadmBootstrapToken, formatTokenTable } from './token-table.ts';
 
 const dayMs = 86_400_000;

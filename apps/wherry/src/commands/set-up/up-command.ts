@@ -1,10 +1,9 @@
 import { bool, type CommandSpec, defineCommand, int, string, UsageError } from '@wherry/command-line';
-import { defaultDockerEndpoint } from '../../host/paths.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { networkFlags, readNetworkFlags } from '../../life-cycle/create/network-flags.ts';
-import { givenRuntime, runtimeFlags } from '../../host/choose-runtime.ts';
+import { defaultDockerEndpoint } from '../../host/paths.ts';
 import { readUpConfiguration } from '../../life-cycle/create/read-up-configuration.ts';
 import { up } from '../../life-cycle/create/up.ts';
+import { givenRuntime, runtimeFlags, networkFlags, readNetworkFlags } from '../flags.ts';
 
 export const upCommand: CommandSpec = defineCommand({
   name: 'up',

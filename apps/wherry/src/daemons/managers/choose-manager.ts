@@ -1,6 +1,7 @@
 import { existsSync, readlinkSync } from 'node:fs';
 import { CliError } from '@wherry/command-line';
-import { type Host, isSingleHost, readHost } from '../../host/host.ts';
+import { type Host, isSingleHost } from '../../config/host.ts';
+import { readHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { ServiceManager, DaemonManager, DaemonState } from './daemon-manager.ts';
 import { processManager } from './process-manager.ts';

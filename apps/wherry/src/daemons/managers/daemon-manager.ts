@@ -1,5 +1,5 @@
-import type { Component } from '../components.ts';
-import type { Damage } from '../../host/damage.ts';
+import type { Component } from '../../config/host.ts';
+import type { Damage } from '../../host/files/damage.ts';
 
 export interface DaemonState {
   name: string;

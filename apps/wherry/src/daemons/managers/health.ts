@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Component } from '../components.ts';
-import { isBusy } from '../../host/proc.ts';
-import type { DaemonManager } from './daemon-manager.ts';
+import type { Component } from '../../config/host.ts';
+import { isBusy } from '../../host/processes/proc.ts';
 import { readEndpoint } from '../endpoint.ts';
+import type { DaemonManager } from './daemon-manager.ts';
 
 const requestTimeoutMs = 4_000;
 const minPauseMs = 20;

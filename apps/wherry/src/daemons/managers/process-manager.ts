@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Component } from '../components.ts';
-import { countControlPlanes } from '../../host/control-plane.ts';
-import { hostDaemons } from '../host-daemons.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import type { Host, Component } from '../../config/host.ts';
+import { countControlPlanes } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import {
   daemonCommandLine,
   findRunningDaemon,
@@ -10,10 +11,8 @@ import {
   startProcess,
   stopProcess,
 } from '../../host/processes/processes.ts';
-import type { Host } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
 import { singleHost } from '../../host/single-host.ts';
-import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { hostDaemons } from '../host-daemons.ts';
 import { type DaemonManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 
 /**

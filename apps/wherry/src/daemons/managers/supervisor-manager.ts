@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { poll } from '@wherry/basics';
-import type { Component } from '../components.ts';
+import type { Component } from '../../config/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { commandLineOf, signalProcess } from '../../host/processes/proc.ts';
 import {
   daemonCommandLine,
   stopProcess,
@@ -9,12 +11,6 @@ import {
   startDetached,
   wherryCommandLine,
 } from '../../host/processes/processes.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { commandLineOf, signalProcess } from '../../host/proc.ts';
-import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
-import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
-import { runningSupervisor } from '../supervisor/supervisor-state.ts';
-import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import {
   readServiceFile,
   readServiceFiles,
@@ -23,6 +19,10 @@ import {
   writeServiceFile,
   newGeneration,
 } from '../service-files.ts';
+import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
+import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
+import { runningSupervisor } from '../supervisor/supervisor-state.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
 const timeoutMs = 45_000;

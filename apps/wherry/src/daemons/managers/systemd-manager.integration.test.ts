@@ -11,10 +11,10 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { deployFilePath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages, readTree } from '../../../../../test/harness/file-damage.ts';
-import type { Component } from '../components.ts';
-import { deployFilePath } from '../../host/program-path.ts';
+import type { Component } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import type { ServiceManager } from './daemon-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';

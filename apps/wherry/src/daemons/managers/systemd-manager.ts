@@ -2,13 +2,12 @@ import { createHash } from 'node:crypto';
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
-import { formatLogLine } from '../../host/processes/log-line.ts';
-import { daemonEnvironment, wherryCommandLine } from '../../host/processes/processes.ts';
-import { deployFilePath } from '../../host/program-path.ts';
-import type { Damage } from '../../host/damage.ts';
+import { deployFilePath } from '@wherry/bundle/program-path';
+import type { Damage } from '../../host/files/damage.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { readFileIfExists, startTimeOf } from '../../host/proc.ts';
-import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
+import { formatLogLine } from '../../host/processes/log-line.ts';
+import { readFileIfExists, startTimeOf } from '../../host/processes/proc.ts';
+import { daemonEnvironment, wherryCommandLine } from '../../host/processes/processes.ts';
 import {
   readServiceFile,
   readServiceFiles,
@@ -17,6 +16,7 @@ import {
   serviceFileFor,
   writeServiceFile,
 } from '../service-files.ts';
+import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */

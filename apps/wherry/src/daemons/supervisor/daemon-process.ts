@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs';
-import { logFilePath, readPid, writePidFile } from '../../host/processes/processes.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { commandLineOf, stdoutPathOf, startTimeOf } from '../../host/proc.ts';
+import { commandLineOf, stdoutPathOf, startTimeOf } from '../../host/processes/proc.ts';
+import { logFilePath, readPid, writePidFile } from '../../host/processes/processes.ts';
 import { isSameFolder } from '../../host/processes/running-daemons.ts';
 import type { ServiceProcess } from './supervise-plan.ts';
 

@@ -1,4 +1,4 @@
-import { isStoppedInDebugger } from '../../host/proc.ts';
+import { isStoppedInDebugger } from '../../host/processes/proc.ts';
 import { requestEndpoint } from '../endpoint.ts';
 
 /** Time without an answer after which a daemon counts as hanging. With the restart, this stays below three minutes. */

@@ -2,7 +2,7 @@ import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { startTimeOf } from '../../host/proc.ts';
+import { startTimeOf } from '../../host/processes/proc.ts';
 import type { ServiceHistories } from './supervise-plan.ts';
 
 /** State of the supervisor, stored in `<run>/supervisor.json` for other commands and for the next supervisor. */

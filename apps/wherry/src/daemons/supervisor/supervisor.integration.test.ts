@@ -3,16 +3,15 @@ import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFil
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
-import type { ServiceManager } from '../managers/daemon-manager.ts';
-import { removeServiceFile } from '../service-files.ts';
-import type { DaemonState } from '../managers/daemon-manager.ts';
-import { supervisorManager } from '../managers/supervisor-manager.ts';
-import { programPath } from '../../host/program-path.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { commandLineOf } from '../../host/proc.ts';
+import { commandLineOf } from '../../host/processes/proc.ts';
+import type { ServiceManager, DaemonState } from '../managers/daemon-manager.ts';
+import { supervisorManager } from '../managers/supervisor-manager.ts';
+import { removeServiceFile } from '../service-files.ts';
 import { runningSupervisor } from './supervisor-state.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { mkdirSync } from 'node:fs';
-import { readServiceFiles, type ServiceFile } from '../service-files.ts';
-import { logFilePath, removePidFile, startProcess } from '../../host/processes/processes.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { signalProcess, startTimeOf } from '../../host/proc.ts';
+import { signalProcess, startTimeOf } from '../../host/processes/proc.ts';
+import { logFilePath, removePidFile, startProcess } from '../../host/processes/processes.ts';
+import { readServiceFiles, type ServiceFile } from '../service-files.ts';
 import { findSupervisedDaemon, findDaemonInProc } from './daemon-process.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 import { rotateLog } from './rotate-log.ts';

@@ -1,7 +1,7 @@
 import { isTemporaryFailure, RestClient } from '@wherry/client';
 import { CliError, statusOf } from '@wherry/command-line';
-import { clusterClientConfig } from './kubeconfigs.ts';
 import type { ClusterPaths } from '../paths.ts';
+import { clusterClientConfig } from './kubeconfigs.ts';
 
 export const apiRemedy = 'run "wherry status" on a control plane, which names the cause and the repair';
 

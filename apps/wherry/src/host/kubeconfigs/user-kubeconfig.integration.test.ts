@@ -14,8 +14,8 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { type CallingUser, callingUser } from './calling-user.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
+import { type CallingUser, callingUser } from './calling-user.ts';
 import { mergeIntoUserKubeconfig, removeFromUserKubeconfig } from './user-kubeconfig.ts';
 
 const admin = 'contexts: [{ name: wherry, context: { cluster: wherry, user: wherry } }]\n';

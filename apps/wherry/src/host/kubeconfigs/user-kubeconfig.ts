@@ -4,10 +4,10 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { decodeText, writeFileAtomicallySync } from '@wherry/basics';
 import { parseDocument, stringify } from 'yaml';
+import { readJsonOrWarn } from '../files/record-file.ts';
+import { type ClusterPaths, clusterPaths, namedClustersFolder } from '../paths.ts';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
 import { contextOfCluster, wherryContext, type KubeconfigFile, type NamedEntry } from './kubeconfigs.ts';
-import { type ClusterPaths, clusterPaths, namedClustersFolder } from '../paths.ts';
-import { readJsonOrWarn } from '../record-file.ts';
 
 /** A cluster whose administrator is added to the user's kubeconfig. The records of the changes are in `config`. */
 export interface KubeconfigSource extends Pick<ClusterPaths, 'config' | 'adminKubeconfig'> {

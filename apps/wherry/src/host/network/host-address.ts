@@ -5,7 +5,7 @@ import { networkInterfaces } from 'node:os';
 import { cidrContains, familyOf, formatIp, mustParseIp, virtualInterfaces } from '@wherry/basics';
 import type { HostNetwork } from '../../config/cluster-configuration.ts';
 import type { Family } from '../../config/cluster-ranges.ts';
-import { readFileIfExists } from '../proc.ts';
+import { readFileIfExists } from '../processes/proc.ts';
 
 /** kube-proxy labels the addresses of load balancers as `eth0:lb`, unless the name of the interface is too long. */
 const poolLabel = ':lb';

@@ -1,4 +1,4 @@
-import { readFileIfExists } from '../proc.ts';
+import { readFileIfExists } from '../processes/proc.ts';
 
 /** Returns why this host cannot use IPv6, and the remedy. Returns undefined if it can. */
 export function whyIpv6IsOff(

@@ -1,10 +1,10 @@
 import { familyOf, formatIp, parseIp, unmapIp, waitForLink } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { type ClusterRanges, type Family, familiesOf } from '../../config/cluster-ranges.ts';
-import { hasAddress, ownAddresses } from './host-address.ts';
-import type { Host } from '../host.ts';
-import { whyIpv6IsOff } from './ipv6.ts';
+import type { Host } from '../../config/host.ts';
 import { Progress } from '../progress.ts';
+import { hasAddress, ownAddresses } from './host-address.ts';
+import { whyIpv6IsOff } from './ipv6.ts';
 
 /** The addresses of a node: one for each IP family of its cluster. */
 export type NodeAddresses = Pick<Host, 'nodeIp' | 'secondaryNodeIp'>;

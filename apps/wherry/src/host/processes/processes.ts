@@ -2,12 +2,12 @@ import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll } from '@wherry/basics';
+import { programPath } from '@wherry/bundle/program-path';
+import type { Component } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
-import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, stdoutPathOf, waitUntilLoaded } from '../proc.ts';
-import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from './running-daemons.ts';
-import type { Component } from '../../daemons/components.ts';
 import { formatLogLine } from './log-line.ts';
-import { programPath } from '../program-path.ts';
+import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, stdoutPathOf, waitUntilLoaded } from './proc.ts';
+import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from './running-daemons.ts';
 
 const stopTimeoutMs = 15_000;
 

@@ -1,5 +1,5 @@
 import { runProgram } from '@wherry/basics';
-import { programPath } from '../program-path.ts';
+import { programPath } from '@wherry/bundle/program-path';
 import type { ClusterPaths } from '../paths.ts';
 
 const timeoutMs = 180_000;

@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { stopRunningDaemons } from './processes.ts';
 import { removeFiles } from '../../life-cycle/remove/remove-files.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
+import { stopRunningDaemons } from './processes.ts';
 
 let folder: string;
 let paths: ClusterPaths;

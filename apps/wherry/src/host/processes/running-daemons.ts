@@ -1,8 +1,8 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
-import type { Component } from '../../daemons/components.ts';
+import type { Component } from '../../config/host.ts';
 import type { ClusterPaths } from '../paths.ts';
-import { commandLineOf, startTimeOf } from '../proc.ts';
+import { commandLineOf, startTimeOf } from './proc.ts';
 
 /** Programs that use the files of a cluster, in start order. */
 const programs = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { type JoinFlags, joinOptions, joinProblems } from './join-options.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { networkFlagProblems } from '../../config/network-flags.ts';
 import { type InitFlags, initOptions, initProblems } from './init-options.ts';
-import { networkFlagProblems } from './network-flags.ts';
+import { type JoinFlags, joinOptions, joinProblems } from './join-options.ts';
 
 const defaults = { nodeName: 'Host', runtimeEndpoint: 'unix:///var/run/docker.sock' };
 const init = (flags: InitFlags = {}, file = {}) => initOptions(flags, file, defaults);

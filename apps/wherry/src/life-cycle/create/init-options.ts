@@ -1,10 +1,5 @@
 import { parseDuration } from '@wherry/basics';
 import { bootstrapTokenPattern } from '../../certs/bootstrap/token.ts';
-import { givenAddressProblems, splitAddresses } from '../../host/network/node-addresses.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { runtimeProblems, toSocketUrl } from '../../host/choose-runtime.ts';
-import { type ExtraArg, extraArgsProblems } from '../../config/extra-args.ts';
-import { removeEmptyFields } from '../../config/without-empty.ts';
 import {
   type ClusterConfiguration,
   defaultClusterConfiguration,
@@ -12,7 +7,12 @@ import {
   configurationProblems,
 } from '../../config/cluster-configuration.ts';
 import type { ConfigurationFile, InitConfiguration } from '../../config/configuration-file.ts';
-import { type NetworkFlags, withNetworkFlags } from './network-flags.ts';
+import { type ExtraArg, extraArgsProblems } from '../../config/extra-args.ts';
+import { type NetworkFlags, withNetworkFlags } from '../../config/network-flags.ts';
+import { removeEmptyFields } from '../../config/settings.ts';
+import { runtimeProblems, toSocketUrl } from '../../host/choose-runtime.ts';
+import { givenAddressProblems, splitAddresses } from '../../host/network/node-addresses.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 
 export interface InitOptions {
   paths: ClusterPaths;

@@ -11,13 +11,17 @@ import {
   bootstrapTokenUsages,
 } from '../../certs/bootstrap/token.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
+import { addressesInRanges, failOnProblems } from '../../checks/host-checks.ts';
+import { apiPort, apiserverUrls, rangeConflicts, withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import { hostControlPlane, type Host } from '../../config/host.ts';
+import { writeHost } from '../../host/host.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
-import { hostControlPlane, type Host, writeHost } from '../../host/host.ts';
 import { chooseAddresses, type NodeAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
-import { applyRegistries } from '../../runtimes/apply-registries.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
+import { applyRegistries } from '../../runtimes/apply-registries.ts';
+import { enableLiveRestore } from '../../runtimes/live-restore.ts';
 import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import {
   hostAdminClient,
@@ -30,9 +34,6 @@ import {
 } from '../steps/start-control-plane.ts';
 import { beginSetup, updateAddOns } from '../steps/start-daemons.ts';
 import { startNode } from '../steps/start-node.ts';
-import { apiPort, apiserverUrls, rangeConflicts, withoutOwnEndpoint } from '../../config/cluster-configuration.ts';
-import { familiesOf } from '../../config/cluster-ranges.ts';
-import { addressesInRanges, failOnProblems } from '../../checks/host-checks.ts';
 import type { InitOptions } from './init-options.ts';
 
 /** Creates a cluster with this host as its first control plane. It is safe to run it again if it was interrupted. */

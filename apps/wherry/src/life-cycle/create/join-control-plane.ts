@@ -4,9 +4,10 @@ import type { RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { readFileIfPresent } from '@wherry/pki';
 import { downloadCertificates } from '../../certs/bootstrap/certificates-secret.ts';
-import { hostDaemon } from '../../daemons/host-daemons.ts';
-import { hostControlPlane, httpsUrl, storeClientPort, writeHost } from '../../host/host.ts';
 import { apiPort } from '../../config/cluster-configuration.ts';
+import { hostControlPlane, httpsUrl, storeClientPort } from '../../config/host.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { writeHost } from '../../host/host.ts';
 import { runAsMember } from '../../store/join-store.ts';
 import {
   hostAdminClient,

@@ -1,13 +1,13 @@
 import { joinHostPort } from '@wherry/basics';
 import { parseCaCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import { parseBootstrapToken } from '../../certs/bootstrap/token.ts';
-import type { Host } from '../../host/host.ts';
-import { splitAddresses } from '../../host/network/node-addresses.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
 import { parseEndpoint } from '../../config/cluster-configuration.ts';
 import type { JoinConfiguration } from '../../config/configuration-file.ts';
 import { type ExtraArg, extraArgsProblems } from '../../config/extra-args.ts';
+import type { Host } from '../../config/host.ts';
 import { toSocketUrl } from '../../host/choose-runtime.ts';
+import { splitAddresses } from '../../host/network/node-addresses.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import { type HostDefaults, hostProblems, certificateKeyProblems } from './init-options.ts';
 
 export interface JoinOptions {

@@ -1,18 +1,17 @@
 import { existsSync } from 'node:fs';
-import { readServiceFile } from '../../daemons/service-files.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { hostRecordPath, writeHost } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { readRecord, recordFile } from '../../host/record-file.ts';
-import { readUpSettings, singleHost, upSettingsPath, writeUpSettings } from '../../host/single-host.ts';
-import { countControlPlanes } from '../../host/control-plane.ts';
-import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { upRuntimePath, writeUpRuntime } from '../../host/choose-runtime.ts';
-import type { Settings } from '../../config/settings.ts';
 import { intactKubeconfigs } from '../../certs/host-kubeconfigs.ts';
 import { hasHadKeys } from '../../certs/lost-keys.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import type { Settings } from '../../config/settings.ts';
+import { readServiceFile } from '../../daemons/service-files.ts';
+import { upRuntimePath, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { readRecord, recordFile } from '../../host/files/record-file.ts';
+import { hostRecordPath, writeHost, countControlPlanes } from '../../host/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { readUpSettings, singleHost, upSettingsPath, writeUpSettings } from '../../host/single-host.ts';
 
 /**
  * Repairs the files of an existing cluster of `wherry up`. The flags replace records that are lost with their copies.

@@ -1,4 +1,5 @@
-import { readConfigurationFile } from '../../host/host-defaults.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { changedFixedFields } from '../../config/change-settings.ts';
 import {
   type ClusterConfiguration,
   configurationProblems,
@@ -6,10 +7,9 @@ import {
 } from '../../config/cluster-configuration.ts';
 import { canonicalRanges } from '../../config/cluster-ranges.ts';
 import type { ConfigurationFile } from '../../config/configuration-file.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { changedFixedFields } from '../../config/change-settings.ts';
 import { extraArgsProblems } from '../../config/extra-args.ts';
 import type { Settings } from '../../config/settings.ts';
+import { readConfigurationFile } from '../../host/host-defaults.ts';
 
 /** Reads the file of `up --config`. @throws {CliError} for fields that only `init` supports */
 export function readUpConfiguration(path: string): Settings {

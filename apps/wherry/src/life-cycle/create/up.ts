@@ -1,23 +1,13 @@
+import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
 import { addOns } from '../../add-ons/add-on-list.ts';
+import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
 import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
 import { allowCertificateRotation } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
-import { warmCompileCache } from '../../daemons/compile-cache.ts';
-import type { Component } from '../../daemons/components.ts';
-import { countControlPlanes, desiredControlPlanes } from '../../host/control-plane.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
-import { isBundle, userFacingCommand } from '../../host/program-path.ts';
+import { blockingProblems, failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
 import { checkProxyModules } from '../../checks/host/network-support.ts';
-import { repairBeforeUp } from './lost-records.ts';
-import { hostNetworks } from '../../host/network/host-address.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { readHost } from '../../host/host.ts';
-import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
-import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import { Progress } from '../../host/progress.ts';
-import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-host.ts';
-import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { isSameSettings, withGivenCluster } from '../../config/change-settings.ts';
 import {
   type ClusterConfiguration,
   configurationProblems,
@@ -25,10 +15,29 @@ import {
   rangeConflicts,
 } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
-import { blockingProblems, failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
-import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from './network-flags.ts';
-import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
+import { desiredControlPlanes } from '../../config/control-plane.ts';
+import type { Component } from '../../config/host.ts';
+import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
+import type { Settings } from '../../config/settings.ts';
+import { warmCompileCache } from '../../daemons/compile-cache.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { countControlPlanes, readHost } from '../../host/host.ts';
+import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { hostNetworks } from '../../host/network/host-address.ts';
+import { chooseAddresses, waitForAddresses } from '../../host/network/node-addresses.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { Progress } from '../../host/progress.ts';
+import { playHint, requireRootOnLinux } from '../../host/requirements.ts';
+import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-host.ts';
+import { applyRegistries } from '../../runtimes/apply-registries.ts';
+import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
+import { requireFurtherStores } from '../../store/local-members.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { startWatchdog } from '../maintenance/watchdog.ts';
+import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
 import { hostAdminClient, prepareControlPlane, startControlPlane, hasStoreData } from '../steps/start-control-plane.ts';
 import {
   checkPendingRestarts,
@@ -38,17 +47,8 @@ import {
   updateAddOns,
 } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
-import { applyRegistries } from '../../runtimes/apply-registries.ts';
-import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
-import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
-import { isSameSettings, withGivenCluster } from '../../config/change-settings.ts';
-import type { Settings } from '../../config/settings.ts';
-import { requireFurtherStores } from '../../store/local-members.ts';
-import { requireStore } from '../../store/missing-store.ts';
-import { startWatchdog } from '../maintenance/watchdog.ts';
-import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
+import { repairBeforeUp } from './lost-records.ts';
 import { rangeChangeProblems } from './read-up-configuration.ts';
-import { playHint, requireRootOnLinux } from '../../runtimes/requirements.ts';
 
 /**
  * Add-ons that the demo and other pods need. They are applied before the other add-ons, so that they are ready sooner.

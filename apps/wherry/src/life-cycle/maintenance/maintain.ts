@@ -1,12 +1,11 @@
 import { CliError, throwCollected } from '@wherry/command-line';
-import { backUpIfDue } from './scheduled-backup.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
+import { repairFiles } from '../../checks/files/repair-files.ts';
+import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
-import { repairFiles } from '../../checks/files/repair-files.ts';
-import type { Host } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { followAddress, isAddressGone } from './follow-address.ts';
@@ -18,6 +17,7 @@ import {
   runsProgram,
 } from './pending-work.ts';
 import { restoreLostParts } from './restore-parts.ts';
+import { backUpIfDue } from './scheduled-backup.ts';
 import { followSecondaryAddress } from './secondary-address.ts';
 
 type Print = (text: string) => void;

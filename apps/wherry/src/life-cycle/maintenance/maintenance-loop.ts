@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runProgram } from '@wherry/basics';
-import { isBackupDue } from '../../store/backups/schedule.ts';
-import { wherryCommandLine } from '../../host/processes/processes.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { findCompleteHost } from '../../host/single-host.ts';
 import { hasLostParts } from '../../checks/lost-parts.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+import { isBackupDue } from '../../store/backups/schedule.ts';
 import { hasLostSecondaryAddress, hasPendingWork, mustMove } from './pending-work.ts';
 
 const firstPauseMs = 5_000;

@@ -1,15 +1,15 @@
 import { statSync } from 'node:fs';
-import { isBackupDue } from '../../store/backups/schedule.ts';
 import { certificatePath, findCertificates, type FoundCertificate } from '../../certs/find-certificates.ts';
 import { dueCertificates } from '../../certs/renewal-plan.ts';
+import { needsRepair } from '../../checks/files/repair-files.ts';
+import { hasLostParts } from '../../checks/lost-parts.ts';
+import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
-import { needsRepair } from '../../checks/files/repair-files.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
-import type { Host } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
-import { hasLostParts } from '../../checks/lost-parts.ts';
+import { isBackupDue } from '../../store/backups/schedule.ts';
 
 /** Time that the owner has to restart a daemon after changing its certificate. */
 const restartGraceMs = 86_400_000;

@@ -1,11 +1,11 @@
 import { rebuildAppImages } from '../../add-ons/images/app-images.ts';
+import { buildDemoImage, demoImage } from '../../add-ons/images/demo.ts';
 import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
-import type { Host } from '../../host/host.ts';
-import { createKubeletLink, hasKubeletLink } from '../../host/kubelet-link.ts';
+import { findLostImages, hasLostKubeletLink } from '../../checks/lost-parts.ts';
+import type { Host } from '../../config/host.ts';
+import { createKubeletLink, hasKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
-import { buildDemoImage, demoImage } from '../../add-ons/images/demo.ts';
-import { findLostImages, hasLostKubeletLink } from '../../checks/lost-parts.ts';
 
 /** Creates the link /var/lib/kubelet and the images of Wherry again if they are gone. It needs no apiserver. */
 export async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {

@@ -2,16 +2,16 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { addBackup, recordBackupError } from '@wherry/store/backup';
 import { findReplacementProblems } from '../../checks/check-restart.ts';
-import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
-import { controlPlanesOf, type Host } from '../../host/host.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { readStore } from '../../store/read-store.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { type BackupSchedule, isBackupDue, scheduleOf } from '../../store/backups/schedule.ts';
+import { readStore } from '../../store/read-store.ts';
 
 export async function backUpIfDue(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
   if (!(await isBackupDue(paths, host, new Date()))) return;

@@ -1,13 +1,14 @@
 import { familyOf } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
-import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
+import { isClusterAddress } from '../../config/cluster-configuration.ts';
+import type { Host } from '../../config/host.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { writeHost } from '../../host/host.ts';
+import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { hasAddress, ownAddresses } from '../../host/network/host-address.ts';
-import { type Host, writeHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { isClusterAddress } from '../../config/cluster-configuration.ts';
 import { checkPendingRestarts, startDaemons } from '../steps/start-daemons.ts';
 
 /** Returns the recorded secondary address of a host, or if that is gone, another one of its family if there is one. */

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { programPath } from '@wherry/bundle/program-path';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { findRunningProcess, startProcess, stopProcess, watchdogProcess } from '../../host/processes/processes.ts';
-import { programPath } from '../../host/program-path.ts';
-import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { LivenessMonitor } from '../../daemons/supervisor/liveness-monitor.ts';
+import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
+import { findRunningProcess, startProcess, stopProcess, watchdogProcess } from '../../host/processes/processes.ts';
 
 const intervalMs = 4_000;
 

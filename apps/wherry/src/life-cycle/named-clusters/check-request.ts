@@ -1,19 +1,18 @@
 import { CliError } from '@wherry/command-line';
-import { countControlPlanes as countOwnControlPlanes } from '../../host/control-plane.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
 import { gatherRoutes, parseDestination } from '../../checks/host/check-ranges.ts';
-import { readHost } from '../../host/host.ts';
-import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
-import { clusterPaths } from '../../host/paths.ts';
-import { readUpSettings } from '../../host/single-host.ts';
-import { findKubeconfigWith } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { isSameSettings } from '../../config/change-settings.ts';
 import { configurationProblems, defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type ClusterRanges, malformedRanges, parseRanges } from '../../config/cluster-ranges.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../create/network-flags.ts';
-import { isSameSettings } from '../../config/change-settings.ts';
+import { type NetworkFlags, networkFlagProblems, withNetworkFlags } from '../../config/network-flags.ts';
 import type { Settings } from '../../config/settings.ts';
-import { type ClusterRecord, listClusters } from './cluster-record.ts';
+import { countControlPlanes as countOwnControlPlanes, readHost } from '../../host/host.ts';
+import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { findKubeconfigWith } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { readUpSettings } from '../../host/single-host.ts';
 import { linkPrefix } from '../steps/forwarding.ts';
+import { type ClusterRecord, listClusters } from './cluster-record.ts';
 import {
   chooseNumber,
   countControlPlanes,

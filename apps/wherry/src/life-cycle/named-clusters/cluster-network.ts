@@ -17,12 +17,12 @@ import {
   type RuleSet,
   source,
 } from '@wherry/node-iptables';
-import { namedClustersRunFolder } from '../../host/paths.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
+import { namedClustersRunFolder } from '../../host/paths.ts';
 import { readIptables } from '../remove/clean-host.ts';
+import { isForwarding, linkPrefix, releaseForwarding, requireForwarding } from '../steps/forwarding.ts';
 import { Fabric } from '../virtual-hosts/fabric.ts';
 import type { ClusterRecord } from './cluster-record.ts';
-import { isForwarding, linkPrefix, releaseForwarding, requireForwarding } from '../steps/forwarding.ts';
 import { nodePrefixes, nodeRange } from './plan.ts';
 
 /** Returns the network of a cluster's nodes. The name alone is enough to remove it. */

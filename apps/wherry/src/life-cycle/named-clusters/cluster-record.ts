@@ -2,10 +2,10 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import type { Host } from '../../host/host.ts';
-import { namedClustersFolder } from '../../host/paths.ts';
-import { readJsonFile } from '../../host/record-file.ts';
+import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
+import { readJsonFile } from '../../host/files/record-file.ts';
+import { namedClustersFolder } from '../../host/paths.ts';
 import { recordFromNodes } from './record-from-nodes.ts';
 
 const formatVersion = 1;

@@ -1,13 +1,13 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { mountPoints } from '../../host/files/mounts.ts';
+import { removeIfEmpty } from '../../host/files/remove-folder.ts';
+import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { mountPoints } from '../../host/mounts.ts';
-import { removeIfEmpty } from '../../host/remove-folder.ts';
+import { requireRootOnLinux } from '../../host/requirements.ts';
 import { formatLeftovers, type Leftovers } from '../remove/volume-data.ts';
-import { requireRootOnLinux } from '../../runtimes/requirements.ts';
 import { fabricOf, removeNetwork } from './cluster-network.ts';
 import { clusterFolder, forgetCluster, unknownCluster } from './cluster-record.ts';
 import { LocalNode } from './local-node.ts';

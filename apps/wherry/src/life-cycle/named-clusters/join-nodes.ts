@@ -3,6 +3,7 @@ import { availableParallelism } from 'node:os';
 import { dirname, join } from 'node:path';
 import { secrets } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
+import { buildDemoImage } from '../../add-ons/images/demo.ts';
 import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
 import {
@@ -14,14 +15,14 @@ import {
   parseBootstrapToken,
 } from '../../certs/bootstrap/token.ts';
 import { waitForSignature } from '../../certs/bootstrap/wait-for-signature.ts';
-import { controlPlaneLabel, readHost } from '../../host/host.ts';
-import { allOf, type Progress, runInBackground } from '../../host/progress.ts';
 import { apiPort, configurationVersion } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
+import { controlPlaneLabel } from '../../config/host.ts';
+import { readHost } from '../../host/host.ts';
+import { allOf, type Progress, runInBackground } from '../../host/progress.ts';
+import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { sharedFiles } from '../create/join-control-plane.ts';
 import { hostAdminClient, readCaCertificate } from '../steps/start-control-plane.ts';
-import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
-import { buildDemoImage } from '../../add-ons/images/demo.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';

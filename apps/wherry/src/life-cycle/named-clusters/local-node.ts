@@ -1,10 +1,10 @@
 import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProgramError, readTextFileSync, runProgram } from '@wherry/basics';
-import { daemonEnvironment, logFilePath, wherryCommandLine } from '../../host/processes/processes.ts';
 import { resolvConfForPods } from '../../host/network/resolv-conf.ts';
 import { clusterPaths, type ClusterPaths, namedClustersRunFolder, pathsOnDisk } from '../../host/paths.ts';
-import { commandLineOf } from '../../host/proc.ts';
+import { commandLineOf } from '../../host/processes/proc.ts';
+import { daemonEnvironment, logFilePath, wherryCommandLine } from '../../host/processes/processes.ts';
 import { dockerConfigurationPath, readDockerSettings } from '../../runtimes/docker-configuration.ts';
 import { startInBackground } from '../virtual-hosts/commands.ts';
 import { startEngine } from '../virtual-hosts/engine.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { findRunningProcess, startProcess, stopProcess, wherryCommandLine } from '../../host/processes/processes.ts';
 import { type ClusterPaths, clusterPaths, namedClustersRunFolder } from '../../host/paths.ts';
+import { findRunningProcess, startProcess, stopProcess, wherryCommandLine } from '../../host/processes/processes.ts';
 import { listLinks } from '../virtual-hosts/commands.ts';
 import { isWayOutIntact, linkOf, openWayOut } from './cluster-network.ts';
 import { clusterFolder, readCluster, unknownCluster } from './cluster-record.ts';

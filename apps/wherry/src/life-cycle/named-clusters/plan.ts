@@ -1,7 +1,7 @@
 import { type Cidr, cidrsOverlap, formatCidr, mustParseCidr } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import type { Host } from '../../host/host.ts';
 import { type ClusterRanges, parseRanges } from '../../config/cluster-ranges.ts';
+import type { Host } from '../../config/host.ts';
 import type { ClusterRecord, NodeRecord } from './cluster-record.ts';
 
 /** With more clusters, the range of pods would reach that of `wherry up` without a name, 10.244.0.0/16. */

@@ -1,10 +1,11 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { type Host, readHost } from '../../host/host.ts';
-import { pathsOnDisk } from '../../host/paths.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
+import { readHost } from '../../host/host.ts';
+import { pathsOnDisk } from '../../host/paths.ts';
 
 /** The machine is usually a developer's, with a nearly full disk, so pods are evicted only for lack of memory. */
 export const evictionFlag = { name: 'eviction-hard', value: 'memory.available<100Mi' };

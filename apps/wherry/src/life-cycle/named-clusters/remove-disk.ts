@@ -1,9 +1,9 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cgroupRecordName } from '@wherry/basics';
-import { mountPoints } from '../../host/mounts.ts';
+import { mountPoints } from '../../host/files/mounts.ts';
+import { removeFolder, removeIfEmpty } from '../../host/files/remove-folder.ts';
 import { removeFiles } from '../remove/remove-files.ts';
-import { removeFolder, removeIfEmpty } from '../../host/remove-folder.ts';
 import type { Leftovers } from '../remove/volume-data.ts';
 import type { LocalNode } from './local-node.ts';
 

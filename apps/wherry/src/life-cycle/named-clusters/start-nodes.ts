@@ -1,15 +1,15 @@
 import { buildInfo, describeBuild } from '@wherry/build-info';
+import { programPath } from '@wherry/bundle/program-path';
 import { CliError } from '@wherry/command-line';
+import { demoImage } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
 import { findCertificates } from '../../certs/find-certificates.ts';
-import { programPath } from '../../host/program-path.ts';
-import type { Damage } from '../../host/damage.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
+import type { Damage } from '../../host/files/damage.ts';
 import { readHost } from '../../host/host.ts';
 import { allOf, type Progress } from '../../host/progress.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
-import { demoImage } from '../../add-ons/images/demo.ts';
 import { type NodeRecord, writeCluster } from './cluster-record.ts';
 import { joinNode, joinNodes } from './join-nodes.ts';
 import type { LocalNode } from './local-node.ts';

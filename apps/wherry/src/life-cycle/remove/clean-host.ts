@@ -1,16 +1,16 @@
 import { existsSync } from 'node:fs';
 import { runProgram } from '@wherry/basics';
+import { programPath } from '@wherry/bundle/program-path';
 import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
 import { Nftables } from '@wherry/nftables';
 import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
-import { programPath } from '../../host/program-path.ts';
 import { routeProtocol } from '../../checks/host/check-ranges.ts';
+import { mountPoints } from '../../host/files/mounts.ts';
+import { removeIfEmpty } from '../../host/files/remove-folder.ts';
 import { isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { logFolders } from '../../runtimes/pod-logs.ts';
-import { mountPoints } from '../../host/mounts.ts';
-import { removeIfEmpty } from '../../host/remove-folder.ts';
 
 const bridge = 'wherry0';
 /** Names of the VXLAN interfaces to the pods of other nodes, for IPv4 and IPv6. */

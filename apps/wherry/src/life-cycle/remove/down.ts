@@ -1,14 +1,14 @@
-import { lockHost } from '../../host/host-lock.ts';
+import { failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
+import { findUpRuntime } from '../../host/choose-runtime.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { readHost } from '../../host/host.ts';
+import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { defaultDockerEndpoint, clusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
-import { failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
-import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
-import { removeRunFiles } from './remove-files.ts';
-import { findUpRuntime } from '../../host/choose-runtime.ts';
+import { requireRootOnLinux } from '../../host/requirements.ts';
 import { runtimeTitle, stopRuntime } from '../../runtimes/ensure-runtime.ts';
-import { requireRootOnLinux } from '../../runtimes/requirements.ts';
+import { removeRunFiles } from './remove-files.ts';
+import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
 
 export interface DownOptions {
   home: string | undefined;

@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { shellWord, writeFileAtomically } from '@wherry/basics';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
-import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { copyFolder, keptPath, setStoreAside } from '../../store/move-store.ts';
 import { readStoppedStore } from '../../store/read-store.ts';
 

@@ -16,13 +16,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type Docker from 'dockerode';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { hasStoreData } from '../steps/start-control-plane.ts';
+import { mountPoints, unmountVolumes } from '../../host/files/mounts.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { dockerHost } from '../../runtimes/docker-host.ts';
+import { hasStoreData } from '../steps/start-control-plane.ts';
 import { removeContainers } from './clean-host.ts';
-import { formatLeftovers } from './volume-data.ts';
-import { mountPoints, unmountVolumes } from '../../host/mounts.ts';
 import { removeFiles, removeRunFiles } from './remove-files.ts';
+import { formatLeftovers } from './volume-data.ts';
 
 const volumeName = 'pvc-01234567-89ab-cdef-0123-456789abcdef';
 const oldVolume = 'pvc-76543210-89ab-cdef-0123-456789abcdef';

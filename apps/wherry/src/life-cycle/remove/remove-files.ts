@@ -2,15 +2,15 @@ import { existsSync, globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { isTemporaryName } from '@wherry/basics';
 import { imageRecordPath } from '../../add-ons/images/image-record.ts';
+import { upRuntimePath } from '../../host/choose-runtime.ts';
+import { realPathOf } from '../../host/files/mounts.ts';
+import { removeFolder } from '../../host/files/remove-folder.ts';
 import { hostRecordPath } from '../../host/host.ts';
 import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { upSettingsFile } from '../../host/single-host.ts';
-import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
-import { upRuntimePath } from '../../host/choose-runtime.ts';
-import { realPathOf } from '../../host/mounts.ts';
-import { removeFolder } from '../../host/remove-folder.ts';
 import { type Leftovers, cleanUpVolumes } from './volume-data.ts';
 
 export interface RemovalOptions {

@@ -1,20 +1,20 @@
 import { existsSync } from 'node:fs';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { hasHadStore } from '../../host/control-plane.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { hostControlPlane, type Host, readHost, knownStoreEndpoints, hostRecordPath } from '../../host/host.ts';
+import { apiPort } from '../../config/cluster-configuration.ts';
+import { hostControlPlane, type Host, knownStoreEndpoints } from '../../config/host.ts';
+import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { hasHadStore, readHost, hostRecordPath } from '../../host/host.ts';
 import { type ClusterPaths, defaultDockerEndpoint } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { upSettingsPath } from '../../host/single-host.ts';
-import { apiPort } from '../../config/cluster-configuration.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
-import { hasStoreData } from '../steps/start-control-plane.ts';
-import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
-import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
-import { keepLastCopy } from './keep-last-copy.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
+import { hasStoreData } from '../steps/start-control-plane.ts';
+import { updateClusterInfo } from '../steps/update-cluster-info.ts';
+import { keepLastCopy } from './keep-last-copy.ts';
 import type { RemovalOptions } from './remove-files.ts';
+import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
 
 const storeTimeoutMs = 10_000;
 

@@ -1,18 +1,18 @@
 import { rmSync } from 'node:fs';
 import { shellWord } from '@wherry/basics';
+import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
-import { stopRunningDaemons } from '../../host/processes/processes.ts';
-import { removeKubeletLink } from '../../host/kubelet-link.ts';
+import { removeKubeletLink } from '../../host/files/kubelet-link.ts';
+import { unmountVolumes } from '../../host/files/mounts.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { stopRunningDaemons } from '../../host/processes/processes.ts';
+import { undoRegistries } from '../../runtimes/apply-registries.ts';
+import { openHostRuntime } from '../../runtimes/open-runtime.ts';
+import { restoreSysctls } from '../steps/sysctls.ts';
 import { removeContainers, removeNetworkRules, removePodNetworkInterfaces } from './clean-host.ts';
-import { unmountVolumes } from '../../host/mounts.ts';
 import { removePodCgroups } from './remove-cgroups.ts';
 import { type RemovalOptions, removeFiles } from './remove-files.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
-import { undoRegistries } from '../../runtimes/apply-registries.ts';
-import { openHostRuntime } from '../../runtimes/open-runtime.ts';
-import { daemonNames } from '../../config/extra-args.ts';
-import { restoreSysctls } from '../steps/sysctls.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
 

@@ -1,8 +1,8 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
-import { mountPoints, realPathOf } from '../../host/mounts.ts';
-import { listEntries, removeIfEmpty } from '../../host/remove-folder.ts';
+import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
+import { listEntries, removeIfEmpty } from '../../host/files/remove-folder.ts';
 
 /** Name of a directory that the kubelet creates for a claim of the StorageClass local-path. */
 const claimDirectory = /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;

@@ -4,11 +4,11 @@ import { decodeText } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { readOldestValue } from '@wherry/store/backup';
 import { parse } from 'yaml';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { readCaCertificate } from '../steps/start-control-plane.ts';
 import type { Settings } from '../../config/settings.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
+import { readCaCertificate } from '../steps/start-control-plane.ts';
 
 /**
  * Checks that a backup or snapshot can be used with the keys of this host.

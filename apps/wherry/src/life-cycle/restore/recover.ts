@@ -2,20 +2,21 @@ import { shellWord, retry } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { readStoppedMember } from '@wherry/store/backup';
 import { containsStore } from '@wherry/store/first-start';
-import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
-import { apiserverDataFolder, type ControlPlane } from '../../host/control-plane.ts';
+import type { ControlPlane } from '../../config/control-plane.ts';
+import { controlPlanesOf, type Host, isSingleHost } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
-import type { EtcdMember } from '../../store/members.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { controlPlanesOf, type Host, isSingleHost } from '../../host/host.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { apiserverDataFolder } from '../../host/host.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { joinEndpoint } from '../steps/start-control-plane.ts';
 import { checkMembers, type MemberHealth } from '../../store/check-store.ts';
 import { readKnownMembers } from '../../store/local-members.ts';
 import { hasMajority, namesOf, recoveryRefusal } from '../../store/majority.ts';
+import type { EtcdMember } from '../../store/members.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
+import { joinEndpoint } from '../steps/start-control-plane.ts';
 import { replaceStore, startReplacedStore, type StoreData } from './replace-store.ts';
 
 /** A process that exits frees its memory before it releases its lock of the store. */

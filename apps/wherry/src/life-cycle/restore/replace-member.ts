@@ -2,7 +2,8 @@ import { parseIp } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
-import { lockHost } from '../../host/host-lock.ts';
+import { findNode } from '../../checks/node-state.ts';
+import { apiPort } from '../../config/cluster-configuration.ts';
 import {
   controlPlaneLabel,
   type Host,
@@ -10,18 +11,18 @@ import {
   httpsUrl,
   isSingleHost,
   storeClientPort,
-} from '../../host/host.ts';
+} from '../../config/host.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { apiPort } from '../../config/cluster-configuration.ts';
+import { checkStore } from '../../store/check-store.ts';
+import { leaveStore, leavingMember } from '../../store/leave-store.ts';
+import { hasMajority } from '../../store/majority.ts';
 import { joinControlPlane } from '../create/join-control-plane.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
 import { hostAdminClient, labelControlPlane } from '../steps/start-control-plane.ts';
 import { beginSetup, startDaemons } from '../steps/start-daemons.ts';
-import { findNode, waitForNode } from '../steps/start-node.ts';
-import { leaveStore, leavingMember } from '../../store/leave-store.ts';
-import { checkStore } from '../../store/check-store.ts';
-import { hasMajority } from '../../store/majority.ts';
+import { waitForNode } from '../steps/start-node.ts';
+import { updateClusterInfo } from '../steps/update-cluster-info.ts';
 import { retireStores } from './replace-store.ts';
 
 /**

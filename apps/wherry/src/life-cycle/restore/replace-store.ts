@@ -5,18 +5,18 @@ import { hostOfUrl } from '@wherry/basics';
 import { restoreStore } from '@wherry/store/backup';
 import { generateBootstrapToken } from '../../certs/bootstrap/token.ts';
 import { waitForSignature } from '../../certs/bootstrap/wait-for-signature.ts';
-import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { apiserverDataFolder } from '../../host/control-plane.ts';
+import { controlPlanesOf, type Host, hostControlPlane, isSingleHost } from '../../config/host.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
-import type { EtcdMember } from '../../store/members.ts';
-import { controlPlanesOf, type Host, hostControlPlane, isSingleHost, writeHost } from '../../host/host.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { apiserverDataFolder, writeHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { firstControlPlane, startFirstControlPlane } from '../create/init.ts';
-import { hostAdminClient } from '../steps/start-control-plane.ts';
 import { leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
-import { up } from '../create/up.ts';
+import type { EtcdMember } from '../../store/members.ts';
 import { keptPath, moveFolder, setStoreAside } from '../../store/move-store.ts';
+import { firstControlPlane, startFirstControlPlane } from '../create/init.ts';
+import { up } from '../create/up.ts';
+import { hostAdminClient } from '../steps/start-control-plane.ts';
 
 /** More revisions than a cluster writes after a backup. */
 const skippedRevisions = 1_000_000_000;

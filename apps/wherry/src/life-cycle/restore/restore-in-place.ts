@@ -5,20 +5,20 @@ import { CliError } from '@wherry/command-line';
 import { snapshotStatus } from '@wherry/store/backup';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { checkHostFlags } from '../../checks/check-flags.ts';
-import { kubeconfigPath } from '../../daemons/components.ts';
-import { EtcdClient } from '../../store/etcd-client.ts';
-import type { EtcdMember } from '../../store/members.ts';
-import { openSnapshot } from '../../commands/etcd/snapshot.ts';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } from '../../host/host.ts';
+import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } from '../../config/host.ts';
+import { kubeconfigPath } from '../../daemons/components.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { saveClusterConfiguration } from '../settings/host-target.ts';
+import { openSnapshot } from '../../store/backups/archive.ts';
+import { EtcdClient } from '../../store/etcd-client.ts';
 import { readKnownMembers } from '../../store/local-members.ts';
-import { replaceStore, startReplacedStore } from './replace-store.ts';
+import type { EtcdMember } from '../../store/members.ts';
+import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { requireKeysOfBackup } from './keys-of-backup.ts';
+import { replaceStore, startReplacedStore } from './replace-store.ts';
 
 /**
  * Replaces the store of this control plane by the one in a backup or snapshot. Keys and settings stay as they are.

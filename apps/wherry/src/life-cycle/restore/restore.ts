@@ -2,32 +2,33 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
+import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
+import { rangeConflicts } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import type { Host } from '../../config/host.ts';
+import { defaultRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
+import { readHost, writeHost } from '../../host/host.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
-import { readHost, writeHost, type Host } from '../../host/host.ts';
 import {
   chooseAddresses,
   givenAddressProblems,
   splitAddresses,
   waitForAddresses,
 } from '../../host/network/node-addresses.ts';
-import { familiesOf } from '../../config/cluster-ranges.ts';
-import { defaultRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
-import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { singleHost } from '../../host/single-host.ts';
-import { rangeConflicts } from '../../config/cluster-configuration.ts';
-import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
-import { firstControlPlane } from '../create/init.ts';
-import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
-import { hasStoreData } from '../steps/start-control-plane.ts';
-import { workerInstructions } from '../maintenance/move-host.ts';
-import { replaceStore, startReplacedStore } from './replace-store.ts';
-import { checkUpHost } from '../create/up.ts';
+import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
+import { enableLiveRestore } from '../../runtimes/live-restore.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';
+import { firstControlPlane } from '../create/init.ts';
+import { checkUpHost } from '../create/up.ts';
+import { workerInstructions } from '../maintenance/move-host.ts';
+import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { hasStoreData } from '../steps/start-control-plane.ts';
+import { replaceStore, startReplacedStore } from './replace-store.ts';
 
 export interface RestoreOptions {
   file: string;

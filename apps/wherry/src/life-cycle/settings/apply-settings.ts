@@ -1,17 +1,17 @@
 import { CliError } from '@wherry/command-line';
-import { checkReplacements } from '../../checks/check-restart.ts';
-import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { pathProblems } from '../../checks/check-flags.ts';
-import { Progress } from '../../host/progress.ts';
-import { configurationProblems } from '../../config/cluster-configuration.ts';
+import { checkReplacements } from '../../checks/check-restart.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { checkProxyChange } from '../steps/check-host.ts';
-import { requireStore } from '../../store/missing-store.ts';
 import { changedFixedFields, isSameSettings } from '../../config/change-settings.ts';
+import { configurationProblems } from '../../config/cluster-configuration.ts';
 import { extraArgsProblems } from '../../config/extra-args.ts';
+import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import { Progress } from '../../host/progress.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { checkProxyChange } from '../steps/check-host.ts';
 import type { SettingsTarget } from './host-target.ts';
 import { changedDaemons, replaceDaemons } from './replace-daemons.ts';
-import { extraArgsOf, type Settings } from '../../config/settings.ts';
 
 /** Returns whether daemons of this host run with other settings than those of the cluster. */
 export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): boolean {

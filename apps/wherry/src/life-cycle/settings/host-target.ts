@@ -2,21 +2,21 @@ import { configMaps, nodes } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../../certs/bootstrap/bootstrap-objects.ts';
+import { isSameSettings } from '../../config/change-settings.ts';
+import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { parseClusterConfiguration } from '../../config/configuration-file.ts';
+import { controlPlaneLabel, type Host, isSingleHost, type Component } from '../../config/host.ts';
+import { type Settings, settingsOf } from '../../config/settings.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
-import type { Component } from '../../daemons/components.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
+import { writeHost } from '../../host/host.ts';
 import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
-import { controlPlaneLabel, type Host, writeHost, isSingleHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost, writeUpSettings } from '../../host/single-host.ts';
-import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { parseClusterConfiguration } from '../../config/configuration-file.ts';
-import { isSameSettings } from '../../config/change-settings.ts';
 import type { RunDaemon } from './replace-daemons.ts';
-import { type Settings, settingsOf } from '../../config/settings.ts';
 
 const namespace = 'kube-system';
 /** Number of restarts after which new settings count as failed. A daemon with invalid flags exits immediately. */

@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { freePort } from '../../../../../test/harness/free-port.ts';
+import type { Component } from '../../config/host.ts';
 import type { ServiceManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { supervisorManager } from '../../daemons/managers/supervisor-manager.ts';
-import type { Component } from '../../daemons/components.ts';
 import { writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { replaceDaemons } from './replace-daemons.ts';
-import { freePort } from '../../../../../test/harness/free-port.ts';
 
 let cluster: TestApiserver;
 let home: string;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Component } from '../../daemons/components.ts';
+import type { Component } from '../../config/host.ts';
 import { replaceDaemons } from './replace-daemons.ts';
 
 const daemon = (name: string, ...args: string[]): Component => ({ name, args, health: { url: '', path: '' } });

@@ -1,5 +1,5 @@
 import { CliError } from '@wherry/command-line';
-import type { Component } from '../../daemons/components.ts';
+import type { Component } from '../../config/host.ts';
 
 /** Starts a daemon with exactly these flags, and waits until it is healthy. */
 export type RunDaemon = (component: Component) => Promise<void>;

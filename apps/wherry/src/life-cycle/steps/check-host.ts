@@ -1,16 +1,17 @@
+import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../../checks/host-checks.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
-import { asWarning } from '../../host/finding.ts';
-import { gatherRuntime } from '../../runtimes/gather-engine.ts';
 import { checkNetworkSupport } from '../../checks/host/network-support.ts';
+import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { type Host, requiredPorts } from '../../config/host.ts';
+import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
+import { asWarning } from '../../host/finding.ts';
+import { readHost } from '../../host/host.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
-import { type Host, readHost, requiredPorts } from '../../host/host.ts';
 import { listAddresses, type NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import type { Progress } from '../../host/progress.ts';
-import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../../checks/host-checks.ts';
+import { gatherRuntime } from '../../runtimes/engine-facts.ts';
 import { readRegistriesFile } from '../../runtimes/registries-file.ts';
-import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { hasStoreData } from './start-control-plane.ts';
 

@@ -1,8 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
+import { readJsonOrWarn } from '../../host/files/record-file.ts';
 import { namedClustersRunFolder } from '../../host/paths.ts';
-import { readJsonOrWarn } from '../../host/record-file.ts';
 import { listLinks } from '../virtual-hosts/commands.ts';
 
 /** The beginning of the names of the machine's interfaces to named clusters. */

@@ -4,13 +4,13 @@ import { nodes } from '@wherry/api';
 import { joinHostPort, requirePemFiles } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
-import { apiserverDataFolder, hasHadStore } from '../../host/control-plane.ts';
-import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
-import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../host/host.ts';
+import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../../config/cluster-configuration.ts';
+import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../config/host.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { apiserverDataFolder, hasHadStore } from '../../host/host.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../../config/cluster-configuration.ts';
 import { runAsMember } from '../../store/join-store.ts';
 import { startDaemon, type SetupContext, runDaemon, startDaemons } from './start-daemons.ts';
 

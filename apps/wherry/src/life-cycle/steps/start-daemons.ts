@@ -6,20 +6,19 @@ import { addOns } from '../../add-ons/add-on-list.ts';
 import { type AppImages, buildAppImages } from '../../add-ons/images/app-images.ts';
 import { type AddOnResult, keepAddOnsCurrent } from '../../add-ons/keep-add-ons-current.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
+import { warningTexts } from '../../checks/host-checks.ts';
+import { dnsServiceIp } from '../../config/cluster-configuration.ts';
+import { familiesOf } from '../../config/cluster-ranges.ts';
+import type { DaemonName } from '../../config/extra-args.ts';
+import { type Host, isSingleHost, type Component } from '../../config/host.ts';
+import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { type DaemonManager, alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
-import type { Component } from '../../daemons/components.ts';
-import { hostDaemons } from '../../daemons/host-daemons.ts';
-import { daemonCommandLine } from '../../host/processes/processes.ts';
-import { type Host, isSingleHost } from '../../host/host.ts';
-import { checkKubeletLink, createKubeletLink } from '../../host/kubelet-link.ts';
+import { checkKubeletLink, createKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { daemonCommandLine } from '../../host/processes/processes.ts';
 import { Progress } from '../../host/progress.ts';
-import { dnsServiceIp } from '../../config/cluster-configuration.ts';
-import { familiesOf } from '../../config/cluster-ranges.ts';
-import { warningTexts } from '../../checks/host-checks.ts';
-import type { DaemonName } from '../../config/extra-args.ts';
 import { saveSysctls } from './sysctls.ts';
 
 /** Context of the steps that start daemons. */

@@ -1,13 +1,12 @@
 import { existsSync, rmSync } from 'node:fs';
-import { type Node, nodes } from '@wherry/api';
 import { isTemporaryFailure, type RestClient } from '@wherry/client';
-import { isStatusReason } from '@wherry/command-line';
 import { kubeProxyIdentity, requestClientCertificate } from '../../certs/bootstrap/request-client-certificate.ts';
+import { findNode, isNodeReadySince } from '../../checks/node-state.ts';
+import { kubeconfigPath } from '../../daemons/components.ts';
+import { bootstrapKubeconfigPath, hostDaemon } from '../../daemons/host-daemons.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitForDaemon } from '../../daemons/managers/health.ts';
-import { kubeconfigPath } from '../../daemons/components.ts';
-import { bootstrapKubeconfigPath, hostDaemon } from '../../daemons/host-daemons.ts';
 import { certificateUser, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type DaemonContext, startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
 
@@ -73,26 +72,4 @@ export function waitForNode(
     if (failure === undefined) return state;
     throw new Error(`node ${host.nodeName} is not Ready after ${failure.seconds} s: ${failure.problem}`);
   });
-}
-
-export async function findNode(client: RestClient, name: string): Promise<Node | undefined> {
-  try {
-    return await client.resource(nodes).get(name);
-  } catch (error) {
-    if (isStatusReason(error, 'NotFound')) return undefined;
-    throw error;
-  }
-}
-
-export function isNodeReady(node: Node): boolean {
-  return isNodeReadySince(node, 0);
-}
-
-/**
- * Returns whether the kubelet has reported Ready since the given time. It compares whole seconds, like API timestamps.
- */
-export function isNodeReadySince(node: Node, sinceMs: number): boolean {
-  const condition = node.status?.conditions?.find(({ type }) => type === 'Ready');
-  if (condition?.status !== 'True') return false;
-  return Date.parse(condition.lastHeartbeatTime ?? '') >= Math.floor(sinceMs / 1000) * 1000;
 }

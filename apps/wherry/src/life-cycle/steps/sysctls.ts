@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { readJsonOrWarn } from '../../host/record-file.ts';
 import type { Family } from '../../config/cluster-ranges.ts';
+import { readJsonOrWarn } from '../../host/files/record-file.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import { forwardingSetting, handOverForwarding, isForwardingBorrowed } from './forwarding.ts';
 
 /** Timeouts that kube-proxy changes, with the kernel's defaults. They exist only while nf_conntrack is loaded. */

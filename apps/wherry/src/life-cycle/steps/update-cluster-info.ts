@@ -2,10 +2,10 @@ import { endpointSlices } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
-import { readCaCertificate } from './start-control-plane.ts';
-import type { Host } from '../../host/host.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
 import { apiPort, apiserverUrls } from '../../config/cluster-configuration.ts';
+import type { Host } from '../../config/host.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { readCaCertificate } from './start-control-plane.ts';
 
 /** Writes the running apiservers to the ConfigMap cluster-info, which new hosts read. Returns their URLs. */
 export async function updateClusterInfo(

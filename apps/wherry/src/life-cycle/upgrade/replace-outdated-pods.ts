@@ -2,7 +2,7 @@ import { endpoints, type Pod, pods } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
-import type { Host } from '../../host/host.ts';
+import type { Host } from '../../config/host.ts';
 
 /** Namespace of the add-ons. */
 const namespace = 'kube-system';

@@ -2,19 +2,32 @@ import { nodes } from '@wherry/api';
 import { poll } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import type { RestClient } from '@wherry/client';
-import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
-import { checkHostFlags } from '../../checks/check-flags.ts';
-import { hostDaemon } from '../../daemons/host-daemons.ts';
-import { gatherRuntime } from '../../runtimes/gather-engine.ts';
-import { gatherDisks } from '../../checks/facts/gather-host.ts';
-import { apiRemedy, findApiProblem } from '../../host/kubeconfigs/api-problem.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
-import { lockHost } from '../../host/host-lock.ts';
-import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints, writeHost } from '../../host/host.ts';
+import { checkHostFlags } from '../../checks/check-flags.ts';
+import { forecastEvictions } from '../../checks/eviction-check.ts';
+import { gatherDisks } from '../../checks/facts/gather-host.ts';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import { daemonNames } from '../../config/extra-args.ts';
+import { controlPlaneLabel, type Host, hostControlPlane, knownStoreEndpoints } from '../../config/host.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import {
+  type HostVersions,
+  hostVersions,
+  installedVersion,
+  formatUpgradeResult,
+} from '../../daemons/managers/versions.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
+import { writeHost } from '../../host/host.ts';
+import { apiRemedy, findApiProblem } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
-import { failOnProblems } from '../../checks/host-checks.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
+import { gatherRuntime } from '../../runtimes/engine-facts.ts';
+import { checkStore } from '../../store/check-store.ts';
+import { lostMajorityProblem } from '../../store/majority.ts';
+import { requireStore } from '../../store/missing-store.ts';
+import { quorumProblem } from '../../store/quorum.ts';
+import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
 import { checkProxyChange } from '../steps/check-host.ts';
 import {
   checkPendingRestarts,
@@ -23,20 +36,8 @@ import {
   startDaemons,
   updateAddOns,
 } from '../steps/start-daemons.ts';
-import { daemonNames } from '../../config/extra-args.ts';
-import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
-import { checkStore } from '../../store/check-store.ts';
-import { lostMajorityProblem } from '../../store/majority.ts';
-import { requireStore } from '../../store/missing-store.ts';
-import { forecastEvictions } from '../../checks/eviction-check.ts';
-import { quorumProblem } from '../../store/quorum.ts';
+import { updateClusterInfo } from '../steps/update-cluster-info.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
-import {
-  type HostVersions,
-  hostVersions,
-  installedVersion,
-  formatUpgradeResult,
-} from '../../daemons/managers/versions.ts';
 
 const versionTimeoutMs = 60_000;
 const apiTimeoutMs = 15_000;

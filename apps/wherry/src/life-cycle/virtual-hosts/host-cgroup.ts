@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll, removeCgroup } from '@wherry/basics';
-import { signalProcess } from '../../host/proc.ts';
+import { signalProcess } from '../../host/processes/proc.ts';
 
 export const cgroupMount = '/sys/fs/cgroup';
 /** In cgroup v2, a group that passes controllers on cannot have processes. Those of the host are in this subgroup. */

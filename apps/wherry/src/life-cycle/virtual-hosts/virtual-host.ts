@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { poll, shellWord } from '@wherry/basics';
-import { installationFolder } from '../../host/program-path.ts';
-import { readFileIfExists } from '../../host/proc.ts';
-import { mountPoints } from '../../host/mounts.ts';
+import { installationFolder } from '@wherry/bundle/program-path';
+import { mountPoints } from '../../host/files/mounts.ts';
+import { readFileIfExists } from '../../host/processes/proc.ts';
 import { bootScript, diskFolders, etcLayer } from './boot-script.ts';
 import { lastLinesOf, startInBackground } from './commands.ts';
 import type { Fabric } from './fabric.ts';

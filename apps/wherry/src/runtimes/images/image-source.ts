@@ -1,10 +1,10 @@
 import { open } from 'node:fs/promises';
-import type { Readable } from 'node:stream';
 import { resolve } from 'node:path';
+import type { Readable } from 'node:stream';
 import { CliError, type Io } from '@wherry/command-line';
 import Docker from 'dockerode';
-import type { Image } from './image.ts';
 import { ImageArchive } from './image-archive.ts';
+import type { Image } from './image.ts';
 
 /** Images to load. Images from a Docker engine are saved to an archive when the first node needs a layer. */
 export interface ImageSource extends AsyncDisposable {

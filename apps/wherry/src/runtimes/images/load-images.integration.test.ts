@@ -8,9 +8,9 @@ import type { Io, Session } from '@wherry/command-line';
 import { readTar } from '@wherry/kubectl/tar';
 import { pack } from 'tar-stream';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { NodeImages } from './image.ts';
 import { ImageArchive } from './image-archive.ts';
 import type { ImageSource } from './image-source.ts';
+import type { NodeImages } from './image.ts';
 import { loadImagesOnNode } from './load-images.ts';
 
 const io = { signal: new AbortController().signal } as Io;

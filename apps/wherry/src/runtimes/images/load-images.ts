@@ -2,9 +2,9 @@ import { Readable, Writable } from 'node:stream';
 import type { Node } from '@wherry/api';
 import { CliError, type Io, type Session, statusOf } from '@wherry/command-line';
 import { runRemoteCommand } from '@wherry/kubectl/remote-command';
-import { nodeHasImages, areImagesLoaded, missingLayers, type NodeImages } from './image.ts';
 import type { ImageArchive } from './image-archive.ts';
 import type { ImageSource } from './image-source.ts';
+import { nodeHasImages, areImagesLoaded, missingLayers, type NodeImages } from './image.ts';
 import { nodeUnreachableReason } from './select-nodes.ts';
 
 /** Time limit for a node to return the list of its images. */

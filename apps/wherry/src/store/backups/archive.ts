@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto';
-import { createReadStream } from 'node:fs';
+import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline as pipe } from 'node:stream/promises';
-import { CliError } from '@wherry/command-line';
+import { CliError, string } from '@wherry/command-line';
 import { extract, pack } from 'tar-stream';
-import { manifestEntry } from './backup-head.ts';
+import { manifestEntry, isBackupFile } from './backup-head.ts';
 
 /*
  * A backup is a tar archive of regular files, in this order:
@@ -150,4 +150,12 @@ function parseManifest(path: string, text: string): BackupManifest {
 function textEntry(name: string, text: string): BackupEntry {
   const bytes = Buffer.from(text);
   return { name, size: bytes.length, content: [bytes] };
+}
+
+/** Returns a function that reads a snapshot. The file may also be one of "wherry backup", which is verified first. */
+export async function openSnapshot(path: string): Promise<() => AsyncIterable<Uint8Array>> {
+  // A pipe cannot be read twice, and only a snapshot can be verified in one pass.
+  if (!statSync(path).isFile() || !(await isBackupFile(path))) return () => createReadStream(path);
+  await verifyBackup(path);
+  return () => readStoreSnapshot(path);
 }

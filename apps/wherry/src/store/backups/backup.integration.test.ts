@@ -14,11 +14,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
-import { writePrivateFile } from '../backup-file.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { writeUpSettings } from '../../host/single-host.ts';
-import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { runCommand } from '../../testing/run-command.ts';
+import { writePrivateFile } from '../backup-file.ts';
 import { packBackup, verifyBackup } from './archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-backup-'));

@@ -2,9 +2,9 @@ import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { CliError } from '@wherry/command-line';
 import { startsLikeSnapshot } from '@wherry/store/backup';
-import type { ClusterPaths } from '../../host/paths.ts';
 import { filesInFlags } from '../../config/extra-args.ts';
 import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
 import type { BackupEntry } from './archive.ts';
 import { startsLikeBackup } from './backup-head.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { clusterPaths } from '../../host/paths.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { clusterPaths } from '../../host/paths.ts';
 import type { BackupManifest } from './archive.ts';
 import { planRestore } from './restore-plan.ts';
 

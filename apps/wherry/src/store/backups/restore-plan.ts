@@ -2,14 +2,14 @@ import { createPublicKey } from 'node:crypto';
 import { basename, join, normalize, relative, resolve } from 'node:path';
 import { CliError } from '@wherry/command-line';
 import { snapshotStatus } from '@wherry/store/backup';
-import { hostRecordPath } from '../../host/host.ts';
-import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
-import { upSettingsFile } from '../../host/single-host.ts';
-import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { filesInFlags } from '../../config/extra-args.ts';
 import { extraArgsOf, type Settings, settingsOf } from '../../config/settings.ts';
+import { hostRecordPath } from '../../host/host.ts';
+import { kubeconfigFiles } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { isKubeconfigRecord } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { upSettingsFile } from '../../host/single-host.ts';
 import { type BackupManifest, readBackupFiles, readStoreSnapshot, verifyBackup } from './archive.ts';
 
 export interface RestorePlan {

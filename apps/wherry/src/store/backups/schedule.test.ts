@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { clusterPaths } from '../../host/paths.ts';
-import { singleHost } from '../../host/single-host.ts';
-import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { initOptions } from '../../life-cycle/create/init-options.ts';
 import { setSettings, unsetSettings } from '../../config/change-settings.ts';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { formatSettings, parseSettings } from '../../config/settings-text.ts';
 import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import { clusterPaths } from '../../host/paths.ts';
+import { singleHost } from '../../host/single-host.ts';
+import { initOptions } from '../../life-cycle/create/init-options.ts';
 import { scheduleOf } from './schedule.ts';
 
 const paths = clusterPaths();

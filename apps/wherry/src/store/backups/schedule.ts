@@ -2,8 +2,8 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseDuration } from '@wherry/basics';
 import { backupErrorFileName, delayUntilNextBackup, findBackupsOfMember } from '@wherry/store/backup-files';
+import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
-import { controlPlanesOf, type Host } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isBackupFile } from './backup-head.ts';
 

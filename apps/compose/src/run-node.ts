@@ -1,0 +1,84 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { hostname, networkInterfaces } from 'node:os';
+import { join } from 'node:path';
+import { retry, waitForLink } from '@wherry/basics';
+import { programPath } from '@wherry/bundle/program-path';
+import {
+  buildAppImages,
+  daemonEnvironment,
+  createKubeletLink,
+  clusterPaths,
+  buildDemoImage,
+} from '@wherry/wherry/for-compose';
+import Docker from 'dockerode';
+import { relayDns } from './dns-relay.ts';
+import { prepareNodeContainer } from './prepare-container.ts';
+import { runWithRestarts, type RestartableProgram } from './restart-program.ts';
+
+const state = '/var/lib/wherry';
+const socket = '/run/docker.sock';
+/** Address of Docker's DNS resolver in containers on user-defined networks. */
+const dockerResolver = '127.0.0.11';
+const resolvConf = '/run/wherry/resolv.conf';
+const pollMs = 100;
+const readyTimeoutMs = 300_000;
+/** Time for the Docker engine to stop its containers. */
+const graceMs = 8_000;
+
+/** Runs Docker engine, kubelet and kube-proxy in this container. `flags` are passed to the kubelet. */
+export async function runNode(flags: readonly string[], signal: AbortSignal): Promise<void> {
+  prepareNodeContainer();
+  createKubeletLink(clusterPaths());
+  await waitForLink(4, { onWait: (delay) => process.stderr.write(`${delay}; waiting for it\n`), signal });
+  const address = ownAddress();
+  mkdirSync('/run/wherry', { recursive: true });
+  writeFileSync(resolvConf, `nameserver ${address}\n`);
+  const running = [relayDns(address, 53, dockerResolver, signal), runWithRestarts(engineProgram(), signal, graceMs)];
+  const docker = new Docker({ socketPath: socket });
+  await waitForEngine(docker, signal);
+  // Each node builds the images itself, because no registry is available, and before the kubelet starts pods.
+  const images = buildAppImages(`unix://${socket}`, clusterPaths(), 'shared');
+  await buildDemoImage(await images.base());
+  for (const problem of await images.all()) process.stderr.write(`${problem}\n`);
+  const daemons = [kubeletProgram(address, flags), kubeProxyProgram()].map((daemon) =>
+    runWithRestarts(daemon, signal, graceMs),
+  );
+  await Promise.all([...running, ...daemons]);
+}
+
+/** Returns the command of the Docker engine. The kubelet provides the network, so the engine has no bridge. */
+function engineProgram(): RestartableProgram {
+  const flags = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--ip-forward=false', '--log-level=error'];
+  return { name: 'dockerd', command: ['dockerd', `--host=unix://${socket}`, `--data-root=${state}/docker`, ...flags] };
+}
+
+function kubeletProgram(address: string, flags: readonly string[]): RestartableProgram {
+  return daemonProgram('kubelet', [`--node-ip=${address}`, `--hostname-override=${hostname()}`, ...flags]);
+}
+
+function kubeProxyProgram(): RestartableProgram {
+  return daemonProgram('kube-proxy', [`--hostname-override=${hostname()}`]);
+}
+
+function daemonProgram(name: string, flags: readonly string[]): RestartableProgram {
+  const main = programPath(name);
+  const command = [process.execPath, main, `--config=${join('/etc/wherry/config', `${name}.yaml`)}`, ...flags];
+  return { name, command, environment: daemonEnvironment(command) };
+}
+
+function ownAddress(): string {
+  const found = Object.values(networkInterfaces())
+    .flat()
+    .find((address) => address?.family === 'IPv4' && !address.internal);
+  if (found === undefined) throw new Error('this container has no IPv4 address: it needs a network');
+  return found.address;
+}
+
+async function waitForEngine(docker: Docker, signal: AbortSignal): Promise<void> {
+  try {
+    await retry(() => docker.ping(), { timeoutMs: readyTimeoutMs, intervalMs: pollMs, signal });
+  } catch (error) {
+    signal.throwIfAborted();
+    throw new Error('the Docker engine does not answer', { cause: error });
+  }
+}

@@ -1,0 +1,133 @@
+import {
+  bool,
+  CliError,
+  type CommandSpec,
+  defineCommand,
+  type Invocation,
+  list,
+  UsageError,
+} from '@wherry/command-line';
+import { clusterService, type member } from '@wherry/store/etcd-proto';
+import { EtcdClient, NoMemberError } from '../../store/etcd-client.ts';
+import { type EtcdMember, listEtcdMembers, isMemberStarted, formatMemberId } from '../../store/members.ts';
+import { etcdConnectionFlags, requireArguments } from '../flags.ts';
+import { outputFlags, type OutputTable, parseMemberId, printTable } from '../output.ts';
+
+const flags = { ...etcdConnectionFlags, ...outputFlags };
+
+const listCommand = defineCommand({
+  name: 'list',
+  summary: 'List the members of the store',
+  usage: '[flags]',
+  flags,
+  run: async (invocation) => {
+    using etcd = new EtcdClient(invocation.flags);
+    const { members } = await listEtcdMembers(etcd).catch(async (error: unknown) => {
+      if (error instanceof NoMemberError) throw error;
+      const known = await etcd.call(clusterService.memberList, { linearizable: false });
+      invocation.err(`Warning: no majority has confirmed this list: ${(error as Error).message}`);
+      return known;
+    });
+    printTable(invocation, memberTable(members));
+  },
+});
+
+const addCommand = defineCommand({
+  name: 'add',
+  summary: 'Add a member to the store, and print the flags for starting its apiserver',
+  usage: 'NAME --peer-urls=URL [--learner] [flags]',
+  flags: {
+    ...etcdConnectionFlags,
+    'peer-urls': list('URL at which the other members reach this member'),
+    learner: bool('Add the member as a learner, which receives all data but does not vote until it is promoted'),
+  },
+  run: async (invocation) => {
+    const [name] = requireArguments(invocation, ['member name']);
+    const peerUrls = invocation.flags['peer-urls'];
+    if (peerUrls.length === 0) throw new UsageError('member peer urls not provided');
+    using etcd = new EtcdClient(invocation.flags);
+    const { learner: isLearner } = invocation.flags;
+    const { header, member: added, members } = await etcd.call(clusterService.memberAdd, { peerUrls, isLearner });
+    if (added === undefined) throw new CliError('the store did not return the member that was added');
+    const cluster = members.flatMap((found) => {
+      const called = found.id === added.id ? name : found.name;
+      return found.peerUrls.map((url) => `${called}=${url}`);
+    });
+    invocation.out(
+      `Member ${formatMemberId(added.id)} added to cluster ${formatMemberId(header?.clusterId ?? 0)}\n\n` +
+        `--etcd-name=${name}\n--etcd-initial-cluster=${cluster.join(',')}\n` +
+        `--etcd-initial-advertise-peer-urls=${peerUrls.join(',')}\n--etcd-initial-cluster-state=existing\n`,
+    );
+  },
+});
+
+const removeCommand = defineCommand({
+  name: 'remove',
+  summary: 'Remove a member from the store',
+  usage: 'ID [flags]',
+  flags: etcdConnectionFlags,
+  run: (invocation) =>
+    changeMember(invocation, async (etcd, id) => {
+      const { header } = await etcd.call(clusterService.memberRemove, { id });
+      return `removed from cluster ${formatMemberId(header?.clusterId ?? 0)}`;
+    }),
+});
+
+const promoteCommand = defineCommand({
+  name: 'promote',
+  summary: 'Promote a learner that has caught up to a voting member',
+  usage: 'ID [flags]',
+  flags: etcdConnectionFlags,
+  run: (invocation) =>
+    changeMember(invocation, async (etcd, id) => {
+      const { header } = await etcd.call(clusterService.memberPromote, { id });
+      return `promoted in cluster ${formatMemberId(header?.clusterId ?? 0)}`;
+    }),
+});
+
+const updateCommand = defineCommand({
+  name: 'update',
+  summary: 'Change the peer URL of a member',
+  usage: 'ID --peer-urls=URL [flags]',
+  flags: { ...etcdConnectionFlags, 'peer-urls': list('URL at which the other members reach this member') },
+  run: (invocation) =>
+    changeMember(invocation, async (etcd, id) => {
+      const peerUrls = invocation.flags['peer-urls'];
+      if (peerUrls.length === 0) throw new UsageError('member peer urls not provided');
+      const { header } = await etcd.call(clusterService.memberUpdate, { id, peerUrls });
+      return `updated in cluster ${formatMemberId(header?.clusterId ?? 0)}`;
+    }),
+});
+
+export const memberCommand: CommandSpec = {
+  name: 'member',
+  summary: 'Manage the members of the store',
+  usage: 'SUBCOMMAND',
+  flags: {},
+  subcommands: [listCommand, addCommand, removeCommand, promoteCommand, updateCommand],
+};
+
+async function changeMember(
+  invocation: Invocation<typeof etcdConnectionFlags>,
+  change: (etcd: EtcdClient, id: ReturnType<typeof parseMemberId>) => Promise<string>,
+): Promise<void> {
+  const [text] = requireArguments(invocation, ['member ID']);
+  const id = parseMemberId(text);
+  using etcd = new EtcdClient(invocation.flags);
+  invocation.out(`Member ${formatMemberId(id).padStart(16)} ${await change(etcd, id)}\n`);
+}
+
+function memberTable(members: readonly EtcdMember[]): OutputTable {
+  return {
+    columns: ['ID', 'STATUS', 'NAME', 'PEER ADDRS', 'CLIENT ADDRS', 'IS LEARNER'],
+    rows: members.map((found) => [
+      formatMemberId(found.id),
+      isMemberStarted(found) ? 'started' : 'unstarted',
+      found.name,
+      found.peerUrls.join(','),
+      found.clientUrls.join(','),
+      String(found.isLearner),
+    ]),
+    json: members.map((found) => ({ ...found, id: formatMemberId(found.id) })),
+  };
+}

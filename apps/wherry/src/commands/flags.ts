@@ -1,0 +1,72 @@
+import { join } from 'node:path';
+import { Client } from '@grpc/grpc-js';
+import { string, type Invocation, UsageError, duration, list, bool } from '@wherry/command-line';
+import type { NetworkFlags } from '../config/network-flags.ts';
+import { toSocketUrl } from '../host/choose-runtime.ts';
+import { dockerConfigurationPath } from '../runtimes/docker-configuration.ts';
+import { commandTimeoutMs } from '../store/etcd-client.ts';
+
+export const homeFlag = {
+  home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
+};
+
+/** Returns the arguments of a command. Throws UsageError unless there is exactly one for each name. */
+export function requireArguments<const N extends readonly string[]>(
+  { args }: Pick<Invocation, 'args'>,
+  names: N,
+): { [K in keyof N]: string } {
+  if (args.length < names.length) throw new UsageError(`${names[args.length]} is not provided`);
+  if (args.length > names.length) throw new UsageError(`unexpected argument ${JSON.stringify(args[names.length])}`);
+  return args.slice() as { [K in keyof N]: string };
+}
+
+/** The flags that `up` and `init` share. */
+export const networkFlags = {
+  'pod-network-cidr': string(
+    'CIDR range for the IP addresses of pods: IPv4, IPv6, or one of each with a comma between them (default 10.244.0.0/16)',
+  ),
+  'service-cidr': string(
+    'CIDR range for the cluster IPs of Services, with the IP families of --pod-network-cidr (default 10.96.0.0/16)',
+  ),
+  'proxy-mode': string('How kube-proxy programs the kernel: iptables, nftables or ipvs (default iptables)'),
+  'ipvs-scheduler': string('How the proxy mode ipvs chooses an endpoint: rr, lc or sh (default rr)'),
+};
+
+export function readNetworkFlags(given: (name: keyof typeof networkFlags) => string | undefined): NetworkFlags {
+  return {
+    podCidr: given('pod-network-cidr'),
+    serviceCidr: given('service-cidr'),
+    proxyMode: given('proxy-mode'),
+    ipvsScheduler: given('ipvs-scheduler'),
+  };
+}
+
+/** Connection flags with etcdctl's names. By default, the certificates of this host's cluster are used. */
+export const etcdConnectionFlags = {
+  endpoints: list('URLs of the etcd v3 API (default: all members of this cluster)'),
+  cacert: string('CA bundle for verifying the serving certificates of the etcd v3 API (PEM)'),
+  cert: string('Client certificate for the etcd v3 API (PEM)'),
+  key: string('Private key of --cert (PEM)'),
+  home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
+  'command-timeout': duration('Timeout of each request', commandTimeoutMs),
+};
+
+export const runtimeFlags = {
+  'container-runtime': string(
+    'Container runtime: docker, containerd, or the socket of Docker or of a CRI runtime (default: Docker if it answers, otherwise containerd)',
+  ),
+  'container-runtime-endpoint': string('Alias of --container-runtime'),
+  'cri-socket': string('Alias of --container-runtime', '', { hidden: true }),
+};
+
+export const liveRestoreFlag = {
+  'docker-live-restore': bool(
+    `Set live-restore in ${dockerConfigurationPath}, so that pods keep running while Docker restarts or is upgraded`,
+  ),
+};
+
+/** Returns the socket that one of `runtimeFlags` names. */
+export function givenRuntime(flags: Readonly<Record<keyof typeof runtimeFlags, string>>): string | undefined {
+  const given = flags['container-runtime'] || flags['container-runtime-endpoint'] || flags['cri-socket'];
+  return given === '' ? undefined : toSocketUrl(given);
+}

@@ -1,0 +1,13 @@
+// The steps of `wherry init` that apps/compose runs in containers.
+export { buildAppImages } from './add-ons/images/app-images.ts';
+export { buildDemoImage } from './add-ons/images/demo.ts';
+export { keepAddOnsCurrent } from './add-ons/keep-add-ons-current.ts';
+export { ensureBootstrapObjects } from './certs/bootstrap/bootstrap-objects.ts';
+export { defaultClusterConfiguration } from './config/cluster-configuration.ts';
+export { createKubeletLink } from './host/files/kubelet-link.ts';
+export { hasHadStore } from './host/host.ts';
+export { writeKubeconfigs } from './host/kubeconfigs/kubeconfigs.ts';
+export { clusterPaths } from './host/paths.ts';
+export { hasEnded } from './host/processes/proc.ts';
+export { daemonEnvironment } from './host/processes/processes.ts';
+export { runWherry } from './host/processes/run-wherry.ts';

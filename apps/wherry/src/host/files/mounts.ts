@@ -1,0 +1,56 @@
+import { realpathSync } from 'node:fs';
+import { isCovered, isSelfBind, type MountEntry, readMountTable, runProgram, sharedMountDraft } from '@wherry/basics';
+import type { ClusterPaths } from '../paths.ts';
+
+/** Folders of the kubelet's root directory below which the kubelet and CSI drivers mount volumes. */
+const volumeFolders = ['pods', 'plugins', sharedMountDraft];
+
+/** Returns all mount points that this process sees, the deepest first. */
+export function mountPoints(): string[] {
+  return readMountTable().map(({ path }) => path);
+}
+
+/**
+ * Resolves all links in a path, so that it can be compared with the mount points in /proc. Returns undefined if the
+ * path does not exist.
+ */
+export function realPathOf(path: string): string | undefined {
+  try {
+    return realpathSync(path);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Unmounts the volumes that the kubelet and CSI drivers have mounted, and the bind mount that makes the root directory
+ * shared. Other file systems belong to the user.
+ * @throws {Error} if a volume stays mounted. All others are unmounted anyway.
+ */
+export async function unmountVolumes(paths: ClusterPaths): Promise<string> {
+  const root = realPathOf(paths.kubeletRoot);
+  if (root === undefined) return '0 unmounted';
+  const folders = volumeFolders.flatMap((name) => realPathOf(`${root}/${name}`) ?? []);
+  const volumes = readMountTable().filter(({ path }) => folders.some((folder) => path.startsWith(`${folder}/`)));
+  const failures: string[] = [];
+  for (const volume of volumes) await unmount(volume).catch((error: Error) => failures.push(error.message));
+  if (failures.length > 0)
+    throw new Error(
+      `no files were deleted, because volumes are still mounted; unmount them and run the command again\n${failures.join('\n')}`,
+    );
+  // Nested mounts of a driver's container can add bind mounts of subfolders. One with a disk of the user below it stays.
+  for (const mount of readMountTable().filter(({ path }) => `${path}/`.startsWith(`${root}/`))) {
+    const table = readMountTable();
+    if (isCovered(mount, table)) continue;
+    if (isSelfBind(mount, table) && !table.some(({ parentId }) => parentId === mount.id)) await unmount(mount);
+  }
+  return `${volumes.length} unmounted`;
+}
+
+async function unmount({ id, path }: MountEntry): Promise<void> {
+  // An earlier unmount may have propagated to this mount.
+  if (!readMountTable().some((mount) => mount.id === id)) return;
+  // Force is needed if the server of a network file system is gone, for example because it ran in a pod.
+  await runProgram('umount', [path]).catch(() => runProgram('umount', ['--force', '--no-canonicalize', path]));
+}

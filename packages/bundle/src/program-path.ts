@@ -1,0 +1,51 @@
+import { existsSync } from 'node:fs';
+import { fileURLToPath } from 'node:url';
+
+/**
+ * Whether this code runs from a bundle (scripts/bundle). A bundle has all programs in one folder, with `deploy` beside
+ * it. In the source tree, a program is `apps/<app>/src/main.ts`.
+ */
+export const isBundle = import.meta.url.endsWith('.mjs');
+
+/**
+ * Returns the command with which users run this installation, such as `npx wherry`.
+ * @param url URL of any module of the installation
+ */
+export function userFacingCommand(url: string = import.meta.url): string {
+  if (!url.endsWith('.mjs')) return 'apps/wherry/bin/wherry';
+  return url.includes('/node_modules/') ? 'npx wherry' : 'wherry';
+}
+
+/** Programs that have a folder in apps/standalone/src instead of an app. */
+const standalonePrograms = ['envtest', 'play'];
+
+/** Returns the main file of a program. `app` is the name of its folder in apps/, such as `apiserver`. */
+export function programPath(app: string): string {
+  const folder = standalonePrograms.includes(app) ? `standalone/src/${app}` : `${app}/src`;
+  return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../apps/${folder}/main.ts`);
+}
+
+/** Returns the path of a file or folder in deploy/, such as `cluster-dns.yaml`. */
+export function deployFilePath(name: string): string {
+  return resolveFromModule(isBundle ? `../deploy/${name}` : `../../../deploy/${name}`);
+}
+
+/** Returns the folder with all files of this installation. npm installs the dependencies beside the package. */
+export function installationFolder(): string {
+  return resolveFromModule(isBundle ? '..' : '../../..').replace(/(\/node_modules)\/.*/, '$1');
+}
+
+function resolveFromModule(path: string): string {
+  return fileURLToPath(new URL(path, import.meta.url));
+}
+
+/** Apps that run in pods. Each one has an image, which manifests name as `wherry/<app>:1`. */
+export const podPrograms: readonly string[] = [
+  'cluster-dns',
+  'metrics-server',
+  'cloud-controller-manager',
+  'dashboard',
+].filter((app) => existsSync(programPath(app)));
+
+/** Name of the file with the notices, in the folder of the programs. */
+export const licenseNoticesFile = 'THIRD-PARTY-NOTICES';

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Installation } from './hosts/host.ts';
+import { programPath } from './programs.ts';
 
 /** The commits of the released versions, oldest first. Clusters that they have created must work with this version. */
 export const releasedCommits: readonly string[] = readFileSync(join(import.meta.dirname, 'versions.txt'), 'utf8')
@@ -15,11 +16,10 @@ export interface ReleasedVersion extends Installation {
   readonly name: RegExp;
 }
 
-/** Returns the version that scripts/upgrade-test has chosen and checked out. */
+/** Returns the version that test/suites.ts has chosen. */
 export function releasedVersion(): ReleasedVersion {
-  const { WHERRY_CLIENTS: folder, WHERRY_RELEASED: commit } = process.env;
-  if (folder === undefined || commit === undefined) throw new Error('run these tests with scripts/upgrade-test');
-  const root = join(folder, `released-${commit}`);
+  const commit = process.env['WHERRY_RELEASED'] ?? releasedCommits.at(-1)!;
+  const root = programPath(`released-${commit}`);
   return {
     root,
     // The first version did not record its name.

@@ -1,9 +1,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { checkoutRoot } from './programs.ts';
 
-export const checkoutRoot = fileURLToPath(new URL('../../', import.meta.url));
 /** A program that takes longer is killed, which is a failure with its output. */
 const commandTimeoutMs = 120_000;
 
@@ -84,39 +82,4 @@ export async function eventually<T>(
     if (Date.now() > deadline) throw new Error(`${what}: not within ${timeoutMs / 1000} s`, { cause: reason });
     await sleep(100);
   }
-}
-
-/**
- * The command lines under test: `wherry`, and the stock kubectls in the folder $WHERRY_CLIENTS, oldest first, or the
- * one on the PATH.
- */
-export const wherry = `${checkoutRoot}apps/wherry/bin/wherry`;
-export function kubectls(): { name: string; path: string }[] {
-  const folder = process.env['WHERRY_CLIENTS'];
-  const found = ['1.20', '1.32', '1.36'].map((version) => ({
-    name: `kubectl ${version}`,
-    path: `${folder}/kubectl-${version}`,
-  }));
-  return folder === undefined ? [{ name: 'kubectl', path: 'kubectl' }] : found.filter(({ path }) => existsSync(path));
-}
-/** The newest stock kubectl. */
-export const kubectl: string = kubectls().at(-1)?.path ?? 'kubectl';
-
-/** Starts the cluster, unless it runs already. $WHERRY_RUNTIME can name a containerd that `scripts/clients` has downloaded. */
-export async function up(...flags: string[]): Promise<string> {
-  const runtime = process.env['WHERRY_RUNTIME'] ?? 'docker';
-  const folder = process.env['WHERRY_CLIENTS'];
-  const env =
-    runtime === 'docker'
-      ? {}
-      : { PATH: `${folder}/${runtime}:${process.env['PATH']}`, CNI_PATH: `${folder}/cni-plugins` };
-  const all = runtime === 'docker' ? flags : ['--container-runtime=containerd', ...flags];
-  const result = await run(`${checkoutRoot}scripts/up`, all, { env, timeoutMs: 280_000 });
-  if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
-  return result.stdout + result.stderr;
-}
-
-/** Returns the parsed JSON of `kubectl get`. */
-export async function get<T>(...args: string[]): Promise<T> {
-  return JSON.parse(await ok(kubectl, ['get', '-o', 'json', ...args])) as T;
 }

@@ -24,10 +24,9 @@ const copied = ['scripts', 'deploy/docker/build-bases', 'apps/wherry/bin', 'pack
 const hostPrograms =
   'bash sh env cat chmod cp cut date dirname du find git grep gzip install ln mkdir mktemp mv readlink realpath rm sed sha256sum sort tar uname xargs';
 const recorded = ['npm', 'node', 'npx', 'vitest'];
-const clients = ['kubectl-1.20', 'kubectl-1.32', 'kubectl-1.36', 'etcd-3.4', 'etcdctl-3.4'];
 
 /** These scripts need no npm packages, or are sourced by others. */
-const withoutPackages = ['clients', 'conda-programs', 'programs', 'node-path', 'sandbox'];
+const withoutPackages = ['programs', 'node-path', 'sandbox'];
 const scripts = readdirSync(join(root, 'scripts')).filter((name) => !withoutPackages.includes(name));
 const { scripts: npmScripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;
@@ -40,13 +39,12 @@ beforeEach(() => {
   folder = mkdtempSync(join(tmpdir(), 'wherry-fresh-'));
   clone = join(folder, 'clone');
   for (const path of copied) cpSync(join(root, path), join(clone, path), { recursive: true });
-  for (const name of ['bin', 'clients', 'home']) mkdirSync(join(folder, name));
+  for (const name of ['bin', 'home']) mkdirSync(join(folder, name));
   for (const name of hostPrograms.split(' ')) {
     const path = ['/usr/bin', '/bin'].map((place) => join(place, name)).find((file) => existsSync(file));
     if (path !== undefined) symlinkSync(path, join(folder, 'bin', name));
   }
   for (const name of recorded) standIn(join('bin', name), `echo "${name} $*" >> ${folder}/calls`);
-  for (const name of clients) standIn(join('clients', name), 'exit 0');
   standIn('bin/id', 'echo 0');
   standIn('bin/apt-get', 'exit 0');
 });
@@ -59,7 +57,7 @@ function standIn(path: string, does: string): void {
 
 /** Returns the calls of npm, Node and installed packages, in order. */
 async function callsOf(command: string): Promise<string[]> {
-  const env = { PATH: join(folder, 'bin'), HOME: join(folder, 'home'), WHERRY_CLIENTS: join(folder, 'clients') };
+  const env = { PATH: join(folder, 'bin'), HOME: join(folder, 'home') };
   // Most commands fail in the end, because nothing is really installed.
   await new Promise((resolve) => {
     execFile('/bin/sh', ['-c', command], { cwd: clone, env, timeout: 20_000 }, resolve);
@@ -69,8 +67,7 @@ async function callsOf(command: string): Promise<string[]> {
 }
 
 test.each([
-  // The arguments of scripts/test are the names of parts.
-  ...scripts.map((name) => (name === 'test' ? 'scripts/test' : `scripts/${name} .bundle`)),
+  ...scripts.map((name) => `scripts/${name} .bundle`),
   'deploy/docker/build-bases',
   // `prepare` is a program for Node, which is only recorded here. scripts/package-test runs it in a fresh clone.
   ...Object.entries(npmScripts).flatMap(([name, command]) => (name === 'prepare' ? [] : [command])),

@@ -3,7 +3,6 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, syml
 import { availableParallelism, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { partInTurn } from '../rotation.ts';
 import { type Mutation, mutations } from './mutations/index.ts';
 
 /**
@@ -15,8 +14,6 @@ const { values } = parseArgs({
     seeds: { type: 'string', default: '1000' },
     /** Names of the bugs to test; by default all. */
     only: { type: 'string', multiple: true },
-    /** Number of bugs to test. The selection depends on the commit. With WHERRY_SOAK=1, all are tested. */
-    some: { type: 'string' },
     /** As in main.ts. */
     scenario: { type: 'string', multiple: true },
     jobs: { type: 'string', default: String(availableParallelism()) },
@@ -55,9 +52,7 @@ function choose(): Mutation[] {
       return mutation;
     });
   }
-  if (values.some === undefined || process.env['WHERRY_SOAK'] !== undefined) return mutations;
-  const from = partInTurn('planted bugs', mutations.length);
-  return [...mutations.slice(from), ...mutations.slice(0, from)].slice(0, Number(values.some));
+  return mutations;
 }
 
 /**

@@ -10,7 +10,7 @@ import { scenarios } from '../../../apps/apiserver/src/testing/comparison/scenar
 import { Random } from '../../../apps/apiserver/src/testing/random.ts';
 import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
 import { UpstreamProcess } from '../../harness/control-plane/upstream-process.ts';
-import { condaProgram } from '../../harness/conda-program.ts';
+import { condaProgram } from '../../harness/programs.ts';
 import { compareIpFamilies, serviceRanges } from './ip-families.ts';
 
 /** Features that 1.34 has and leaves off, and that Wherry has like 1.36. */

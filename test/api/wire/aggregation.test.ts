@@ -13,8 +13,8 @@ import {
   startFakeKubelet,
   type FakeKubelet,
 } from '../../../apps/metrics-server/src/testing/fake-kubelet.ts';
-import { ok, checkoutRoot, run, type Result } from '../../harness/run.ts';
-import { oldAndNew } from './clients.ts';
+import { checkoutRoot, oldAndNew } from '../../harness/programs.ts';
+import { ok, run, type Result } from '../../harness/run.ts';
 
 /**
  * Tests stock kubectl and `wherry` with an API of another server: the metrics-server, with the same flags as in its

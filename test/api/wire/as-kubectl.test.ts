@@ -1,12 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew } from '../../harness/programs.ts';
 import { apply } from './command-lines/apply.ts';
 import { change } from './command-lines/change.ts';
 import { create } from './command-lines/create.ts';
 import { describe as descriptions } from './command-lines/describe.ts';
 import { read } from './command-lines/read.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
-import { sliceOf } from '../../rotation.ts';
 import { runBothSides } from './side-by-side.ts';
 
 /** Compares `wherry` with the newest kubectl: the same commands on the same server must have the same output. */
@@ -29,7 +28,7 @@ beforeAll(async () => {
 afterAll(() => plane?.stop());
 
 const newest = oldAndNew.at(-1);
-const scenarios = sliceOf('comparisons with kubectl', [...apply, ...change, ...create, ...descriptions, ...read], 4);
+const scenarios = [...apply, ...change, ...create, ...descriptions, ...read];
 
 describe('wherry has the same output as kubectl 1.36', () => {
   test.for(scenarios)('$name', { timeout: 600_000 }, async (scenario) => {

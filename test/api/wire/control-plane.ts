@@ -4,7 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ensureClusterPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
-import { checkoutRoot, eventually, run, wherry, type Result } from '../../harness/run.ts';
+import { checkoutRoot, wherry } from '../../harness/programs.ts';
+import { eventually, run, type Result } from '../../harness/run.ts';
 import { freePort } from '../../harness/free-port.ts';
 
 /** An apiserver and a controller-manager in separate processes. There are no nodes. */
@@ -125,7 +126,7 @@ function daemon(dir: string, name: string, args: string[]): ChildProcess {
 
 function startEtcd(): Promise<EtcdProcess> {
   const program = findEtcd();
-  if (program === undefined) throw new Error('no etcd: run scripts/wire, or set $WHERRY_CLIENTS');
+  if (program === undefined) throw new Error('no etcd: run scripts/test etcd');
   return EtcdProcess.start(program);
 }
 

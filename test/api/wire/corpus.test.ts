@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew } from '../../harness/programs.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { listOf, readCorpus, type CorpusFile, type Manifest } from './corpus.ts';
-import { sliceOf } from '../../rotation.ts';
 
 /**
  * Creates, changes and deletes objects like those in the Kubernetes documentation, with an old and a new stock kubectl.
@@ -22,7 +21,7 @@ test('the corpus has the expected size', () => {
 });
 
 describe.each(oldAndNew)('$name', ({ name: client, path }) => {
-  test.each(sliceOf(`corpus with ${client}`, corpus, 4))('$name', (file) => walk(client, path, file));
+  test.each(corpus)('$name', (file) => walk(client, path, file));
 });
 
 /**

@@ -7,11 +7,12 @@ import { startEtcdApi } from '@wherry/store/etcd-api';
 import { EtcdClient } from '@wherry/store/etcd-contract';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { clusterService } from '@wherry/store/etcd-proto';
+import { programPath } from '../../harness/programs.ts';
 import { eventually } from '../../harness/run.ts';
 import { freePort } from '../../harness/free-port.ts';
 
 /** Debian's etcdctl, in the same version as Debian's etcd. */
-export const etcdctl = `${process.env['WHERRY_CLIENTS']}/etcdctl-3.4`;
+export const etcdctl = programPath('etcdctl-3.4');
 
 /** Certificates for both servers and their client, from one CA. */
 export interface Pki {
@@ -55,7 +56,7 @@ export async function startOurs(dir: string, pki: Pki): Promise<Side> {
 
 export async function startTheirs({ ca, server }: Pki): Promise<Side> {
   const program = findEtcd();
-  if (program === undefined) throw new Error('no etcd: run scripts/wire, or set $WHERRY_CLIENTS');
+  if (program === undefined) throw new Error('no etcd: run scripts/test etcd');
   const flags = [
     `--trusted-ca-file=${ca}`,
     `--cert-file=${server.cert}`,

@@ -7,7 +7,7 @@ import { clientOf, etcdctl, makePki, type Pki, type Side, startOurs, startTheirs
 import { etcdctlScenarios } from './etcdctl-lines.ts';
 import { EtcdctlSide } from './etcdctl-side.ts';
 
-if (!existsSync(etcdctl)) throw new Error('no etcdctl: run scripts/wire, or set $WHERRY_CLIENTS');
+if (!existsSync(etcdctl)) throw new Error('no etcdctl: run scripts/test etcd');
 
 const dir = mkdtempSync(join(tmpdir(), 'wherry-etcdctl-'));
 let sides: Side[] = [];

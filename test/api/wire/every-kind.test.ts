@@ -1,9 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { oldAndNew } from '../../harness/programs.ts';
 import { eventually, start } from '../../harness/run.ts';
-import { oldAndNew } from './clients.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { readCorpus, type Manifest } from './corpus.ts';
-import { sliceOf } from '../../rotation.ts';
 
 /** Tests all verbs of stock kubectl on every kind that can be created, with upstream's output. */
 let plane: ControlPlane;
@@ -45,7 +44,7 @@ test('the corpus contains all kinds that can be created', async () => {
 });
 
 describe.each(oldAndNew)('$name', ({ name: client, path }) => {
-  test.each(sliceOf(`kinds with ${client}`, [...kinds.keys()], 8))('%s', async (id) => {
+  test.each([...kinds.keys()])('%s', async (id) => {
     const { metadata, ...rest } = kinds.get(id)! as Manifest & { metadata: { namespace?: string } };
     const name = `every-${metadata.name}`;
     const text = JSON.stringify({ ...rest, metadata: { ...metadata, name } });

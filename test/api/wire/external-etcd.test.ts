@@ -8,8 +8,8 @@ import { openExternalStore } from '@wherry/store/external';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rawRequest } from '../../harness/control-plane/raw-request.ts';
-import { eventually, wherry } from '../../harness/run.ts';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew, wherry } from '../../harness/programs.ts';
+import { eventually } from '../../harness/run.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 const kubectl = oldAndNew.at(-1)!.path;
@@ -22,7 +22,7 @@ const watches: ChildProcess[] = [];
 /** Starts an apiserver with a real etcd over mutual TLS. It uses a key prefix and encrypts Secrets. */
 beforeAll(async () => {
   const program = findEtcd();
-  if (program === undefined) throw new Error('no etcd: run scripts/wire, or set $WHERRY_CLIENTS');
+  if (program === undefined) throw new Error('no etcd: run scripts/test etcd');
   dir = mkdtempSync(join(tmpdir(), 'wherry-wire-etcd-'));
   await ensureEtcdPki({ dir, commonName: 'localhost', dnsNames: [], ipAddresses: [], now: new Date() });
   const pki = (name: string): string => join(dir, name);

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew } from '../../harness/programs.ts';
 import { access } from './command-lines/access.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { runBothSides } from './side-by-side.ts';

@@ -4,13 +4,14 @@ import { join } from 'node:path';
 import { ensureEtcdPki } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, ok, run, wherry, type Result } from '../../harness/run.ts';
+import { programPath, wherry } from '../../harness/programs.ts';
+import { eventually, ok, run, type Result } from '../../harness/run.ts';
 
 /** Tests `wherry etcd` with a real etcd. */
 let etcd: EtcdProcess;
 let folder: string;
 const pki = (name: string): string => join(folder, 'etcd', name);
-const etcdctl = `${process.env['WHERRY_CLIENTS']}/etcdctl-3.4`;
+const etcdctl = programPath('etcdctl-3.4');
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'wherry-cli-etcd-'));
   await ensureEtcdPki({ dir: folder, commonName: 'etcd', dnsNames: [], ipAddresses: [], now: new Date() });

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew } from '../../harness/programs.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /**

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { checkoutRoot, ok } from '../../harness/run.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
+import { ok } from '../../harness/run.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Runs the scripts of docs/stock-clients.md with Debian's python3-kubernetes. */

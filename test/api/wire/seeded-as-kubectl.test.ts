@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { run, wherry } from '../../harness/run.ts';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew, wherry } from '../../harness/programs.ts';
+import { run } from '../../harness/run.ts';
 import { seed, seedStatuses } from './command-lines/seed.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { hideAges, wordsOf } from './side-by-side.ts';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew } from '../../harness/programs.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Tests `kubectl apply --server-side`: its output, conflicts, and the transition from client-side apply. */

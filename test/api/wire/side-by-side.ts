@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { run, wherry, type Result } from '../../harness/run.ts';
+import { wherry } from '../../harness/programs.ts';
+import { run, type Result } from '../../harness/run.ts';
 import type { ControlPlane } from './control-plane.ts';
 
 /**

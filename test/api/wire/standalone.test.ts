@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { podDisruptionBudgets, pods } from '@wherry/api';
 import { startCluster, type Cluster } from '@wherry/standalone';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually, ok, start, wherry } from '../../harness/run.ts';
-import { oldAndNew } from './clients.ts';
+import { oldAndNew, wherry } from '../../harness/programs.ts';
+import { eventually, ok, start } from '../../harness/run.ts';
 
 /** Tests stock kubectl with a cluster in this process, with the kubeconfig that it writes. */
 let cluster: Cluster;

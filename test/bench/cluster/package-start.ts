@@ -1,11 +1,11 @@
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { compareCost, median, type Row, type Table } from '../report.ts';
 import type { Start } from './start-once.ts';
 
 const roundCount = 7;
 const buildTimeoutMs = 600_000;
-const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 
 /**
  * Compares the start of a cluster with the npm package and with the sources. They take turns, each time in a new

@@ -2,17 +2,16 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
-import { fileURLToPath } from 'node:url';
 import { deployments } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { startCluster } from '@wherry/standalone';
 import { count, duration, mebibytes, median, ratio, type Table } from '../report.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { deployment } from './standalone.ts';
 
 const rounds = 5;
 const podCount = 5_000;
 const timeoutMs = 600_000;
-const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 const command = `${checkoutRoot}dist/bin/wherry.cjs`;
 
 /** Measures `wherry play` and `wherry why` of the npm package, each beside the command that does the least of its sort. */

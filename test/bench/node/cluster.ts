@@ -1,10 +1,9 @@
 import { readFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
 import { runProgram } from '@wherry/basics';
 import { RestClient, loadKubeconfig } from '@wherry/client';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { cpuSeconds, residentBytes } from '../../harness/usage.ts';
 
-const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 export const daemons = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
 /** The image of the demo, which exists after scripts/up. */
 export const testImage = 'wherry/demo:1';

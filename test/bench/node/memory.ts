@@ -1,6 +1,8 @@
+import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Deployment, deployments } from '@wherry/api';
 import { poll } from '@wherry/basics';
+import type { RestClient } from '@wherry/client';
 import { daemons, testImage, cluster, cpuSecondsOf, rssOf } from './cluster.ts';
 import { mebibytes, type Table } from '../report.ts';
 
@@ -25,6 +27,7 @@ export async function memory(): Promise<Table> {
     throw new Error(`${pods} pods are not ready after ${timeoutMs / 1000} s`);
   const loaded = await rss();
   const cpu = await cpuPerCent();
+  const [scraped] = await Promise.all([cpuPerCent(), scrapeKubelet(client)]);
   await resource.delete('bench-memory', { namespace: 'default', propagationPolicy: 'Foreground' });
   return {
     header: ['Idle daemons', ...daemons],
@@ -32,6 +35,7 @@ export async function memory(): Promise<Table> {
       ['Memory without pods', ...idle.map(mebibytes)],
       [`Memory with ${pods} pods`, ...loaded.map(mebibytes)],
       [`Share of a core with ${pods} pods`, ...cpu.map((share) => `${share.toFixed(1)} %`)],
+      ['The same while the kubelet is scraped', ...scraped.map((share) => `${share.toFixed(1)} %`)],
     ],
   };
 }
@@ -44,6 +48,15 @@ async function cpuPerCent(): Promise<number[]> {
   const after = await Promise.all(daemons.map(cpuSecondsOf));
   const seconds = (performance.now() - startedMs) / 1_000;
   return after.map((used, i) => (100 * (used - before[i]!)) / seconds);
+}
+
+/** Reads the kubelet's metrics twice, 15 seconds apart, as Prometheus does. */
+async function scrapeKubelet(client: RestClient): Promise<void> {
+  for (let round = 0; round < 2; round++) {
+    for (const path of ['metrics', 'metrics/cadvisor', 'metrics/resource', 'metrics/probes'])
+      await client.raw({ method: 'GET', path: `/api/v1/nodes/${hostname()}/proxy/${path}` });
+    await sleep(cpuIntervalMs / 2);
+  }
 }
 
 function deployment(): Deployment {

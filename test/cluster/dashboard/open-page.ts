@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { createLogger } from '@wherry/daemon';
@@ -116,7 +117,9 @@ export async function runDashboard(kubeconfig: string, ...flags: string[]): Prom
 
 /** Starts the Chromium of the system. WHERRY_CHROMIUM names another one. */
 export function startBrowser(): Promise<Browser> {
-  const executablePath = process.env['WHERRY_CHROMIUM'] ?? '/usr/bin/chromium';
+  // Chrome comes first, because Ubuntu's Chromium is a snap, which does not start in a sandbox.
+  const executablePath =
+    process.env['WHERRY_CHROMIUM'] ?? ['/usr/bin/google-chrome'].find(existsSync) ?? '/usr/bin/chromium';
   // The tests run as root, where the sandbox of Chromium does not work.
   return chromium.launch({ executablePath, args: ['--no-sandbox'] });
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs, promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
+import { programPath } from '../../harness/programs.ts';
 import { shootFaults, shootManifest } from './fault-screenshots.ts';
 import { nextFrame, runDashboard, startBrowser } from './open-page.ts';
 import { startCluster } from '../../harness/control-plane/simulated-cluster.ts';
@@ -101,8 +102,7 @@ const pods = () => ({ pull: { afterMs: 900 }, startMs: 400, readyAfterMs: 600 })
 const cluster =
   values.kubeconfig === undefined ? resources.use(await startCluster({ nodes: { count: 3, pods } })) : undefined;
 const kubeconfig = values.kubeconfig ?? (await cluster!.writeKubeconfig());
-const kubectl: Kubectl = (...args) =>
-  run(join(process.env['WHERRY_CLIENTS'] ?? '', 'kubectl-1.36'), [`--kubeconfig=${kubeconfig}`, ...args]);
+const kubectl: Kubectl = (...args) => run(programPath('kubectl-1.36'), [`--kubeconfig=${kubeconfig}`, ...args]);
 const dashboard = resources.use(await runDashboard(kubeconfig));
 const browser = await startBrowser();
 resources.defer(() => browser.close());

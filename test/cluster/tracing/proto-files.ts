@@ -1,7 +1,8 @@
 import { join } from 'node:path';
+import { programPath } from '../../harness/programs.ts';
 
-/** The folder in which scripts/clients has put Debian's definition of OTLP. */
-export const protoFolder = join(process.env['WHERRY_CLIENTS'] ?? '', 'otlp-proto');
+/** The folder in which scripts/programs has put Debian's definition of OTLP. */
+export const protoFolder = programPath('otlp-proto');
 
 /** The service comes first. */
 export const protoFiles = [

@@ -5,6 +5,7 @@ import { shellWord } from '@wherry/basics';
 import type { Finding } from '@wherry/diagnosis';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { runCommand, type CommandResult } from '../../../apps/wherry/src/testing/run-command.ts';
+import { programPath } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { claim, deployment, job, object, serves, service, shell, withClaim, type Manifest } from './objects.ts';
 import { setUps } from './set-ups/index.ts';
@@ -77,7 +78,7 @@ export class Commands {
 
   /** Runs a repair in a shell. `wherry` stands in for kubectl if the stock clients are not installed. */
   async repair(namespace: string, commands: string): Promise<void> {
-    const stock = join(process.env['WHERRY_CLIENTS'] ?? '', 'kubectl-1.36');
+    const stock = programPath('kubectl-1.36');
     const program = existsSync(stock) ? stock : join(import.meta.dirname, '../../../apps/wherry/bin/wherry');
     const start = [
       `cd ${shellWord(this.folderOf(namespace))}`,

@@ -7,9 +7,9 @@ import { poll } from '@wherry/basics';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { freePort } from '../free-port.ts';
+import { checkoutRoot } from '../programs.ts';
 
 const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
-const checkoutRoot = fileURLToPath(new URL('../../../', import.meta.url));
 const startTimeoutMs = 300_000;
 
 /** The certificates with which a client connects to the apiserver under test as an administrator. */

@@ -6,7 +6,7 @@ import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { ApiserverProcess } from './apiserver-process.ts';
 import { UpstreamProcess } from './upstream-process.ts';
-import { condaProgram } from '../conda-program.ts';
+import { condaProgram } from '../programs.ts';
 import { Daemon } from '../daemon.ts';
 
 export interface Apiserver {

@@ -1,15 +1,14 @@
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { pods, type Pod } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
-import { inject } from 'vitest';
 import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
 import { eventually } from '../run.ts';
 import type { Host } from './host.ts';
-import { Hosts } from './hosts.ts';
+import { Hosts, sharedRun } from './hosts.ts';
 import { joinLines } from './join-lines.ts';
 import { Agent, type Peer, peer, peerImage } from './peers.ts';
 import { type Traces, tracesOf } from './traces.ts';
@@ -142,14 +141,12 @@ const hostCount = 5;
 
 /** Returns the cluster that the files of this suite share: three control planes and two workers with VXLAN. */
 export async function sharedCluster(): Promise<Cluster> {
-  const hosts = new Hosts(inject('sharedRun'), hostCount);
+  const hosts = new Hosts(sharedRun, hostCount);
   const [begun, made] = ['begun', 'made'].map((name) => join(hosts.folder, name)) as [string, string];
-  if (existsSync(made)) {
-    await loadPeerImage(hosts.all);
-    return new Cluster(hosts, controlPlaneCount);
-  }
+  if (existsSync(made)) return new Cluster(hosts, controlPlaneCount);
   if (existsSync(begun))
     throw new Error('the cluster could not be created or was removed: see the first test file that failed');
+  mkdirSync(hosts.folder);
   writeFileSync(begun, '');
   await hosts.start();
   writeFileSync(untouchedFile(hosts), JSON.stringify(await Promise.all(hosts.all.map(tracesOf))));

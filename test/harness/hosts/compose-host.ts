@@ -3,8 +3,9 @@ import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, 
 import { join } from 'node:path';
 import Docker from 'dockerode';
 import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
+import { kubectl, checkoutRoot } from '../programs.ts';
 import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from './leftovers.ts';
-import { eventually, kubectl, ok, checkoutRoot } from '../run.ts';
+import { eventually, ok } from '../run.ts';
 
 const prefix = 'wherry-compose-';
 /** Needs a file system on disk, because the engines of the nodes use overlay mounts. */

@@ -1,4 +1,4 @@
-import { condaProgram } from '../conda-program.ts';
+import { condaProgram } from '../programs.ts';
 import { ok } from '../run.ts';
 
 /** Programs have more than 100 MB. */

@@ -2,7 +2,8 @@ import { existsSync, lstatSync, readFileSync, readlinkSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { homedir } from 'node:os';
 import Docker from 'dockerode';
-import { checkoutRoot, ok } from '../run.ts';
+import { checkoutRoot } from '../programs.ts';
+import { ok } from '../run.ts';
 
 const docker = new Docker();
 

@@ -3,7 +3,8 @@ import { closeSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } fro
 import { join } from 'node:path';
 import { parseMountTable } from '@wherry/basics';
 import { VirtualHost } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';
-import { kubectl, ok, type Result, run, wherry } from '../run.ts';
+import { kubectl, wherry } from '../programs.ts';
+import { ok, type Result, run } from '../run.ts';
 import { Containerd, type RuntimeName } from '../node/containerd.ts';
 import { Engine } from './engine.ts';
 import type { Fabric, Family, Way } from '../network/fabric.ts';

@@ -1,25 +1,13 @@
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { Fabric, type Family } from '../network/fabric.ts';
 import { Host } from './host.ts';
-import { unmountBelow } from './leftovers.ts';
+import { removeAllButLogs } from './leftovers.ts';
 
 const folderPrefix = '/tmp/wherry-cluster-';
-const maxRuns = 250;
-const maxHosts = 100;
 const outside = 200;
-/** A folder without an owner file is abandoned if it is older than this. */
-const claimMs = 10_000;
+/** The number of the hosts that several files share. */
+export const sharedRun = 1;
 
 /** Simulated hosts on one network, and a machine that is not part of the cluster. */
 export class Hosts implements AsyncDisposable {
@@ -56,88 +44,22 @@ export class Hosts implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (process.env['WHERRY_KEEP'] === undefined) await sweep(this.fabric.run);
+    for (const host of [...this.all, this.outside]) await host.powerOff();
+    await this.fabric.destroy();
+    await removeAllButLogs(this.#folder);
   }
 }
 
-/**
- * Starts hosts. Several test runs may use the same machine. Hosts of earlier runs that were killed are removed first.
- */
+/** Starts hosts on a network of their own. If that fails, the sandbox removes what is left. */
 export async function startHosts(
   count: number,
   memoryBytes: Readonly<Record<string, number>> = {},
   families?: readonly Family[],
 ): Promise<Hosts> {
-  if (process.getuid?.() !== 0) throw new Error('creating network namespaces as hosts requires root');
-  if (count < 1 || count > maxHosts) throw new Error(`${count} hosts?`);
-  const hosts = new Hosts(await claimRun(), count, memoryBytes, families);
-  try {
-    await hosts.start();
-  } catch (error) {
-    await hosts[Symbol.asyncDispose]();
-    throw error;
-  }
+  let run = sharedRun + 1;
+  while (existsSync(`${folderPrefix}${run}`)) run++;
+  mkdirSync(`${folderPrefix}${run}`);
+  const hosts = new Hosts(run, count, memoryBytes, families);
+  await hosts.start();
   return hosts;
-}
-
-/** Reserves a number for the hosts of this process, by creating their folder. */
-export async function claimRun(): Promise<number> {
-  await sweepAbandoned();
-  for (let run = 1; run <= maxRuns; run++) {
-    try {
-      mkdirSync(`${folderPrefix}${run}`);
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'EEXIST') continue;
-      throw error;
-    }
-    own(run);
-    return run;
-  }
-  throw new Error(`there are already ${maxRuns} runs: remove ${folderPrefix}*`);
-}
-
-/** Makes this process the owner of the hosts. With $WHERRY_KEEP they are not removed when it has ended. */
-export function own(run: number): void {
-  writeFileSync(join(`${folderPrefix}${run}`, 'owner'), `${process.pid} ${startTimeOf(process.pid)} ${pidNamespace()}`);
-  const kept = join(`${folderPrefix}${run}`, 'kept');
-  if (process.env['WHERRY_KEEP'] === undefined) rmSync(kept, { force: true });
-  else writeFileSync(kept, '');
-}
-
-async function sweepAbandoned(): Promise<void> {
-  const runs = readdirSync('/tmp').flatMap((name) => /^wherry-cluster-(\d+)$/.exec(name)?.[1] ?? []);
-  for (const run of runs) if (isAbandoned(`${folderPrefix}${run}`)) await sweep(Number(run));
-}
-
-function isAbandoned(folder: string): boolean {
-  const file = join(folder, 'owner');
-  if (existsSync(join(folder, 'kept'))) return false;
-  if (!existsSync(file)) return Date.now() - statSync(folder).mtimeMs > claimMs;
-  const [pid, start, namespace] = readFileSync(file, 'utf8').split(' ');
-  // The processes of another PID namespace cannot be seen from here.
-  if (namespace !== pidNamespace()) return false;
-  return startTimeOf(Number(pid)) !== start;
-}
-
-function pidNamespace(): string {
-  return readlinkSync('/proc/self/ns/pid');
-}
-
-/**
- * Returns the start time of a process, which distinguishes it from others with the same id, or undefined if it does not
- * exist.
- */
-function startTimeOf(pid: number): string | undefined {
-  const stat = readFileIfExists(`/proc/${pid}/stat`);
-  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
-}
-
-/** Removes everything of a run. It is found by name, because the process that created it may be dead. */
-export async function sweep(run: number): Promise<void> {
-  const [fabric, folder] = [new Fabric(run), `${folderPrefix}${run}`];
-  for (const number of existsSync(folder) ? readdirSync(folder).filter((name) => /^\d+$/.test(name)) : [])
-    await new Host(fabric, Number(number), 'host', join(folder, number)).powerOff();
-  await unmountBelow(folder);
-  await fabric.destroy();
-  rmSync(folder, { recursive: true, force: true });
 }

@@ -51,6 +51,12 @@ export async function unmountBelow(folder: string): Promise<void> {
   for (const path of mountsBelow(folder)) await ok('umount', ['--lazy', path]);
 }
 
+/** Frees the disk space of a folder. Logs stay, so that they can be printed after a failure. */
+export async function removeAllButLogs(folder: string): Promise<void> {
+  await unmountBelow(folder);
+  await ok('find', [folder, '-type', 'f', '!', '-name', '[a-z]*.log', '-delete']);
+}
+
 export function mountsBelow(folder: string): string[] {
   const unescape = (path: string): string =>
     path.replace(/\\(\d{3})/g, (_, octal: string) => String.fromCharCode(Number.parseInt(octal, 8)));

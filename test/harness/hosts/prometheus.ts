@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { kubectl, checkoutRoot } from '../programs.ts';
 import { loadCondaImage } from './conda-image.ts';
-import { eventually, kubectl, ok, checkoutRoot } from '../run.ts';
+import { eventually, ok } from '../run.ts';
 
 const folder = `${checkoutRoot}docs/monitoring`;
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { checkoutRoot } from '../programs.ts';
 import { loadCondaImage } from './conda-image.ts';
-import { checkoutRoot } from '../run.ts';
 
 const manifest = readFileSync(join(checkoutRoot, 'deploy/addons/ingress.yaml'), 'utf8');
 

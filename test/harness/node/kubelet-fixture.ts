@@ -13,7 +13,8 @@ import { openMemoryStore } from '@wherry/store';
 import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgroupfs.ts';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../control-plane/cluster-fixture.ts';
-import { downloaded, type RuntimeName, runtimeUnderTest } from './containerd.ts';
+import { programPath } from '../programs.ts';
+import { type RuntimeName, runtimeUnderTest } from './containerd.ts';
 import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';
 import { type ImageChanges, loadTestImage, testImage, writeImageFiles } from './test-images.ts';
 
@@ -314,7 +315,7 @@ function spawnKubelet(
     env: {
       ...process.env,
       ...daemonEnvironment([process.execPath, main]),
-      PATH: `${downloaded(runtime.name)}:${process.env['PATH']}`,
+      PATH: `${programPath(runtime.name)}:${process.env['PATH']}`,
     },
   });
   let text = '';

@@ -6,7 +6,8 @@ import { join } from 'node:path';
 import { retry, runProgram } from '@wherry/basics';
 import { inspectImage } from '@wherry/cri';
 import { fullImageName } from '../../../apps/kubelet/src/images/registry-address.ts';
-import { Containerd, downloaded, type RuntimeName } from './containerd.ts';
+import { programPath } from '../programs.ts';
+import { Containerd, type RuntimeName } from './containerd.ts';
 
 export interface ContainerFilter {
   readonly pod?: string;
@@ -50,7 +51,7 @@ export interface NodeRuntime {
 export function nodeRuntime(name: RuntimeName, dir: string, enter: readonly string[]): NodeRuntime {
   const plugins = join(dir, 'plugins');
   mkdirSync(plugins);
-  const stock = downloaded('cni-plugins');
+  const stock = programPath('cni-plugins');
   if (existsSync(stock))
     for (const plugin of readdirSync(stock)) symlinkSync(join(stock, plugin), join(plugins, plugin));
   return name === 'docker'

@@ -1,12 +1,11 @@
 import { chmodSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Host } from '../hosts/host.ts';
-import { checkoutRoot, kubectl, wherry } from '../run.ts';
+import { checkoutRoot, kubectl, programPath, wherry } from '../programs.ts';
 import type { Reader } from './shell.ts';
 
 /**
- * A user of this machine with `wherry`, kubectl and etcdctl on the PATH. The stock programs come from $WHERRY_CLIENTS,
- * the newest first, or are those that are installed.
+ * A user of this machine with `wherry`, kubectl and etcdctl on the PATH.
  * @param bin a folder for links to programs, which is created
  */
 export function readerHere(bin: string): Reader {
@@ -41,8 +40,8 @@ esac
 
 function linkPrograms(bin: string): void {
   mkdirSync(bin, { recursive: true });
-  if (kubectl.includes('/')) symlinkSync(kubectl, join(bin, 'kubectl'));
-  const etcdctl = join(process.env['WHERRY_CLIENTS'] ?? '', 'etcdctl-3.4');
+  symlinkSync(kubectl, join(bin, 'kubectl'));
+  const etcdctl = programPath('etcdctl-3.4');
   if (existsSync(etcdctl)) symlinkSync(etcdctl, join(bin, 'etcdctl'));
 }
 

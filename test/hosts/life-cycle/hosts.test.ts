@@ -1,5 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasEnded } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { eventually, ok } from '../../harness/run.ts';
@@ -65,28 +64,15 @@ test('have their own name, mounts, cgroup root and system folders', async () => 
   expect(files.filter((file) => !existsSync(first.virtual.pathOf(file)))).toEqual(['/run/mine']);
 });
 
-test('leave nothing behind, and do not disturb hosts of other runs', async () => {
+test('leave no process, mount or cgroup behind, and do not disturb hosts of other runs', async () => {
   const others = await startHosts(1);
-  const { virtual, home } = others.all[0] as Host;
+  const { virtual } = others.all[0] as Host;
   expect(others.fabric.run).not.toBe(hosts.fabric.run);
   const processes = virtual.cgroup.processes();
   expect(processes).not.toEqual([]);
   await others[Symbol.asyncDispose]();
   expect(processes.filter((pid) => !hasEnded(pid))).toEqual([]);
-  expect([home, others.fabric.layout.folder, ...virtual.cgroup.folders].filter((path) => existsSync(path))).toEqual([]);
+  expect([others.fabric.layout.folder, ...virtual.cgroup.folders].filter((path) => existsSync(path))).toEqual([]);
   expect(mountsBelow(others.folder)).toEqual([]);
   await reach(first, second);
-});
-
-test('are kept if their owner is in another PID namespace, and otherwise removed when it has ended', async () => {
-  const folders = [248, 249].map((run) => `/tmp/wherry-cluster-${run}`) as [string, string];
-  const namespaces = ['pid:[1]', readlinkSync('/proc/self/ns/pid')];
-  for (const [index, folder] of folders.entries()) {
-    mkdirSync(folder);
-    writeFileSync(join(folder, 'owner'), `${process.pid} 0 ${namespaces[index]}`);
-  }
-  const others = await startHosts(1);
-  await others[Symbol.asyncDispose]();
-  expect(folders.map((folder) => existsSync(folder))).toEqual([true, false]);
-  rmSync(folders[0], { recursive: true });
 });

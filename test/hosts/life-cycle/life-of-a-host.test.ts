@@ -1,7 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually, start, wherry } from '../../harness/run.ts';
+import { wherry } from '../../harness/programs.ts';
+import { eventually, start } from '../../harness/run.ts';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';

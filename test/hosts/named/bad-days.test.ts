@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
-import { eventually, kubectl, start, wherry } from '../../harness/run.ts';
+import { kubectl, wherry } from '../../harness/programs.ts';
+import { eventually, start } from '../../harness/run.ts';
 import { waitMs, writerManifest } from './machine.ts';
 
 /** The machine of these tests is a virtual host itself, so that it can lose its power. */

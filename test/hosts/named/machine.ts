@@ -1,7 +1,8 @@
 import { globSync, readdirSync } from 'node:fs';
 import { commandLineOf } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { hostState } from '../../harness/hosts/host-state.ts';
-import { eventually, kubectl, ok, type Result, run, wherry } from '../../harness/run.ts';
+import { kubectl, wherry } from '../../harness/programs.ts';
+import { eventually, ok, type Result, run } from '../../harness/run.ts';
 
 export const waitMs = 300_000;
 const timeoutMs = 800_000;

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { onTestFinished, test } from 'vitest';
 import { runPage } from '../../harness/pages/run-page.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
-import { checkoutRoot } from '../../harness/run.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { tryWherry } from './machine.ts';
 
 test('the commands in docs/named-clusters.md have the documented results', async () => {

@@ -4,7 +4,9 @@ import { homedir, totalmem } from 'node:os';
 import type { Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isReady } from '../../harness/hosts/cluster.ts';
-import { checkoutRoot, eventually, kubectl, ok, run, up } from '../../harness/run.ts';
+import { up } from '../../harness/hosts/one-host.ts';
+import { checkoutRoot, kubectl } from '../../harness/programs.ts';
+import { eventually, ok, run } from '../../harness/run.ts';
 import { answerOf, kubectlOf, machineState, tryWherry, waitMs, wherryOk, writerManifest } from './machine.ts';
 
 /** The gateway of the sandbox stands for the rest of the world. It has no route to nodes or pods. */

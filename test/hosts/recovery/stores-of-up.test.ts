@@ -1,7 +1,8 @@
 import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, wherry } from '../../harness/run.ts';
+import { wherry } from '../../harness/programs.ts';
+import { eventually } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 

@@ -1,7 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { openStore } from '@wherry/store';
-import { ok, wherry } from '../../harness/run.ts';
+import { wherry } from '../../harness/programs.ts';
+import { ok } from '../../harness/run.ts';
 import { startTestApiserver } from '../../harness/control-plane/cluster-fixture.ts';
 
 export interface Restored extends AsyncDisposable {

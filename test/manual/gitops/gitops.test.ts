@@ -5,8 +5,8 @@ import { onTestFailed, test } from 'vitest';
 import type { Block } from '../../harness/pages/markdown.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
-import { condaProgram } from '../../harness/conda-program.ts';
-import { checkoutRoot, kubectl, ok, run, wherry } from '../../harness/run.ts';
+import { checkoutRoot, condaProgram, kubectl, wherry } from '../../harness/programs.ts';
+import { ok, run } from '../../harness/run.ts';
 import { writeArgoImages } from './images.ts';
 import { argoManifest } from './manifest.ts';
 

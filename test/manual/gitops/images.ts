@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { toLayer, writeImageArchive } from '@wherry/cri';
-import { condaProgram } from '../../harness/conda-program.ts';
+import { condaProgram } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 
 export const argoImage = 'gitops-test/argocd:1';

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { describe, test } from 'vitest';
-import { checkoutRoot } from '../../harness/run.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { releasedCommits } from '../../harness/released.ts';
 
 const maxArchiveBytes = 1 << 28;

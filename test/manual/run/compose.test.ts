@@ -1,15 +1,14 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ComposeHost } from '../../harness/hosts/compose-host.ts';
-import { checkoutRoot } from '../../harness/run.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
-import { isInTurn } from './turns.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 
 /** Twelve containers may start slowly on a busy machine. */
 const waitMs = 420_000;
 
-describe.runIf(isInTurn('docs/compose.md'))('docs/compose.md', () => {
+describe('docs/compose.md', () => {
   let host: ComposeHost;
   beforeAll(async () => {
     host = await ComposeHost.start();

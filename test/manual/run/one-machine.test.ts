@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
-import { hasCondaProgram } from '../../harness/conda-program.ts';
-import { checkoutRoot, run } from '../../harness/run.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
+import { run } from '../../harness/run.ts';
 import { loadTraefikImage } from '../../harness/hosts/traefik.ts';
 import { gatewayDefinitionsManifest } from '../../harness/control-plane/gateway-definitions.ts';
 import { loadPrometheusImage } from '../../harness/hosts/prometheus.ts';
@@ -43,24 +43,14 @@ const down = () => run(join(checkoutRoot, 'scripts/down'), []);
 beforeAll(down);
 afterAll(async () => {
   rmSync(folder, { recursive: true, force: true });
-  if (process.env['WHERRY_KEEP'] === undefined) await down();
+  await down();
 });
 
-const condaPrograms: Record<string, string> = {
-  'docs/add-ons.md': 'traefik',
-  'docs/gateway.md': 'traefik',
-  'docs/monitoring.md': 'prometheus',
-};
-
-test.for(pages)('the commands in %s have the documented results', async ([page, includes], { skip }) => {
-  const program = condaPrograms[page];
-  skip(program !== undefined && !hasCondaProgram(program), `${program} is not installed`);
-  const started = performance.now();
+test.for(pages)('the commands in %s have the documented results', async ([page, includes]) => {
   if (page === 'docs/add-ons.md') await loadTraefikImage();
   if (page === 'docs/gateway.md') writeFileSync('/tmp/standard-install.yaml', gatewayDefinitionsManifest());
   if (page === 'docs/monitoring.md') await loadPrometheusImage();
   // The autoscaler reads the metrics once a minute.
   const patience = page === 'docs/vertical-autoscaling.md' && { waitMs: 300_000 };
   await runPage(join(checkoutRoot, page), { reader: () => here, ...(includes && { includes }), ...patience });
-  console.log(`${page}: ${((performance.now() - started) / 1000).toFixed(1)} s`);
 });

@@ -1,13 +1,12 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
-import { checkoutRoot } from '../../harness/run.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
 import type { Reader } from '../../harness/pages/shell.ts';
 import { readerOn } from '../../harness/pages/readers.ts';
-import { isInTurn } from './turns.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 
-describe.runIf(isInTurn('docs/several-hosts.md'))('docs/several-hosts.md', () => {
+describe('docs/several-hosts.md', () => {
   let hosts: Hosts;
   beforeAll(async () => {
     hosts = await startHosts(4);

@@ -1,5 +1,5 @@
 import { dirname, join } from 'node:path';
-import { condaProgram } from '../../harness/conda-program.ts';
+import { condaProgram } from '../../harness/programs.ts';
 import type { Family } from './addresses.ts';
 
 const knownModes = ['iptables', 'nftables', 'ipvs', 'upstream-iptables', 'upstream-nftables'] as const;

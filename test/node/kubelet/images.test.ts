@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { nodes, secrets, type Pod, type PodSpec } from '@wherry/api';
 import { toLayer, writeImageArchive } from '@wherry/cri';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { ok, wherry } from '../../harness/run.ts';
+import { wherry } from '../../harness/programs.ts';
+import { ok } from '../../harness/run.ts';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
 import { eventually, netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 

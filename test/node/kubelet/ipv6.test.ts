@@ -7,9 +7,9 @@ import { runProgram } from '@wherry/basics';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runProbe } from '../../../apps/kubelet/src/probes/run-probe.ts';
 import { eventually, type KubeletNode, nodeAddress, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { programPath } from '../../harness/programs.ts';
 
 const [hostIpv6, nodeIpv6] = ['fd97:213::1', 'fd97:213::2'];
-const clients = process.env['WHERRY_CLIENTS'] ?? new URL('../../../.clients', import.meta.url).pathname;
 let node: KubeletNode;
 let podServer: ChildProcess | undefined;
 let podRequests = '';
@@ -101,7 +101,7 @@ test('a pod gets both addresses, and its probes and host port work over IPv6', a
 });
 
 test('port-forward reaches a server that listens only in IPv6', async () => {
-  const kubectl = spawn(`${clients}/kubectl-1.36`, [
+  const kubectl = spawn(programPath('kubectl-1.36'), [
     `--kubeconfig=${node.kubeconfig}`,
     'port-forward',
     'pod/web',

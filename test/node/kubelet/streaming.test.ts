@@ -1,6 +1,5 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -10,9 +9,9 @@ import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { programPath } from '../../harness/programs.ts';
 
-const clients = process.env['WHERRY_CLIENTS'] ?? new URL('../../../.clients', import.meta.url).pathname;
-const versions = ['1.20', '1.32', '1.36'].filter((version) => existsSync(join(clients, `kubectl-${version}`)));
+const versions = ['1.20', '1.32', '1.36'];
 const podPort = 8090;
 const hello = 'hello from the pod';
 
@@ -81,7 +80,7 @@ interface Said {
 
 function kubectl(version: string, args: string[]): { child: ChildProcess; said: Promise<Said> } {
   const env = { ...process.env, KUBECONFIG: join(dir, 'kubeconfig'), HOME: dir };
-  const child = spawn(join(clients, `kubectl-${version}`), args, { env, timeout: 30_000, killSignal: 'SIGKILL' });
+  const child = spawn(programPath(`kubectl-${version}`), args, { env, timeout: 30_000, killSignal: 'SIGKILL' });
   const said = Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')]).then(
     ([out, err, [code]]) => ({
       code: code as number | null,
@@ -133,7 +132,7 @@ describe.each(versions)('kubectl %s', (version) => {
 
   test('exec -it has a terminal with the size of the client’s terminal', async () => {
     const inside = 'until [ "$(stty size)" = "33 99" ]; do sleep 0.1; done; echo as it should be';
-    const kubectlExec = `${join(clients, `kubectl-${version}`)} exec -it app -- sh -c '${inside}'`;
+    const kubectlExec = `${programPath(`kubectl-${version}`)} exec -it app -- sh -c '${inside}'`;
     const command = `stty rows 33 cols 99; ${kubectlExec}`;
     const env = { ...process.env, KUBECONFIG: join(dir, 'kubeconfig'), HOME: dir };
     const child = spawn('script', ['-qec', command, '/dev/null'], { env, timeout: 30_000, killSignal: 'SIGKILL' });
@@ -209,7 +208,7 @@ describe.each(versions)('kubectl %s', (version) => {
   });
 });
 
-describe.runIf(versions.includes('1.36'))('kubectl 1.36 only', () => {
+describe('kubectl 1.36 only', () => {
   const kubectl136 = async (...args: string[]): Promise<string> => {
     const said = await run('1.36', args);
     expect(said).toMatchObject({ code: 0 });
@@ -218,7 +217,7 @@ describe.runIf(versions.includes('1.36'))('kubectl 1.36 only', () => {
 
   test('exec -it forwards Ctrl-P and Ctrl-Q to the program', async () => {
     const inside = 'stty raw -echo; echo ready; od -An -tx1 -N3';
-    const command = `${join(clients, 'kubectl-1.36')} exec -it app -- sh -c '${inside}'`;
+    const command = `${programPath('kubectl-1.36')} exec -it app -- sh -c '${inside}'`;
     const env = { ...process.env, KUBECONFIG: join(dir, 'kubeconfig'), HOME: dir };
     const child = spawn('script', ['-qec', command, '/dev/null'], { env, timeout: 60_000, killSignal: 'SIGKILL' });
     let out = '';

@@ -1,5 +1,4 @@
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
 import { mkdir, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -16,10 +15,10 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
 import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { programPath } from '../../harness/programs.ts';
 
 const namespace = 'default';
-const clients = process.env['WHERRY_CLIENTS'] ?? new URL('../../../.clients', import.meta.url).pathname;
-const kubectl = join(clients, 'kubectl-1.36');
+const kubectl = programPath('kubectl-1.36');
 const isDocker = runtimeUnderTest === 'docker';
 let node: KubeletNode;
 
@@ -167,7 +166,7 @@ test('the root directory of the host can be mounted, with and without mount prop
   expect((await node.exec('host', ['ls', '/host/etc/hostname'])).output).toBe('/host/etc/hostname\n');
 });
 
-test.runIf(existsSync(kubectl))('kubectl debug runs a container on the node', async () => {
+test('kubectl debug runs a container on the node', async () => {
   const args = [
     `--kubeconfig=${node.kubeconfig}`,
     'debug',

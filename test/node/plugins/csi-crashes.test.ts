@@ -1,9 +1,9 @@
 import { namespaces, pods as podResource, serviceAccounts } from '@wherry/api';
 import { GrpcError } from '@wherry/grpc';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Cluster } from '../../harness/node/cluster.ts';
 import { eventually } from '../../harness/node/eventually.ts';
-import { wherryTargets } from '../../harness/node/suite.ts';
+import { target } from '../../harness/node/suite.ts';
 import { mebibyte, mounted, type Storage, useStorage, withClaim } from './csi/storage.ts';
 
 type Victim = 'kubelet' | 'driver' | 'controller-manager';
@@ -21,66 +21,64 @@ const steps = [
 const victims: Victim[] = ['kubelet', 'driver', 'controller-manager'];
 const cases = victims.flatMap((victim) => (['before', 'after'] as const).map((moment) => [victim, moment] as const));
 
-describe.each(wherryTargets)('on %s', (target) => {
-  const current = useStorage(target, { nodeCount: 2 });
+const current = useStorage(target, { nodeCount: 2 });
 
-  test.each(cases)('a volume survives kill -9 of the %s %s each step takes effect', async (victim, moment) => {
+test.each(cases)('a volume survives kill -9 of the %s %s each step takes effect', async (victim, moment) => {
+  const storage = current();
+  const { pods } = storage.cluster;
+  const name = `${victim}-${moment}`;
+  const volume = await storage.createClaim(name);
+  await storage.runPod(`${name}-1`, withClaim(name, 'node-2'));
+  await pods.exec(`${name}-1`, 'echo first > /data/file');
+  const before = await storage.sizeIn(`${name}-1`);
+  await pods.delete(`${name}-1`);
+  await storage.detached(volume);
+
+  const killedAt: string[] = [];
+  using _ = killAtEachStep(storage, victim, moment, killedAt);
+  await storage.runPod(`${name}-2`, withClaim(name, 'node-1'));
+  await eventually('the pod writes', () => pods.exec(`${name}-2`, 'echo second > /data/other'));
+  await storage.grow(name, `${name}-2`, '400Mi');
+  expect((await pods.get(`${name}-2`)).status?.containerStatuses?.[0]?.restartCount).toBe(0);
+  // The next pod waits while the volume leaves the node, so any step that comes too early would show.
+  await pods.create(`${name}-3`, withClaim(name, 'node-2'), mounted);
+  await pods.delete(`${name}-2`);
+  await pods.running(`${name}-3`);
+  expect(killedAt).toEqual(steps);
+
+  expect(await pods.exec(`${name}-3`, 'cat /data/file /data/other')).toBe('first\nsecond');
+  expect(await storage.sizeIn(`${name}-3`)).toBe(before + 100 * mebibyte);
+  await pods.delete(`${name}-3`);
+  await storage.deleteClaim(name);
+  expect(storage.unsafeCallsOf(volume)).toEqual([]);
+});
+
+test.each(['NodeStageVolume', 'NodePublishVolume'])(
+  'a kubelet that was killed during %s undoes it for a pod that has gone since',
+  async (method) => {
     const storage = current();
-    const { pods } = storage.cluster;
-    const name = `${victim}-${moment}`;
+    const { pods, client, nodes } = storage.cluster;
+    const name = method.toLowerCase();
     const volume = await storage.createClaim(name);
-    await storage.runPod(`${name}-1`, withClaim(name, 'node-2'));
-    await pods.exec(`${name}-1`, 'echo first > /data/file');
-    const before = await storage.sizeIn(`${name}-1`);
-    await pods.delete(`${name}-1`);
-    await storage.detached(volume);
-
-    const killedAt: string[] = [];
-    using _ = killAtEachStep(storage, victim, moment, killedAt);
-    await storage.runPod(`${name}-2`, withClaim(name, 'node-1'));
-    await eventually('the pod writes', () => pods.exec(`${name}-2`, 'echo second > /data/other'));
-    await storage.grow(name, `${name}-2`, '400Mi');
-    expect((await pods.get(`${name}-2`)).status?.containerStatuses?.[0]?.restartCount).toBe(0);
-    // The next pod waits while the volume leaves the node, so any step that comes too early would show.
-    await pods.create(`${name}-3`, withClaim(name, 'node-2'), mounted);
-    await pods.delete(`${name}-2`);
-    await pods.running(`${name}-3`);
-    expect(killedAt).toEqual(steps);
-
-    expect(await pods.exec(`${name}-3`, 'cat /data/file /data/other')).toBe('first\nsecond');
-    expect(await storage.sizeIn(`${name}-3`)).toBe(before + 100 * mebibyte);
-    await pods.delete(`${name}-3`);
+    const killed = Promise.withResolvers<void>();
+    using _ = storage.driver.proxy.intercept(
+      (call) => call.method === method,
+      async (_call, forward) => {
+        const response = await forward();
+        killed.resolve(nodes[0].kubelet.kill());
+        await killed.promise;
+        return response;
+      },
+    );
+    await pods.create(name, withClaim(name), mounted);
+    await killed.promise;
+    expect(nodes[0].mounts()).not.toEqual([]);
+    await client.resource(podResource).delete(name, { namespace: 'default', gracePeriodSeconds: 0 });
+    nodes[0].kubelet.start();
     await storage.deleteClaim(name);
     expect(storage.unsafeCallsOf(volume)).toEqual([]);
-  });
-
-  test.each(['NodeStageVolume', 'NodePublishVolume'])(
-    'a kubelet that was killed during %s undoes it for a pod that has gone since',
-    async (method) => {
-      const storage = current();
-      const { pods, client, nodes } = storage.cluster;
-      const name = method.toLowerCase();
-      const volume = await storage.createClaim(name);
-      const killed = Promise.withResolvers<void>();
-      using _ = storage.driver.proxy.intercept(
-        (call) => call.method === method,
-        async (_call, forward) => {
-          const response = await forward();
-          killed.resolve(nodes[0].kubelet.kill());
-          await killed.promise;
-          return response;
-        },
-      );
-      await pods.create(name, withClaim(name), mounted);
-      await killed.promise;
-      expect(nodes[0].mounts()).not.toEqual([]);
-      await client.resource(podResource).delete(name, { namespace: 'default', gracePeriodSeconds: 0 });
-      nodes[0].kubelet.start();
-      await storage.deleteClaim(name);
-      expect(storage.unsafeCallsOf(volume)).toEqual([]);
-    },
-  );
-});
+  },
+);
 
 /** Kills a process at each step in turn, and starts it again when that call has ended. */
 function killAtEachStep({ cluster, driver }: Storage, victim: Victim, moment: Moment, killedAt: string[]): Disposable {

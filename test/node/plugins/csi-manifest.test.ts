@@ -3,52 +3,50 @@
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { daemonSets, persistentVolumeClaims, persistentVolumes, type PodSpec, statefulSets } from '@wherry/api';
-import { describe, expect, test } from 'vitest';
-import { checkoutRoot } from '../../harness/run.ts';
+import { expect, test } from 'vitest';
 import { loadTestImage, writeImageFiles } from '../../harness/node/test-images.ts';
 import type { Cluster } from '../../harness/node/cluster.ts';
 import { eventually } from '../../harness/node/eventually.ts';
-import { targets, useCluster } from '../../harness/node/suite.ts';
+import { target, useCluster } from '../../harness/node/suite.ts';
 import { applyManifest, manifestObjects } from '../../harness/node/csi-driver.ts';
 import { detachLoopDevices, loopDevicesIn } from '../../harness/node/loop-devices.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { claimSpec, mounted, withClaim } from './csi/storage.ts';
 
 const programs = ['node', 'mount', 'umount', 'losetup', 'blockdev', 'mkfs.xfs', 'xfs_growfs', 'truncate', 'sync', 'cp'];
 
-describe.each(targets.filter((target) => target !== 'docker'))('on %s', (target) => {
-  const current = useCluster(target);
+const current = useCluster(target);
 
-  test('a driver in a pod mounts a volume for another pod, and unmounts it after its own pod was replaced', async () => {
-    const cluster = current();
-    const { client, pods, nodes } = cluster;
-    const pool = join(cluster.folder, 'pool');
-    mkdirSync(pool);
-    cluster.defer(() => detachLoopDevices(pool));
-    await install(cluster, pool);
-    const claims = client.resource(persistentVolumeClaims);
-    await claims.create({ metadata: { name: 'data', namespace: 'default' }, spec: claimSpec() });
-    await pods.create('app', withClaim('data'), mounted);
-    await pods.running('app');
-    expect(await pods.exec('app', 'stat -f -c %T /data')).toBe('xfs');
-    expect(await loopDevicesIn(pool)).toHaveLength(1);
+test('a driver in a pod mounts a volume for another pod, and unmounts it after its own pod was replaced', async () => {
+  const cluster = current();
+  const { client, pods, nodes } = cluster;
+  const pool = join(cluster.folder, 'pool');
+  mkdirSync(pool);
+  cluster.defer(() => detachLoopDevices(pool));
+  await install(cluster, pool);
+  const claims = client.resource(persistentVolumeClaims);
+  await claims.create({ metadata: { name: 'data', namespace: 'default' }, spec: claimSpec() });
+  await pods.create('app', withClaim('data'), mounted);
+  await pods.running('app');
+  expect(await pods.exec('app', 'stat -f -c %T /data')).toBe('xfs');
+  expect(await loopDevicesIn(pool)).toHaveLength(1);
 
-    const patch = { spec: { template: { metadata: { annotations: { revision: '2' } } } } };
-    const options = { namespace: 'kube-system', type: 'merge' } as const;
-    const { metadata } = await client.resource(daemonSets).patch('csi-loop-node', patch, options);
-    await eventually('the pod of the driver is replaced', async () => {
-      const { status } = await client.resource(daemonSets).get(metadata.name, options);
-      expect(status).toMatchObject({ observedGeneration: 2, updatedNumberScheduled: 1, numberReady: 1 });
-    });
-    await pods.exec('app', 'echo text > /data/file');
-    await pods.delete('app');
-    await claims.delete('data', { namespace: 'default' });
-    await eventually('the volume is deleted', async () => {
-      expect((await client.resource(persistentVolumes).list()).items).toEqual([]);
-    });
-    expect(nodes[0].mounts().filter((path) => path.includes('csi'))).toEqual([]);
-    expect(await loopDevicesIn(pool)).toEqual([]);
-    expect(readdirSync(join(pool, 'v1/volumes'))).toEqual([]);
+  const patch = { spec: { template: { metadata: { annotations: { revision: '2' } } } } };
+  const options = { namespace: 'kube-system', type: 'merge' } as const;
+  const { metadata } = await client.resource(daemonSets).patch('csi-loop-node', patch, options);
+  await eventually('the pod of the driver is replaced', async () => {
+    const { status } = await client.resource(daemonSets).get(metadata.name, options);
+    expect(status).toMatchObject({ observedGeneration: 2, updatedNumberScheduled: 1, numberReady: 1 });
   });
+  await pods.exec('app', 'echo text > /data/file');
+  await pods.delete('app');
+  await claims.delete('data', { namespace: 'default' });
+  await eventually('the volume is deleted', async () => {
+    expect((await client.resource(persistentVolumes).list()).items).toEqual([]);
+  });
+  expect(nodes[0].mounts().filter((path) => path.includes('csi'))).toEqual([]);
+  expect(await loopDevicesIn(pool)).toEqual([]);
+  expect(readdirSync(join(pool, 'v1/volumes'))).toEqual([]);
 });
 
 /** Applies the manifest. No registry is available, so the image has this host's programs, and the checkout is mounted. */

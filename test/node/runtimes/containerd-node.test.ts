@@ -2,8 +2,8 @@ import { chmodSync, copyFileSync, existsSync, readdirSync, readFileSync } from '
 import { join } from 'node:path';
 import { pods, type Container, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { downloaded } from '../../harness/node/containerd.ts';
 import { type KubeletNode, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { programPath } from '../../harness/programs.ts';
 import { deletePods, isRunning, soon } from './support.ts';
 
 let node: KubeletNode;
@@ -117,7 +117,7 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
   });
 
   // Debian 12's runc cannot map the ids of mounts.
-  const runc = downloaded('runc');
+  const runc = programPath('runc');
   test.runIf(name === 'containerd-2.1' && existsSync(runc))('each pod without hostUsers has its own ids', async () => {
     const containerd = node.runtime.containerd!;
     const { path } = containerd;

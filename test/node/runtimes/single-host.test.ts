@@ -8,8 +8,8 @@ import { lockHost } from '../../../apps/wherry/src/host/files/host-lock.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { effectiveCapabilities } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { anyOwnAddress } from '../../../apps/wherry/src/host/network/host-address.ts';
-import { eventually, kubectl, ok, run, wherry } from '../../harness/run.ts';
-import { downloaded } from '../../harness/node/containerd.ts';
+import { eventually, ok, run } from '../../harness/run.ts';
+import { kubectl, wherry, programPath } from '../../harness/programs.ts';
 import { writeImageFiles, writeTestImage } from '../../harness/node/test-images.ts';
 import { newFolder } from './support.ts';
 
@@ -19,7 +19,7 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
   const env: NodeJS.ProcessEnv =
     runtime === 'docker'
       ? {}
-      : { PATH: `${downloaded(name)}:${process.env['PATH']}`, CNI_PATH: downloaded('cni-plugins') };
+      : { PATH: `${programPath(name)}:${process.env['PATH']}`, CNI_PATH: programPath('cni-plugins') };
   const options = { env, timeoutMs: 280_000 };
   let dir: string;
   const runs = (pod: string, image: string): Promise<unknown> =>

@@ -32,7 +32,7 @@ const scenarios = 'src/pod/scenarios.test.ts';
 const admission = 'src/pod/admission/admit.test.ts';
 const podFiles = 'src/network/pod-files.test.ts';
 const onDocker = 'test/node/kubelet/pod-fields.test.ts';
-const conformance = 'test/cluster/e2e/04-conformance-pods.test.ts';
+const conformance = 'test/cluster/conformance/pods.test.ts';
 
 const allSettings = applied(`${config}: the fields of a container become Docker settings`);
 const namespaces = applied(`${config}: the namespaces of the host are used if the pod asks for them`);
@@ -211,8 +211,8 @@ const volumeMount: Record<keyof VolumeMount, Fate> = {
     'src/volumes/objects/claim-resolver.integration.test.ts: a claim mounts the directory of its volume, read-only',
   ),
   recursiveReadOnly: applied(`${config}: mounts below a read-only mount are read-only only if the pod asks for that`),
-  subPath: applied('test/cluster/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
-  subPathExpr: applied('test/cluster/e2e/04-conformance-volumes.test.ts: mounts a file or a directory of the volume'),
+  subPath: applied('test/cluster/conformance/volumes.test.ts: mounts a file or a directory of the volume'),
+  subPathExpr: applied('test/cluster/conformance/volumes.test.ts: mounts a file or a directory of the volume'),
 };
 
 const envVarSource: Record<keyof EnvVarSource, Fate> = {

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startCluster } from '@wherry/standalone';
 import { expect, onTestFinished, test } from 'vitest';
-import { condaProgram, hasCondaProgram } from '../../../harness/conda-program.ts';
+import { condaProgram } from '../../../harness/programs.ts';
 import { ok, run } from '../../../harness/run.ts';
 import { object, shell, template } from '../objects.ts';
 
-test.runIf(hasCondaProgram('helm'))('helm test reports the results and logs of pods on simulated nodes', async () => {
+test('helm test reports the results and logs of pods on simulated nodes', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'wherry-chart-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   await using cluster = await startCluster({ realistic: true });

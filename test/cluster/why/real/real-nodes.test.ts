@@ -1,6 +1,4 @@
-import { afterAll } from 'vitest';
 import { testSetUps } from '../test-set-ups.ts';
-import { startRealCluster, stopRealCluster } from './cluster.ts';
+import { realTarget } from './cluster.ts';
 
-afterAll(stopRealCluster);
-testSetUps(startRealCluster, { hasNodes: true });
+testSetUps(async () => realTarget(), { hasNodes: true });

@@ -13,7 +13,7 @@ import {
   type PodParts,
 } from '../objects.ts';
 import { Commands } from '../test-set-ups.ts';
-import { startRealCluster, stopRealCluster } from './cluster.ts';
+import { realTarget } from './cluster.ts';
 
 interface Scenario extends PodParts {
   readonly others?: readonly Manifest[];
@@ -65,7 +65,7 @@ beforeAll(async () => {
   cluster = await startCluster({ realistic: true });
   const pause = () => cluster.clock.advance('1s');
   simulated = new Commands({ kubeconfig: await cluster.writeKubeconfig(), now: () => cluster.clock.now(), pause });
-  real = new Commands(await startRealCluster());
+  real = new Commands(realTarget());
   for (const commands of [real, simulated]) {
     for (const [name, scenario] of Object.entries(scenarios))
       await commands.apply(name, [...(scenario.others ?? []), pod('p', scenario)]);
@@ -80,7 +80,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   for (const commands of [real, simulated]) commands.close();
-  await Promise.all([cluster.stop(), stopRealCluster()]);
+  await cluster.stop();
 });
 
 test.for(Object.keys(scenarios))(

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, describe } from 'vitest';
 import { ApiserverProcess, stopServer } from '../../../harness/control-plane/apiserver-process.ts';
 import { UpstreamProcess } from '../../../harness/control-plane/upstream-process.ts';
-import { condaProgram, hasCondaProgram } from '../../../harness/conda-program.ts';
+import { condaProgram } from '../../../harness/programs.ts';
 import { testSetUps, type Target } from '../test-set-ups.ts';
 import { realTarget } from './cluster.ts';
 
@@ -36,7 +36,7 @@ async function startUpstream(): Promise<Target> {
   return realTarget(kubeconfig);
 }
 
-describe.skipIf(!hasCondaProgram('kube-apiserver'))("upstream's control plane", () => {
+describe("upstream's control plane", () => {
   afterAll(() => resources.disposeAsync());
   testSetUps(startUpstream, { hasNodes: false });
 });

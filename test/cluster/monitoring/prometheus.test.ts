@@ -1,0 +1,106 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { kubectl, checkoutRoot } from '../../harness/programs.ts';
+import { ok } from '../../harness/run.ts';
+import { dashboardSeries } from './dashboard-series.ts';
+import { type ContainerSample, cpuSecondsAt, sampleContainer } from './docker-stats.ts';
+import {
+  evaluatedRules,
+  installPrometheus,
+  query,
+  scrapedTargets,
+  scrapedValues,
+} from '../../harness/hosts/prometheus.ts';
+
+/** Labels by which the dashboards "Compute Resources" select a pod. */
+const busy = 'job="kubelet", metrics_path="/metrics/cadvisor", namespace="default", pod="busy"';
+/** One minute. */
+const scrapeCount = 5;
+/** Scrapes fail for a while on a busy machine, and alerts about them stay pending until they succeed again. */
+const poll = { timeout: 180_000, interval: 2_000 };
+
+beforeAll(async () => {
+  await ok(kubectl, ['apply', '-f', `${checkoutRoot}test/cluster/monitoring/busy-pod.yaml`]);
+  await installPrometheus();
+  await ok(kubectl, ['wait', 'pod/busy', '--for=condition=Ready', '--timeout=60s']);
+});
+afterAll(() => ok(kubectl, ['delete', '-f', `${checkoutRoot}test/cluster/monitoring/busy-pod.yaml`, '--wait=false']));
+
+test('Prometheus finds all daemons, and may read their metrics', async () => {
+  const failed = async (): Promise<string[]> =>
+    (await scrapedTargets())
+      .filter(({ health }) => health !== 'up')
+      .map(({ scrapeUrl, lastError }) => `${scrapeUrl}: ${lastError}`);
+  await expect.poll(failed, poll).toEqual([]);
+  const jobs = new Set((await scrapedTargets()).map(({ labels }) => labels.job));
+  for (const job of Object.keys(dashboardSeries)) expect(jobs).toContain(job);
+});
+
+test.each(Object.entries(dashboardSeries))('the job %s has the series that dashboards read', async (job, names) => {
+  const missing = async (): Promise<string[]> => {
+    const found = await query(`count by (__name__) ({job="${job}"})`);
+    const known = new Set(found.map(({ labels }) => labels['__name__']));
+    return names.filter((name) => !known.has(name));
+  };
+  await expect.poll(missing, poll).toEqual([]);
+});
+
+/** Reads Docker's counters until Prometheus has scraped the container several times meanwhile. */
+async function measureBoth(
+  series: string,
+): Promise<{ samples: ContainerSample[]; scrapes: { timeMs: number; value: number }[] }> {
+  const id = (await ok('docker', ['ps', '-q', '--filter', 'name=worker_busy'])).trim();
+  const samples = [await sampleContainer(id)];
+  const deadlineMs = Date.now() + 180_000;
+  while (Date.now() < deadlineMs) {
+    await sleep(1_000);
+    const scrapes = (await scrapedValues(`${series}[5m]`)).filter(({ timeMs }) => timeMs > samples[0]!.timeMs);
+    samples.push(await sampleContainer(id));
+    if (scrapes.length >= scrapeCount) return { samples, scrapes };
+  }
+  throw new Error(`Prometheus does not scrape ${series}`);
+}
+
+test('the usage of CPU and memory is that of docker stats in the same minute, within 5 %', async () => {
+  const { samples, scrapes } = await measureBoth(`container_cpu_usage_seconds_total{${busy}, container="worker"}`);
+  const [first, last] = [scrapes[0]!, scrapes.at(-1)!];
+  const seconds = (last.timeMs - first.timeMs) / 1000;
+  const cpu = {
+    prometheus: (last.value - first.value) / seconds,
+    docker: (cpuSecondsAt(samples, last.timeMs) - cpuSecondsAt(samples, first.timeMs)) / seconds,
+  };
+  const [memory] = await query(`avg_over_time(container_memory_working_set_bytes{${busy}, container="worker"}[1m])`);
+  const memoryBytes = samples.reduce((sum, sample) => sum + sample.memoryBytes, 0) / samples.length;
+  process.stdout.write(
+    `CPU ${(cpu.prometheus * 100).toFixed(2)} %, Docker ${(cpu.docker * 100).toFixed(2)} %; ` +
+      `memory ${(memory!.value / 1e6).toFixed(1)} MB, Docker ${(memoryBytes / 1e6).toFixed(1)} MB\n`,
+  );
+  expect(Math.abs(cpu.prometheus / cpu.docker - 1)).toBeLessThan(0.05);
+  expect(Math.abs(memory!.value / memoryBytes - 1)).toBeLessThan(0.05);
+});
+
+test.each([
+  ['CPU usage', 'container', 'rate(container_cpu_usage_seconds_total{$, image!=""}[2m])'],
+  ['throttled periods', 'container', 'increase(container_cpu_cfs_throttled_periods_total{$, container!=""}[2m])'],
+  ['memory', 'container', 'container_memory_working_set_bytes{$, container!="", image!=""}'],
+  ['resident memory', 'container', 'container_memory_rss{$, container!="", container!="POD"}'],
+  ['received bytes', 'pod', 'container_network_receive_bytes_total{$}'],
+  ['sent packets', 'pod', 'container_network_transmit_packets_total{$}'],
+])('a dashboard shows the %s of each %s', async (_, label, expression) => {
+  const shown = async (): Promise<(string | undefined)[]> => {
+    const found = await query(`sum by (${label}) (${expression.replace('$', busy)}) > 0`);
+    return found.map(({ labels }) => labels[label]);
+  };
+  await expect.poll(shown, poll).toEqual([label === 'pod' ? 'busy' : 'worker']);
+});
+
+test('the rules are valid, and the only alert is about the pod that needs more CPU than its limit', async () => {
+  const rules = await evaluatedRules();
+  expect(rules.filter(({ health }) => health !== 'ok')).toEqual([]);
+  const active = async (): Promise<string[]> => {
+    const alerts = (await evaluatedRules()).filter(({ type, state }) => type === 'alerting' && state !== 'inactive');
+    return alerts.map(({ name }) => name).filter((name) => name !== 'CPUThrottlingHigh');
+  };
+  // Most alerts are pending for minutes before they fire.
+  await expect.poll(active, poll).toEqual(['ContainerThrottled']);
+});

@@ -1,0 +1,41 @@
+import { readFileSync } from 'node:fs';
+import { checkoutRoot, kubectl, programPath } from '../programs.ts';
+import { ok, run } from '../run.ts';
+
+export const daemonNames = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
+export type DaemonName = (typeof daemonNames)[number];
+const timeoutMs = 280_000;
+
+/** vitest calls this once for a suite whose files share the cluster. The cluster ends with the sandbox. */
+export async function setup(): Promise<void> {
+  await up();
+}
+
+/** Starts the cluster of this host, unless it runs already. $WHERRY_RUNTIME can name a containerd. */
+export async function up(...flags: string[]): Promise<string> {
+  const runtime = process.env['WHERRY_RUNTIME'] ?? 'docker';
+  const paths = { PATH: `${programPath(runtime)}:${process.env['PATH']}`, CNI_PATH: programPath('cni-plugins') };
+  const [args, env] = runtime === 'docker' ? [flags, {}] : [['--container-runtime=containerd', ...flags], paths];
+  const result = await run(`${checkoutRoot}scripts/up`, args, { env, timeoutMs });
+  if (result.code !== 0) throw new Error(`scripts/up: exit code ${result.code}\n${result.stdout}${result.stderr}`);
+  return result.stdout + result.stderr;
+}
+
+/** Removes the cluster with the data of its volumes. */
+export async function down(): Promise<void> {
+  await ok(`${checkoutRoot}scripts/down`, ['--delete-volumes'], { timeoutMs });
+}
+
+/** Returns the parsed JSON of `kubectl get`. */
+export async function get<T>(...args: string[]): Promise<T> {
+  return JSON.parse(await ok(kubectl, ['get', '-o', 'json', ...args])) as T;
+}
+
+export function pidOf(name: DaemonName): number {
+  return Number(readFileSync(`/run/wherry/${name}.pid`, 'utf8'));
+}
+
+/** Kills a daemon with SIGKILL, so that it cannot clean up. */
+export function killDaemon(name: DaemonName): void {
+  process.kill(pidOf(name), 'SIGKILL');
+}

@@ -1,0 +1,128 @@
+import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { program } from 'commander';
+import { checkoutRoot, programPath } from '../harness/programs.ts';
+import { optionalPrograms } from '../suites.ts';
+import { install, logOf, prepare, reportOf, reportsFolder, runSuite } from './run-suite.ts';
+import { covering, fitting, named, type Selection, upTo } from './select.ts';
+
+const changedMinutes = 30;
+
+const options = program
+  .name('scripts/test')
+  .description('Run suites of test/suites.ts. Without arguments, run the core suites, as CI does.')
+  .argument('[name...]', 'A suite, the path of a file or folder in the checkout, or SUITE:PATH')
+  .option(
+    '--changed [base]',
+    `Run the nearest suites for the changes since a commit (HEAD), for ${changedMinutes} minutes`,
+  )
+  .option('--all', 'Run every suite once, with fixed seeds')
+  .option('--soak', 'Use fresh seeds and many rounds. Without names, also run mutations, upstream and the VM')
+  .option('--continue', 'Leave out the suites that have passed since the last start of --all or --soak')
+  .option('--list', 'Print the selected suites with their minutes, and run nothing')
+  .option('-j, --jobs <count>', 'The number of suites that run at once', Number, 2)
+  .option('-t, --test <pattern>', 'Run only the tests whose names match')
+  .parse()
+  .opts<
+    Partial<Record<'all' | 'soak' | 'continue' | 'list', true>> & {
+      changed?: string | true;
+      jobs: number;
+      test?: string;
+    }
+  >();
+const hasNames = program.args.length > 0;
+const isFull = !hasNames && (options.all || options.soak);
+const notRun: string[] = [];
+const repeats: string[] = [];
+
+if (!(options.jobs >= 1)) program.error('error: --jobs must be 1 or more');
+if ([hasNames, options.changed, options.all].filter(Boolean).length > 1)
+  program.error('error: give only one of names, --changed and --all');
+process.chdir(checkoutRoot);
+process.env['WHERRY_CLIENTS'] = programPath('');
+if (options.soak) {
+  process.env['WHERRY_SOAK'] = '1';
+  process.env['FUZZ_SEED'] ??= String(randomInt(2 ** 31));
+}
+for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+
+const selected = select().filter((suite) => !(options.continue && reportOf(suite)?.passed && !reportOf(suite)?.isPart));
+if (options.list) {
+  for (const { name, minutes } of selected) console.log(line(name, minutes));
+} else {
+  if (isFull && !options.continue) rmSync(reportsFolder, { recursive: true, force: true });
+  mkdirSync(reportsFolder, { recursive: true });
+  await runAll(selected.filter(canRun));
+  console.log(
+    `\nDone in ${(performance.now() / 60_000).toFixed(1)} minutes. Logs and durations are in ${reportsFolder}.`,
+  );
+}
+if (notRun.length > 0) console.log(['\nNot run:', ...notRun].join('\n  '));
+if (repeats.length > 0) program.error(['\nFailed. To repeat:', ...repeats].join('\n  '));
+
+function select(): Selection[] {
+  if (hasNames)
+    return program.args.flatMap((word) => {
+      const found = named(word);
+      return found.length > 0
+        ? found
+        : program.error(`error: no suite or test matches ${word}. See scripts/test --soak --list`);
+    });
+  if (options.changed === undefined) return upTo(options.soak ? 'soak' : options.all ? 'all' : 'core');
+  const base = options.changed === true ? 'HEAD' : options.changed;
+  const changed = git('diff', '--name-only', '--no-renames', '--merge-base', base, '--');
+  const wanted = covering([...changed, ...git('ls-files', '--others', '--exclude-standard')]);
+  if (wanted.length === 0) console.log(`Nothing has changed since ${base}.`);
+  const chosen = fitting(wanted, changedMinutes * options.jobs);
+  const rest = wanted.filter((suite) => !chosen.includes(suite)).map(({ name }) => name);
+  if (rest.length > 0) notRun.push(`These did not fit into ${changedMinutes} minutes: scripts/test ${rest.join(' ')}`);
+  return chosen;
+}
+
+function git(command: string, ...args: string[]): string[] {
+  const { status, stdout, stderr } = spawnSync('git', [command, '-z', ...args], { encoding: 'utf8' });
+  return status === 0 ? stdout.split('\0').filter(Boolean) : program.error(stderr);
+}
+
+function canRun(suite: Selection): boolean {
+  const lacking = suite.name === 'integration' ? install(optionalPrograms) : undefined;
+  if (lacking !== undefined) notRun.push(`a small part of integration ${lacking}`);
+  const reason = prepare(suite);
+  if (reason !== undefined && hasNames) program.error(`error: the suite ${suite.name} ${reason}`);
+  if (reason !== undefined) notRun.push(`${suite.name} ${reason}`);
+  return reason === undefined;
+}
+
+async function runAll(queue: readonly Selection[]): Promise<void> {
+  const running = new Map<string, Promise<unknown>>();
+  for (const suite of queue) {
+    while (running.size >= (suite.alone ? 1 : options.jobs) || running.has(suite.name))
+      await Promise.race(running.values());
+    if (repeats.length > 0 && !isFull && !hasNames) {
+      notRun.push(`${suite.name} comes after a failure`);
+      continue;
+    }
+    const done = runOne(suite, queue.length === 1).then(() => running.delete(suite.name));
+    running.set(suite.name, done);
+    if (suite.alone) await done;
+  }
+  await Promise.all(running.values());
+}
+
+async function runOne(suite: Selection, isShown: boolean): Promise<void> {
+  console.log(`...   ${suite.name}`);
+  const { passed, seconds, files } = await runSuite(suite, options.test ? ['-t', options.test] : [], isShown);
+  if (!passed && !isShown) console.log(readFileSync(logOf(suite), 'utf8').replaceAll(/^ +✓ .*\n/gm, ''));
+  const isSlow = !options.soak && seconds / 60 > 1.5 * suite.minutes + 1;
+  const warning = isSlow ? `  warning: test/suites.ts expects ${suite.minutes}` : '';
+  console.log(`${passed ? 'ok  ' : 'FAIL'}  ${line(suite.name, seconds / 60)}${warning}`);
+  if (passed) return;
+  const command = options.soak ? `FUZZ_SEED=${process.env['FUZZ_SEED']} scripts/test --soak` : 'scripts/test';
+  const failed = files.filter((file) => !file.passed).map(({ path }) => `${suite.name}:${path}`);
+  repeats.push(...(failed.length > 0 ? failed : [suite.name]).map((word) => `${command} ${word}`));
+}
+
+function line(name: string, minutes: number): string {
+  return `${name.padEnd(24)}${minutes.toFixed(1).padStart(5)} min`;
+}

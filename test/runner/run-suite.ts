@@ -1,0 +1,81 @@
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { finished } from 'node:stream/promises';
+import type { Suite } from '../suites.ts';
+import type { Selection } from './select.ts';
+
+/** The content of .reports/SUITE.json. */
+export interface Report {
+  readonly passed: boolean;
+  /** Whether only some of the tests ran. */
+  readonly isPart: boolean;
+  readonly seconds: number;
+  readonly files: readonly { path: string; passed: boolean; seconds: number }[];
+}
+
+interface VitestReport {
+  testResults: { name: string; status: string; startTime: number; endTime: number }[];
+}
+
+export const reportsFolder = '.reports';
+const isRoot = process.getuid?.() === 0;
+const timeoutMs = 3 * 3_600_000;
+
+export const logOf = ({ name }: Suite): string => `${reportsFolder}/${name}.log`;
+export const reportOf = ({ name }: Suite): Report | undefined => readJson(`${reportsFolder}/${name}.json`) as Report;
+
+/** Installs the programs of a suite. Returns the reason if the suite cannot run on this host. */
+export function prepare({ withoutRoot, programs = [] }: Suite): string | undefined {
+  if (withoutRoot) return install(programs);
+  return isRoot ? install(['docker', 'kubectl-1.36', ...programs]) : 'needs root';
+}
+
+export function install(programs: readonly string[]): string | undefined {
+  const { status, stdout } = spawnSync('scripts/programs', programs, { stdio: ['ignore', 'pipe', 'inherit'] });
+  if (status === 3) return stdout.toString().trim().split('\n').at(-1);
+  if (status !== 0) throw new Error(`scripts/programs ${programs.join(' ')} has failed\n${stdout.toString()}`);
+  return undefined;
+}
+
+/** Runs a suite, and writes its log and its report. @param isShown whether to print the log too */
+export async function runSuite(suite: Selection, vitestFlags: readonly string[], isShown: boolean): Promise<Report> {
+  const details = `${reportsFolder}/${suite.name}.tests.json`;
+  rmSync(details, { force: true });
+  const [program, ...args] = commandOf(suite, [...vitestFlags, `--outputFile=${details}`]);
+  const startedMs = performance.now();
+  const env = { ...process.env, ...suite.env };
+  const child = spawn(program!, args, { stdio: ['ignore', 'pipe', 'pipe'], env, timeout: timeoutMs });
+  const stop = (): void => void child.kill();
+  process.once('exit', stop);
+  const log = createWriteStream(logOf(suite));
+  for (const output of [child.stdout, child.stderr])
+    for (const target of isShown ? [log, process.stdout] : [log]) output.pipe(target, { end: false });
+  await once(child, 'close');
+  process.off('exit', stop);
+  await finished(log.end());
+  const report: Report = {
+    passed: child.exitCode === 0,
+    isPart: suite.only !== undefined || vitestFlags.length > 0,
+    seconds: Math.round((performance.now() - startedMs) / 1000),
+    files: ((readJson(details) as VitestReport | undefined)?.testResults ?? []).map((file) => ({
+      path: relative('.', file.name),
+      passed: file.status === 'passed',
+      seconds: Math.round((file.endTime - file.startTime) / 1000),
+    })),
+  };
+  writeFileSync(`${reportsFolder}/${suite.name}.json`, JSON.stringify(report, undefined, 2));
+  return report;
+}
+
+function commandOf({ name, files, only }: Selection, flags: readonly string[]): readonly string[] {
+  // A program may need the network, so it isolates its own clusters.
+  if (typeof files !== 'string') return files[0].endsWith('.ts') ? ['node', ...files] : files;
+  const vitest = ['vitest', 'run', `--project=${name}`, '--reporter=default', '--reporter=json'];
+  return [...(isRoot ? ['scripts/sandbox'] : []), ...vitest, ...(only ? [only] : []), ...flags];
+}
+
+function readJson(path: string): unknown {
+  return existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : undefined;
+}

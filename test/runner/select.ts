@@ -1,0 +1,91 @@
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join, matchesGlob } from 'node:path';
+import { checkoutRoot } from '../harness/programs.ts';
+import { type Suite, suites } from '../suites.ts';
+
+/** A suite, or the part of it below a path. */
+export interface Selection extends Suite {
+  readonly only?: string;
+}
+
+const levels = ['core', 'all', 'soak'];
+
+export function filesOf({ files }: Suite): string[] {
+  return typeof files === 'string' ? find(files) : [files[0]];
+}
+
+export function upTo(level: Suite['level']): Suite[] {
+  return suites.filter((suite) => levels.indexOf(suite.level) <= levels.indexOf(level));
+}
+
+/** Selects by `SUITE`, `PATH` or `SUITE:PATH`. For `PATH`, each file runs in the first suite that has it. */
+export function named(word: string): Selection[] {
+  const [name, only] = word.split(':');
+  const suite = suites.find((one) => one.name === name);
+  if (suite !== undefined) return [{ ...suite, ...(only && { only }) }];
+  const seen = new Set<string>();
+  return suites.flatMap((one) => {
+    const before = seen.size;
+    for (const file of filesOf(one)) if (file.startsWith(join(word))) seen.add(file);
+    return seen.size > before ? [{ ...one, only: join(word) }] : [];
+  });
+}
+
+/** Returns the suites that cover changed files: the nearest first, and of these the shortest. */
+export function covering(changed: readonly string[]): Suite[] {
+  return upTo('all')
+    .map((suite) => ({ suite, distance: distanceOf(suite, changed) }))
+    .filter(({ distance }) => distance >= 0)
+    .sort((a, b) => a.distance - b.distance || a.suite.minutes - b.suite.minutes)
+    .map(({ suite }) => suite);
+}
+
+/** Returns the suites that fit into the minutes, in their order. */
+export function fitting(wanted: readonly Suite[], minutes: number): Suite[] {
+  return wanted.filter((suite) => {
+    const fits = suite.minutes <= minutes;
+    if (fits) minutes -= suite.minutes;
+    return fits;
+  });
+}
+
+/** Returns -1 if the suite has nothing to do with the files. */
+function distanceOf(suite: Suite, changed: readonly string[]): number {
+  if (suite.covers.includes('**')) return changed.length > 0 ? 0 : -1;
+  const own = filesOf(suite);
+  if (own.some((file) => changed.includes(file))) return 1;
+  const sources = changed.filter((file) => !matchesGlob(file, '{**/*.test.ts,{apps,packages,test}/**/README.md}'));
+  const covered = suite.covers.flatMap(find);
+  const workspaces = covered.flatMap((path) => /^(apps|packages)\/[^/]+/.exec(path)?.[0] ?? []);
+  const rings = [
+    covered.filter((path) => !/^apps\/[^/]+$/.test(path)),
+    [...covered, ...own.filter((file) => file.startsWith('test/')).map(dirname)],
+    closure([...own, ...(suite.setup ? [suite.setup] : [])], importedTestFiles),
+    closure(workspaces, dependenciesOf),
+  ];
+  const ring = rings.findIndex((paths) =>
+    paths.some((path) => sources.some((file) => `${file}/`.startsWith(`${path}/`))),
+  );
+  return ring < 0 ? -1 : ring + 2;
+}
+
+function closure(first: readonly string[], next: (path: string) => string[]): string[] {
+  const found = new Set(first);
+  for (const path of found) for (const other of next(path)) found.add(other);
+  return [...found];
+}
+
+/** Includes the programs that a file starts by their relative URL. */
+function importedTestFiles(file: string): string[] {
+  const paths = [...read(file).matchAll(/'([\w./-]+\.ts)'/g)].map(([, path]) => join(dirname(file), path!));
+  return paths.filter((path) => path.startsWith('test/') && existsSync(join(checkoutRoot, path)));
+}
+
+function dependenciesOf(workspace: string): string[] {
+  const { dependencies = {} } = JSON.parse(read(`${workspace}/package.json`)) as { dependencies?: object };
+  const own = Object.keys(dependencies).filter((name) => name.startsWith('@wherry/'));
+  return own.flatMap((name) => find(name.replace('@wherry', '{apps,packages}')));
+}
+
+const read = (path: string): string => readFileSync(join(checkoutRoot, path), 'utf8');
+const find = (pattern: string): string[] => globSync(pattern, { cwd: checkoutRoot });

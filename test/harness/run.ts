@@ -1,5 +1,4 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { checkoutRoot } from './programs.ts';
 
 /** A program that takes longer is killed, which is a failure with its output. */
@@ -62,24 +61,4 @@ export function start(
   child.stderr.on('data', (data: Buffer) => (text += data.toString()));
   const exited = new Promise<number>((resolve) => child.once('exit', (code) => resolve(code ?? -1)));
   return { child, output: () => text, exited };
-}
-
-/** Calls `probe` until its result is neither undefined nor false. After the time limit it fails with the last error. */
-export async function eventually<T>(
-  what: string,
-  probe: () => Promise<T | undefined | false>,
-  timeoutMs = 60_000,
-): Promise<T> {
-  const deadline = Date.now() + timeoutMs;
-  for (;;) {
-    let reason: unknown = 'it is not so';
-    try {
-      const value = await probe();
-      if (value !== undefined && value !== false) return value;
-    } catch (error) {
-      reason = error;
-    }
-    if (Date.now() > deadline) throw new Error(`${what}: not within ${timeoutMs / 1000} s`, { cause: reason });
-    await sleep(100);
-  }
 }

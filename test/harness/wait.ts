@@ -6,7 +6,8 @@ export const waitMs: number = 1_000 * Number(process.env['WHERRY_WAIT_SECONDS'] 
 const maxPauseMs = 250;
 
 type Probe<T> = () => T | Promise<T>;
-type Arguments<T> = [probe: Probe<T>, timeoutMs?: number] | [what: string, probe: Probe<T>, timeoutMs?: number];
+type Check<T> = Probe<T> &
+  (unknown extends T ? unknown : [T] extends [void] ? unknown : undefined extends T ? never : unknown);
 
 /**
  * Calls `probe` again while it throws or returns `false`, and returns its first other result. The types reject a probe
@@ -16,9 +17,9 @@ type Arguments<T> = [probe: Probe<T>, timeoutMs?: number] | [what: string, probe
  * await eventually(async () => expect(await phase()).toBe('Running'));
  * const pod = await eventually('a pod exists', async () => (await list()).items[0] ?? false);
  */
-export function eventually<T extends {}>(...args: Arguments<T | false>): Promise<T>;
-export function eventually(...args: Arguments<void>): Promise<void>;
-export async function eventually(...args: Arguments<unknown>): Promise<unknown> {
+export function eventually<T>(probe: Check<T>, timeoutMs?: number): Promise<Exclude<T, false>>;
+export function eventually<T>(what: string, probe: Check<T>, timeoutMs?: number): Promise<Exclude<T, false>>;
+export async function eventually(...args: unknown[]): Promise<unknown> {
   const all = typeof args[0] === 'string' ? args : ['the condition', ...args];
   const [what, probe, timeoutMs = waitMs] = all as [string, Probe<unknown>, number?];
   const failure = new Error(`not within ${timeoutMs / 1_000} s: ${what}`);

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
-import { expect, vi } from 'vitest';
+import { expect } from 'vitest';
 import { apiserverComponent, controllerManagerComponent } from '../../apps/wherry/src/daemons/components.ts';
 import type { Component, Host } from '../../apps/wherry/src/config/host.ts';
 import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
@@ -15,6 +15,7 @@ import { type ClusterPaths, clusterPaths } from '../../apps/wherry/src/host/path
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
 import { PageShell } from '../harness/pages/shell.ts';
 import { freePort } from '../harness/free-port.ts';
+import { eventually } from '../harness/wait.ts';
 
 const wherry = fileURLToPath(new URL('../../apps/wherry/src/main.ts', import.meta.url));
 const timeoutMs = 180_000;
@@ -80,7 +81,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
       await using client = this.client();
       await client.request({ method: 'GET', path: '/api/v1/namespaces/default/services/kubernetes' });
     };
-    await vi.waitFor(isReady, { timeout: timeoutMs, interval: 100 });
+    await eventually(isReady, timeoutMs);
     expect(child.exitCode ?? child.signalCode, this.log('apiserver')).toBe(null);
   }
 

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { checkFirewall } from '../../apps/wherry/src/checks/host/check-firewall.ts';
 import { anyOwnAddress } from '../../apps/wherry/src/host/network/host-address.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
+import { eventually } from '../harness/wait.ts';
 
 // The sandbox is a worker with one pod, and its gateway is another node.
 const nodeIp = anyOwnAddress()!;
@@ -47,7 +48,7 @@ test('the remedy for firewalld opens pods and ports of the cluster only', { time
     await ended;
     process.kill(Number(bus));
   });
-  await expect.poll(() => sh('firewall-cmd --state'), { timeout: 90_000 }).toBe('running\n');
+  await eventually(() => expect(sh('firewall-cmd --state')).toBe('running\n'));
   expect(arrives(podIp, 80)).toBe(false);
   sh((await check())!.remedy!);
   expect(await check()).toMatchObject({ ok: true });

@@ -13,6 +13,7 @@ import { checkClusterNetwork } from '../../apps/wherry/src/life-cycle/steps/chec
 import { followAddress } from '../../apps/wherry/src/life-cycle/maintenance/follow-address.ts';
 import { runCommand } from '../../apps/wherry/src/testing/run-command.ts';
 import { checkUpHost } from '../../apps/wherry/src/life-cycle/create/up.ts';
+import { eventually } from '../harness/wait.ts';
 
 // The host of these tests is the sandbox itself.
 const nodeIp = anyOwnAddress()!;
@@ -30,7 +31,7 @@ const doctor = async (): Promise<string> => (await runCommand(['doctor'], { fold
 
 async function setCarrier(isOn: boolean): Promise<void> {
   setPeer(isOn ? 'up' : 'down');
-  await expect.poll(() => hasAddress(nodeIp), { timeout: 30_000 }).toBe(isOn);
+  await eventually(() => expect(hasAddress(nodeIp)).toBe(isOn));
 }
 
 afterEach(async () => {

@@ -21,7 +21,8 @@ import type { ResourceClient } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubeconfigText, ReachableApiserver } from '../harness/network/kube-proxy/apiserver.ts';
 import { Network } from '../harness/network/kube-proxy/network.ts';
-import { Program, until } from '../harness/network/kube-proxy/processes.ts';
+import { Program } from '../harness/network/kube-proxy/processes.ts';
+import { until } from '../harness/wait.ts';
 
 /** Runs the daemon as a process on a simulated node, with a real apiserver. */
 const main = '../../../apps/kube-proxy/src/main.ts';

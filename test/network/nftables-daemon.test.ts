@@ -6,7 +6,8 @@ import { endpointSlices, networkPolicies, nodes, pods, services } from '@wherry/
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { kubeconfigText, ReachableApiserver } from '../harness/network/kube-proxy/apiserver.ts';
 import { Network } from '../harness/network/kube-proxy/network.ts';
-import { Program, until } from '../harness/network/kube-proxy/processes.ts';
+import { Program } from '../harness/network/kube-proxy/processes.ts';
+import { until } from '../harness/wait.ts';
 
 vi.setConfig({ testTimeout: 240_000 });
 

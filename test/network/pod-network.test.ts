@@ -4,8 +4,9 @@ import { basename, join } from 'node:path';
 import { clusterRoleBindings, clusterRoles, nodes } from '@wherry/api';
 import { familyOf, joinHostPort } from '@wherry/basics';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { Machines, until } from '../harness/network/pod-network/machines.ts';
+import { Machines } from '../harness/network/pod-network/machines.ts';
 import type { TestNode, TestPod } from '../harness/network/pod-network/node.ts';
+import { until } from '../harness/wait.ts';
 
 /** The rules of Docker 20.10 and 28 in the filter table. They drop forwarded packets that no earlier rule accepts. */
 const dockerRules = `*filter

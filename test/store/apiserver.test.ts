@@ -1,6 +1,7 @@
 import { configMaps, customResourceDefinitions, endpoints, type CustomResourceDefinition } from '@wherry/api';
 import { RestClient, type ClientConfig } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../harness/wait.ts';
 import { median, rounds } from './amount.ts';
 import { faults } from '../harness/store/faults.ts';
 import { Follower, storeHistory } from './history.ts';
@@ -29,14 +30,14 @@ function configFrom(first: number): ClientConfig {
 
 async function ready(index: number): Promise<void> {
   await using alone = new RestClient({ servers: [cluster.hosts[index]!.url], ...cluster.admin });
-  await cluster.eventually(`m${index} is ready`, async () => {
+  await eventually(`m${index} is ready`, async () => {
     await alone.request({ method: 'GET', path: '/readyz', timeoutMs: 3_000 });
     return true;
   });
 }
 
 test('lists all apiservers as endpoints of default/kubernetes', async () => {
-  await cluster.eventually('all three are listed', async () => {
+  await eventually('all three are listed', async () => {
     const { subsets } = await client.resource(endpoints).get('kubernetes', { namespace: 'default' });
     return subsets?.[0]?.addresses?.length === 3;
   });
@@ -82,7 +83,7 @@ test('all servers serve a custom resource as soon as it is established', async (
     },
   } as CustomResourceDefinition;
   await clients[0]!.resource(customResourceDefinitions).create(definition);
-  await cluster.eventually('it is established', async () => {
+  await eventually('it is established', async () => {
     const { status } = await clients[0]!.resource(customResourceDefinitions).get(`things.${group}`);
     return status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True') === true;
   });
@@ -110,11 +111,11 @@ test.each(Object.entries(faults))(
       const objects = new ObjectLoad([0, 1, 2].map(configFrom), `${name.replaceAll(/\W+/g, '-')}-${round}`);
       objects.start();
       const beforeMs = performance.now();
-      await cluster.eventually('clients write', async () => load.writes.since(beforeMs) > 20);
+      await eventually('clients write', async () => load.writes.since(beforeMs) > 20);
       const leader = await cluster.leader();
       await fault.strike(cluster, leader);
       const struckMs = performance.now();
-      await cluster.eventually('clients write again', async () => load.writes.since(struckMs) > 20);
+      await eventually('clients write again', async () => load.writes.since(struckMs) > 20);
       resumed.push(Math.min(load.writes.resumedAfterMs(struckMs), objects.writes.resumedAfterMs(struckMs)));
       await fault.mend(cluster, leader);
       await ready(leader.index);
@@ -159,13 +160,13 @@ test('clients of a disconnected apiserver continue at another one', async () => 
       () => 'ok',
       () => 'failed',
     );
-  await cluster.eventually('it is not ready', async () => (await probe('/readyz')) === 'failed');
+  await eventually('it is not ready', async () => (await probe('/readyz')) === 'failed');
   expect(await probe('/livez')).toBe('ok');
   // The disconnected server could not report the outcome.
   const made = await elsewhere.resource(configMaps).create({
     metadata: { name: 'while-cut-off', namespace: 'default' },
   });
-  await cluster.eventually('the informer uses another apiserver', async () =>
+  await eventually('the informer uses another apiserver', async () =>
     follower.changes.includes(`put while-cut-off ${made.metadata.resourceVersion}`),
   );
   await cluster.fabric.unmute(cutOff.index);
@@ -179,12 +180,12 @@ test('the check for linearizability detects a stale read', async () => {
   await using behind = new RestClient({ servers: [cutOff.url], ...cluster.admin });
   await using ahead = new RestClient(configFrom((cutOff.index + 1) % 3));
   await objects.write(ahead, 'stale-0', { type: 'create', value: 'old' });
-  await cluster.eventually('the cache has it', async () => {
+  await eventually('the cache has it', async () => {
     const { data } = await behind.resource(configMaps).get('stale-0', { namespace: 'default', resourceVersion: '0' });
     return data?.['value'] === 'old';
   });
   await cluster.fabric.mute(cutOff.index);
-  await cluster.eventually('the other members accept a write', async () => {
+  await eventually('the other members accept a write', async () => {
     const written = await objects.write(ahead, 'stale-0', { type: 'update', value: 'new' });
     return written.outcome === 'done';
   });
@@ -204,8 +205,8 @@ test('the endpoints of a dead apiserver are removed, and added when it returns',
     return (subsets ?? []).flatMap((subset) => subset.addresses?.map(({ ip }) => ip) ?? []);
   };
   await gone.process.kill();
-  await cluster.eventually('it is off the list', async () => !(await addresses()).includes(gone.address));
+  await eventually('it is off the list', async () => !(await addresses()).includes(gone.address));
   gone.process.start();
   await ready(gone.index);
-  await cluster.eventually('it is on the list', async () => (await addresses()).includes(gone.address));
+  await eventually('it is on the list', async () => (await addresses()).includes(gone.address));
 });

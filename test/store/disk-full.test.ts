@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../harness/wait.ts';
 import { lost, readAll } from './acknowledged.ts';
 import { Disks } from '../harness/store/disks.ts';
 import { fullDisk } from '../harness/store/faults.ts';
@@ -24,16 +25,16 @@ test('the cluster continues without a leader whose disk is full, which joins aga
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const load = new Load({ addresses, tls: cluster.tls, clients: 6, keys: 4, prefix });
   load.start();
-  await cluster.eventually('all clients write', async () => load.writes.length > 40);
+  await eventually('all clients write', async () => load.writes.length > 40);
   const leader = await cluster.leader();
   const fault = fullDisk(disks);
   await fault.strike(cluster, leader);
   const sinceMs = performance.now();
-  await cluster.eventually('clients write again', async () => load.writes.since(sinceMs) > 40);
+  await eventually('clients write again', async () => load.writes.since(sinceMs) > 40);
   // Without free space, the member does not start either.
   const before = leader.process.logSize;
   leader.process.start();
-  await cluster.eventually('its process ends again', async () => !leader.process.running);
+  await eventually('its process ends again', async () => !leader.process.running);
   expect(leader.process.exitCode).not.toBe(0);
   expect(leader.process.logSince(before)).toMatch(/ENOSPC|no space left/i);
   await fault.mend(cluster, leader);

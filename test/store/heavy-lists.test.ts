@@ -2,6 +2,7 @@ import { gunzipSync } from 'node:zlib';
 import { pods, type Pod } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../harness/wait.ts';
 import { listRounds } from './amount.ts';
 import { StoreCluster } from '../harness/store/store-cluster.ts';
 
@@ -22,7 +23,7 @@ test('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats 
   const leader = await cluster.leader();
   const config = { servers: [leader.url], ...cluster.admin };
   await using client = new RestClient(config);
-  await cluster.eventually('the apiserver is ready', async () => {
+  await eventually('the apiserver is ready', async () => {
     await client.request({ method: 'GET', path: '/readyz' });
     return true;
   });
@@ -54,7 +55,7 @@ test('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats 
 /** Returns the term and the leader that each member knows. */
 async function terms(): Promise<Record<string, string>> {
   let known: Awaited<ReturnType<StoreCluster['statuses']>> = [];
-  await cluster.eventually('all members answer', async () => {
+  await eventually('all members answer', async () => {
     known = await cluster.statuses();
     return known.length === cluster.hosts.length;
   });

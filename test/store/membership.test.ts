@@ -1,5 +1,6 @@
 import { clusterService } from '@wherry/store/etcd-proto';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../harness/wait.ts';
 import { lost, readAll } from './acknowledged.ts';
 import { Load } from '../harness/store/load.ts';
 import { StoreCluster, type Host } from '../harness/store/store-cluster.ts';
@@ -21,18 +22,18 @@ test('members are added, promoted and removed while clients write, and no write 
   const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
   const load = new Load({ addresses: addresses.slice(0, 3), tls: cluster.tls, clients: 6, keys: 4, prefix });
   load.start();
-  await cluster.eventually('all clients write', async () => load.writes.length > 100);
+  await eventually('all clients write', async () => load.writes.length > 100);
   const added = cluster.hosts[3]!;
 
   const peerUrls = [`https://${added.address}:2380`];
-  await cluster.eventually('a learner is added', async () => {
+  await eventually('a learner is added', async () => {
     if ((await idOf(added)) !== undefined) return true;
     await (await cluster.leader()).client.call(clusterService.memberAdd, { peerUrls, isLearner: true });
     return true;
   });
   const id = (await idOf(added))!;
   added.process.start();
-  await cluster.eventually('the learner has caught up and votes', async () => {
+  await eventually('the learner has caught up and votes', async () => {
     await (await cluster.leader()).client.call(clusterService.memberPromote, { id });
     return true;
   });
@@ -42,7 +43,7 @@ test('members are added, promoted and removed while clients write, and no write 
   // Removes the leader itself.
   const leaving = await cluster.leader();
   const leavingId = await idOf(leaving);
-  await cluster.eventually('it is not a member any more', async () => {
+  await eventually('it is not a member any more', async () => {
     await leaving.client.call(clusterService.memberRemove, { id: leavingId! }, 5_000).catch(() => undefined);
     return (await idOf(leaving)) === undefined;
   });
@@ -50,7 +51,7 @@ test('members are added, promoted and removed while clients write, and no write 
   expect(leaving.process.exitCode).not.toBe(0);
 
   const sinceMs = performance.now();
-  await cluster.eventually('clients continue to write', async () => load.writes.since(sinceMs) > 100);
+  await eventually('clients continue to write', async () => load.writes.since(sinceMs) > 100);
   await load.stop();
   const there = await readAll(added.client, prefix);
   expect(lost(load.acknowledged, there)).toEqual([]);

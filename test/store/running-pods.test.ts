@@ -6,6 +6,7 @@ import { RestClient, type ClientConfig } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { checkoutRoot, wherry } from '../harness/programs.ts';
 import { ok, run } from '../harness/run.ts';
+import { eventually } from '../harness/wait.ts';
 import { median, turns } from './amount.ts';
 import { Disks } from '../harness/store/disks.ts';
 import { faults, fullDisk, type Fault } from '../harness/store/faults.ts';
@@ -63,18 +64,16 @@ function configFrom(first: number): ClientConfig {
 const apply = (file: string): Promise<string> => ok(wherry, ['apply', '-f', file, `--kubeconfig=${worker.kubeconfig}`]);
 
 async function available(name: string, replicas: number): Promise<void> {
-  await cluster
-    .eventually(
-      `${replicas} pods of ${name} are there`,
-      async () => {
-        const { status } = await client.resource(deployments).get(name, inDefault);
-        return status?.replicas === replicas && status.availableReplicas === replicas;
-      },
-      readyMs,
-    )
-    .catch(async (error: unknown) => {
-      throw new Error(`${String(error)}\n${worker.log()}\n${await everything()}`, { cause: error });
-    });
+  await eventually(
+    `${replicas} pods of ${name} are there`,
+    async () => {
+      const { status } = await client.resource(deployments).get(name, inDefault);
+      return status?.replicas === replicas && status.availableReplicas === replicas;
+    },
+    readyMs,
+  ).catch(async (error: unknown) => {
+    throw new Error(`${String(error)}\n${worker.log()}\n${await everything()}`, { cause: error });
+  });
 }
 
 /** Returns all objects that help to find the cause of a failure. */
@@ -90,7 +89,7 @@ async function everything(): Promise<string> {
  */
 async function scale(name: string, replicas: number): Promise<void> {
   const resource = client.resource(deployments);
-  await cluster.eventually(`${name} is scaled to ${replicas} pods`, async () => {
+  await eventually(`${name} is scaled to ${replicas} pods`, async () => {
     const { metadata, spec } = await resource.get(name, inDefault);
     if (spec.replicas === replicas) return true;
     const { resourceVersion } = metadata;
@@ -120,13 +119,13 @@ test('with every fault of the leader, clients continue, pods are unaffected, and
     const objects = new ObjectLoad([0, 1, 2].map(configFrom), `object-${round}`);
     objects.start();
     const beforeMs = performance.now();
-    await cluster.eventually('clients write', async () => load.writes.since(beforeMs) > 20);
+    await eventually('clients write', async () => load.writes.since(beforeMs) > 20);
     const leader = await cluster.leader();
     await fault.strike(cluster, leader);
     const struckMs = performance.now();
     const replicas = round % 2 === 0 ? 2 : 1;
     await scale(movingName, replicas);
-    await cluster.eventually('clients write again', async () => load.writes.since(struckMs) > 20);
+    await eventually('clients write again', async () => load.writes.since(struckMs) > 20);
     const times = resumed.get(name) ?? [];
     resumed.set(name, [
       ...times,

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../harness/wait.ts';
 import { lost, readAll } from './acknowledged.ts';
 import { median, rounds, settleMs } from './amount.ts';
 import { faults } from '../harness/store/faults.ts';
@@ -21,11 +22,11 @@ describe.each(Object.entries(faults))('%s', (name, fault) => {
       const addresses = cluster.hosts.map(({ clientAddress }) => clientAddress);
       const load = new Load({ addresses, tls: cluster.tls, clients: 8, keys: 4, prefix });
       load.start();
-      await cluster.eventually('all clients write', async () => load.writes.length > 40);
+      await eventually('all clients write', async () => load.writes.length > 40);
       const leader = await cluster.leader();
       await fault.strike(cluster, leader);
       const struckMs = performance.now();
-      await cluster.eventually('clients write again', async () => load.writes.since(struckMs + 1) > 40);
+      await eventually('clients write again', async () => load.writes.since(struckMs + 1) > 40);
       resumed.push(load.writes.resumedAfterMs(struckMs));
       await sleep(settleMs);
       await fault.mend(cluster, leader);

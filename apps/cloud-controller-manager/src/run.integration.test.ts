@@ -8,8 +8,9 @@ import { join } from 'node:path';
 import { configMaps, events, type Node, nodes, pods, type Pod, type Service, services } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../test/harness/wait.ts';
 import { HostsProvider } from './hosts/provider.ts';
 import type { ProviderFactory } from './provider.ts';
 import { runNodeAndServiceControllers } from './run.ts';
@@ -34,8 +35,6 @@ afterAll(async () => {
   kubeProxy?.close();
   await api?.close();
 });
-
-const eventually = <T>(check: () => Promise<T> | T): Promise<T> => vi.waitFor(check, { timeout: 30_000, interval: 50 });
 const inDefault = { namespace: 'default' } as const;
 
 async function createNode(name: string, address: string, spec: Node['spec'] = {}, ready = 'True'): Promise<void> {

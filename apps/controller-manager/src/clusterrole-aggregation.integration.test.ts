@@ -1,7 +1,8 @@
 import { clusterRoles, type PolicyRule } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../test/harness/wait.ts';
 import { clusterRoleAggregationController } from './clusterrole-aggregation/controller.ts';
-import { eventually, startTestCluster, type TestCluster } from './testing/cluster.ts';
+import { startTestCluster, type TestCluster } from './testing/cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {

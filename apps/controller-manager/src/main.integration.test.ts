@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { configMaps, deployments, events, leases, pods, replicaSets, type Deployment } from '@wherry/api';
 import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
-import { eventually, listItems } from './testing/cluster.ts';
+import { eventually } from '../../../test/harness/wait.ts';
+import { listItems } from './testing/cluster.ts';
 import { freePort } from '../../../test/harness/free-port.ts';
 
 let api: TestApiserver;

@@ -7,15 +7,15 @@ import type { ClientConfig } from '@wherry/client';
 import { Health, parseFlags, versionInfo, type Logger } from '@wherry/daemon';
 import { createMetrics } from '@wherry/daemon/metrics';
 import { createCa, issue, type KeyPair } from '@wherry/pki';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../test/harness/wait.ts';
 import { metricsFlags } from './flags.ts';
 import { runMetricsServer } from './shell/run-metrics-server.ts';
 import { kubeletMetrics, nodeWithKubelet, startFakeKubelet, type FakeKubelet } from './testing/fake-kubelet.ts';
 
 const group = 'metrics.k8s.io';
 const base = `/apis/${group}/v1beta1`;
-const until = <T>(look: () => Promise<T>): Promise<T> => vi.waitFor(look, { timeout: 30_000, interval: 100 });
 
 /** A metrics-server in this process. */
 interface RunningServer {
@@ -131,7 +131,7 @@ test('the apiserver serves the usage of nodes and pods, whatever other kubelets 
   await addNode('untrusted', healthy, stranger);
   await addNode('failing', (response) => void response.writeHead(503).end('not now'));
   const { headers } = await addNode('good', healthy);
-  await until(async () => expect(await namesOf('/nodes')).toEqual(['good']));
+  await eventually(async () => expect(await namesOf('/nodes')).toEqual(['good']));
   expect(await get(`${base}/nodes/good`)).toMatchObject({
     kind: 'NodeMetrics',
     metadata: { name: 'good', labels: { zone: 'good' } },
@@ -144,7 +144,7 @@ test('the apiserver serves the usage of nodes and pods, whatever other kubelets 
   expect(await namesOf('/pods')).toEqual(['web']);
   expect(await server.health.answer('/readyz')).toMatchObject({ status: 200 });
   expect(headers).not.toHaveProperty('x-remote-user');
-  await until(async () => expect(server.failures.get('hanging')?.message).toBe('no response within 2000 ms'));
+  await eventually(async () => expect(server.failures.get('hanging')?.message).toBe('no response within 2000 ms'));
   expect(server.failures.get('untrusted')?.message).toMatch(/certificate/);
   expect(server.failures.get('failing')?.message).toBe('the kubelet returned status 503: not now');
 });
@@ -157,13 +157,13 @@ test('errors reach the client as upstream words them', async () => {
 
 test('the values of a node disappear with it', async () => {
   await cluster.client.resource(nodes).delete('good');
-  await until(async () => expect(await namesOf('/nodes')).toEqual([]));
+  await eventually(async () => expect(await namesOf('/nodes')).toEqual([]));
   expect(await namesOf('/pods')).toEqual([]);
 });
 
 test('discovery and OpenAPI of the apiserver include the metrics', async () => {
   const path = `${base.slice(1)}`;
-  const url = await until(async () => {
+  const url = await eventually(async () => {
     const { paths } = await get<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
     expect(paths).toHaveProperty([path]);
     return paths[path]!.serverRelativeURL;

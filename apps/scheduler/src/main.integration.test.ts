@@ -20,9 +20,10 @@ import {
   type Pod,
   type TokenRequest,
 } from '@wherry/api';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
 import { freePort } from '../../../test/harness/free-port.ts';
+import { eventually } from '../../../test/harness/wait.ts';
 
 let cluster: TestApiserver;
 let directory: string;
@@ -72,7 +73,6 @@ function start(...flags: string[]) {
   const ended = new Promise<number | null>((resolve) => child.once('exit', resolve));
   return { child, ended, log: () => text };
 }
-const until = <T>(read: () => T | Promise<T>) => vi.waitUntil(read, { timeout: 50_000, interval: 20 });
 
 test('schedules as the leader, hands over when stopped, and another instance goes on', async () => {
   const node = await cluster.client.resource(nodes).create({ metadata: { name: 'n' }, spec: {} });
@@ -89,15 +89,15 @@ test('schedules as the leader, hands over when stopped, and another instance goe
 
   const fast = ['--secure-port=0', '--leader-elect-retry-period=50ms', '--leader-elect-lease-duration=15s'];
   const first = start(...fast);
-  await until(() => first.log().includes('"scheduling"'));
+  await eventually(() => first.log().includes('"scheduling"'));
   const second = start(...fast);
-  await until(() => second.log().includes('"new leader"'));
+  await eventually(() => second.log().includes('"new leader"'));
   await create('p1');
-  await until(() => isBound('p1'));
+  await eventually(() => isBound('p1'));
   first.child.kill('SIGTERM');
   expect(await first.ended).toBe(0);
   await create('p2');
-  await until(() => isBound('p2'));
+  await eventually(() => isBound('p2'));
   const lease = await cluster.client.resource(leases).get('kube-scheduler', { namespace: 'kube-system' });
   expect(lease.spec.leaseTransitions).toBe(1);
   expect(first.log()).not.toContain('"level":50');
@@ -133,7 +133,7 @@ test('serves its health to all over HTTPS, and its metrics to those whom the api
     `securePort: ${port}\ntlsCertFile: ${path('s.crt')}\ntlsPrivateKeyFile: ${path('s.key')}\nclientCaFile: ${path('clients.crt')}\nleaderElect: false\n`,
   );
   const daemon = start(`--config=${config}`);
-  await until(() => daemon.log().includes('"scheduling"'));
+  await eventually(() => daemon.log().includes('"scheduling"'));
   const get = (url: string, identity = {}): Promise<[number | undefined, string]> =>
     new Promise((resolve, reject) => {
       const options = { host: '127.0.0.1', port, path: url, ca, ...identity };
@@ -222,9 +222,9 @@ extenders: [{ urlPrefix: 'http://127.0.0.1:${port}', filterVerb: filter, nodeCac
     await cluster.client
       .resource(pods)
       .create({ metadata: { name, namespace: 'default' }, spec: { containers, ...spec } });
-    return until(async () => {
+    return eventually(async () => {
       const pod = await cluster.client.resource(pods).get(name, { namespace: 'default' });
-      return getCondition(pod.status?.conditions, 'PodScheduled') && pod;
+      return (getCondition(pod.status?.conditions, 'PodScheduled') && pod) ?? false;
     });
   };
   expect((await schedule('zoned', { schedulerName: 'zoned' })).spec.nodeName).toBe('cool');
@@ -232,7 +232,7 @@ extenders: [{ urlPrefix: 'http://127.0.0.1:${port}', filterVerb: filter, nodeCac
   const rejected = await schedule('nowhere', { schedulerName: 'zoned', nodeSelector: { zone: 'west' } });
   expect(getCondition(rejected.status?.conditions, 'PodScheduled')?.message).toContain('1 other zone');
   expect(requests).toEqual(expect.arrayContaining(['zoned', 'west']));
-  await until(async () => {
+  await eventually(async () => {
     const { items } = await cluster.client.resource(events).list({ namespace: 'default' });
     return items.some(({ involvedObject, source }) => involvedObject.name === 'zoned' && source?.component === 'zoned');
   });

@@ -11,8 +11,9 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../test/harness/control-plane/cluster-fixture.ts';
+import { until } from '../../../test/harness/wait.ts';
 import { createDefaultProfiles } from './testing/default-profile.ts';
 import { createSchedulerInformers } from './informers.ts';
 import { createSchedulerMetrics } from './metrics.ts';
@@ -69,15 +70,6 @@ const pod = (name: string, cpu: string, spec: Partial<Pod['spec']> = {}): Pod =>
   spec: { containers: [{ name: 'c', image: 'i', resources: { requests: { cpu } } }], ...spec },
 });
 const get = (name: string): Promise<Pod> => cluster.client.resource(pods).get(name, { namespace: 'default' });
-
-function until<T>(read: () => Promise<T>, holds: (value: T) => boolean): Promise<T> {
-  const attempt = async (): Promise<T> => {
-    const value = await read();
-    expect(value).toSatisfy(holds);
-    return value;
-  };
-  return vi.waitFor(attempt, { timeout: 30_000, interval: 10 });
-}
 const bound = (name: string): Promise<Pod> =>
   until(
     () => get(name),

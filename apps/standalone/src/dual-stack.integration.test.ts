@@ -1,9 +1,9 @@
 import { endpointSlices, nodes, pods, services } from '@wherry/api';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../test/harness/wait.ts';
 import { startCluster } from './index.ts';
 
 const inDefault = { namespace: 'default' };
-const patience = { timeout: 30_000 };
 
 test('with two ranges, nodes, pods, EndpointSlices and load balancers have both families', async () => {
   const apiserver = { serviceClusterIpRange: 'fd00:10:96::/112,10.96.0.0/16' };
@@ -21,14 +21,14 @@ test('with two ranges, nodes, pods, EndpointSlices and load balancers have both 
     const { items } = await client.resource(endpointSlices).list({ ...inDefault, labelSelector });
     return Object.fromEntries(items.map(({ addressType, endpoints }) => [addressType, endpoints?.[0]?.addresses]));
   };
-  await expect.poll(slices, patience).toEqual({ IPv6: ['2001:db8::a80:2'], IPv4: ['10.128.0.2'] });
+  await eventually(async () => expect(await slices()).toEqual({ IPv6: ['2001:db8::a80:2'], IPv4: ['10.128.0.2'] }));
   const balanced = async () =>
     (await client.resource(services).get('web', inDefault)).status?.loadBalancer?.ingress?.map(({ ip }) => ip);
-  await expect.poll(balanced, patience).toEqual(['2001:db8::cb00:7101', '203.0.113.1']);
+  await eventually(async () => expect(await balanced()).toEqual(['2001:db8::cb00:7101', '203.0.113.1']));
 
   await client
     .resource(services)
     .patch('web', { spec: { ipFamilyPolicy: 'SingleStack' } }, { ...inDefault, type: 'merge' });
-  await expect.poll(slices, patience).toEqual({ IPv6: ['2001:db8::a80:2'] });
-  await expect.poll(balanced, patience).toEqual(['2001:db8::cb00:7101']);
+  await eventually(async () => expect(await slices()).toEqual({ IPv6: ['2001:db8::a80:2'] }));
+  await eventually(async () => expect(await balanced()).toEqual(['2001:db8::cb00:7101']));
 });

@@ -21,6 +21,7 @@ import {
   type PodSpec,
 } from '@wherry/api';
 import { loadKubeconfig, RestClient } from '@wherry/client';
+import { eventually } from '../../../test/harness/wait.ts';
 import { behaviourAnnotation, startCluster, type Cluster, type ClusterOptions } from './index.ts';
 
 const namespace = 'default';
@@ -340,7 +341,7 @@ test('controllers copy integers beyond 2^53 from templates to pods', async () =>
     await cluster.client.request({ method: 'POST', path: `/apis/apps/v1/namespaces/default/${kind}`, body });
   }
   const readyPods = async () => (await cluster.client.resource(pods).list({ namespace })).items.filter(isPodReady);
-  await expect.poll(readyPods, { timeout: 20_000 }).toHaveLength(kinds.length);
+  await eventually(async () => expect(await readyPods()).toHaveLength(kinds.length));
   const { body } = await cluster.client.raw({ method: 'GET', path: '/api/v1/namespaces/default/pods' });
   expect(body.toString().match(/"tolerationSeconds":9223372036854775807/g)).toHaveLength(kinds.length);
 });

@@ -1,6 +1,7 @@
 import type { Lease } from '@wherry/api';
 import { describe, expect, test } from 'vitest';
-import { readBody, sendJson, startFakeServer, waitUntil, type Request, type Response } from './testing/fake-server.ts';
+import { eventually } from '../../../test/harness/wait.ts';
+import { readBody, sendJson, startFakeServer, type Request, type Response } from './testing/fake-server.ts';
 import { claimLease, mayAcquire, observeLease, releaseLease } from './leader-election-state.ts';
 import { LeaderElector } from './leader-elector.ts';
 import { RestClient } from './rest/rest-client.ts';
@@ -81,20 +82,20 @@ test('leads, renews, and releases the Lease when stopped, so that the next candi
       ...timing,
       async onStartedLeading(leading) {
         log.push(`${identity} leads`);
-        await waitUntil(() => leading.aborted);
+        await eventually(() => leading.aborted);
         log.push(`${identity} has finished`);
       },
       onStoppedLeading: (lost) => void log.push(`${identity} stopped ${lost ? 'lost' : 'freely'}`),
     }).run(signal);
   const [a, b] = [new AbortController(), new AbortController()];
   const first = start('a', a.signal);
-  await waitUntil(() => log.includes('a leads'));
+  await eventually(() => log.includes('a leads'));
   const second = start('b', b.signal);
   const renewedAt = state.lease?.spec.renewTime;
-  await waitUntil(() => state.lease?.spec.renewTime !== renewedAt);
+  await eventually(() => state.lease?.spec.renewTime !== renewedAt);
   a.abort();
   await first;
-  await waitUntil(() => log.includes('b leads'));
+  await eventually(() => log.includes('b leads'));
   b.abort();
   await second;
   expect(log).toEqual([
@@ -121,7 +122,7 @@ test('releases the Lease even if a renewal was still being written at the stop',
     retryPeriodMs: 300,
     async onStartedLeading(leading) {
       stop.abort();
-      await waitUntil(() => leading.aborted);
+      await eventually(() => leading.aborted);
       state.lease!.metadata.resourceVersion = '100';
     },
     onStoppedLeading: () => undefined,
@@ -144,7 +145,7 @@ test('stops leading if it cannot renew the Lease in time, and can be a candidate
       log.push('leads');
       if (log.length === 1) state.broken = true;
       else stop.abort();
-      await waitUntil(() => leading.aborted);
+      await eventually(() => leading.aborted);
     },
     onStoppedLeading: (lost) => void log.push(lost ? 'lost' : 'stopped'),
   });
@@ -167,7 +168,7 @@ test('treats work that rejects with the abort reason as ended normally', async (
     ...timing,
     async onStartedLeading(leading) {
       state.broken = true;
-      await waitUntil(() => leading.aborted);
+      await eventually(() => leading.aborted);
       leading.throwIfAborted();
     },
     onStoppedLeading: (lost) => void log.push(lost ? 'lost' : 'stopped'),

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../test/harness/wait.ts';
 
 const fakeDaemon = fileURLToPath(new URL('testing/fake-daemon.ts', import.meta.url));
 /** Stands for systemd: it binds the socket and prints each message. Node has no datagram sockets of this kind. */
@@ -41,10 +42,9 @@ test('notifies systemd again and again, with a long limit only while it loads or
       if (limitUs !== undefined) return Number(limitUs);
     }
   };
-  const polling = { timeout: 30_000, interval: 1 };
   expect([await nextLimit(), await nextLimit(), await nextLimit()]).toEqual([1_800e6, 1_800e6, 1_800e6]);
   daemon.kill('SIGHUP');
-  await expect.poll(nextLimit, polling).toBe(200_000);
+  await eventually(async () => expect(await nextLimit()).toBe(200_000));
   daemon.kill('SIGUSR1');
-  await expect.poll(nextLimit, polling).toBe(1_800e6);
+  await eventually(async () => expect(await nextLimit()).toBe(1_800e6));
 });

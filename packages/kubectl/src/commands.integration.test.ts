@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../test/harness/wait.ts';
 import { startTestCluster, type TestCluster } from './testing/test-cluster.ts';
 
 let cluster: TestCluster;
@@ -105,9 +106,9 @@ test('a watch prints the existing objects and then each change', async () => {
   const stop = new AbortController();
   let seen = '';
   const running = cluster.wherry('get cm -n watched -w', { signal: stop.signal, onOutput: (text) => (seen += text) });
-  await expect.poll(() => seen, { timeout: 10_000 }).toMatch(/^NAME +DATA +AGE\nfirst +0 +\d+s\n/);
+  await eventually(() => expect(seen).toMatch(/^NAME +DATA +AGE\nfirst +0 +\d+s\n/));
   await out('create cm second -n watched --from-literal=a=b');
-  await expect.poll(() => seen, { timeout: 10_000 }).toMatch(/\nsecond +1 +\d+s\n$/);
+  await eventually(() => expect(seen).toMatch(/\nsecond +1 +\d+s\n$/));
   stop.abort();
   expect((await running).out.match(/NAME/g)).toHaveLength(1);
 });

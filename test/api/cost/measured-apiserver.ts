@@ -4,8 +4,8 @@ import https from 'node:https';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { retry } from '@wherry/basics';
 import { ApiserverProcess } from '../../harness/control-plane/apiserver-process.ts';
+import { eventually } from '../../harness/wait.ts';
 import type { Work } from './work-counter.ts';
 
 export interface Request {
@@ -74,7 +74,7 @@ export class MeasuredApiserver implements AsyncDisposable {
     await rm(this.#workFile, { force: true });
     process.kill(this.#process.pid!, 'SIGUSR2');
     const read = async () => JSON.parse(await readFile(this.#workFile, 'utf8')) as Work;
-    return retry(read, { timeoutMs: 300_000, intervalMs: 5 });
+    return eventually(read, 300_000);
   }
 
   /**

@@ -1,5 +1,5 @@
 import type { JsonMap } from '@wherry/apimachinery';
-import { poll } from '@wherry/basics';
+import { until } from '../../harness/wait.ts';
 import type { Answer, MeasuredApiserver, Request } from './measured-apiserver.ts';
 
 /** A request whose input can have any size. */
@@ -83,8 +83,7 @@ export class Scene {
 
   /** Repeats a request until its response shows that a change has taken effect. */
   async until(sent: Request, isReady: (answer: Answer) => boolean): Promise<void> {
-    if (!(await poll(async () => isReady(await this.#server.send(sent)), { timeoutMs: 300_000 })))
-      throw new Error(`${sent.method} ${sent.path}: the change has not taken effect`);
+    await until(() => this.#server.send(sent), isReady);
   }
 
   /** Returns a definition whose objects have a `spec` with this schema. */

@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { apiServices, getCondition, nodes, pods, services } from '@wherry/api';
 import { createCa, issue } from '@wherry/pki';
 import { startCluster, type Cluster } from '@wherry/standalone';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import {
   kubeletMetrics,
   nodeWithKubelet,
@@ -15,6 +15,7 @@ import {
 } from '../../../apps/metrics-server/src/testing/fake-kubelet.ts';
 import { checkoutRoot, oldAndNew } from '../../harness/programs.ts';
 import { ok, run, type Result } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /**
  * Tests stock kubectl and `wherry` with an API of another server: the metrics-server, with the same flags as in its
@@ -56,14 +57,11 @@ beforeAll(async () => {
     (service) => getCondition(service?.status?.conditions, 'Available')?.status === 'True',
   );
   // The server answers before it has asked the kubelets for the first time.
-  await vi.waitFor(
-    async () => {
-      const path = `/apis/${group}/v1beta1/nodes`;
-      const { items } = await cluster.client.request<{ items: object[] }>({ method: 'GET', path });
-      expect(items).not.toEqual([]);
-    },
-    { timeout: 60_000, interval: 200 },
-  );
+  await eventually(async () => {
+    const path = `/apis/${group}/v1beta1/nodes`;
+    const { items } = await cluster.client.request<{ items: object[] }>({ method: 'GET', path });
+    expect(items).not.toEqual([]);
+  });
 });
 afterAll(async () => {
   metricsServer?.kill();

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Tests the commands for RBAC: `kubectl create role`, `auth can-i`, `auth reconcile`, and impersonation. */

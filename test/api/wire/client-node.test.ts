@@ -15,7 +15,7 @@ import {
   type V1ConfigMap,
 } from '@kubernetes/client-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Tests the official JavaScript client: typed clients, the object client, a watch, an informer, and custom objects. */
@@ -137,7 +137,7 @@ test('custom objects can be created when their definition is established', async
   });
   await eventually('it is established', async () => {
     const found = await extensions.readCustomResourceDefinition({ name: `things.${group}` });
-    return found.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True');
+    return found.status?.conditions?.some(({ type, status }) => type === 'Established' && status === 'True') ?? false;
   });
   const where = { group, version: 'v1', namespace, plural: 'things' };
   const events: string[] = [];

@@ -5,8 +5,9 @@ import { join } from 'node:path';
 import { ensureClusterPki, ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { checkoutRoot, wherry } from '../../harness/programs.ts';
-import { eventually, run, type Result } from '../../harness/run.ts';
+import { run, type Result } from '../../harness/run.ts';
 import { freePort } from '../../harness/free-port.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** An apiserver and a controller-manager in separate processes. There are no nodes. */
 export interface ControlPlane {

@@ -1,5 +1,6 @@
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew } from '../../harness/programs.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { listOf, readCorpus, type CorpusFile, type Manifest } from './corpus.ts';
 
@@ -84,9 +85,7 @@ async function walk(client: string, path: string, file: CorpusFile): Promise<voi
   const force = ['apply', '--server-side', '--force-conflicts'];
   step('server-side apply', await kubectl(force, text), 'serverside-applied');
   // The apiserver writes the status of new policies and FlowSchemas, which changes their resourceVersion.
-  await vi.waitUntil(async () => (await kubectl(['get', '-o', statusPath], text)).every(isReported), {
-    timeout: 30_000,
-  });
+  await eventually(async () => (await kubectl(['get', '-o', statusPath], text)).every(isReported));
   const before = await versions();
   step('server-side apply again', await kubectl(['apply', '--server-side'], text), 'serverside-applied');
   expect(await versions()).toEqual(before);

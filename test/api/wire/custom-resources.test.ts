@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 /** Tests discovery, explain and custom resources with stock kubectl. */

@@ -8,8 +8,8 @@ import { EtcdClient } from '@wherry/store/etcd-contract';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { clusterService } from '@wherry/store/etcd-proto';
 import { programPath } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
 import { freePort } from '../../harness/free-port.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Debian's etcdctl, in the same version as Debian's etcd. */
 export const etcdctl = programPath('etcdctl-3.4');

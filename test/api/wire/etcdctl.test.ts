@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { kubeRequestCases } from '@wherry/store/etcd-contract';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { clientOf, etcdctl, makePki, type Pki, type Side, startOurs, startTheirs, untilReady } from './etcd-sides.ts';
 import { etcdctlScenarios } from './etcdctl-lines.ts';
 import { EtcdctlSide } from './etcdctl-side.ts';
@@ -52,10 +53,10 @@ describe('etcdctl with Wherry’s etcd API', () => {
       signal: stop.signal,
     });
     const mirrored = async () => (await player.run('get mirror/ --prefix')).out;
-    await expect.poll(mirrored, { timeout: 20_000 }).toBe('mirror/a\na\nmirror/b\nb\n');
+    await eventually(async () => expect(await mirrored()).toBe('mirror/a\na\nmirror/b\nb\n'));
     await player.run('del source/a');
     await player.run('put source/b new');
-    await expect.poll(mirrored, { timeout: 20_000 }).toBe('mirror/b\nnew\n');
+    await eventually(async () => expect(await mirrored()).toBe('mirror/b\nnew\n'));
     stop.abort();
     await mirroring;
   });

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew } from '../../harness/programs.ts';
-import { eventually, start } from '../../harness/run.ts';
+import { start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 import { readCorpus, type Manifest } from './corpus.ts';
 

@@ -9,7 +9,7 @@ import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { rawRequest } from '../../harness/control-plane/raw-request.ts';
 import { oldAndNew, wherry } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
 
 const kubectl = oldAndNew.at(-1)!.path;

@@ -5,7 +5,8 @@ import { ensureEtcdPki } from '@wherry/pki';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { programPath, wherry } from '../../harness/programs.ts';
-import { eventually, ok, run, type Result } from '../../harness/run.ts';
+import { ok, run, type Result } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests `wherry etcd` with a real etcd. */
 let etcd: EtcdProcess;

@@ -5,7 +5,8 @@ import { podDisruptionBudgets, pods } from '@wherry/api';
 import { startCluster, type Cluster } from '@wherry/standalone';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { oldAndNew, wherry } from '../../harness/programs.ts';
-import { eventually, ok, start } from '../../harness/run.ts';
+import { ok, start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests stock kubectl with a cluster in this process, with the kubeconfig that it writes. */
 let cluster: Cluster;

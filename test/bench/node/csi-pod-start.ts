@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { persistentVolumeClaims, storageClasses, volumeAttachments } from '@wherry/api';
 import { startCluster } from '../../harness/node/cluster.ts';
-import { eventually } from '../../harness/node/eventually.ts';
 import type { Target } from '../../harness/node/node.ts';
 import { podSpec } from '../../harness/node/pods.ts';
 import { driverName, startDriver } from '../../harness/node/csi-driver.ts';
+import { eventually } from '../../harness/wait.ts';
 import { compareCost, median, type Table } from '../report.ts';
 import { timePod } from './pod-start.ts';
 

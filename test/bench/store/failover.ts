@@ -2,6 +2,7 @@ import { findEtcd } from '@wherry/store/etcd-process';
 import { faults, type Fault } from '../../harness/store/faults.ts';
 import { Load } from '../../harness/store/load.ts';
 import { StoreCluster } from '../../harness/store/store-cluster.ts';
+import { eventually } from '../../harness/wait.ts';
 import { compareCost, median, type Row, type Table } from '../report.ts';
 
 const rounds = 10;
@@ -31,11 +32,11 @@ async function measure(fault: Fault, etcd: string | undefined): Promise<number[]
   for (let round = 0; round < rounds; round++) {
     const load = new Load({ addresses, tls: cluster.tls, clients, keys: 4, prefix: `/bench/${round}/` });
     load.start();
-    await cluster.eventually('all clients write', async () => load.writes.length > 40);
+    await eventually('all clients write', async () => load.writes.length > 40);
     const leader = await cluster.leader();
     await fault.strike(cluster, leader);
     const struckMs = performance.now();
-    await cluster.eventually('clients write again', async () => load.writes.since(struckMs) > 0);
+    await eventually('clients write again', async () => load.writes.since(struckMs) > 0);
     resumed.push(load.writes.resumedAfterMs(struckMs));
     await fault.mend(cluster, leader);
     await cluster.answers(leader);

@@ -6,9 +6,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { gatewayDefinitionsManifest } from '../../harness/control-plane/gateway-definitions.ts';
 import { get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
 import { Scene } from '../../harness/hosts/scene.ts';
 import { loadTraefikImage } from '../../harness/hosts/traefik.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const host = 'web.example.com';
 const system = ['-n', 'kube-system'];
@@ -93,7 +94,7 @@ test('an Ingress gets an address, and serves hosts and paths with the certificat
   }
   const addressOf = async (...args: string[]) => (await get<WithAddress>(...args)).status.loadBalancer.ingress?.[0]?.ip;
   const ingress = ['ingress', 'web', '-n', scene.namespace];
-  const address = await eventually('an address', () => addressOf(...ingress));
+  const address = await eventually('an address', async () => (await addressOf(...ingress)) ?? false);
   expect(address).toBe(await addressOf('service', 'traefik', ...system));
   expect((await get<WithAddress>(...ingress)).spec.ingressClassName).toBe('traefik');
   const request = (url: string): Promise<string> =>
@@ -146,7 +147,7 @@ test('a weighted HTTPRoute splits traffic between two versions of the demo, in t
 
   const address = await eventually('an address', async () => {
     const gateway = await get<{ status: { addresses?: { value: string }[] } }>('gateway', 'traefik', ...system);
-    return gateway.status.addresses?.[0]?.value;
+    return gateway.status.addresses?.[0]?.value ?? false;
   });
   const messages = async (): Promise<Record<string, number>> => {
     const counts: Record<string, number> = {};
@@ -161,8 +162,10 @@ test('a weighted HTTPRoute splits traffic between two versions of the demo, in t
     return counts;
   };
   // Traefik takes turns by weight, so the numbers are exact.
-  await expect.poll(messages, { timeout: 60_000 }).toEqual({ 'Hello from Wherry': 30, 'Hello from version 2': 10 });
-  await expect.poll(why, { timeout: 60_000 }).toEqual([]);
+  await eventually(async () =>
+    expect(await messages()).toEqual({ 'Hello from Wherry': 30, 'Hello from version 2': 10 }),
+  );
+  await eventually(async () => expect(await why()).toEqual([]));
   expect((await traefikProblems()).filter((line) => /forbidden/i.test(line))).toEqual([]);
 });
 

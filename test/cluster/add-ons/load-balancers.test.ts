@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { condaProgram, kubectl } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
 import { Scene, sh } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests Services of type LoadBalancer on a host without a cloud, from the host and from a machine outside. */
 const scene = new Scene('load-balancers');
@@ -78,7 +79,7 @@ test('an exposed pod has an address for clients outside and on the host, which i
     '--port=8888',
     '--target-port=8080',
   ]);
-  const address = await eventually('the Service has an address', () => addressOf('web'));
+  const address = await eventually('the Service has an address', async () => (await addressOf('web')) ?? false);
   for (const isOutside of [true, false])
     expect(await eventually('it answers', () => ask(address, 8888, isOutside))).toBe('hello');
   await ok(kubectl, ['-n', namespace, 'delete', 'service', 'web']);

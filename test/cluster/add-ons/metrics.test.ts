@@ -1,7 +1,8 @@
 import { afterAll, expect, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const name = 'busy';
 /** Uses a tenth of a core until it receives SIGUSR2. */
@@ -16,9 +17,9 @@ afterAll(async () => {
 
 test('top shows nodes and pods within 30 seconds after the start of a cluster', async () => {
   for (const program of [kubectl, wherry]) {
-    const nodes = await eventually('top nodes', () => ok(program, ['top', 'nodes', '--no-headers']), 30_000);
+    const nodes = await eventually('top nodes', () => ok(program, ['top', 'nodes', '--no-headers']));
     expect(nodes).toMatch(/^\S+ +\d+m +\d+% +\d+Mi +\d+%/);
-    const pods = await eventually('top pods', () => ok(program, ['top', 'pods', '-n', 'kube-system']), 30_000);
+    const pods = await eventually('top pods', () => ok(program, ['top', 'pods', '-n', 'kube-system']));
     expect(pods).toMatch(/^cluster-dns-\S+ +\d+m +\d+Mi/m);
   }
 });

@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl, checkoutRoot } from '../../harness/programs.ts';
-import { eventually, ok, run, start } from '../../harness/run.ts';
+import { ok, run, start } from '../../harness/run.ts';
 import type { Pod } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 // In this file, the sandbox of the suite stands for the machine of a user who has a cluster and runs the tests.
 const outside = { WHERRY_SANDBOX: '' };
@@ -74,7 +75,10 @@ test.each(['SIGTERM', 'SIGKILL'] as const)('after %s, no process of a sandbox is
   const script = 'setsid sleep 987654 & cat /proc/1/cmdline; wait';
   const sandbox = start(`${checkoutRoot}scripts/sandbox`, ['sh', '-c', script], outside);
   const isRunning = async () => (await run('pgrep', ['-fx', 'sleep 987654'])).code === 0;
-  const folder = await eventually('the sandbox runs', async () => /\/var\/tmp\/[\w.-]+/.exec(sandbox.output())?.[0]);
+  const folder = await eventually(
+    'the sandbox runs',
+    async () => /\/var\/tmp\/[\w.-]+/.exec(sandbox.output())?.[0] ?? false,
+  );
   await eventually('its process runs', isRunning);
   sandbox.child.kill(signal);
   await sandbox.exited;

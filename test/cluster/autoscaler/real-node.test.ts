@@ -3,7 +3,8 @@ import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = ['-n', 'vertical'];
 const autoscaler = ['-n', 'kube-system', 'deployment/vertical-pod-autoscaler'];

@@ -14,6 +14,7 @@ import { quantityMilliValue, quantityValue, type KubeObject } from '@wherry/apim
 import { customResource } from '@wherry/client';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { behaviourAnnotation, startCluster, type Cluster } from '../../../apps/standalone/src/index.ts';
+import { eventually } from '../../harness/wait.ts';
 
 type Bounds = Record<'lowerBound' | 'target' | 'upperBound', Record<'cpu' | 'memory', string>>;
 interface Autoscaler extends KubeObject {
@@ -38,8 +39,6 @@ const checkpoints = customResource({
 });
 const namespace = 'default';
 const small = { requests: { cpu: '10m', memory: '300Mi' }, limits: { cpu: '1', memory: '300Mi' } };
-/** Events and the garbage collector work in the background. */
-const patience = { timeout: 60_000 };
 
 let cluster: Cluster;
 
@@ -131,8 +130,8 @@ describe('in one cluster', () => {
     await autoscale('restarting', 'InPlaceOrRecreate');
     await cluster.clock.advance('3m');
     expect([...(await cpusOf('guarded')), ...(await cpusOf('restarting'))]).toEqual(['10m', '10m', '10m', '10m']);
-    await expect.poll(() => reasonsOf('guarded'), patience).toContain('FailedEviction');
-    await expect.poll(() => reasonsOf('restarting'), patience).toContain('FailedResize');
+    await eventually(async () => expect(await reasonsOf('guarded')).toContain('FailedEviction'));
+    await eventually(async () => expect(await reasonsOf('restarting')).toContain('FailedResize'));
     await cluster.apply(budget(1));
     await cluster.clock.advance('3m');
     expect([...(await cpusOf('guarded')), ...(await cpusOf('restarting'))]).toEqual(['587m', '587m', '587m', '587m']);
@@ -143,7 +142,7 @@ describe('in one cluster', () => {
     await autoscale('best-effort', 'InPlaceOrRecreate');
     await cluster.clock.advance('5m');
     expect(await cpusOf('best-effort')).toEqual(['587m', '587m']);
-    await expect.poll(() => reasonsOf('best-effort'), patience).toContain('EvictedPod');
+    await eventually(async () => expect(await reasonsOf('best-effort')).toContain('EvictedPod'));
   });
 
   test('of two autoscalers for one workload, the newer one gets a warning and waits until the older one is gone', async () => {
@@ -161,7 +160,7 @@ describe('in one cluster', () => {
     expect(await cpusOf('twice')).toEqual(['100m']);
     const conflict = { type: 'ConfigUnsupported', status: 'True', reason: 'AmbiguousTarget' };
     expect((await statusOf('second'))?.conditions).toContainEqual(expect.objectContaining(conflict));
-    await expect.poll(() => reasonsOf('second'), patience).toEqual(['AmbiguousTarget']);
+    await eventually(async () => expect(await reasonsOf('second')).toEqual(['AmbiguousTarget']));
 
     await cluster.client.resource(autoscalers).delete('twice', { namespace });
     await cluster.clock.advance('1m');
@@ -170,7 +169,7 @@ describe('in one cluster', () => {
     const saved = async () =>
       (await cluster.client.resource(checkpoints).list()).items.map(({ metadata }) => metadata.name);
     expect(await saved()).toContain('second.app');
-    await expect.poll(saved, patience).not.toContain('twice.app');
+    await eventually(async () => expect(await saved()).not.toContain('twice.app'));
   });
 
   test('a single replica whose resize is refused gets each warning once', async () => {
@@ -178,7 +177,7 @@ describe('in one cluster', () => {
     await autoscale('single', 'InPlaceOrRecreate');
     await cluster.clock.advance('10m');
     const counts = async () => (await eventsOf('single')).map(({ reason, count }) => `${reason} ${count}`).toSorted();
-    await expect.poll(counts, patience).toEqual(['FailedResize 1', 'TooFewReplicas 1']);
+    await eventually(async () => expect(await counts()).toEqual(['FailedResize 1', 'TooFewReplicas 1']));
   });
 
   test('a budget that allows no disruption costs a few requests in each round', async () => {
@@ -190,7 +189,7 @@ describe('in one cluster', () => {
     await cluster.clock.advance('3m');
     await cluster.client.resource(deployments).delete('many', { namespace });
     const failed = async () => (await reasonsOf('many')).filter((reason) => reason === 'FailedEviction');
-    await expect.poll(failed, patience).toHaveLength(3);
+    await eventually(async () => expect(await failed()).toHaveLength(3));
   });
 
   test('an autoscaler that gets another target forgets the usage of the old one', async () => {
@@ -220,7 +219,7 @@ describe('in one cluster', () => {
       (found) => found?.status?.conditions?.[0]?.status === 'True',
     );
     expect(await cpusOf('blind')).toEqual(['587m']);
-    await expect.poll(() => reasonsOf('blind'), patience).toContain('FailedGetResourceMetric');
+    await eventually(async () => expect(await reasonsOf('blind')).toContain('FailedGetResourceMetric'));
   });
 
   test('the mode Auto is deprecated, and a missing target is reported', async () => {
@@ -250,7 +249,7 @@ describe('in one cluster', () => {
     await autoscale('unreached', 'Recreate');
     await cluster.clock.advance('3m');
     expect(await uids()).toEqual(before);
-    await expect.poll(() => reasonsOf('unreached'), patience).toContain('FailedEviction');
+    await eventually(async () => expect(await reasonsOf('unreached')).toContain('FailedEviction'));
     await configurations.patch('vpa-webhook-config', { webhooks: working.webhooks }, { type: 'merge' });
     await cluster.clock.advance('2m');
     expect(await cpusOf('unreached')).toEqual(['587m', '587m']);

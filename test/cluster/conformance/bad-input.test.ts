@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { rawRequest } from '../../harness/control-plane/raw-request.ts';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const pods = '/api/v1/namespaces/default/pods';

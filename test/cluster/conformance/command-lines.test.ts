@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubectl, kubectls, wherry } from '../../harness/programs.ts';
-import { eventually, ok, run, start } from '../../harness/run.ts';
+import { ok, run, start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const demoImage = 'wherry/demo:1';
 let folder: string;

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Pod, Scene, conditionOf, must, rest, sh, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests upstream's conformance requirements for all controllers except those of Deployments, on a real node. */
 const scene = new Scene('conformance-controllers');
@@ -154,7 +154,7 @@ describe('daemon sets', () => {
     const running = (): Promise<Pod> =>
       eventually('a pod of it is ready', async () => {
         const pods = await podsOf('app', 'agent');
-        return pods.find((pod) => conditionOf(pod, 'Ready')?.status === 'True');
+        return pods.find((pod) => conditionOf(pod, 'Ready')?.status === 'True') ?? false;
       });
     const { metadata } = await running();
     const path = `${scene.path('pods', metadata.name)}/status`;

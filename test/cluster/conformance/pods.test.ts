@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, run } from '../../harness/run.ts';
+import { run } from '../../harness/run.ts';
 import { type Pod, Scene, conditionOf, must, rest, sh, statusOf, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests upstream's conformance requirements for pods: [sig-node]. */
 const scene = new Scene('conformance-pods');

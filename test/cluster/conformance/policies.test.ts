@@ -3,8 +3,9 @@ import { rm, writeFile } from 'node:fs/promises';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
 import { type Meta, type Pod, Scene, must, rest, sh, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /**
  * Tests upstream's conformance requirements for quotas, limits, runtime and priority classes, custom resources and

@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
 import { Scene, must, rest, sh, statusOf, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests upstream's conformance requirements for volumes: [sig-storage]. */
 const scene = new Scene('conformance-volumes');

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import {
   type Meta,
   type Pod,
@@ -12,6 +11,7 @@ import {
   stays,
   watch,
 } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests upstream's conformance requirements for workloads, Services, the API machinery and scheduling. */
 const scene = new Scene('conformance-workloads');
@@ -45,7 +45,7 @@ const podsOf = (app: string): Promise<Pod[]> => listOf<Pod>('pods', 'api/v1', se
 const setsOf = (app: string): Promise<Workload[]> => listOf<Workload>('replicasets', apps, selecting({ app }));
 const read = (plural: string, name: string): Promise<Workload> => must<Workload>('GET', scene.path(plural, name, apps));
 const gone = (path: string): Promise<unknown> =>
-  eventually(`${path} is gone`, async () => (await rest('GET', path)).status === 404, 90_000);
+  eventually(`${path} is gone`, async () => (await rest('GET', path)).status === 404);
 
 function workload(
   kind: 'Deployment' | 'ReplicaSet',
@@ -63,14 +63,10 @@ function workload(
   };
 }
 const settled = (plural: string, name: string, replicas: number): Promise<Workload> =>
-  eventually(
-    `${name} has ${replicas} ready`,
-    async () => {
-      const found = await read(plural, name);
-      return (found.status.readyReplicas ?? 0) === replicas && (found.status.replicas ?? 0) === replicas && found;
-    },
-    90_000,
-  );
+  eventually(`${name} has ${replicas} ready`, async () => {
+    const found = await read(plural, name);
+    return (found.status.readyReplicas ?? 0) === replicas && (found.status.replicas ?? 0) === replicas && found;
+  });
 
 describe('deployments', () => {
   scene.add('deployments', workload('Deployment', 'rolling', 2), apps);
@@ -427,11 +423,14 @@ describe('namespaces', () => {
         status: { phase: string; conditions?: { type: string; status: string; message: string }[] };
       }>('GET', path);
       return (
-        status.phase === 'Terminating' &&
-        status.conditions?.some(
-          (c) =>
-            c.type === 'NamespaceFinalizersRemaining' && c.status === 'True' && c.message.includes('example.com/hold'),
-        )
+        (status.phase === 'Terminating' &&
+          status.conditions?.some(
+            (c) =>
+              c.type === 'NamespaceFinalizersRemaining' &&
+              c.status === 'True' &&
+              c.message.includes('example.com/hold'),
+          )) ??
+        false
       );
     });
     await must('PATCH', inner.path('configmaps', 'held'), { metadata: { finalizers: null } }, merge);

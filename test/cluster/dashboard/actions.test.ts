@@ -1,6 +1,7 @@
 import { cronJobs, deployments, jobs, nodes, podDisruptionBudgets, pods, statefulSets } from '@wherry/api';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { startDashboard, type DashboardFixture } from './open-page.ts';
 
 let dashboard: DashboardFixture;
@@ -81,7 +82,7 @@ test('a deletion shows what goes and what stays', async () => {
     volumeClaimTemplates: [claim],
   };
   await client.resource(statefulSets).create({ metadata: metadata('db'), spec });
-  await vi.waitFor(() => client.request({ method: 'GET', path: '/api/v1/namespaces/default/pods/db-0' }), 20_000);
+  await eventually(() => client.request({ method: 'GET', path: '/api/v1/namespaces/default/pods/db-0' }));
   const page = await choose('/objects/apps/v1/statefulsets/default/db', 'Delete');
   await page.locator('.consequences').first().waitFor();
   const [deleted, claims] = await page.locator('.consequences').allTextContents();

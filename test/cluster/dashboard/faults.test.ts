@@ -2,6 +2,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { faultViews, showView, sizes, startWithFaults } from './fault-views.ts';
 import { solveExercise } from './lessons.ts';
 import { openPage, runDashboard, type DashboardProcess } from './open-page.ts';
@@ -113,7 +114,7 @@ describe('a user with one namespace', () => {
     for (const title of ['A program is not allowed to read', 'A connection times out'])
       await solveExercise(page, title, shell);
     expect(await page.getByRole('button', { name: 'Needs permission to create a namespace' }).isDisabled()).toBe(true);
-    await expect.poll(objects, { timeout: 60_000 }).toBe(before);
+    await eventually(async () => expect(await objects()).toBe(before));
   });
 
   test('keeps an object that has the name of an exercise’s object', async () => {

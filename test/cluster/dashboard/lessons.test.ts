@@ -1,4 +1,5 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { exerciseTitles, solveExercise, takeTour } from './lessons.ts';
 import { show, startPlay, type Play } from './play.ts';
 
@@ -8,13 +9,11 @@ beforeAll(async () => {
 });
 afterAll(() => play[Symbol.asyncDispose]());
 
-const waiting = { timeout: 60_000 };
-
 test('the tour shows the messages of a new pod one by one, and cleans up', async () => {
   const titles = await takeTour(play.page);
   expect(titles[0]).toBe('You make a wish');
   expect(titles).toContain('The pod is ready');
-  await expect.poll(() => play.shell('kubectl get namespaces'), waiting).not.toContain('tour-');
+  await eventually(async () => expect(await play.shell('kubectl get namespaces')).not.toContain('tour-'));
   expect(play.errors.splice(0)).toEqual([]);
 });
 
@@ -36,7 +35,9 @@ test('an exercise goes on after a visit to other views, and leaves nothing behin
   await show(page, `/exercises${new URL(page.url()).search}`);
   await page.getByRole('button', { name: 'Give up' }).click();
   await page.waitForURL(({ search }) => search === '');
-  await expect.poll(() => shell('kubectl get namespaces,persistentvolumes'), waiting).not.toMatch(/exercise-|pvc-/);
+  await eventually(async () =>
+    expect(await shell('kubectl get namespaces,persistentvolumes')).not.toMatch(/exercise-|pvc-/),
+  );
 });
 
 test('the tour runs on a cluster that has only control planes, as after wherry init', async () => {

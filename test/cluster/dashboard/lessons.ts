@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import type { Locator, Page } from 'playwright-core';
 import { expect } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { show, type Shell } from './play.ts';
 
 const folder = new URL('../../../apps/dashboard/page/tour/exercises/', import.meta.url);
@@ -39,8 +40,8 @@ export async function solveExercise(page: Page, title: string, shell: Shell): Pr
   // The fault must show before the repair. Exercises about permissions and connections have healthy pods.
   const hasHealthyPods = /policy|role/.test(look);
   if (hasHealthyPods) await shell(`kubectl -n ${namespace} rollout status deployment/toy-shop`);
-  else await expect.poll(() => shell(`kubectl why -n ${namespace} || true`), { timeout: 90_000 }).toContain('toy-');
-  await expect.poll(() => shell(look), { timeout: 30_000 }).not.toBe('');
+  else await eventually(async () => expect(await shell(`kubectl why -n ${namespace} || true`)).toContain('toy-'));
+  await eventually(async () => expect(await shell(look)).not.toBe(''));
   expect(await page.getByText('Repaired.').count()).toBe(0);
   await shell(solution);
   await page.getByText('Repaired.').waitFor();

@@ -1,5 +1,6 @@
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { type KubeletFixture, linesPerSecond, startWithKubelet } from './test-kubelet.ts';
 
 let dashboard: KubeletFixture;
@@ -42,7 +43,7 @@ test('the page stays usable while a pod writes 10,000 lines a second', async () 
 test('a search finds lines while new ones arrive, and lines that the user reads stay', async () => {
   const { page, errors } = await dashboard.open('logs');
   await page.getByRole('searchbox', { name: 'Search the log' }).fill('orders/42 ');
-  await vi.waitFor(async () => expect(await page.locator('.log-count').textContent()).toMatch(/^\d{3}|,/), 30_000);
+  await eventually(async () => expect(await page.locator('.log-count').textContent()).toMatch(/^\d{3}|,/));
   await page.keyboard.press('Enter');
   const current = page.locator('.log-current');
   expect(await current.locator('.log-match').textContent()).toBe('orders/42 ');
@@ -51,7 +52,7 @@ test('a search finds lines while new ones arrive, and lines that the user reads 
   expect(await current.textContent()).toBe(text);
   const before = await lastLine(page);
   await page.getByRole('button', { name: 'Go to the end' }).click();
-  await vi.waitFor(async () => expect(await lastLine(page)).toBeGreaterThan(before + linesPerSecond), 60_000);
+  await eventually(async () => expect(await lastLine(page)).toBeGreaterThan(before + linesPerSecond));
   expect(errors).toEqual([]);
 });
 

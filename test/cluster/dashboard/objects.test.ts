@@ -2,6 +2,7 @@ import { configMaps, deployments, events, namespaces, pods, secrets, services } 
 import { customResource } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { smallGatewayDefinitions } from '../../harness/control-plane/gateway-definitions.ts';
+import { eventually } from '../../harness/wait.ts';
 import { startDashboard, type DashboardFixture } from './open-page.ts';
 
 let dashboard: DashboardFixture;
@@ -139,19 +140,17 @@ test('custom resources have a list and details without any code for them', async
     },
   });
   const widgets = customResource({ group, version: 'v1', plural: 'widgets', kind: 'Widget', namespaced: true });
-  await expect
-    .poll(
-      () =>
-        client
-          .resource(widgets)
-          .list()
-          .then(
-            () => true,
-            () => false,
-          ),
-      { timeout: 20_000 },
-    )
-    .toBe(true);
+  await eventually(async () =>
+    expect(
+      await client
+        .resource(widgets)
+        .list()
+        .then(
+          () => true,
+          () => false,
+        ),
+    ).toBe(true),
+  );
   await client
     .resource(widgets)
     .create({ metadata: { name: 'cog', namespace: 'default' }, spec: { toothCount: 12 } } as never);

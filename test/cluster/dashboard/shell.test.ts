@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { type KubeletFixture, startWithKubelet } from './test-kubelet.ts';
 
 let dashboard: KubeletFixture;
@@ -53,7 +54,7 @@ test('the shell ends with its page', async () => {
   await page.locator('.xterm-rows').getByText(/[#$]/).first().waitFor();
   const before = kubelet.shells;
   await page.close();
-  await vi.waitFor(() => expect(kubelet.shells).toBe(before - 1), 60_000);
+  await eventually(() => expect(kubelet.shells).toBe(before - 1));
 });
 
 test('a shell that the image does not have is explained', async () => {

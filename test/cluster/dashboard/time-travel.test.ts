@@ -1,6 +1,7 @@
 import { configMaps } from '@wherry/api';
 import type { Page } from 'playwright-core';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { startDashboard, type DashboardFixture } from './open-page.ts';
 
 let dashboard: DashboardFixture;
@@ -16,7 +17,7 @@ beforeAll(async () => {
   const { metadata } = await client.create({ metadata: inDefault('settings'), data: { color: 'red' } });
   // The slider moves in steps of a second.
   pastMs = Date.parse(metadata.creationTimestamp ?? '') + 2_000;
-  await vi.waitFor(() => expect(Date.now()).toBeGreaterThan(pastMs + 1_000), 10_000);
+  await eventually(() => expect(Date.now()).toBeGreaterThan(pastMs + 1_000));
   await client.delete('old', { namespace: 'default' });
   await client.patch('settings', { data: { color: 'blue' } }, { type: 'merge', namespace: 'default' });
 });

@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubectl, checkoutRoot } from '../../harness/programs.ts';
-import { eventually, ok, start } from '../../harness/run.ts';
+import { ok, start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-logs-'));
 const output = join(folder, 'kubernetes.log');

@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { kubectl, checkoutRoot } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { dashboardSeries } from './dashboard-series.ts';
 import { type ContainerSample, cpuSecondsAt, sampleContainer } from './docker-stats.ts';
 import {
@@ -16,8 +17,6 @@ import {
 const busy = 'job="kubelet", metrics_path="/metrics/cadvisor", namespace="default", pod="busy"';
 /** One minute. */
 const scrapeCount = 5;
-/** Scrapes fail for a while on a busy machine, and alerts about them stay pending until they succeed again. */
-const poll = { timeout: 180_000, interval: 2_000 };
 
 beforeAll(async () => {
   await ok(kubectl, ['apply', '-f', `${checkoutRoot}test/cluster/monitoring/busy-pod.yaml`]);
@@ -31,7 +30,7 @@ test('Prometheus finds all daemons, and may read their metrics', async () => {
     (await scrapedTargets())
       .filter(({ health }) => health !== 'up')
       .map(({ scrapeUrl, lastError }) => `${scrapeUrl}: ${lastError}`);
-  await expect.poll(failed, poll).toEqual([]);
+  await eventually(async () => expect(await failed()).toEqual([]), 180_000);
   const jobs = new Set((await scrapedTargets()).map(({ labels }) => labels.job));
   for (const job of Object.keys(dashboardSeries)) expect(jobs).toContain(job);
 });
@@ -42,7 +41,7 @@ test.each(Object.entries(dashboardSeries))('the job %s has the series that dashb
     const known = new Set(found.map(({ labels }) => labels['__name__']));
     return names.filter((name) => !known.has(name));
   };
-  await expect.poll(missing, poll).toEqual([]);
+  await eventually(async () => expect(await missing()).toEqual([]), 180_000);
 });
 
 /** Reads Docker's counters until Prometheus has scraped the container several times meanwhile. */
@@ -91,7 +90,7 @@ test.each([
     const found = await query(`sum by (${label}) (${expression.replace('$', busy)}) > 0`);
     return found.map(({ labels }) => labels[label]);
   };
-  await expect.poll(shown, poll).toEqual([label === 'pod' ? 'busy' : 'worker']);
+  await eventually(async () => expect(await shown()).toEqual([label === 'pod' ? 'busy' : 'worker']), 180_000);
 });
 
 test('the rules are valid, and the only alert is about the pod that needs more CPU than its limit', async () => {
@@ -102,5 +101,5 @@ test('the rules are valid, and the only alert is about the pod that needs more C
     return alerts.map(({ name }) => name).filter((name) => name !== 'CPUThrottlingHigh');
   };
   // Most alerts are pending for minutes before they fire.
-  await expect.poll(active, poll).toEqual(['ContainerThrottled']);
+  await eventually(async () => expect(await active()).toEqual(['ContainerThrottled']), 180_000);
 });

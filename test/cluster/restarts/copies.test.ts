@@ -3,7 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests `wherry up --control-planes 3` with pods on a real Docker engine. */
 let home: string;

@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import Docker from 'dockerode';
-import { eventually, ok, run, start } from '../../harness/run.ts';
+import { ok, run, start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const docker = new Docker();
 const testImage = 'somebody/else:1';
@@ -20,7 +21,7 @@ export async function foreignThings(): Promise<ForeignThings> {
   );
   const rulesBefore = await ok('iptables-save', []);
   const engine = running ? undefined : start('dockerd', []);
-  await eventually('an engine', () => docker.ping());
+  await eventually('an engine', async () => (await docker.ping()) ?? false);
   // An image with one program that keeps running, and its libraries.
   await ok('sh', [
     '-c',

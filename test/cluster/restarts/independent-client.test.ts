@@ -1,7 +1,7 @@
 import { CoreV1Api, KubeConfig, type V1ConfigMap, Watch, makeInformer } from '@kubernetes/client-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { killDaemon, up } from '../../harness/hosts/one-host.ts';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'independent-client';
 const config = new KubeConfig();

@@ -2,8 +2,9 @@ import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, ok, start } from '../../harness/run.ts';
+import { ok, start } from '../../harness/run.ts';
 import { type DaemonName, daemonNames, get, killDaemon, pidOf, up } from '../../harness/hosts/one-host.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const docker = new Docker();
 

@@ -8,8 +8,9 @@ import { up } from '../../harness/hosts/one-host.ts';
 import { runPage } from '../../harness/pages/run-page.ts';
 import { readerHere } from '../../harness/pages/readers.ts';
 import { checkoutRoot, kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok, run, start } from '../../harness/run.ts';
+import { ok, run, start } from '../../harness/run.ts';
 import { freePort } from '../../harness/free-port.ts';
+import { eventually } from '../../harness/wait.ts';
 import { protoFiles, protoFolder } from './proto-files.ts';
 
 interface Span {

@@ -2,8 +2,9 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
 import { must, Scene, sh, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests how pods resolve names of the cluster: with libc and the resolv.conf from the kubelet. */
 const scene = new Scene('names');
@@ -95,7 +96,10 @@ describe('a pod finds', () => {
     const metadata = { name: 'cluster-dns', namespace: 'kube-system' };
     const manifest = { apiVersion: 'v1', kind: 'ConfigMap', metadata, data: { hosts: '192.0.2.5 nas.home.test' } };
     writeFileSync(`${folder}/dns.json`, JSON.stringify(manifest), { mode: 0o600 });
-    await eventually('the ConfigMap', () => get('configmap', 'cluster-dns', '-n', 'kube-system'));
+    await eventually(
+      'the ConfigMap',
+      async () => (await get('configmap', 'cluster-dns', '-n', 'kube-system')) ?? false,
+    );
     await eventually('the name', async () => (await lookup('nas.home.test.'))[0] === '192.0.2.5');
   });
 

@@ -2,8 +2,9 @@ import { createPublicKey, verify } from 'node:crypto';
 import { realpathSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { kubectl, checkoutRoot } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
 import { type Meta, must, rest, Scene, sh, stays } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests the credentials with which pods use the API. */
 const scene = new Scene('service-accounts');

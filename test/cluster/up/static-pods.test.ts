@@ -2,8 +2,9 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
 import { stays, type Pod } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const folder = '/etc/wherry/manifests';
 const selector = '--selector=app=static';
@@ -18,7 +19,10 @@ test('a kubelet with the rights of a node keeps the mirror pod of a manifest in 
     mode: 0o600,
   });
   const running = () =>
-    eventually('the mirror pod', async () => (await mirrors()).find(({ status }) => status.phase === 'Running'));
+    eventually(
+      'the mirror pod',
+      async () => (await mirrors()).find(({ status }) => status.phase === 'Running') ?? false,
+    );
   const { name, uid } = (await running()).metadata;
   await eventually('the events', async () => (await ok(wherry, ['describe', 'pod', name])).includes('Pulled'));
 

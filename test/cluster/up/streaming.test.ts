@@ -3,8 +3,9 @@ import { loadKubeconfig, RestClient } from '@wherry/client';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { get } from '../../harness/hosts/one-host.ts';
 import { kubectl, kubectls } from '../../harness/programs.ts';
-import { eventually, ok, run, start } from '../../harness/run.ts';
+import { ok, run, start } from '../../harness/run.ts';
 import type { Pod } from '../../harness/hosts/scene.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const hello = /^Hello from Wherry, pod demo-/;
 
@@ -35,7 +36,10 @@ describe.each(kubectls)('$name', ({ path }) => {
   test('forwards a port to a pod of a service', async () => {
     const forward = start(path, ['port-forward', 'service/demo', ':80']);
     try {
-      const port = await eventually('a port', () => Promise.resolve(forward.output().match(/127\.0\.0\.1:(\d+)/)?.[1]));
+      const port = await eventually(
+        'a port',
+        async () => (await Promise.resolve(forward.output().match(/127\.0\.0\.1:(\d+)/)?.[1])) ?? false,
+      );
       const said = await Promise.all([1, 2, 3].map(() => fetchText(`http://127.0.0.1:${port}/`)));
       for (const text of said) expect(text).toMatch(hello);
     } finally {
@@ -50,7 +54,10 @@ describe.each(kubectls)('$name', ({ path }) => {
     expect(await ok(path, ['get', '--raw', `/api/v1/namespaces/default/pods/${pod}:8080/proxy/`])).toMatch(hello);
     const proxy = start(path, ['proxy', '--port=0']);
     try {
-      const at = await eventually('an address', () => Promise.resolve(proxy.output().match(/127\.0\.0\.1:\d+/)?.[0]));
+      const at = await eventually(
+        'an address',
+        async () => (await Promise.resolve(proxy.output().match(/127\.0\.0\.1:\d+/)?.[0])) ?? false,
+      );
       expect(await fetchText(`http://${at}${service}`)).toMatch(hello);
       expect(await fetchText(`http://${at}/api/v1/namespaces/default/pods/${pod}`)).toMatch(/"kind": ?"Pod"/);
     } finally {

@@ -6,7 +6,7 @@ import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, loadKubeconfig, RestClient } from '@wherry/client';
 import { ensureNodeImage } from '../../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../../apps/wherry/src/runtimes/open-runtime.ts';
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 import { Hosts, sharedRun } from './hosts.ts';
 import { joinLines } from './join-lines.ts';

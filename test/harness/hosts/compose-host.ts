@@ -4,8 +4,9 @@ import { join } from 'node:path';
 import Docker from 'dockerode';
 import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { kubectl, checkoutRoot } from '../programs.ts';
+import { eventually } from '../wait.ts';
 import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from './leftovers.ts';
-import { eventually, ok } from '../run.ts';
+import { ok } from '../run.ts';
 
 const prefix = 'wherry-compose-';
 /** Needs a file system on disk, because the engines of the nodes use overlay mounts. */

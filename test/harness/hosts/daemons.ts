@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readLogTail } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 
 export interface Daemon {

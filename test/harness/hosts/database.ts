@@ -1,4 +1,4 @@
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 import { peerImage } from './peers.ts';
 

@@ -1,6 +1,7 @@
 import { existsSync, readdirSync, readFileSync, readlinkSync, rmdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually, ok } from '../run.ts';
+import { ok } from '../run.ts';
+import { eventually } from '../wait.ts';
 
 const cgroups = '/sys/fs/cgroup';
 

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
 import { kubectl, checkoutRoot } from '../programs.ts';
+import { eventually } from '../wait.ts';
 import { loadCondaImage } from './conda-image.ts';
-import { eventually, ok } from '../run.ts';
+import { ok } from '../run.ts';
 
 const folder = `${checkoutRoot}docs/monitoring`;
 
@@ -55,10 +56,8 @@ function moreRules(): Record<string, string> {
 export async function ask<T>(path: string, parameters: Record<string, string> = {}): Promise<T> {
   const url = `/api/v1/namespaces/monitoring/services/prometheus:web/proxy/api/v1/${path}`;
   const query = new URLSearchParams(parameters).toString();
-  return eventually(`Prometheus answers ${path}`, async () => {
-    const { data } = JSON.parse(await ok(kubectl, ['get', '--raw', `${url}?${query}`])) as { data: T };
-    return data;
-  });
+  const answer = eventually(`Prometheus answers ${path}`, () => ok(kubectl, ['get', '--raw', `${url}?${query}`]));
+  return answer.then((text) => (JSON.parse(text) as { data: T }).data);
 }
 
 type Labels = Readonly<Record<string, string>>;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
 import { parse } from 'yaml';
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 
 interface Kubeconfig {
   clusters: { cluster: { server: string; 'certificate-authority-data': string } }[];
@@ -223,7 +223,6 @@ export class Scene {
     await eventually(
       `${this.namespace} is gone`,
       async () => (await rest('GET', `/api/v1/namespaces/${this.namespace}`)).status === 404,
-      120_000,
     );
   }
 
@@ -277,7 +276,7 @@ export class Scene {
         'GET',
         `${this.path('events')}?${query.toString()}`,
       );
-      return list.items[0];
+      return list.items[0] ?? false;
     });
   }
 }

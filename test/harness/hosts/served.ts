@@ -1,5 +1,5 @@
 import { deployments, type Pod } from '@wherry/api';
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 import { peerSpec } from './peers.ts';
 import type { Space } from './space.ts';
 

@@ -1,6 +1,6 @@
 import { StatusError } from '@wherry/apimachinery';
 import { namespaces, pods, services, type Pod, type Service } from '@wherry/api';
-import { eventually } from '../run.ts';
+import { eventually } from '../wait.ts';
 import type { Cluster } from './cluster.ts';
 import { type Peer, peerPod, type PeerPod } from './peers.ts';
 

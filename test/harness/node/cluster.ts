@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { nodes, serviceAccounts } from '@wherry/api';
 import { Fabric } from '../network/fabric.ts';
 import { type ControlPlane, startControlPlane } from '../control-plane/control-plane.ts';
-import { eventually } from './eventually.ts';
+import { eventually } from '../wait.ts';
 import { startNode, type Target, type TestNode } from './node.ts';
 import { Pods } from './pods.ts';
 

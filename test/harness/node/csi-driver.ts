@@ -5,9 +5,9 @@ import { clusterRoleBindings, clusterRoles, csiDrivers, csiNodes, serviceAccount
 import { manifestDocuments } from '@wherry/client/manifests';
 import { nodeService } from '@wherry/kubelet-plugins/csi';
 import { controllerService, identityService } from '../../../examples/csi-loop/protocol.ts';
+import { eventually } from '../wait.ts';
 import type { Cluster } from './cluster.ts';
 import { Daemon } from '../daemon.ts';
-import { eventually } from './eventually.ts';
 import { rootDir, type TestNode } from './node.ts';
 import { detachLoopDevices } from './loop-devices.ts';
 import { type Call, Proxy } from './csi-proxy.ts';

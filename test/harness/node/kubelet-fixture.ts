@@ -5,7 +5,6 @@ import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { retry } from '@wherry/basics';
 import { events, nodes, pods, type Pod, type PodSpec } from '@wherry/api';
 import type { ApiserverOptions } from '@wherry/apiserver';
 import { RestClient } from '@wherry/client';
@@ -14,6 +13,7 @@ import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgro
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../control-plane/cluster-fixture.ts';
 import { programPath } from '../programs.ts';
+import { eventually } from '../wait.ts';
 import { type RuntimeName, runtimeUnderTest } from './containerd.ts';
 import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';
 import { type ImageChanges, loadTestImage, testImage, writeImageFiles } from './test-images.ts';
@@ -23,7 +23,6 @@ const run = promisify(execFile);
 export const netns = 'kubelet-test';
 const hostAddress = '10.197.213.1';
 export const nodeAddress = '10.197.213.2';
-const waitMs = Number(process.env['WHERRY_WAIT_MS'] ?? 300_000);
 
 /** A node in a network namespace of its own: a container runtime, a kubelet as a process, and an apiserver outside. */
 export interface KubeletNode {
@@ -228,13 +227,6 @@ async function removeDirectory(dir: string): Promise<void> {
   const mounts = (await readFile('/proc/self/mounts', 'utf8')).split('\n').map((line) => line.split(' ')[1] ?? '');
   for (const mount of mounts.filter((path) => path.startsWith(`${dir}/`)).reverse()) await run('umount', [mount]);
   await rm(dir, { recursive: true, force: true });
-}
-
-/** Repeats `attempt` after errors, up to a time limit. */
-export function eventually<T>(what: string, attempt: () => Promise<T>): Promise<T> {
-  return retry(attempt, { timeoutMs: waitMs, intervalMs: 50 }).catch((error: unknown) => {
-    throw new Error(`not in time: ${what}`, { cause: error });
-  });
 }
 
 async function makeNamespace(): Promise<void> {

@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { retry, runProgram } from '@wherry/basics';
+import { runProgram } from '@wherry/basics';
 import { inspectImage } from '@wherry/cri';
 import { fullImageName } from '../../../apps/kubelet/src/images/registry-address.ts';
 import { programPath } from '../programs.ts';
+import { eventually } from '../wait.ts';
 import { Containerd, type RuntimeName } from './containerd.ts';
 
 export interface ContainerFilter {
@@ -79,7 +80,7 @@ function dockerRuntime(dir: string, enter: readonly string[]): NodeRuntime {
       const args = [...paths, `--host=${this.endpoint}`, `--config-file=${dir}/empty.json`, ...switches, ...flags];
       // The engine ends with the test process, also if that is killed.
       engine = spawn('setpriv', ['--pdeathsig=TERM', ...enter, 'dockerd', ...args], { stdio: 'ignore' });
-      await retry(() => docker('version'), { timeoutMs: 300_000, intervalMs: 50 });
+      await eventually('Docker answers', () => docker('version'));
     },
     async kill() {
       if (engine?.kill('SIGTERM')) await once(engine, 'exit');
@@ -114,9 +115,7 @@ function containerdRuntime(containerd: Containerd): NodeRuntime {
     (await cri.runtime.call('ListPodSandbox', {})).items.map(({ id }) => id);
   const local = containerd.name === 'containerd-1.7' ? [] : ['--local'];
   const visible = (image: string) =>
-    retry(async () => (await inspectImage(cri, image)) ?? Promise.reject(new Error(`no ${image}`)), {
-      timeoutMs: 60_000,
-    });
+    eventually(`${image} exists`, async () => (await inspectImage(cri, image)) ?? false);
   return {
     name: containerd.name,
     endpoint: containerd.endpoint,

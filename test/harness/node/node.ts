@@ -2,16 +2,16 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { poll, runProgram } from '@wherry/basics';
+import { runProgram } from '@wherry/basics';
 import { issue } from '@wherry/pki';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import type { Fabric } from '../network/fabric.ts';
+import { eventually } from '../wait.ts';
 import { hideKernelParameters, upstreamKubeletSettings } from './upstream-kubelet.ts';
 import { type NodeRuntime, nodeRuntime } from './node-runtime.ts';
 import { loadTestImage, testImage, writeImageFiles } from './test-images.ts';
 import { type ControlPlane, daemonCommand } from '../control-plane/control-plane.ts';
 import { Daemon } from '../daemon.ts';
-import { eventually } from './eventually.ts';
 
 /** Upstream's daemons on containerd 2.1, or Wherry's daemons on one of the two runtimes. */
 export type Target = 'upstream' | 'docker' | 'containerd';
@@ -102,7 +102,7 @@ async function holdNamespaces(folder: string, enter: readonly string[], parts: A
   const child = spawn('setpriv', command, { stdio: 'inherit' });
   parts.defer(async () => void (child.kill('SIGKILL') && (await once(child, 'exit'))));
   const isReady = (): boolean => readFileSync(`/proc/${child.pid}/comm`, 'utf8') === 'sleep\n';
-  if (!(await poll(isReady, { timeoutMs: 60_000 }))) throw new Error(`the mounts of ${folder} are not ready`);
+  await eventually(`the mounts of ${folder} are ready`, isReady);
   return child.pid!;
 }
 

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type Container, events, type Pod, pods, type PodSpec } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
+import { eventually } from '../wait.ts';
 import { testImage } from './test-images.ts';
-import { eventually } from './eventually.ts';
 
 const namespace = 'default';
 

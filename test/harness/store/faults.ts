@@ -1,3 +1,4 @@
+import { eventually } from '../wait.ts';
 import type { Disks } from './disks.ts';
 import type { Host, StoreCluster } from './store-cluster.ts';
 
@@ -35,7 +36,7 @@ export function fullDisk(disks: Disks): Fault {
     async strike(cluster, { index, process }) {
       const before = process.logSize;
       disks.fill(index);
-      await cluster.eventually('its process ends', async () => !process.running, endsMs);
+      await eventually('its process ends', async () => !process.running, endsMs);
       if (process.exitCode === 0) throw new Error('it ended with exit code 0');
       const said = process.logSince(before);
       if (!/ENOSPC|no space left/i.test(said)) throw new Error(`it ended without the expected message:\n${said}`);

@@ -1,17 +1,15 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate } from '@wherry/pki';
 import { clusterService, maintenanceService, type DecodedMessage, type statusResponse } from '@wherry/store/etcd-proto';
+import { eventually } from '../wait.ts';
 import { EtcdClient, type Tls } from './etcd-client.ts';
 import { MemberProcess } from './member-process.ts';
 import { Fabric } from './network.ts';
 
 const apiserver = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
-const defaultWaitMs = 60_000;
-const pollMs = 20;
 
 export interface Host {
   readonly index: number;
@@ -90,7 +88,7 @@ export class StoreCluster implements AsyncDisposable {
   }
 
   async answers(host: Host): Promise<void> {
-    await this.eventually(`${host.name} answers`, async () => {
+    await eventually(`${host.name} answers`, async () => {
       await host.client.get('/');
       return true;
     });
@@ -99,7 +97,7 @@ export class StoreCluster implements AsyncDisposable {
   /** Returns the leader according to the reachable members. If they disagree, the newest term counts. */
   async leader(): Promise<Host> {
     let found: Host | undefined;
-    await this.eventually('there is a leader', async () => {
+    await eventually('there is a leader', async () => {
       const known = await this.statuses();
       const newest = Math.max(...known.map(({ status }) => status.raftTerm));
       found = known.find(({ status }) => status.raftTerm === newest && status.leader === status.header?.memberId)?.host;
@@ -119,7 +117,7 @@ export class StoreCluster implements AsyncDisposable {
 
   /** Waits until all members have the same content, according to their checksums. */
   async agree(): Promise<void> {
-    await this.eventually('all members have the same content', async () => {
+    await eventually('all members have the same content', async () => {
       const running = this.hosts.filter(({ process }) => process.running);
       await Promise.all(running.map(({ client }) => client.get('/')));
       const known = await Promise.all(running.map(({ client }) => client.call(maintenanceService.hashKv, {}, 10_000)));
@@ -133,24 +131,6 @@ export class StoreCluster implements AsyncDisposable {
   async members() {
     const leader = await this.leader();
     return (await leader.client.call(clusterService.memberList, {})).members;
-  }
-
-  /** Repeats `condition` until it returns true. An error counts as false. */
-  async eventually(what: string, condition: () => Promise<boolean>, waitMs = defaultWaitMs): Promise<void> {
-    const deadline = performance.now() + waitMs;
-    let failure: unknown;
-    for (;;) {
-      try {
-        if (await condition()) return;
-      } catch (error) {
-        failure = error;
-      }
-      if (performance.now() > deadline) break;
-      await sleep(pollMs);
-    }
-    const started = this.hosts.filter(({ process }) => process.logSize > 0);
-    const logs = started.map(({ name, process }) => `--- ${name}\n${process.log(15)}`).join('\n');
-    throw new Error(`not within ${waitMs} ms: ${what} (${String(failure)})\n${logs}`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { ComposeHost } from '../../harness/hosts/compose-host.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const demoPort = 30080;
 const nodeNames = ['node-1', 'node-2', 'node-3'];

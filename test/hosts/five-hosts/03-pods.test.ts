@@ -2,11 +2,11 @@ import { randomBytes } from 'node:crypto';
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { controlPort, type Peer, peerImage, peerPod } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { nodes, pods, type Pod } from '@wherry/api';
+import { eventually } from '../../harness/wait.ts';
 
 /** One pod on every node of a cluster with VXLAN. */
 let cluster: Cluster;

@@ -1,10 +1,10 @@
 import { pods, services, type Pod, type Service } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import type { Agent, Peer } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Services with a server on each of the two workers, and clients in pods, on hosts and outside of the cluster. */
 let cluster: Cluster;

@@ -1,9 +1,9 @@
 import { networkPolicies, pods, type NetworkPolicy, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { type Agent, type Peer, peerPod, type PeerPod } from '../../harness/hosts/peers.ts';
 import type { Order } from '../../harness/network/peer.ts';
+import { eventually } from '../../harness/wait.ts';
 import { policyCases } from './policy-cases.ts';
 import { isLetThrough, type Namespaces, type Party } from './policy-verdict.ts';
 import { Space } from '../../harness/hosts/space.ts';
@@ -188,7 +188,7 @@ test('block a new pod from its first moment', async () => {
   for (const pod of late) await client.resource(pods).create(peerPod(pod));
   for (const { namespace: space, name } of late) {
     const address = await eventually(`${name} has an address`, async () => {
-      return (await client.resource(pods).get(name, { namespace: space })).status?.podIP;
+      return (await client.resource(pods).get(name, { namespace: space })).status?.podIP ?? false;
     });
     if (space === namespace) await expect(asker.ask('tcp', address, 80, 2_000)).rejects.toThrow('timeout');
     await cluster.readyPod(space, name);

@@ -1,10 +1,10 @@
 import { pods } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { peerImage } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { tracesOf } from '../../harness/hosts/traces.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Creates and deletes many pods at the same time. */
 const count = 100;

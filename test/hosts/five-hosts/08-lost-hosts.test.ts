@@ -1,6 +1,5 @@
 import { configMaps, leases, nodes, pods, services, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, isReady, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { healthy, ofControlPlane, ofWorker } from '../../harness/hosts/daemons.ts';
 import type { Host } from '../../harness/hosts/host.ts';
@@ -8,6 +7,7 @@ import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
 import { peerPod, type PeerPod } from '../../harness/hosts/peers.ts';
 import { identities, serve, served } from '../../harness/hosts/served.ts';
 import { Space } from '../../harness/hosts/space.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** A silent node counts as lost after 50 s, as upstream. The rest is a reserve. */
 const lostMs = 120_000;
@@ -67,7 +67,7 @@ async function leader(): Promise<Host> {
       const found = known.find(({ id }) => known.some((member) => member.leader === id));
       if (found !== undefined) return cluster.host(found.name);
     }
-    return undefined;
+    return false;
   });
 }
 

@@ -3,10 +3,10 @@ import { join } from 'node:path';
 import { configMaps, nodes, pods } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, sharedCluster } from '../../harness/hosts/cluster.ts';
 import { identities, serve } from '../../harness/hosts/served.ts';
 import { Space } from '../../harness/hosts/space.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'restored';
 

@@ -1,7 +1,7 @@
 import { pods } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';
+import { eventually } from '../../harness/wait.ts';
 import { FamilyChecks, passedChecks } from './family-checks.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
@@ -112,11 +112,11 @@ test('a worker follows a new IPv6 address', async () => {
       input: `address add ${to}/64 dev eth0 nodad\naddress del ${from}/64 dev eth0\n`,
     });
   await replace(before, after);
-  await eventually('maintain has run', () => third.wherryOk(['maintain']), 120_000);
+  await eventually('maintain has run', () => third.wherryOk(['maintain']));
   await eventually('the Node has the address', async () => (await checks.nodeAddresses(third))[1] === after);
   await checks.checkTraffic();
   await replace(after, before);
-  await eventually('move has run', () => third.wherryOk(['move', `--node-ip=${before}`]), 120_000);
+  await eventually('move has run', () => third.wherryOk(['move', `--node-ip=${before}`]));
   await eventually('the Node has the first address', async () => (await checks.nodeAddresses(third))[1] === before);
 });
 

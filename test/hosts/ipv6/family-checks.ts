@@ -1,11 +1,11 @@
 import { configMaps, nodes, type Pod, services } from '@wherry/api';
 import { familyOf, joinHostPort } from '@wherry/basics';
 import { expect } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import type { Cluster } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { controlPort, type Peer, peerSpec } from '../../harness/hosts/peers.ts';
 import { Space } from '../../harness/hosts/space.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const excluded = 'node.kubernetes.io/exclude-from-external-load-balancers';
 const ports = [
@@ -72,8 +72,7 @@ export class FamilyChecks {
         const resolve = (type: 'A' | 'AAAA' | 'PTR', query: string): Promise<unknown> =>
           eventually(
             `${peer.name} resolves ${query}`,
-            async () => JSON.parse(await peer.one({ do: 'resolve', type, name: query })),
-            120_000,
+            async () => JSON.parse(await peer.one({ do: 'resolve', type, name: query })) ?? false,
           );
         expect(await resolve(familyOf(address) === 4 ? 'A' : 'AAAA', name)).toEqual([address]);
         expect(await resolve('PTR', address)).toEqual([name]);
@@ -135,7 +134,7 @@ export class FamilyChecks {
       const found = (status?.loadBalancer?.ingress ?? []).map(({ ip = '' }) => ip);
       return found.length === fabric.families.length && found.every((ip) => /[.:]24[01]$/.test(ip)) && found;
     };
-    return await eventually('the Service has an address of the pool for each family', read, 120_000);
+    return await eventually('the Service has an address of the pool for each family', read);
   }
 }
 

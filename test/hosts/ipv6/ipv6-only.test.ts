@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';
+import { eventually } from '../../harness/wait.ts';
 import { FamilyChecks, passedChecks } from './family-checks.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
@@ -66,9 +66,9 @@ test('doctor, status and the metrics of nodes work', async () => {
   expect(await passedChecks(first)).toEqual(
     expect.arrayContaining(['IPv6', 'ip6tables-restore', 'kubelet ports', 'pod traffic', 'cluster DNS']),
   );
-  const status = await eventually('the cluster is healthy', () => first.wherryOk(['status']), 120_000);
+  const status = await eventually('the cluster is healthy', () => first.wherryOk(['status']));
   expect(status).toContain(`[${second.address}]:6443`);
-  await eventually('the metrics of host3', () => first.kubectl(['top', 'node', 'host3']), 120_000);
+  await eventually('the metrics of host3', () => first.kubectl(['top', 'node', 'host3']));
 });
 
 test('the address of a load balancer moves when its node is lost', () => checks.checkMovingLoadBalancer());

@@ -68,7 +68,7 @@ const states = (ready: string): string[] =>
 test.runIf(hasAddOn)('the nodes become ready when a DaemonSet has installed the network', async () => {
   expect(await nodeStates()).toEqual(states('False'));
   await installAddOn();
-  await expect.poll(nodeStates, { timeout: 240_000, interval: 500 }).toEqual(states('True'));
+  await eventually(async () => expect(await nodeStates()).toEqual(states('True')), 240_000);
   await cluster.ready('kube-system', 'app=network', 3);
   const written =
     'jsonpath={.items[*].metadata.annotations.example\\.com/backend} {..conditions[?(@.type=="NetworkUnavailable")].reason}';
@@ -120,7 +120,7 @@ test('a NetworkPolicy admits only one of the pods, on each runtime', async () =>
     [second, allowed],
   ] as const) {
     const ask = () => client.peer.ask('tcp', server.pod.status!.podIP!, 80, 1_000).catch(String);
-    await expect.poll(ask, { timeout: 60_000 }).toContain('timeout');
+    await eventually(async () => expect(await ask()).toContain('timeout'));
     expect(await allowed.peer.ask('tcp', server.pod.status!.podIP!, 80)).toContain(server.pod.metadata.name);
   }
 });

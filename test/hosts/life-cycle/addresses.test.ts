@@ -1,13 +1,13 @@
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** A control plane and a worker whose addresses change, and a spare host. The pod on the worker never restarts. */
 let hosts: Hosts;

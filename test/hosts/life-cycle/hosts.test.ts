@@ -1,10 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { hasEnded } from '../../../apps/wherry/src/host/processes/proc.ts';
-import { eventually, ok } from '../../harness/run.ts';
+import { ok } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { mountsBelow } from '../../harness/hosts/leftovers.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** Tests the simulated hosts themselves, without Wherry. */
 let hosts: Hosts;

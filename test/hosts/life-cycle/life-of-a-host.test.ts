@@ -2,13 +2,14 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
-import { eventually, start } from '../../harness/run.ts';
+import { start } from '../../harness/run.ts';
 import { Cluster, loadPeerImage } from '../../harness/hosts/cluster.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { type JoinLines, joinLines } from '../../harness/hosts/join-lines.ts';
 import { Space } from '../../harness/hosts/space.ts';
 import { type Traces, tracesOf } from '../../harness/hosts/traces.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** A cluster on hosts of its own, which join and leave it. */
 let hosts: Hosts;
@@ -209,7 +210,7 @@ test('the first control plane leaves the cluster, which continues without it, an
   const line = lines.controlPlane.map((word) => word.replace(first!.address, second!.address));
   // The host may have been the leader of the controller that signs cluster-info. Another one takes over when its lease
   // ends.
-  await eventually('it is let in', async () => (await first!.wherry([...line, ...first!.flags])).code === 0, 120_000);
+  await eventually('it is let in', async () => (await first!.wherry([...line, ...first!.flags])).code === 0);
   expect(await first!.kubectl(['get', 'configmap', 'written-without-the-first', '-o', 'name'])).toContain('configmap/');
   const info = await first!.kubectl(['get', 'configmap', 'cluster-info', '-n', 'kube-public', '-o', 'yaml']);
   for (const host of hosts.all) expect(info).toContain(`https://${host.address}:6443`);

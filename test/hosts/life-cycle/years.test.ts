@@ -4,12 +4,12 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findCertificates } from '../../../apps/wherry/src/certs/find-certificates.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { wherry } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /**
  * Two control planes and a worker. libfaketime moves the clock of Wherry's processes on them; the machine, Docker and

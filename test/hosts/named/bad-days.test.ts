@@ -4,7 +4,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, start } from '../../harness/run.ts';
+import { start } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { waitMs, writerManifest } from './machine.ts';
 
 /** The machine of these tests is a virtual host itself, so that it can lose its power. */

@@ -2,7 +2,8 @@ import { globSync, readdirSync } from 'node:fs';
 import { commandLineOf } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { hostState } from '../../harness/hosts/host-state.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
-import { eventually, ok, type Result, run } from '../../harness/run.ts';
+import { ok, type Result, run } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 export const waitMs = 300_000;
 const timeoutMs = 800_000;

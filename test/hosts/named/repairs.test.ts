@@ -1,10 +1,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { kubectlOf, machineState, tryWherry, waitMs, wherryOk } from './machine.ts';
 
 const folder = '/var/lib/wherry-clusters/r';
-const patience = { timeout: waitMs, interval: 1_000 };
 const kubectl = kubectlOf('r');
 const on = (node: string, line: string): Promise<string> => wherryOk('node', 'exec', node, '--', ...line.split(' '));
 const tryOn = (node: string, line: string) => tryWherry('node', 'exec', node, '--', ...line.split(' '));
@@ -34,7 +34,7 @@ test('the rules and the forwarding of the machine come back by themselves', asyn
   const wanted = await read();
   await ok('nft', ['flush', 'ruleset']);
   writeFileSync(forwarding, '0');
-  await expect.poll(read, patience).toEqual(wanted);
+  await eventually(async () => expect(await read()).toEqual(wanted), waitMs);
 });
 
 test('doctor finds a node that does not forward packets of other hosts to its pods', async () => {
@@ -47,7 +47,7 @@ test('doctor finds a node that does not forward packets of other hosts to its po
     '--overrides={"spec":{"nodeName":"r-2"}}',
   );
   const doctor = async (): Promise<string> => (await tryOn('r-1', 'wherry doctor')).stdout;
-  await expect.poll(doctor, patience).toMatch(/^traffic to pods +ok/m);
+  await eventually(async () => expect(await doctor()).toMatch(/^traffic to pods +ok/m), waitMs);
   await on('r-2', 'iptables -t mangle -A FORWARD -s 10.200.0.0/16 -j DROP');
   expect(await doctor()).toMatch(/^traffic to pods +warn +no connection to r-2/m);
   await on('r-2', 'iptables -t mangle -F FORWARD');
@@ -62,9 +62,15 @@ describe('while the apiserver is down', () => {
     expect(await on('r-2', 'docker system prune --all --force')).toContain('wherry/dashboard:1');
     await on('r-2', 'rm /var/lib/kubelet');
     await on('r-2', 'sysctl net.ipv4.conf.all.route_localnet=0');
-    await expect.poll(images, patience).toEqual(wanted);
-    await expect.poll(() => on('r-2', 'realpath /var/lib/kubelet'), patience).toBe('/var/lib/wherry/kubelet\n');
-    await expect.poll(() => on('r-2', 'sysctl -n net.ipv4.conf.all.route_localnet'), patience).toBe('1\n');
+    await eventually(async () => expect(await images()).toEqual(wanted), waitMs);
+    await eventually(
+      async () => expect(await on('r-2', 'realpath /var/lib/kubelet')).toBe('/var/lib/wherry/kubelet\n'),
+      waitMs,
+    );
+    await eventually(
+      async () => expect(await on('r-2', 'sysctl -n net.ipv4.conf.all.route_localnet')).toBe('1\n'),
+      waitMs,
+    );
   });
 
   test.each(['node add r', 'node remove r-2'])('%s changes nothing, and names the next command', async (line) => {

@@ -6,7 +6,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { isReady } from '../../harness/hosts/cluster.ts';
 import { up } from '../../harness/hosts/one-host.ts';
 import { checkoutRoot, kubectl } from '../../harness/programs.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { answerOf, kubectlOf, machineState, tryWherry, waitMs, wherryOk, writerManifest } from './machine.ts';
 
 /** The gateway of the sandbox stands for the rest of the world. It has no route to nodes or pods. */

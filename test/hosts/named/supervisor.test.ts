@@ -2,11 +2,12 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { logFilePath, writePidFile } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { commandLineOf } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { findDaemonInProc, findSupervisedDaemon } from '../../../apps/wherry/src/daemons/supervisor/daemon-process.ts';
+import { eventually } from '../../harness/wait.ts';
 
 test('a supervisor does not take over a daemon of another node with the same command line and log path', async () => {
   const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-node-')));
@@ -16,7 +17,7 @@ test('a supervisor does not take over a daemon of another node with the same com
     const script = `${prepare} && exec ${command.join(' ')} > ${logFilePath(paths, 'scheduler')}`;
     const child = spawn('unshare', ['--mount', 'sh', '-c', script], { stdio: 'ignore' });
     onTestFinished(() => void child.kill());
-    await vi.waitFor(() => expect(commandLineOf(child.pid!)).toEqual(command), 60_000);
+    await eventually(() => expect(commandLineOf(child.pid!)).toEqual(command));
     return child.pid!;
   };
 

@@ -1,12 +1,12 @@
 import { globSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { damages } from '../../harness/file-damage.ts';
 import { outcomeOf } from '../../harness/host-files.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { eventually } from '../../harness/wait.ts';
 
 let hosts: Hosts;
 let plane: Host;
@@ -71,7 +71,7 @@ test('a damaged store is refused, and a backup repairs it in place', async () =>
   damage(plane, globSync('state/apiserver/log/MANIFEST-*', { cwd: plane.home }));
   await plane.wherry(['restart', 'apiserver', '--timeout=1s']);
   const log = (): string => readFileSync(join(plane.home, 'log/apiserver.log'), 'utf8');
-  await eventually('the remedy is named', async () => /log\/MANIFEST.*restore --in-place/.test(log()), 120_000);
+  await eventually('the remedy is named', async () => /log\/MANIFEST.*restore --in-place/.test(log()));
   damage(plane, ['scheduler.kubeconfig']);
   await plane.wherryOk(['restore', '--in-place', join(plane.folder, 'backup')]);
 });

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** The steps of docs/recovery.md on three control planes and a worker, whose pod never restarts. */
 const slow = 1_200_000;

@@ -1,12 +1,12 @@
 import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { loadPeerImage } from '../../harness/hosts/cluster.ts';
 import { allIsWell, createDatabase, databaseContainers, readDatabase } from '../../harness/hosts/database.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { joinLines } from '../../harness/hosts/join-lines.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** The only control plane has one disk for its state, and another for the store. The pod on the worker never restarts. */
 const slow = { timeout: 900_000 };
@@ -47,7 +47,7 @@ afterAll(async () => {
 });
 
 test('a new cluster makes backups by itself, and deletes the old ones', slow, async () => {
-  const old = await eventually('the first backup', async () => backups()[0], 240_000);
+  const old = await eventually('the first backup', async () => backups()[0] ?? false, 240_000);
   await first.wherryOk(['settings', 'set', 'backup.interval=1m', 'backup.retention=1']);
   await eventually('the next backup', async () => !backups().includes(old), 240_000);
   expect(readFileSync(backups()[0]!).includes('statefulsets.apps/default/db')).toBe(true);

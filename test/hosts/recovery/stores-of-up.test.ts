@@ -2,9 +2,9 @@ import { renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
-import { eventually } from '../../harness/run.ts';
 import type { Host } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const slow = { timeout: 900_000 };
 let hosts: Hosts;

@@ -6,7 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { nodes } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ok } from '../../harness/run.ts';
-import { eventually, type KubeletNode, netns, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { type KubeletNode, netns, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const mb = 1_000_000;
 const registryAddress = '127.0.0.1:5000';

@@ -1,9 +1,9 @@
 import { nodes, pods, type Node, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually } from '../../harness/run.ts';
 import { type Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { peerImage, peerPod } from '../../harness/hosts/peers.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const mib = 1 << 20;
 /** The default threshold is 100 MiB. */

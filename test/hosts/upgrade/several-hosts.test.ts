@@ -4,7 +4,7 @@ import { Cluster, makeCluster } from '../../harness/hosts/cluster.ts';
 import { type Host, thisCheckout } from '../../harness/hosts/host.ts';
 import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad, WriteLoad } from '../../harness/hosts/load.ts';
-import { eventually } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 import { itKeepsThePromises, type Upgraded } from './promises.ts';
 import { releasedVersion, startWithRetries } from '../../harness/released.ts';
 import { deploy, observe, observeSettled } from './user-cluster.ts';

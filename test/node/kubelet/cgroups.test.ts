@@ -5,7 +5,8 @@ import { quantityMilliValue, quantityValue } from '@wherry/apimachinery';
 import { removeRecordedCgroups } from '@wherry/basics';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgroupfs.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const mebibyte = 2 ** 20;

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { events, pods, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const isDocker = runtimeUnderTest === 'docker';

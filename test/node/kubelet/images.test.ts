@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { wherry } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const host = '127.0.0.1:5000';
 const privateHost = '127.0.0.1:5001';

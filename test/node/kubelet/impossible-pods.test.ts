@@ -2,7 +2,8 @@ import { mkdir, readFile, symlink } from 'node:fs/promises';
 import { events, pods, runtimeClasses, secrets, type Container, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const hostPort = 31_999;

@@ -6,8 +6,9 @@ import { type Container, nodes, type Pod, pods } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runProbe } from '../../../apps/kubelet/src/probes/run-probe.ts';
-import { eventually, type KubeletNode, nodeAddress, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { type KubeletNode, nodeAddress, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const [hostIpv6, nodeIpv6] = ['fd97:213::1', 'fd97:213::2'];
 let node: KubeletNode;

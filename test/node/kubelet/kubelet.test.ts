@@ -1,7 +1,8 @@
 import { configMaps, nodes, pods, secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const isDocker = runtimeUnderTest === 'docker';

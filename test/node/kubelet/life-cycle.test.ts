@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { events, pods, type Container, type ContainerStatus, type Pod } from '@wherry/api';
+import { pods, type Container, type ContainerStatus, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { netns, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 let node: KubeletNode;
@@ -29,15 +30,6 @@ const isRunning = (pod: Pod): boolean => statusOf(pod)?.state?.running !== undef
 const conditionOf = ({ status }: Pod, type: string) => status?.conditions?.find((one) => one.type === type)?.status;
 const idsOf = (pod: string, container?: string): Promise<string[]> =>
   node.runtime.ids({ pod, all: true, ...(container && { container }) });
-
-function eventOf(pod: string, reason: string): Promise<string | undefined> {
-  return eventually(`${pod} has the event ${reason}`, async () => {
-    const { items } = await node.client.resource(events).list({ namespace });
-    const found = items.find((event) => event.involvedObject.name === pod && event.reason === reason);
-    if (found === undefined) throw new Error('no such event');
-    return found.message;
-  });
-}
 
 test.skipIf(runtimeUnderTest === 'containerd-1.7')(
   'a pod waits for the slow pull of its image volume, and the kubelet serves other pods meanwhile',
@@ -85,10 +77,10 @@ test('a sandbox that is removed from the runtime leaves neither its address nor 
     (await node.traces()).includes(status?.podIP ?? ''),
     (await node.run('iptables-save', '-t', 'nat')).includes(`${status?.podIP}:80`),
   ];
-  await expect.poll(leftovers, { timeout: 50_000 }).toEqual([true, true]);
+  await eventually(async () => expect(await leftovers()).toEqual([true, true]));
   await node.runtime.remove(...(await idsOf('removed', 'POD')));
   await node.pod('removed', (pod) => pod.status?.phase === 'Failed');
-  await expect.poll(leftovers, { timeout: 50_000 }).toEqual([false, false]);
+  await eventually(async () => expect(await leftovers()).toEqual([false, false]));
 });
 
 test('a rule restarts all containers in the same sandbox, and the previous logs stay', async () => {
@@ -152,7 +144,7 @@ test('a probe that is redirected to another host succeeds with a warning', async
   onTestFinished(() => void server.close());
   const livenessProbe = { httpGet: { host, port: (server.address() as AddressInfo).port }, timeoutSeconds: 30 };
   await node.create('redirected', { containers: [shell('app', 'sleep 1000', { livenessProbe })] });
-  expect(await eventOf('redirected', 'ProbeWarning')).toBe(
+  expect(await node.event('redirected', 'ProbeWarning')).toBe(
     'Liveness probe warning: Probe terminated redirects, Response body: moved',
   );
 });
@@ -173,7 +165,7 @@ test('pods that are too large for a kubelet show the reason and can be deleted',
   const env = [{ name: 'A', value: 'x' }, ...Array.from({ length: 64 }, () => ({ name: 'A', value: '$(A)$(A)' }))];
   await node.create('doubling', { containers: [shell('app', 'sleep 1000', { env })] });
   await node.create('crowded', { containers: Array.from({ length: 501 }, (_, index) => shell(`c${index}`, 'exit 0')) });
-  expect(await eventOf('doubling', 'Failed')).toBe('Error: the environment variables of the container exceed 6 MiB');
+  expect(await node.event('doubling', 'Failed')).toBe('Error: the environment variables of the container exceed 6 MiB');
   const { status } = await node.pod('crowded', (pod) => pod.status?.phase === 'Failed');
   expect(status?.reason).toBe('TooManyContainers');
   for (const name of ['doubling', 'crowded']) {

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { persistentVolumeClaims, persistentVolumes, pods, storageClasses, type PodSpec } from '@wherry/api';
 import { runProgram } from '@wherry/basics';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const merge = { namespace, type: 'merge' } as const;

@@ -1,8 +1,9 @@
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { events, nodes, pods, runtimeClasses, type Pod, type PodSpec } from '@wherry/api';
+import { nodes, pods, runtimeClasses, type Pod, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const isDocker = runtimeUnderTest === 'docker';
@@ -31,15 +32,6 @@ async function output(name: string, files: string[], spec: Partial<PodSpec>, ima
   await node.create(name, { restartPolicy: 'Never', ...spec, containers: [container] });
   await node.pod(name, ended);
   return node.logs(name);
-}
-
-function eventOf(name: string, reason: string): Promise<string | undefined> {
-  return eventually(`the event ${reason} of ${name}`, async () => {
-    const { items } = await node.client.resource(events).list({ namespace });
-    const found = items.find((event) => event.involvedObject.name === name && event.reason === reason);
-    if (found === undefined) throw new Error(items.map((event) => `${event.reason}: ${event.message}`).join('\n'));
-    return found.message;
-  });
 }
 
 test('a pod also has the groups of its image, unless supplementalGroupsPolicy is Strict', async () => {
@@ -86,19 +78,19 @@ test('safe and allowed sysctls are set, and others make the pod fail', async () 
   const { status } = await node.pod('unsafe', ended);
   const message = 'forbidden sysctl: "net.core.somaxconn" not allowlisted';
   expect(status).toMatchObject({ phase: 'Failed', reason: 'SysctlForbidden', message: `Pod was rejected: ${message}` });
-  expect(await eventOf('unsafe', 'SysctlForbidden')).toBe(message);
+  expect(await node.event('unsafe', 'SysctlForbidden')).toBe(message);
 });
 
 test('a pod with its own user namespace is not started if the engine does not support it', async () => {
   await node.create('userns', { hostUsers: false });
   const reason = "can't set `spec.hostUsers: false`, runtime does not support user namespaces";
-  expect(await eventOf('userns', 'FailedCreatePodSandBox')).toBe(`Failed to create pod sandbox: ${reason}`);
+  expect(await node.event('userns', 'FailedCreatePodSandBox')).toBe(`Failed to create pod sandbox: ${reason}`);
 });
 
 test('a pod with a claim for devices waits, because the node has no driver for them', async () => {
   const resourceClaims = [{ name: 'gpu', resourceClaimName: 'none' }];
   await node.create('claimant', { resourceClaims });
-  expect(await eventOf('claimant', 'FailedPrepareDynamicResources')).toBe(
+  expect(await node.event('claimant', 'FailedPrepareDynamicResources')).toBe(
     'Failed to prepare dynamic resources: prepare dynamic resources: fetch ResourceClaim none: resourceclaims.resource.k8s.io "none" not found',
   );
 });
@@ -111,7 +103,7 @@ test('a RuntimeClass selects a handler of the runtime', async () => {
   const [id = ''] = await node.runtime.ids({ pod: 'plain', container: 'app', all: true });
   if (isDocker) expect(await node.docker('inspect', '-f', '{{.HostConfig.Runtime}}', id)).toBe('other');
   await node.create('sandboxed', { runtimeClassName: 'gvisor' });
-  expect(await eventOf('sandboxed', 'FailedCreatePodSandBox')).toMatch(
+  expect(await node.event('sandboxed', 'FailedCreatePodSandBox')).toMatch(
     /^Failed to create pod sandbox: .*: no runtime for "runsc" is configured$/,
   );
 });
@@ -220,7 +212,9 @@ test('a resize changes the limits of a running container', async () => {
     restartCount: 0,
     allocatedResources: { cpu: '200m', memory: '96Mi' },
   });
-  expect(await eventOf('resized', 'ResizeCompleted')).toMatch(/^Pod resize completed: \{"containers":\[\{"name":"app"/);
+  expect(await node.event('resized', 'ResizeCompleted')).toMatch(
+    /^Pod resize completed: \{"containers":\[\{"name":"app"/,
+  );
 
   await expect(resize('200m', '4Ti')).rejects.toThrow('enough allocatable resources: memory, requested: 4398046511104');
 });

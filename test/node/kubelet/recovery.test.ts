@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { nodes, pods, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { damages } from '../../harness/file-damage.ts';
-import { eventually, nodeAddress, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { nodeAddress, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 let node: KubeletNode;
 let containers: string[];

@@ -3,11 +3,11 @@ import { join } from 'node:path';
 import { getCondition, nodes, pods, type PodSpec } from '@wherry/api';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { FakeLogind } from '../../../apps/kubelet/src/testing/fake-logind.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 /** The sandbox has its own /run. */
 const runDir = '/run/systemd';
-const patience = { timeout: 120_000 };
 let node: KubeletNode;
 let logind: FakeLogind;
 
@@ -52,13 +52,15 @@ test('a shutdown waits for the hooks and the end of pods, within a limit, and cr
   for (const name of ['slow', 'critical']) {
     await eventually('the trap is set', async () => expect(await node.logs(name)).toBe('started\n'));
   }
-  await expect.poll(() => logind.lockHolder, patience).toBeDefined();
+  await eventually(() => expect(logind.lockHolder).toBeDefined());
 
   logind.setShuttingDown(true);
-  await expect.poll(readiness, patience).toMatchObject({ status: 'False', message: 'node is shutting down' });
+  await eventually(async () =>
+    expect(await readiness()).toMatchObject({ status: 'False', message: 'node is shutting down' }),
+  );
   await node.create('late', {});
   expect((await node.pod('late', (pod) => pod.status?.phase === 'Failed')).status?.reason).toBe('NodeShutdown');
-  await expect.poll(() => logind.lockHolder, patience).toBeUndefined();
+  await eventually(() => expect(logind.lockHolder).toBeUndefined());
 
   expect(await readFile(join(node.rootDir, 'shared/log'), 'utf8')).toBe('slow hook\nslow end\ncritical hook\n');
   for (const [name, exitCode] of Object.entries({ slow: 0, stubborn: 137, critical: 0 })) {
@@ -73,7 +75,7 @@ test('a shutdown waits for the hooks and the end of pods, within a limit, and cr
 test('after a cancelled shutdown, the node runs pods again, and its static pods too', async () => {
   await node.pod('static-node', (pod) => pod.status?.reason === 'Terminated');
   logind.setShuttingDown(false);
-  await expect.poll(readiness, patience).toMatchObject({ status: 'True' });
+  await eventually(async () => expect(await readiness()).toMatchObject({ status: 'True' }));
   await node.pod('static-node', (pod) => pod.status?.phase === 'Running');
   await node.create('after', {});
   await node.pod('after', (pod) => pod.status?.phase === 'Running');

@@ -2,10 +2,10 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { events, pods, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
-const patience = { timeout: 120_000, interval: 250 };
 let node: KubeletNode;
 let folder: string;
 let flags: string[];
@@ -48,10 +48,14 @@ test('a static pod runs beside mistakes, and logs and exec work through its mirr
   const { metadata, status } = await node.pod('web-node', isReady);
   expect(metadata.ownerReferences).toMatchObject([{ kind: 'Node', name: 'node', controller: true }]);
   expect(status?.podIP).toMatch(/^10\.244\.9\./);
-  await expect.poll(() => node.logs('web-node'), patience).toBe('one\n');
+  await eventually(async () => expect(await node.logs('web-node')).toBe('one\n'));
   expect((await node.exec('web-node', ['sh', '-c', 'echo inside'])).output).toBe('inside\n');
-  await expect.poll(() => warnings('InvalidStaticPod'), patience).toContainEqual(expect.stringContaining('bad.yaml'));
-  await expect.poll(() => warnings('IgnoredConfiguration'), patience).toEqual([expect.stringContaining('maxPdos')]);
+  await eventually(async () =>
+    expect(await warnings('InvalidStaticPod')).toContainEqual(expect.stringContaining('bad.yaml')),
+  );
+  await eventually(async () =>
+    expect(await warnings('IgnoredConfiguration')).toEqual([expect.stringContaining('maxPdos')]),
+  );
 });
 
 test('a deleted mirror pod comes back, and the containers stay', async () => {
@@ -69,7 +73,7 @@ test('without an apiserver, a restarted kubelet replaces a changed pod after its
   // Nothing listens on this port in the node's own network namespace.
   await writeFile(kubeconfig, (await readFile(node.kubeconfig, 'utf8')).replace(node.outside.join(':'), '127.0.0.1:1'));
   await node.startKubelet([...flags, `--kubeconfig=${kubeconfig}`]);
-  await expect.poll(history, patience).toBe('start one\nstop one\nstart two\n');
+  await eventually(async () => expect(await history()).toBe('start one\nstop one\nstart two\n'));
 });
 
 test('when the apiserver is back, the pod keeps running and gets a new mirror pod', async () => {

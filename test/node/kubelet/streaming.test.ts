@@ -8,8 +8,9 @@ import { KubeConfig, Exec, PortForward } from '@kubernetes/client-node';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const versions = ['1.20', '1.32', '1.36'];
 const podPort = 8090;

@@ -14,8 +14,9 @@ import {
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { runtimeUnderTest } from '../../harness/node/containerd.ts';
-import { eventually, startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
+import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const namespace = 'default';
 const kubectl = programPath('kubectl-1.36');

@@ -2,10 +2,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { csiNodes, persistentVolumes, pods as podResource, storageClasses } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../harness/node/eventually.ts';
 import { rootDir } from '../../harness/node/node.ts';
 import { target } from '../../harness/node/suite.ts';
 import { driverName } from '../../harness/node/csi-driver.ts';
+import { eventually } from '../../harness/wait.ts';
 import { asDevice, mounted, type Storage, useStorage, withClaim } from './csi/storage.ts';
 
 const inline = { volumes: [{ name: 'data', csi: { driver: driverName } }] };

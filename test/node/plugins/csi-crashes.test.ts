@@ -2,8 +2,8 @@ import { namespaces, pods as podResource, serviceAccounts } from '@wherry/api';
 import { GrpcError } from '@wherry/grpc';
 import { expect, test } from 'vitest';
 import type { Cluster } from '../../harness/node/cluster.ts';
-import { eventually } from '../../harness/node/eventually.ts';
 import { target } from '../../harness/node/suite.ts';
+import { eventually } from '../../harness/wait.ts';
 import { mebibyte, mounted, type Storage, useStorage, withClaim } from './csi/storage.ts';
 
 type Victim = 'kubelet' | 'driver' | 'controller-manager';

@@ -8,9 +8,9 @@ import { nodeService } from '@wherry/kubelet-plugins/csi';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { controllerService } from '../../../examples/csi-loop/protocol.ts';
 import { Daemon } from '../../harness/daemon.ts';
-import { eventually } from '../../harness/node/eventually.ts';
 import { examplePath } from '../../harness/node/csi-driver.ts';
 import { detachLoopDevices, loopDevicesIn } from '../../harness/node/loop-devices.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const mebibyte = 2 ** 20;
 const folder = mkdtempSync(join(tmpdir(), `plugins-${process.env['WHERRY_RUN'] ?? ''}-`));

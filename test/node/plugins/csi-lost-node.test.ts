@@ -1,8 +1,8 @@
 import { nodes } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../harness/node/eventually.ts';
 import { target } from '../../harness/node/suite.ts';
 import { loopDevicesIn } from '../../harness/node/loop-devices.ts';
+import { eventually } from '../../harness/wait.ts';
 import { mounted, useStorage, withClaim } from './csi/storage.ts';
 
 const outOfService = { key: 'node.kubernetes.io/out-of-service', value: 'nodeshutdown', effect: 'NoExecute' } as const;

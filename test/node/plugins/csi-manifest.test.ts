@@ -6,11 +6,11 @@ import { daemonSets, persistentVolumeClaims, persistentVolumes, type PodSpec, st
 import { expect, test } from 'vitest';
 import { loadTestImage, writeImageFiles } from '../../harness/node/test-images.ts';
 import type { Cluster } from '../../harness/node/cluster.ts';
-import { eventually } from '../../harness/node/eventually.ts';
 import { target, useCluster } from '../../harness/node/suite.ts';
 import { applyManifest, manifestObjects } from '../../harness/node/csi-driver.ts';
 import { detachLoopDevices, loopDevicesIn } from '../../harness/node/loop-devices.ts';
 import { checkoutRoot } from '../../harness/programs.ts';
+import { eventually } from '../../harness/wait.ts';
 import { claimSpec, mounted, withClaim } from './csi/storage.ts';
 
 const programs = ['node', 'mount', 'umount', 'losetup', 'blockdev', 'mkfs.xfs', 'xfs_growfs', 'truncate', 'sync', 'cp'];

@@ -1,9 +1,9 @@
 import { csiDrivers, csiNodes, nodes, secrets, statefulSets, storageClasses, tokenReviews } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { eventually } from '../../harness/node/eventually.ts';
 import { target } from '../../harness/node/suite.ts';
 import { driverName } from '../../harness/node/csi-driver.ts';
 import { loopDevicesIn } from '../../harness/node/loop-devices.ts';
+import { eventually } from '../../harness/wait.ts';
 import { expectRecordedCalls } from './csi/recorded-calls.ts';
 import { asDevice, claimSpec, mebibyte, mounted, sha256, useStorage, withClaim } from './csi/storage.ts';
 

@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { testImage } from '../../harness/node/test-images.ts';
 import type { Cluster } from '../../harness/node/cluster.ts';
-import { eventually } from '../../harness/node/eventually.ts';
 import { rootDir } from '../../harness/node/node.ts';
 import { podSpec } from '../../harness/node/pods.ts';
 import { target, useCluster } from '../../harness/node/suite.ts';
+import { eventually } from '../../harness/wait.ts';
 import { servePlugin } from './device-test-plugin.ts';
 
 const dice = 'example.com/dice';

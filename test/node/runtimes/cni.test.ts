@@ -5,7 +5,8 @@ import { writeFileAtomicallySync } from '@wherry/basics';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { damages } from '../../harness/file-damage.ts';
 import { type KubeletNode, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
-import { deletePods, isRunning, soon } from './support.ts';
+import { eventually } from '../../harness/wait.ts';
+import { deletePods, isRunning } from './support.ts';
 
 describe.each(['docker', 'containerd-2.1'] as const)('a network add-on with %s', (name) => {
   const isDocker = name === 'docker';
@@ -119,13 +120,13 @@ case $CNI_COMMAND in ADD) echo "$input" | ${process.execPath} -p 'JSON.stringify
     const dualStack = `[{"subnet":"fd00:244::/64"}],${ipv4}`;
     configure(network({ type: 'moody' }).replace(ipv4, dualStack));
     // containerd reads a changed configuration in the background.
-    await soon(async () => {
+    await eventually(async () => {
       await node.create('dual', {});
       const { status } = await node.pod('dual', isRunning);
       await node.client.resource(pods).delete('dual', { namespace: 'default' });
       await node.gone('dual');
-      return status?.podIPs?.map(({ ip }) => ip).join();
-    }).toMatch(/^10\.244\.9\.\d+,fd00:244::\w+$/);
+      expect(status?.podIPs?.map(({ ip }) => ip).join()).toMatch(/^10\.244\.9\.\d+,fd00:244::\w+$/);
+    });
     configure(network({ type: 'moody' }));
   });
 
@@ -159,7 +160,9 @@ case $CNI_COMMAND in ADD) echo "$input" | ${process.execPath} -p 'JSON.stringify
     expect(await node.event('first', 'FailedCheckPodNetwork')).toBe(
       'plugin type="moody" failed (check): the route is gone',
     );
-    await soon(calls).toMatch(new RegExp(`^GC .*"cni.dev/valid-attachments":.*"containerID":"${sandbox}"`, 'm'));
+    await eventually(() =>
+      expect(calls()).toMatch(new RegExp(`^GC .*"cni.dev/valid-attachments":.*"containerID":"${sandbox}"`, 'm')),
+    );
     expect(calls()).not.toMatch(/^(ADD|DEL)/m);
     expect((await node.pod('first', isRunning)).status?.containerStatuses).toEqual(before.status?.containerStatuses);
   });

@@ -4,7 +4,8 @@ import { pods, type Container, type Pod } from '@wherry/api';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { type KubeletNode, startKubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
-import { deletePods, isRunning, soon } from './support.ts';
+import { eventually } from '../../harness/wait.ts';
+import { deletePods, isRunning } from './support.ts';
 
 let node: KubeletNode;
 const shell = (script: string, more: Partial<Container> = {}): Container[] => [
@@ -31,11 +32,11 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
     const containerd = node.runtime.containerd!;
     await containerd.kill();
     node.spawnKubelet();
-    await soon(() => node.kubeletLog()).toMatch(/ECONNREFUSED.*waiting for the container runtime/);
+    await eventually(() => expect(node.kubeletLog()).toMatch(/ECONNREFUSED.*waiting for the container runtime/));
     containerd.disabled = ['io.containerd.grpc.v1.cri'];
     await containerd.start();
-    await soon(() => node.kubeletLog()).toContain(
-      'does not serve the Container Runtime Interface v1; for containerd, remove',
+    await eventually(() =>
+      expect(node.kubeletLog()).toContain('does not serve the Container Runtime Interface v1; for containerd, remove'),
     );
     await containerd.kill();
     containerd.disabled = [];
@@ -76,12 +77,12 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
     const files = () => readdirSync(join(node.rootDir, `logs/pods/default_talks_${metadata.uid}/app`)).sort();
     for (const round of [1, 2, 3]) {
       const before = files().at(-1);
-      await soon(() => files().at(-1)).not.toBe(before);
-      await soon(() => files()[0]).toBe('0.log');
+      await eventually(() => expect(files().at(-1)).not.toBe(before));
+      await eventually(() => expect(files()[0]).toBe('0.log'));
       await node.exec('talks', ['sh', '-c', `: > /${round}`]);
     }
-    await soon(() => node.logs('talks', 'tailLines=2')).toBe('3 300\nend\n');
-    await soon(() => files().length).toBe(3);
+    await eventually(async () => expect(await node.logs('talks', 'tailLines=2')).toBe('3 300\nend\n'));
+    await eventually(() => expect(files().length).toBe(3));
     const lines = (await node.logs('talks')).split('\n');
     expect([lines[0], lines.length]).toEqual(['2 1', 602]);
   });
@@ -94,7 +95,9 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
     expect(waiting(part)?.message).toMatch(new RegExp(`^containerd \\S+ does not support ${missing}$`));
     if (name === 'containerd-1.7') return;
     await node.pod('whole', isRunning);
-    await soon(() => node.logs('whole')).toMatch(/^\/tools\/usr\/bin\/cat\n.*Read-only file system/);
+    await eventually(async () =>
+      expect(await node.logs('whole')).toMatch(/^\/tools\/usr\/bin\/cat\n.*Read-only file system/),
+    );
   });
 
   test('security settings reach the process', async () => {
@@ -146,7 +149,7 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
       ['mapped-1', 'mapped-2'].map(async (pod) => {
         await node.create(pod, { ...volume, containers });
         await node.pod(pod, isRunning);
-        await soon(() => node.logs(pod)).toMatch(/^ +0 +\d{10} +65536\n$/);
+        await eventually(async () => expect(await node.logs(pod)).toMatch(/^ +0 +\d{10} +65536\n$/));
         return node.logs(pod);
       }),
     );
@@ -173,7 +176,7 @@ describe.each(['containerd-1.7', 'containerd-2.1'] as const)('a node with %s', (
     await Promise.all(Array.from({ length: count }, (_, index) => node.create(`many-${index}`, {})));
     // The deletion begins while some pods run and others still start.
     const running = async () => (await node.client.resource(pods).list()).items.filter(isRunning).length;
-    await expect.poll(running, { timeout: 280_000, interval: 500 }).toBeGreaterThan(count / 2);
+    await eventually(async () => expect(await running()).toBeGreaterThan(count / 2), 280_000);
     await deletePods(node);
     const mounts = readFileSync('/proc/self/mounts', 'utf8')
       .split('\n')

@@ -21,7 +21,8 @@ import { RuntimeError } from '../../../apps/kubelet/src/runtime/runtime-error.ts
 import { runtimeNames } from '../../harness/node/containerd.ts';
 import { type NodeRuntime, nodeRuntime } from '../../harness/node/node-runtime.ts';
 import { loadTestImage, testImage, writeImageFiles, writeTestImage } from '../../harness/node/test-images.ts';
-import { newFolder, soon } from './support.ts';
+import { eventually } from '../../harness/wait.ts';
+import { newFolder } from './support.ts';
 
 /** What the interfaces ContainerRuntime and ImageService promise. All pods are in the host network, so no CNI is needed. */
 describe.each(runtimeNames)('%s', (name) => {
@@ -104,7 +105,7 @@ describe.each(runtimeNames)('%s', (name) => {
     const found = await runtime.status(id);
     return found?.kind === 'container' ? found.container : undefined;
   }
-  const exited = (id: string) => soon(async () => (await containerOf(id))?.state).toBe('exited');
+  const exited = (id: string) => eventually(async () => expect((await containerOf(id))?.state).toBe('exited'));
   const logOf = (id: string, options: Partial<LogOptions> = {}): Promise<string> =>
     text(Readable.from(runtime.readLogs(id, false, { ...wholeLog, ...options }, stop.signal)));
 
@@ -203,7 +204,7 @@ describe.each(runtimeNames)('%s', (name) => {
   ])('a container is stopped with %s', async (_, stopSignal, graceSeconds, exitCode) => {
     const script = "trap 'exit 21' TERM; trap 'exit 22' USR1; echo ready; while :; do sleep 0.1; done";
     const { id } = await startPod(script, { lifecycle: { stopSignal } });
-    await soon(() => logOf(id)).toBe('ready\n');
+    await eventually(async () => expect(await logOf(id)).toBe('ready\n'));
     await runtime.stopContainer(id, graceSeconds);
     await exited(id);
     expect((await containerOf(id))?.exitCode).toBe(exitCode);
@@ -225,15 +226,15 @@ describe.each(runtimeNames)('%s', (name) => {
       { opened: () => seen.opened++, changed: (id) => seen.changed.push(id), failed: () => undefined },
       until.signal,
     );
-    await soon(() => seen.opened).toBe(1);
+    await eventually(() => expect(seen.opened).toBe(1));
     const { id } = await startPod('sleep 1000');
     await node.kill();
     await node.start('--live-restore');
-    await soon(() => seen.opened).toBe(2);
+    await eventually(() => expect(seen.opened).toBe(2));
     expect([seen.changed.includes(id), (await containerOf(id))?.state]).toEqual([true, 'running']);
     seen.changed = [];
     process.kill(await node.pidOf(id), 'SIGKILL');
-    await soon(() => seen.changed).toContain(id);
+    await eventually(() => expect(seen.changed).toContain(id));
   });
 
   test('the containers of another kubelet are not listed', async () => {
@@ -250,7 +251,7 @@ describe.each(runtimeNames)('%s', (name) => {
     });
     expect(await runtime.execSync(id, ['sleep', '999'], 1_000)).toBe('timeout');
     const processes = async () => runtime.execSync(id, ['sh', '-c', 'cat /proc/[0-9]*/cmdline'], 60_000);
-    await soon(async () => JSON.stringify(await processes())).not.toContain('999');
+    await eventually(async () => expect(JSON.stringify(await processes())).not.toContain('999'));
     const { streams, output } = client('x'.repeat(10_000));
     const options = { input: true, output: true, error: true, tty: false };
     expect(await runtime.exec(id, ['sh', '-c', 'cat; echo oh >&2; exit 5'], options, streams)).toBe(5);
@@ -285,7 +286,7 @@ describe.each(runtimeNames)('%s', (name) => {
     const { id } = await startPod(
       `echo one; echo ${long}; echo three; until [ -e /go ]; do sleep 0.1; done; echo four >&2`,
     );
-    await soon(() => logOf(id)).toBe(`one\n${long}\nthree\n`);
+    await eventually(async () => expect(await logOf(id)).toBe(`one\n${long}\nthree\n`));
     const following = logOf(id, { follow: true });
     expect(await logOf(id, { tailLines: 1 })).toBe('three\n');
     expect(await logOf(id, { limitBytes: 6 })).toBe('one\nxx');
@@ -299,8 +300,8 @@ describe.each(runtimeNames)('%s', (name) => {
 
   test('the files that a container writes are measured and found', async () => {
     const { id } = await startPod('od -v /usr/bin/tar > /written; echo done; sleep 1000');
-    await soon(() => logOf(id)).toBe('done\n');
-    await soon(async () => (await runtime.writableLayerSizes()).get(id) ?? 0).toBeGreaterThan(100_000);
+    await eventually(async () => expect(await logOf(id)).toBe('done\n'));
+    await eventually(async () => expect((await runtime.writableLayerSizes()).get(id) ?? 0).toBeGreaterThan(100_000));
     expect(await text(createReadStream(`${await runtime.writableLayerPath(id)}/written`, { end: 6 }))).toBe('0000000');
   });
 
@@ -320,7 +321,7 @@ describe.each(runtimeNames)('%s', (name) => {
       layers: [expect.any(String), expect.any(String)],
     });
     expect([await images.status(image.id), await images.status('absent:1')]).toEqual([image, undefined]);
-    await soon(() => loads).toContain(image.id);
+    await eventually(() => expect(loads).toContain(image.id));
     const { id } = await createPod('exit 0', { image: 'loaded' });
     expect(await images.listUsed()).toContain(image.id);
     await expect(images.remove('loaded')).rejects.toThrow(RuntimeError);
@@ -338,7 +339,9 @@ describe.each(runtimeNames)('%s', (name) => {
     onTestFinished(async () => void (registry.kill() && (await once(registry, 'exit'))));
     const image = '127.0.0.1:5001/private:1';
     const login = { username: 'owner', password: 'hunter2', server: '127.0.0.1:5001' };
-    await soon(() => fetch('http://127.0.0.1:5001/v2/').then(({ status }) => status, String)).toBe(401);
+    await eventually(async () =>
+      expect(await fetch('http://127.0.0.1:5001/v2/').then(({ status }) => status, String)).toBe(401),
+    );
     await expect(images.pull(image, undefined)).rejects.toThrow(RuntimeError);
     await images.pull(image, login);
     const [digest = ''] = (await images.status(image))?.digests ?? [];

@@ -8,9 +8,10 @@ import { lockHost } from '../../../apps/wherry/src/host/files/host-lock.ts';
 import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { effectiveCapabilities } from '../../../apps/wherry/src/host/processes/proc.ts';
 import { anyOwnAddress } from '../../../apps/wherry/src/host/network/host-address.ts';
-import { eventually, ok, run } from '../../harness/run.ts';
+import { ok, run } from '../../harness/run.ts';
 import { kubectl, wherry, programPath } from '../../harness/programs.ts';
 import { writeImageFiles, writeTestImage } from '../../harness/node/test-images.ts';
+import { eventually } from '../../harness/wait.ts';
 import { newFolder } from './support.ts';
 
 describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
@@ -63,7 +64,9 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
       using _lock = await lockHost(paths);
       if (runtime === 'docker') await ok('docker', ['rmi', '--force', ...names]);
       else await ok('ctr', ['-n', 'k8s.io', 'images', 'rm', ...names.map((image) => `docker.io/${image}`)], options);
-      await expect.poll(doctor, { timeout: 120_000 }).toMatch(new RegExp(`${names.join(', ')}\\n +-> wherry maintain`));
+      await eventually(async () =>
+        expect(await doctor()).toMatch(new RegExp(`${names.join(', ')}\\n +-> wherry maintain`)),
+      );
     }
     await ok(wherry, ['maintain'], options);
     expect(await doctor()).toMatch(/^images +ok/m);

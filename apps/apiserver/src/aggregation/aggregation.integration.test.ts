@@ -6,8 +6,9 @@ import { text } from 'node:stream/consumers';
 import { connect, type TLSSocket } from 'node:tls';
 import { apiServices, getCondition, services, type APIService } from '@wherry/api';
 import { createCa, issue, type KeyPair } from '@wherry/pki';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { RawClient } from '../testing/raw-client.ts';
 
 interface Seen {
@@ -127,10 +128,8 @@ function apiService(version: string, spec: Partial<APIService['spec']> = {}): AP
   };
 }
 
-const until = <T>(look: () => Promise<T>): Promise<T> => vi.waitFor(look, { timeout: 20_000 });
-
 const available = (version: string, status: string) =>
-  until(async () => {
+  eventually(async () => {
     const object = await cluster.client.resource(apiServices).get(`${version}.${group}`);
     const condition = getCondition(object.status?.conditions, 'Available');
     expect(condition?.status).toBe(status);
@@ -229,7 +228,7 @@ test('bytes are forwarded in both directions after a successful upgrade, and not
 
 test('the OpenAPI documents contain those of the aggregated server', async () => {
   const get = <T>(path: string) => cluster.client.request<T>({ method: 'GET', path });
-  const url = await until(async () => {
+  const url = await eventually(async () => {
     const { paths } = await get<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
     expect(paths).toHaveProperty([base.slice(1)]);
     return paths[base.slice(1)]!.serverRelativeURL;
@@ -289,11 +288,11 @@ test('priorities order versions and groups, and deleting an APIService removes i
     return { at, last: groups.length - 1, versions: groups[at]?.versions.map(({ version }) => version) };
   };
   await api.create(apiService('v2', { versionPriority: 20 }));
-  await until(async () => expect((await order()).versions).toEqual(['v2', 'v1']));
+  await eventually(async () => expect((await order()).versions).toEqual(['v2', 'v1']));
   await api.patch(`v2.${group}`, { spec: { versionPriority: 5, groupPriorityMinimum: 19_000 } }, { type: 'merge' });
-  await until(async () => expect(await order()).toMatchObject({ at: 1, versions: ['v1', 'v2'] }));
+  await eventually(async () => expect(await order()).toMatchObject({ at: 1, versions: ['v1', 'v2'] }));
   await api.delete(`v2.${group}`);
-  await until(async () => {
+  await eventually(async () => {
     const { at, last, versions } = await order();
     expect([at, versions]).toEqual([last, ['v1']]);
   });

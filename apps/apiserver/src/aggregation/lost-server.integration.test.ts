@@ -5,6 +5,7 @@ import { apiServices, endpointSlices, getCondition, services } from '@wherry/api
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { RemoteApi } from './remote-api.ts';
 
@@ -56,21 +57,18 @@ afterAll(async () => {
 });
 
 const available = (status: string) =>
-  vi.waitFor(
-    async () => {
-      const object = await cluster.client.resource(apiServices).get(`v1.${group}`);
-      const condition = getCondition(object.status?.conditions, 'Available');
-      expect(condition?.status).toBe(status);
-      return condition!;
-    },
-    { timeout: 30_000 },
-  );
+  eventually(async () => {
+    const object = await cluster.client.resource(apiServices).get(`v1.${group}`);
+    const condition = getCondition(object.status?.conditions, 'Available');
+    expect(condition?.status).toBe(status);
+    return condition!;
+  });
 
 /** Makes the server disappear like a lost host: its connections stay open, and new ones get no answer. */
 async function loseServer(): Promise<void> {
   server.kill('SIGSTOP');
   held.push(...Array.from({ length: 4 }, () => connect({ host: '127.0.0.1', port }).on('error', () => undefined)));
-  await vi.waitFor(() => expect(held.filter(({ connecting }) => !connecting)).toHaveLength(2), 20_000);
+  await eventually(() => expect(held.filter(({ connecting }) => !connecting)).toHaveLength(2));
 }
 
 test('a request on the idle connection of a lost server fails soon, and later ones fail at once', async () => {
@@ -95,7 +93,7 @@ test('a change of the Service or its endpoints causes a check', async () => {
   const causesCheck = async (change: () => Promise<unknown>) => {
     checkNow.mockClear();
     await change();
-    await vi.waitFor(() => expect(checkNow).toHaveBeenCalled(), 20_000);
+    await eventually(() => expect(checkNow).toHaveBeenCalled());
   };
   const slices = cluster.client.resource(endpointSlices);
   const metadata = { name: 'shop-1', namespace: 'default', labels: { 'kubernetes.io/service-name': 'shop' } };

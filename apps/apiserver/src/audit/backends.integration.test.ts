@@ -10,8 +10,9 @@ import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { configMaps } from '@wherry/api';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { AuditLog, type AuditEvent } from '../testing/audit-log.ts';
 import { refusal } from '../testing/objects.ts';
 import { rotatedFileName } from './log-backups.ts';
@@ -67,7 +68,7 @@ test('an existing log is continued with its permissions, and old files are compr
   await file.write(Buffer.from('new\n'));
   const isCompressed = async (): Promise<void> =>
     expect(await filesIn(folder)).toEqual([expect.stringMatching(/^audit-.*\.log\.gz$/), 'audit.log']);
-  await vi.waitFor(isCompressed, 30_000);
+  await eventually(isCompressed);
   await file.close();
   const [backup, current] = (await filesIn(folder)) as [string, string];
   expect(current).toBe('audit.log');
@@ -92,12 +93,12 @@ test('a busy apiserver postpones compression, but keeps at most ten uncompressed
   for (let rotations = 1; rotations <= 3; rotations++) {
     await file.write(Buffer.from('next line\n'));
     const oldest = join(folder, rotatedFileName('audit.log', rotations * day));
-    await vi.waitFor(() => expect(existsSync(oldest)).toBe(false), 30_000);
+    await eventually(() => expect(existsSync(oldest)).toBe(false));
     // The current file is one of them.
     expect([count('.gz'), count('.log')]).toEqual([rotations, 11]);
   }
   isBusy = false;
-  await vi.waitFor(() => expect([count('.gz'), count('.log')]).toEqual([13, 1]), 30_000);
+  await eventually(() => expect([count('.gz'), count('.log')]).toEqual([13, 1]));
   await file.close();
 });
 
@@ -178,7 +179,7 @@ test('a webhook receives events as an EventList', async () => {
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
   await client.resource(configMaps).list();
-  await vi.waitFor(() => expect(lists).toHaveLength(1), 20_000);
+  await eventually(() => expect(lists).toHaveLength(1));
   expect(lists[0]).toMatchObject({ kind: 'EventList', apiVersion: 'audit.k8s.io/v1', metadata: {} });
   expect(lists[0]?.items).toEqual(await log.events());
   await close();
@@ -192,10 +193,7 @@ test('an unreachable webhook does not fail requests, and lost events are counted
   await using log = await AuditLog.open(policy, flags);
   const { client, close } = await startTestApiserver({ auditor: log.auditor });
   await client.resource(configMaps).list();
-  await vi.waitFor(
-    async () => expect(await log.count('apiserver_audit_error_total{plugin="webhook"}')).toBe(1),
-    20_000,
-  );
+  await eventually(async () => expect(await log.count('apiserver_audit_error_total{plugin="webhook"}')).toBe(1));
   expect(await log.events()).toHaveLength(1);
   await close();
   server.close();

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { configMaps, mutatingWebhookConfigurations, pods, secrets } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { AuditLog, type AuditEvent } from '../testing/audit-log.ts';
 import { configMap, pod, refusal } from '../testing/objects.ts';
 import { RawClient, type RawAnswer } from '../testing/raw-client.ts';
@@ -238,12 +239,11 @@ test('a watch has an event when it starts and when it ends, without objects', as
   const { body } = await watch.stream({ method: 'GET', path: maps, query: { watch: 'true', resourceVersion: '0' } });
   await once(body, 'data');
   const stages = async () => stagesOf((await log.events()).slice(before));
-  await vi.waitFor(async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted']), 20_000);
+  await eventually(async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted']));
   body.destroy();
   watch.close();
-  await vi.waitFor(
-    async () => expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted', 'ResponseComplete']),
-    20_000,
+  await eventually(async () =>
+    expect(await stages()).toEqual(['RequestReceived', 'ResponseStarted', 'ResponseComplete']),
   );
   const last = (await log.events()).at(-1);
   expect(last).toMatchObject({ verb: 'watch', sourceIPs: ['127.0.0.1'], responseStatus: { code: 200 } });

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { configMaps } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { AuditLog } from '../testing/audit-log.ts';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
@@ -72,13 +73,11 @@ test.for([
     for (const kept of ['before', 'refused'])
       expect(events).toContainEqual(expect.objectContaining({ objectRef: expect.objectContaining({ name: kept }) }));
     expect((await stat(join(log.folder, 'audit.log'))).size).toBeLessThan(megabyte / 10);
-    await expect
-      .poll(() => readFile(join(log.folder, 'audit-overflow.log'), 'utf8'), { timeout: 20_000 })
-      .toContain('?last');
-    await expect
-      .poll(async () => (await readdir(log.folder)).filter((file) => file.startsWith('audit-overflow')), {
-        timeout: 20_000,
-      })
-      .toHaveLength(2);
+    await eventually(async () =>
+      expect(await readFile(join(log.folder, 'audit-overflow.log'), 'utf8')).toContain('?last'),
+    );
+    await eventually(async () =>
+      expect((await readdir(log.folder)).filter((file) => file.startsWith('audit-overflow'))).toHaveLength(2),
+    );
   },
 );

@@ -1,7 +1,8 @@
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { LogFile } from './log-file.ts';
 import { rotatedFileName } from './log-backups.ts';
 
@@ -25,7 +26,7 @@ test('if a compressed file cannot be created, the error is reported and the plai
     compress: true,
     onError: (error) => errors.push(error),
   });
-  await vi.waitFor(() => expect(errors).toHaveLength(1), 30_000);
+  await eventually(() => expect(errors).toHaveLength(1));
   await file.close();
   expect(errors).toEqual([expect.objectContaining({ code: 'EISDIR', syscall: 'open' })]);
   expect(await readdir(folder)).toContain(backup);

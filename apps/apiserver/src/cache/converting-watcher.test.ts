@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { ConvertingWatcher, type ConvertEntries } from './converting-watcher.ts';
 import { createStorageEncoding, encodeForStorage, type Entry } from './entry.ts';
 import { WatchCache } from './watch-cache.ts';
@@ -41,7 +42,7 @@ test('events are sent in order after their conversion, and bookmarks never overt
   expect(written).toEqual([]);
   expect(watcher.complete(9)).toBe(4);
   resolve();
-  await vi.waitUntil(() => watcher.complete(9) === 9, 20_000);
+  await eventually(() => watcher.complete(9) === 9);
   expect(written.join('')).toBe('ADDED a 5 ADDED b 6 MODIFIED a 7 DELETED b 8 ');
 });
 
@@ -49,7 +50,7 @@ test('a failed conversion is reported, and the watch ends if too many events wai
   const error = new Error('not today');
   const failing = watch(() => Promise.reject(error));
   failing.apply('a', 1, '1');
-  await vi.waitFor(() => expect(failing.fail).toHaveBeenCalledWith(error), 20_000);
+  await eventually(() => expect(failing.fail).toHaveBeenCalledWith(error));
   const silent = watch(() => new Promise(() => {}));
   for (let revision = 1; revision <= 9; revision++) silent.apply('a', revision, 'x'.repeat(1024 * 1024));
   expect(silent.end).toHaveBeenCalledOnce();

@@ -1,7 +1,8 @@
 import type { ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
 import fc from 'fast-check';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { createStorageEncoding, encodeForStorage, entryFromStorage } from './entry.ts';
 import { indexBucket, keyBucket, namespaceBucket, WatchCache } from './watch-cache.ts';
 import { CacheWatcher } from './watcher.ts';
@@ -126,7 +127,7 @@ test('a label gets an index when a selector uses it, and the index follows every
   expect(named('app-7')).toBeUndefined();
   cache.apply('a/7', 2_000, undefined);
   cache.apply('a/8', 2_001, value('8', { app: 'app-7' }));
-  await vi.waitUntil(() => named('app-7') !== undefined, 20_000);
+  await eventually(() => named('app-7') !== undefined);
   const expected = Array.from({ length: 11 }, (_, i) => `a/${107 + 100 * i}`);
   expect(named('app-7')).toEqual([...expected, 'a/8'].sort());
   cache.apply('a/8', 2_002, value('8'));

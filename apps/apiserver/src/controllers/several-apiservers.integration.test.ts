@@ -3,6 +3,7 @@ import { Informer, RestClient } from '@wherry/client';
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { parseServiceRanges } from '../registry/services/ip-range.ts';
 import { createCompactor } from '../storage/compaction.ts';
 import { kubernetesServiceObjects } from './kubernetes-service.ts';
@@ -79,7 +80,7 @@ test('an apiserver ends its watches while its store has no leader, so that clien
   const watch = { method: 'GET', path: '/api/v1/namespaces/default/configmaps', query: { watch: 'true' } } as const;
   await expect(first.client.stream({ ...watch, timeoutMs: 500 })).rejects.toThrow();
   await second.client.resource(configMaps).create({ metadata: { name: 'elsewhere', namespace: 'default' } });
-  await vi.waitFor(() => expect(informer.store.get('default/elsewhere')).toBeDefined(), 20_000);
+  await eventually(() => expect(informer.store.get('default/elsewhere')).toBeDefined());
   tell(true);
   const { body } = await first.client.stream(watch);
   body.destroy();

@@ -6,8 +6,9 @@ import {
   type JSONSchemaProps,
 } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { refusal } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
 
@@ -82,7 +83,6 @@ function definition(plural: string, more: Partial<Spec> = {}): CustomResourceDef
   };
 }
 
-const patiently = { timeout: 20_000, interval: 10 };
 const definitions = () => cluster.client.resource(customResourceDefinitions);
 const nameOf = (plural: string) => `${plural}.stable.example.com`;
 
@@ -93,10 +93,7 @@ async function condition(plural: string, type: string) {
 
 async function establish(wanted: CustomResourceDefinition): Promise<void> {
   await definitions().create(wanted);
-  await vi.waitUntil(
-    async () => (await condition(wanted.spec.names.plural, 'Established'))?.status === 'True',
-    patiently,
-  );
+  await eventually(async () => (await condition(wanted.spec.names.plural, 'Established'))?.status === 'True');
 }
 
 async function replace(plural: string, change: (definition: CustomResourceDefinition) => void): Promise<void> {
@@ -133,21 +130,15 @@ test('a custom resource is served from the time its definition is established un
   await ask('PATCH', path('crontabs', '/one'), { metadata: { finalizers: ['example.com/hold'] } }, merge);
   await definitions().delete(nameOf('crontabs'));
   // A finalizer of an object delays the deletion of its definition. Meanwhile no object can be created.
-  await vi.waitUntil(
-    async () => (await ask('GET', path('crontabs', '/one'))).metadata.deletionTimestamp !== undefined,
-    20_000,
-  );
+  await eventually(async () => (await ask('GET', path('crontabs', '/one'))).metadata.deletionTimestamp !== undefined);
   expect(await condition('crontabs', 'Terminating')).toMatchObject({ status: 'True' });
   expect(await refusal(ask('POST', path('crontabs'), object('two')))).toMatchObject({
     code: 405,
     message: 'create not allowed while custom resource definition is terminating',
   });
   await ask('PATCH', path('crontabs', '/one'), { metadata: { finalizers: null } }, merge);
-  await vi.waitFor(
-    async () => expect((await refusal(definitions().get(nameOf('crontabs')))).code).toBe(404),
-    patiently,
-  );
-  await vi.waitFor(async () => expect((await refusal(ask('GET', path('crontabs')))).code).toBe(404), 20_000);
+  await eventually(async () => expect((await refusal(definitions().get(nameOf('crontabs')))).code).toBe(404));
+  await eventually(async () => expect((await refusal(ask('GET', path('crontabs')))).code).toBe(404));
   expect((await cluster.storage.list('/registry/crontabs.stable.example.com/')).items).toEqual([]);
 });
 
@@ -293,7 +284,7 @@ test('every served version shows all objects with its own schema', async () => {
     for (const each of spec.versions) each.storage = each.name === 'v1beta1';
   });
   expect((await definitions().get(nameOf('versions'))).status?.storedVersions).toEqual(['v1', 'v1beta1']);
-  await vi.waitUntil(async () => (await ask('GET', path('versions', '/v'))).spec['replicas'] === undefined, 20_000);
+  await eventually(async () => (await ask('GET', path('versions', '/v'))).spec['replicas'] === undefined);
   expect((await ask('GET', path('versions', '/v', 'v1beta1'))).metadata.uid).toBe(shown.metadata.uid);
   const dropped = replace('versions', ({ spec }) => {
     spec.versions = spec.versions.filter(({ name }) => name !== 'v1');
@@ -319,10 +310,10 @@ test('a change of the schema applies to reads, watches and discovery at once', a
   expect(await watched).toContain('"ADDED"');
   const { spec } = await ask('GET', path('changes', '/c'));
   expect(spec).toEqual({ cronSpec: every5, image: 'web', added: 'later' });
-  await vi.waitUntil(async () => {
+  await eventually(async () => {
     const list = await ask<{ resources: { name: string; shortNames?: string[] }[] }>('GET', `${base}/v1`);
     return list.resources.some(({ name, shortNames }) => name === 'changes' && shortNames?.includes('chg'));
-  }, 20_000);
+  });
 });
 
 test('columns, selectable fields and labels work as for built-in kinds', async () => {
@@ -380,7 +371,7 @@ test('a definition with conflicting names is established after the other definit
   await definitions().create(
     definition('seconds', { names: { plural: 'seconds', singular: 'second', kind: 'Same', shortNames: ['sm'] } }),
   );
-  await vi.waitUntil(async () => (await condition('seconds', 'NamesAccepted'))?.status === 'False', 20_000);
+  await eventually(async () => (await condition('seconds', 'NamesAccepted'))?.status === 'False');
   expect(await condition('seconds', 'Established')).toMatchObject({ status: 'False', reason: 'NotAccepted' });
   expect(await condition('seconds', 'NamesAccepted')).toMatchObject({
     reason: 'ListKindConflict',
@@ -388,7 +379,7 @@ test('a definition with conflicting names is established after the other definit
   });
   expect((await refusal(ask('GET', path('seconds')))).code).toBe(404);
   await definitions().delete(nameOf('firsts'));
-  await vi.waitUntil(async () => (await condition('seconds', 'Established'))?.status === 'True', patiently);
+  await eventually(async () => (await condition('seconds', 'Established'))?.status === 'True');
   expect((await ask('GET', path('seconds'))).items).toEqual([]);
 });
 
@@ -445,18 +436,14 @@ test('a definition cannot replace a built-in kind', async () => {
     annotations: { 'api-approved.kubernetes.io': 'unapproved, a test' },
   };
   await definitions().create(wanted);
-  await vi.waitUntil(
+  await eventually(
     async () => (await definitions().get('leases.coordination.k8s.io')).status?.conditions?.length !== 0,
-    20_000,
   );
   const lease = { metadata: { name: 'l' }, spec: { holderIdentity: 'me' } };
   const leases = '/apis/coordination.k8s.io/v1/namespaces/default/leases';
   expect((await ask('POST', leases, lease)).spec).toEqual({ holderIdentity: 'me' });
   await definitions().delete('leases.coordination.k8s.io');
-  await vi.waitFor(
-    async () => expect((await refusal(definitions().get('leases.coordination.k8s.io'))).code).toBe(404),
-    20_000,
-  );
+  await eventually(async () => expect((await refusal(definitions().get('leases.coordination.k8s.io'))).code).toBe(404));
   expect((await ask('GET', `${leases}/l`)).spec).toEqual({ holderIdentity: 'me' });
 });
 
@@ -464,7 +451,7 @@ test('deleting a definition deletes all of its 150 objects', async () => {
   await establish(definition('manies'));
   await Promise.all(Array.from({ length: 150 }, (_, i) => ask('POST', path('manies'), object(`m-${i}`))));
   await definitions().delete(nameOf('manies'));
-  await vi.waitFor(async () => expect((await refusal(definitions().get(nameOf('manies')))).code).toBe(404), patiently);
+  await eventually(async () => expect((await refusal(definitions().get(nameOf('manies')))).code).toBe(404));
   expect((await cluster.storage.list('/registry/manies.stable.example.com/')).items).toEqual([]);
 });
 
@@ -476,14 +463,14 @@ test('a group-version of custom resources has an APIService as long as it is ser
     const { items } = await cluster.client.resource(apiServices).list();
     return items.find(({ metadata: { name } }) => name === `v1.${group}`);
   };
-  const found = await vi.waitUntil(registered, patiently);
+  const found = await eventually(async () => (await registered()) ?? false);
   expect(found).toMatchObject({
     metadata: { labels: { 'kube-aggregator.kubernetes.io/automanaged': 'true' } },
     spec: { groupPriorityMinimum: 1_000, versionPriority: 100 },
     status: { conditions: [{ type: 'Available', status: 'True', reason: 'Local' }] },
   });
   await definitions().delete(metadata.name);
-  await vi.waitUntil(async () => (await registered()) === undefined, patiently);
+  await eventually(async () => (await registered()) === undefined);
 });
 
 test('integers that JavaScript would round are stored and returned exactly', async () => {

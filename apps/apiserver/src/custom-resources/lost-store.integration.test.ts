@@ -3,6 +3,7 @@ import { openMemoryStore, StorageError, type Storage, type WatchHandlers } from 
 import { text } from 'node:stream/consumers';
 import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 
 const definition = {
   metadata: { name: 'widgets.shop.example.com' },
@@ -26,7 +27,7 @@ test('objects and custom resources stay available while the caches are filled ag
   const { client } = cluster;
   const read = () => client.request<object>({ method: 'GET', path: '/apis/shop.example.com/v1', timeoutMs: 20_000 });
   await client.resource(customResourceDefinitions).create(definition as never);
-  await vi.waitUntil(() => read().catch(() => false), { timeout: 20_000 });
+  await eventually(() => read().catch(() => false));
   // The store answers no further list until `answering` is resolved.
   const answering = Promise.withResolvers<void>();
   let asked = 0;
@@ -36,7 +37,7 @@ test('objects and custom resources stay available while the caches are filled ag
     return list(prefix, options);
   });
   followers[0]!.onEnd(new StorageError('unavailable', 'gone'));
-  await vi.waitUntil(() => asked > 0, 20_000);
+  await eventually(() => asked > 0);
   for (let turn = 0; turn < 20; turn++) await new Promise((resolve) => setImmediate(resolve));
   expect(await read()).toMatchObject({ resources: [{ name: 'widgets' }] });
   expect((await client.resource(customResourceDefinitions).list()).items).toHaveLength(1);
@@ -49,7 +50,7 @@ test('objects and custom resources stay available while the caches are filled ag
   const path = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
   const { body: watched } = await client.stream({ method: 'GET', path, query });
   answering.resolve();
-  await vi.waitUntil(() => followers.length > 1, 20_000);
+  await eventually(() => followers.length > 1);
   // This watch could miss events, so it must end.
   await text(watched);
   expect(await read()).toMatchObject({ resources: [{ name: 'widgets' }] });

@@ -2,6 +2,7 @@ import { customResourceDefinitions, type CustomResourceDefinition } from '@wherr
 import { openMemoryStore, type Storage } from '@wherry/store';
 import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { Entry } from '../cache/entry.ts';
 
 const stored = 300;
@@ -78,14 +79,12 @@ async function serves(n: number): Promise<void> {
       () => true,
       () => false,
     );
-  await vi.waitUntil(() => isThere(`/apis/${groupOf(n)}/v1/namespaces/default/things${n}`), { timeout: 20_000 });
-  await vi.waitUntil(() => isThere(`/apis/apiregistration.k8s.io/v1/apiservices/v1.${groupOf(n)}`), {
-    timeout: 20_000,
-  });
-  await vi.waitUntil(async () => {
+  await eventually(() => isThere(`/apis/${groupOf(n)}/v1/namespaces/default/things${n}`));
+  await eventually(() => isThere(`/apis/apiregistration.k8s.io/v1/apiservices/v1.${groupOf(n)}`));
+  await eventually(async () => {
     const { status } = await cluster.client.resource(customResourceDefinitions).get(nameOf(n));
-    return status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True');
-  }, 20_000);
+    return status?.conditions?.some(({ type, status: is }) => type === 'Established' && is === 'True') ?? false;
+  });
 }
 
 test('a new definition does not cause work for hundreds of others', async () => {
@@ -103,7 +102,7 @@ test('a changed definition updates only its own part of OpenAPI', async () => {
   changed.spec.versions[0]!.schema!.openAPIV3Schema!.description = 'Something new.';
   await client.resource(customResourceDefinitions).update(changed);
   const isDescribed = async () => JSON.stringify(await ask('/openapi/v2')).includes('Something new.');
-  await vi.waitUntil(isDescribed, { timeout: 20_000 });
+  await eventually(isDescribed);
   await ask('/openapi/v3');
   expect([...lookedInto].sort()).toEqual([nameOf(7), `v1.${groupOf(7)}`]);
 });
@@ -120,9 +119,9 @@ test('deleting a definition reconciles only the definitions that wait for its na
     const { status } = await client.resource(customResourceDefinitions).get(rival.metadata.name);
     return status?.conditions?.find(({ type }) => type === 'NamesAccepted')?.status;
   };
-  await vi.waitUntil(async () => (await accepted()) === 'False', { timeout: 20_000 });
+  await eventually(async () => (await accepted()) === 'False');
   await client.resource(customResourceDefinitions).delete(nameOf(8));
-  await vi.waitUntil(async () => (await accepted()) === 'True', { timeout: 20_000 });
+  await eventually(async () => (await accepted()) === 'True');
   const concerned = [nameOf(8), rival.metadata.name, `v1.${groupOf(8)}`];
   expect([...lookedInto].filter((key) => !concerned.includes(key))).toEqual([]);
 });

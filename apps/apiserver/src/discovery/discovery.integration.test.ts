@@ -1,6 +1,7 @@
 import { customResourceDefinitions, resources, type CustomResourceDefinition } from '@wherry/api';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { refusal } from '../testing/objects.ts';
 import { compareApiVersions } from './group-versions.ts';
 
@@ -212,13 +213,11 @@ const definition = {
 test('a custom group is in discovery and OpenAPI as long as its definition exists', async () => {
   const before = await ask<{ paths: Record<string, { serverRelativeURL: string }> }>('/openapi/v3');
   await cluster.client.resource(customResourceDefinitions).create(definition);
-  await vi.waitUntil(
-    () =>
-      ask('/apis/shop.example.com/v1').then(
-        () => true,
-        () => false,
-      ),
-    { timeout: 20_000 },
+  await eventually(() =>
+    ask('/apis/shop.example.com/v1').then(
+      () => true,
+      () => false,
+    ),
   );
   expect(await ask('/apis/shop.example.com')).toMatchObject({
     preferredVersion: { groupVersion: 'shop.example.com/v1' },
@@ -257,13 +256,11 @@ test('a custom group is in discovery and OpenAPI as long as its definition exist
   ).properties.spec.properties;
   expect(maybe).not.toHaveProperty('type');
   await cluster.client.resource(customResourceDefinitions).delete('widgets.shop.example.com');
-  await vi.waitUntil(
-    () =>
-      ask('/apis/shop.example.com/v1').then(
-        () => false,
-        () => true,
-      ),
-    { timeout: 20_000 },
+  await eventually(() =>
+    ask('/apis/shop.example.com/v1').then(
+      () => false,
+      () => true,
+    ),
   );
   expect(Object.keys((await ask<typeof before>('/openapi/v3')).paths)).not.toContain('apis/shop.example.com/v1');
 });

@@ -3,9 +3,10 @@ import { request as httpsRequest } from 'node:https';
 import { gunzipSync } from 'node:zlib';
 import { ConfigMap, configMaps, Pod, pods } from '@wherry/api';
 import type { ObjectSchema } from '@wherry/apimachinery';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap, pod } from '../testing/objects.ts';
 import { decodeProtobufMessage, decodeProtobufEnvelope } from './protobuf/decode.ts';
 import { encodeProtobufEnvelope, encodeProtobufMessage } from './protobuf/encode.ts';
@@ -294,7 +295,7 @@ test('custom resources are not available as protobuf, but their metadata is', as
     body: definition,
   });
   const path = '/apis/example.org/v1/things';
-  await vi.waitUntil(async () => (await ask(path)).status === 200, 20_000);
+  await eventually(async () => (await ask(path)).status === 200);
   await cluster.client.request({
     method: 'POST',
     path,

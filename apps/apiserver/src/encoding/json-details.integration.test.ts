@@ -1,6 +1,7 @@
 import { configMaps, customResourceDefinitions } from '@wherry/api';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
 
@@ -30,7 +31,7 @@ async function text(path: string, accept = 'application/json', method = 'GET'): 
 }
 
 async function served(): Promise<void> {
-  await vi.waitFor(async () => expect((await raw.send('GET', boats)).status).toBe(200), 20_000);
+  await eventually(async () => expect((await raw.send('GET', boats)).status).toBe(200));
 }
 
 test.for([

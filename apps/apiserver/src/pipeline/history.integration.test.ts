@@ -1,8 +1,9 @@
 import { clusterRoleBindings, clusterRoles, configMaps } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 import { historyPath } from '../verbs/past.ts';
 
@@ -109,7 +110,7 @@ test('above its size, the history loses its oldest part first', async () => {
     await maps.patch('changing', { data: { big, i: String(i) } }, { type: 'merge', namespace: 'default' });
   }
   // 50 kB are four versions of this object, and the current one is not a part of the history.
-  await vi.waitFor(async () => expect(await oldestReadable()).toBe(4), { timeout: 30_000 });
+  await eventually(async () => expect(await oldestReadable()).toBe(4));
   const { resourceVersion } = await ask('-4m', small.client);
   const past = await maps.list({ namespace: 'default', resourceVersion, resourceVersionMatch: 'Exact' });
   expect(past.items[0]?.data?.['i']).toBe('15');

@@ -10,6 +10,7 @@ import {
 } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap } from '../testing/objects.ts';
 import { RawClient } from '../testing/raw-client.ts';
 import { WebhookServer } from '../testing/webhook-server.ts';
@@ -82,19 +83,19 @@ test('an API whose server is missing is reported as unavailable, until it is del
       service: { name: 'lost', namespace: 'default', port: 1 },
     },
   });
-  await expect
-    .poll(() => valueOf(`aggregator_unavailable_apiservice{name="v1.${group}"}`), { timeout: 20_000 })
-    .toBe(1);
+  await eventually(async () => expect(await valueOf(`aggregator_unavailable_apiservice{name="v1.${group}"}`)).toBe(1));
   expect(await valueOf('aggregator_unavailable_apiservice{name="v1.apps"}')).toBe(0);
   const path = `/apis/apiregistration.k8s.io/v1/apiservices/v1.${group}/status`;
   for (const status of ['True', 'False']) {
     const body = { status: { conditions: [{ type: 'Available', status, reason: 'MadeUp' }] } };
     await client.request({ method: 'PATCH', path, body, contentType: 'application/merge-patch+json' });
   }
-  await expect.poll(metrics).toContain(`aggregator_unavailable_apiservice_total{name="v1.${group}"`);
+  await eventually(async () =>
+    expect(await metrics()).toContain(`aggregator_unavailable_apiservice_total{name="v1.${group}"`),
+  );
   expect(await metrics()).not.toContain('MadeUp');
   await client.resource(apiServices).delete(`v1.${group}`);
-  await expect.poll(metrics).not.toContain(group);
+  await eventually(async () => expect(await metrics()).not.toContain(group));
 });
 
 test('no text of a client becomes a label', async () => {
@@ -135,10 +136,10 @@ test('the series of a custom resource are removed with its definition', async ()
   const versions = [{ name: 'v1', served: true, storage: true, deprecated: true, schema }];
   const spec = { group, scope: 'Cluster', names: { kind: 'Boat', plural: 'boats' }, versions };
   await definitions.create({ metadata: { name: `boats.${group}` }, spec });
-  await expect.poll(async () => (await raw.send('GET', `/apis/${group}/v1/boats`)).status).toBe(200);
+  await eventually(async () => expect((await raw.send('GET', `/apis/${group}/v1/boats`)).status).toBe(200));
   expect(await metrics()).toContain(`apiserver_requested_deprecated_apis{group="${group}"`);
   await definitions.delete(`boats.${group}`);
-  await expect.poll(metrics).not.toContain(group);
+  await eventually(async () => expect(await metrics()).not.toContain(group));
 });
 
 test('the series of a priority level are removed with it', async () => {
@@ -148,7 +149,7 @@ test('the series of a priority level are removed with it', async () => {
   const levels = fair.client.resource(priorityLevelConfigurations);
   const spec = { type: 'Limited', limited: { limitResponse: { type: 'Reject' } } };
   await levels.create({ metadata: { name: 'short-lived' }, spec });
-  await expect.poll(read).toContain('short-lived');
+  await eventually(async () => expect(await read()).toContain('short-lived'));
   await levels.delete('short-lived');
-  await expect.poll(read).not.toContain('short-lived');
+  await eventually(async () => expect(await read()).not.toContain('short-lived'));
 });

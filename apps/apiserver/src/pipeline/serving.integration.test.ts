@@ -9,8 +9,9 @@ import { connect } from 'node:tls';
 import { configMaps, events } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { openStore } from '@wherry/store';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 
 async function withCluster(
@@ -137,7 +138,7 @@ test('requests beyond the limit get status 429 and Retry-After', () =>
           .on('error', reject)
           .end();
       });
-    await vi.waitUntil(async () => (await ask()) === 429, { timeout: 2_500, interval: 1 });
+    await eventually(async () => (await ask()) === 429);
     await waiting;
     expect(await ask()).toBe(200);
   }));
@@ -271,6 +272,6 @@ test('a client that never finishes its body gets status 504, and loses its seat'
     });
     stream.resume().write('{');
     expect((await once(stream, 'response'))[0]).toMatchObject({ ':status': 504 });
-    await vi.waitUntil(() => server.requestsInFlight === 0);
+    await eventually(() => server.requestsInFlight === 0);
     session.destroy();
   }));

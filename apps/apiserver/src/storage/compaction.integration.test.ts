@@ -1,5 +1,6 @@
 import { openMemoryStore } from '@wherry/store';
 import { expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { createCompactor } from './compaction.ts';
 
 const put = (key: string, value: string) => ({ type: 'put' as const, key, value: Buffer.from(value) });
@@ -42,5 +43,5 @@ test('a full store is compacted regardless of needed revisions, and then accepts
   await expect(fill()).rejects.toMatchObject({ code: 'no-space' });
   await run();
   await run();
-  await vi.waitFor(write, { timeout: 30_000 });
+  await eventually(write);
 });

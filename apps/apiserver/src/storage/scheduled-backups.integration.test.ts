@@ -16,6 +16,7 @@ import { openStore, type Store, openMemoryStore } from '@wherry/store';
 import { snapshotStatus } from '@wherry/store/backup';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { backupFileName, findBackupsOfMember } from '@wherry/store/backup-files';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { type BackupOptions, runScheduledBackups } from './scheduled-backups.ts';
 
 let folder: string;
@@ -60,7 +61,7 @@ test('backups are complete, and only old ones of the same member and cluster are
   others.push(await save(foreign, backupFileName('a', 2_000)), await save(store, backupFileName('b', 0)));
   const old = await save(store, backupFileName('a', 3_000));
   const running = runScheduledBackups(options);
-  await expect.poll(own, { timeout: 20_000 }).not.toContain(old);
+  await eventually(() => expect(own()).not.toContain(old));
   stop.abort();
   await running;
   expect(files()).toEqual([...own().slice(0, 2), ...others].toSorted());
@@ -72,7 +73,7 @@ test('a new backup stays although the clock was ahead for an earlier one', async
   mkdirSync(options.directory);
   const future = await save(store, backupFileName('a', Date.now() + 1e9));
   const running = runScheduledBackups({ ...options, retention: 1 });
-  await expect.poll(own, { timeout: 20_000 }).not.toContain(future);
+  await eventually(() => expect(own()).not.toContain(future));
   stop.abort();
   await running;
   expect(own()).toHaveLength(1);
@@ -84,10 +85,10 @@ test('the cause of a failed backup is kept in a file until a backup succeeds', a
   const running = runScheduledBackups({ ...options, member });
   const errorFile = join(options.directory, 'wherry-a.error');
   const error = (): string => (existsSync(errorFile) ? readFileSync(errorFile, 'utf8') : '');
-  await expect.poll(error, { timeout: 20_000 }).toContain('the disk is full');
+  await eventually(() => expect(error()).toContain('the disk is full'));
   expect(own()).toEqual([]);
   broken = false;
-  await expect.poll(() => existsSync(errorFile), { timeout: 20_000 }).toBe(false);
+  await eventually(() => expect(existsSync(errorFile)).toBe(false));
   expect(own().length).toBeGreaterThan(0);
   stop.abort();
   await running;
@@ -105,7 +106,7 @@ test('a damaged backup is not kept', async () => {
   const member = { backup: () => Promise.resolve({ bytes: 0, chunks: damaged() }) };
   const running = runScheduledBackups({ ...options, member });
   const look = (): string[] => (readdirSync(folder).includes('backups') ? files() : []);
-  await expect.poll(look, { timeout: 20_000 }).toEqual(['wherry-a.error']);
+  await eventually(() => expect(look()).toEqual(['wherry-a.error']));
   stop.abort();
   await running;
 });

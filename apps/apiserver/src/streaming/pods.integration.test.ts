@@ -11,9 +11,10 @@ import {
 } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { SpdyConnection, type SpdyStream } from '@wherry/streaming';
-import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest';
 import * as ws from 'ws';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { AuditLog } from '../testing/audit-log.ts';
 import { pod, refusal } from '../testing/objects.ts';
 import { patching, WebhookServer } from '../testing/webhook-server.ts';
@@ -227,7 +228,7 @@ test('a followed log arrives while it is written, and the kubelet’s stream end
     break;
   }
   end.abort();
-  await vi.waitUntil(() => openStreams === 0, 20_000);
+  await eventually(() => openStreams === 0);
 });
 
 function echo(transport: Duplex): SpdyConnection {
@@ -314,10 +315,10 @@ test('exec and log requests have audit events at their start and end, without th
   const events = async () => (await audit.events()).filter(({ auditID }) => !earlier.has(auditID));
   expect((await events()).map(({ stage }) => stage)).toEqual(['RequestReceived', 'ResponseStarted']);
   socket.terminate();
-  await vi.waitFor(async () => expect(await events()).toHaveLength(3), 20_000);
+  await eventually(async () => expect(await events()).toHaveLength(3));
   answer = { status: 200, body: 'top secret' };
   await logs('p');
-  await vi.waitFor(async () => expect(await events()).toHaveLength(6), 20_000);
+  await eventually(async () => expect(await events()).toHaveLength(6));
   const found = await events();
   expect(found[2]).toMatchObject({ stage: 'ResponseComplete', responseStatus: { code: 101 } });
   expect(found[5]).toMatchObject({ stage: 'ResponseComplete', responseStatus: { code: 200 } });
@@ -328,7 +329,7 @@ test('a command ends if the client or the kubelet disconnects', async () => {
   const first = await exec({ command: 'x', stdin: 'true', stdout: 'true' });
   await once(first, 'message');
   first.terminate();
-  await vi.waitUntil(() => upgraded[0]!.closed, 20_000);
+  await eventually(() => upgraded[0]!.closed);
   const second = await exec({ command: 'x', stdin: 'true', stdout: 'true' });
   await once(second, 'message');
   const closed = once(second, 'close');

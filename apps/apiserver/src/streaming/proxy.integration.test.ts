@@ -7,9 +7,10 @@ import type { Duplex } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { endpointSlices, nodes, pods, services } from '@wherry/api';
-import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { pod, refusal } from '../testing/objects.ts';
 
 /** An address of this machine for the backend, because EndpointSlices must not contain loopback addresses. */
@@ -170,7 +171,7 @@ test('a stream arrives while it is written, and the backend’s stream ends when
     break;
   }
   end.abort();
-  await vi.waitUntil(() => openStreams === 0, 20_000);
+  await eventually(() => openStreams === 0);
 });
 
 test('a path without a trailing slash is redirected, so that relative links work', async () => {

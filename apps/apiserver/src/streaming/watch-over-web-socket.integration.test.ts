@@ -1,6 +1,7 @@
 import { configMaps } from '@wherry/api';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 
 let cluster: TestApiserver;
 beforeAll(async () => {
@@ -18,9 +19,9 @@ test('each event of a watch is a WebSocket message', async () => {
     const { type, object } = JSON.parse(data.toString()) as { type: string; object: { metadata: { name: string } } };
     events.push(`${type} ${object.metadata.name}`);
   });
-  await vi.waitUntil(() => events.includes('ADDED before'), 20_000);
+  await eventually(() => events.includes('ADDED before'));
   await cluster.client.resource(configMaps).create({ metadata: { name: 'after', namespace: 'default' } });
-  await vi.waitUntil(() => events.includes('ADDED after'), 20_000);
+  await eventually(() => events.includes('ADDED after'));
   socket.close();
 });
 

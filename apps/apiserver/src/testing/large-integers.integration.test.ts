@@ -1,8 +1,9 @@
 import { resources, type Resource } from '@wherry/api';
 import { getOwn, isInvalid, isMap, parseExactJson, type Schema } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { accepted, maximalObject } from './maximal-objects.ts';
 import { patching, WebhookServer } from './webhook-server.ts';
 
@@ -19,7 +20,6 @@ const table = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 const pods = '/api/v1/namespaces/default/pods';
 const containers = [{ name: 'app', image: 'app:1' }];
 const dryRun = { dryRun: 'All' };
-const patiently = { timeout: 60_000 };
 
 const send = async (request: RestRequest) => (await cluster.client.raw(request)).body.toString();
 const create = (path: string, body: unknown, more: Partial<RestRequest> = {}) =>
@@ -120,7 +120,7 @@ test('definitions can have large defaults and limits, and columns show large int
   const definitions = '/apis/apiextensions.k8s.io/v1/customresourcedefinitions';
   await create(definitions, { metadata: { name: 'seeds.example.com' }, spec });
   const path = '/apis/example.com/v1/seeds';
-  await vi.waitFor(() => get(path), patiently);
+  await eventually(() => get(path));
   expect(await create(path, { metadata: { name: 'a' }, amount: 1e18 })).toContain(`"seed":${odd}`);
   await expect(create(path, { metadata: { name: 'b' }, amount: 1e18, seed: odd - 1n })).rejects.toThrow(
     `Unsupported value: ${odd - 1n}:`,

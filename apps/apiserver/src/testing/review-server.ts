@@ -11,8 +11,9 @@ import { RestClient, type ClientConfig } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import type { ApiserverOptions } from '../options.ts';
 
 interface Review {
@@ -89,7 +90,7 @@ export async function startWithAccess(
       const before = (await readLog()).length;
       await writeFile(`${path}.new`, JSON.stringify(content));
       await rename(`${path}.new`, path);
-      await vi.waitFor(async () => expect((await readLog()).slice(before)).toContain(message), { timeout: 30_000 });
+      await eventually(async () => expect((await readLog()).slice(before)).toContain(message));
     },
   };
 }

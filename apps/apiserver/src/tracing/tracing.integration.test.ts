@@ -9,12 +9,12 @@ import { startTracing } from '@wherry/tracing';
 import { startCollector } from '@wherry/tracing/testing';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { startReviewWebhook, startWithAccess } from '../testing/review-server.ts';
 import { WebhookServer } from '../testing/webhook-server.ts';
 
 const path = '/api/v1/namespaces/default/configmaps';
 const route = '/api/v1/namespaces/{:namespace}/configmaps';
-const patience = { timeout: 30_000, interval: 20 };
 
 /** Turns on tracing in this process until the end of the test. Only callers begin traces. */
 async function turnOnTracing() {
@@ -35,7 +35,7 @@ async function turnOnTracing() {
   const { spans } = collector;
   /** Waits until a span and its ancestors have arrived. Returns their names, from the child of `rootId` on. */
   const lineOf = (rootId: string, spanId: string): Promise<string[]> =>
-    vi.waitFor(() => {
+    eventually(() => {
       const names: string[] = [];
       for (let id = spanId; id !== rootId; ) {
         const span = spans.find((one) => one.spanId === id);
@@ -44,7 +44,7 @@ async function turnOnTracing() {
         id = span.parentId;
       }
       return names;
-    }, patience);
+    });
   return { spans, lineOf };
 }
 
@@ -178,7 +178,7 @@ test('a controller continues the trace of a write to another apiserver', async (
   await create(first.client, 'cause', caller.headers);
 
   const commits = () => spans.filter(({ name }) => name === 'etcdserverpb.KV/Txn');
-  await vi.waitFor(() => expect(commits()).toHaveLength(2), patience);
+  await eventually(() => expect(commits()).toHaveLength(2));
   const lines = await Promise.all(commits().map(({ spanId }) => lineOf(caller.spanId, spanId)));
   expect(lines).toContainEqual([`POST ${route}`, 'reconcile', 'HTTP POST', `POST ${route}`, 'etcdserverpb.KV/Txn']);
 });

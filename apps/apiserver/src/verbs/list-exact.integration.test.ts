@@ -1,8 +1,9 @@
 import { configMaps, customResourceDefinitions, nodes } from '@wherry/api';
 import type { KubeObject, ListMeta } from '@wherry/apimachinery';
 import type { RestRequest } from '@wherry/client';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;
@@ -55,7 +56,7 @@ beforeAll(async () => {
       ],
     },
   });
-  await vi.waitFor(() => write('GET', boats), { timeout: 30_000 });
+  await eventually(() => write('GET', boats));
   const inNamespace = (namespace: string) => `/apis/example.com/v1/namespaces/${namespace}/boats`;
   for (const [name, namespace, sails] of [
     ['a', 'default', 1],

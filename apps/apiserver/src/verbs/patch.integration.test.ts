@@ -1,7 +1,8 @@
 import { configMaps, customResourceDefinitions, type ConfigMap } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { configMap, deployment, refusal } from '../testing/objects.ts';
 
 let cluster: TestApiserver;
@@ -154,12 +155,11 @@ describe('a custom resource', () => {
     };
     const definitions = cluster.client.resource(customResourceDefinitions);
     await definitions.create(definition as never);
-    await vi.waitUntil(
+    await eventually(
       async () =>
         (await definitions.get('widgets.patch.example.com')).status?.conditions?.some(
           ({ type, status }) => type === 'Established' && status === 'True',
-        ),
-      { timeout: 20_000, interval: 10 },
+        ) ?? false,
     );
   });
 

@@ -13,9 +13,10 @@ import {
   type Resource,
   type ValidationRule,
 } from '@wherry/api';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
 import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { deployment, pod, refusal, service } from '../testing/objects.ts';
 
 let cluster: TestApiserver;
@@ -126,11 +127,11 @@ describe('a stored object that is invalid now', () => {
         contentType: 'application/merge-patch+json',
         body,
       });
-    await vi.waitFor(() => create('old'), 30_000);
+    await eventually(() => create('old'));
     const rules = [{ rule: 'self.spec.size > 1' }, { rule: '!has(self.status) || self.status.size < 10' }];
     const versions = versionsWith({ ...schema, required: ['owner'], 'x-kubernetes-validations': rules });
     await definitions.patch('boats.example.com', { spec: { versions } }, { type: 'merge' });
-    await vi.waitFor(() => refusal(create('new', { dryRun: 'All' })), 30_000);
+    await eventually(() => refusal(create('new', { dryRun: 'All' })));
     await patch({ status: { size: 1 } }, '/status');
     expect((await refusal(patch({ status: { size: 10 } }, '/status'))).message).toContain('self.status.size < 10');
     expect((await refusal(patch({ spec: { size: 0 } }))).message).toContain('owner: Required value');
@@ -173,14 +174,14 @@ describe('a custom resource with rules', () => {
       metadata: { name },
       spec: { group: 'example.com', scope: 'Cluster', names, versions: open },
     });
-    await vi.waitFor(() => create('sized', { size: 1 }), 30_000);
+    await eventually(() => create('sized', { size: 1 }));
     await create('listed', { list: [1] });
     const versions = versionsWith(
       ruled({ rule: 'self > oldSelf.orValue(1)', optionalOldSelf: true }),
       ruled({ rule: 'self > 1' }),
     );
     await definitions.patch(name, { spec: { versions } }, { type: 'merge' });
-    await vi.waitFor(() => refusal(create('new', { size: 1 }, { dryRun: 'All' })), 30_000);
+    await eventually(() => refusal(create('new', { size: 1 }, { dryRun: 'All' })));
   });
 
   test('fails a rule with oldSelf also if only the metadata changes', async () => {

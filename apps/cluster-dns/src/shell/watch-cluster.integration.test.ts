@@ -1,15 +1,13 @@
 import { endpointSlices, namespaces, pods, services, type Pod, type Service } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { answerQuestion } from '../core/answer.ts';
 import { ClusterIndex } from '../core/cluster-index.ts';
 import { recordType } from '../core/codes.ts';
 import { slice } from '../testing/dns-fixture.ts';
 import { watchCluster } from './watch-cluster.ts';
-
-/** Retries a check until the watch events have arrived. */
-const waitUntil = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 20_000 });
 
 test('answers according to the current objects of an apiserver', async () => {
   const cluster = await startTestApiserver();
@@ -28,24 +26,24 @@ test('answers according to the current objects of an apiserver', async () => {
       ? result.answers.map(({ data }) => JSON.stringify(data)).join() || result.rcode
       : result.kind;
   };
-  await waitUntil(() => expect(index.synced).toBe(true));
+  await eventually(() => expect(index.synced).toBe(true));
   expect(ask('ns.svc')).toBe(3);
 
   await cluster.client.resource(namespaces).create({ metadata: { name: 'ns' }, spec: {} });
-  await waitUntil(() => expect(ask('ns.svc')).toBe(0));
+  await eventually(() => expect(ask('ns.svc')).toBe(0));
   const headless = { metadata: { name: 'db', namespace: 'ns' }, spec: { clusterIP: 'None', ports: [{ port: 80 }] } };
   await cluster.client.resource(services).create(headless as Service);
   await cluster.client.resource(endpointSlices).create(slice('db', [{ ip: '10.244.0.1', hostname: 'db-0' }]));
-  await waitUntil(() => expect(ask('db.ns.svc')).toBe(`"10.244.0.1"`));
+  await eventually(() => expect(ask('db.ns.svc')).toBe(`"10.244.0.1"`));
   await cluster.client.resource(endpointSlices).delete('db-1', { namespace: 'ns' });
-  await waitUntil(() => expect(ask('db.ns.svc')).toBe(3));
+  await eventually(() => expect(ask('db.ns.svc')).toBe(3));
   await cluster.client.resource(services).delete('db', { namespace: 'ns' });
 
   const createdService = await cluster.client.resource(services).create({
     metadata: { name: 'web', namespace: 'ns' },
     spec: { ports: [{ port: 80 }] },
   } as Service);
-  await waitUntil(() => expect(ask('web.ns.svc')).toBe(`"${createdService.spec?.clusterIP}"`));
+  await eventually(() => expect(ask('web.ns.svc')).toBe(`"${createdService.spec?.clusterIP}"`));
 
   const account = { automountServiceAccountToken: false, serviceAccountName: 'default' };
   const pod = {
@@ -56,7 +54,7 @@ test('answers according to the current objects of an apiserver', async () => {
   expect(ask('10-244-0-9.ns.pod')).toBe(3);
   const status = { podIP: '10.244.0.9', podIPs: [{ ip: '10.244.0.9' }] };
   await cluster.client.resource(pods).updateStatus({ ...createdPod, status });
-  await waitUntil(() => expect(ask('10-244-0-9.ns.pod')).toBe(`"10.244.0.9"`));
+  await eventually(() => expect(ask('10-244-0-9.ns.pod')).toBe(`"10.244.0.9"`));
   stop.abort();
   await running;
   expect(failures).toEqual([]);

@@ -6,6 +6,7 @@ import { createLogger } from '@wherry/daemon';
 import { expect, onTestFinished, test } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { clusterIndexFixture, describeMessage, query } from '../testing/dns-fixture.ts';
 import { fakeUpstream } from '../testing/fake-upstream.ts';
 import { ActiveSettings } from './active-settings.ts';
@@ -14,7 +15,6 @@ import { Resolver } from './resolver.ts';
 import { watchSettings } from './watch-settings.ts';
 
 const namespace = 'kube-system';
-const patiently = { timeout: 20_000 };
 const log = createLogger('test');
 log.level = 'silent';
 
@@ -54,7 +54,7 @@ async function startResolver(cluster: TestApiserver) {
     await running;
     await client[Symbol.asyncDispose]();
   });
-  await expect.poll(() => settings.isLoaded, patiently).toBe(true);
+  await eventually(() => expect(settings.isLoaded).toBe(true));
   const resolver = new Resolver({ snapshot, zone, forwarder, random: () => 0 });
   return async (name: string, type: 'A' | 'AAAA' | 'PTR' = 'A'): Promise<string | undefined> =>
     describeMessage((await resolver.answer(query(name, type), 'udp'))!)
@@ -71,13 +71,13 @@ test('follows the ConfigMap and the nodes, and keeps the last good settings afte
   const change = (data: object) => maps.patch('cluster-dns', { data }, { type: 'merge', namespace });
   const status = { addresses: [{ type: 'InternalIP', address: '192.0.2.7' }] };
   await cluster.client.resource(nodes).create({ metadata: { name: 'host1' }, spec: {}, status });
-  await expect.poll(() => ask('host1'), patiently).toBe('192.0.2.7');
+  await eventually(async () => expect(await ask('host1')).toBe('192.0.2.7'));
   expect(await ask('7.2.0.192.in-addr.arpa', 'PTR')).toBe('host1');
   expect(await ask('git.corp.example')).toBe('192.0.2.100');
 
   const data = { hosts: '192.0.2.5 nas www.example.com', stubDomains: JSON.stringify({ 'corp.example': [corp.text] }) };
   await maps.create({ metadata: { name: 'cluster-dns', namespace }, data });
-  await expect.poll(() => ask('NAS'), patiently).toBe('192.0.2.5');
+  await eventually(async () => expect(await ask('NAS')).toBe('192.0.2.5'));
   expect(await ask('nas', 'AAAA')).toBeUndefined();
   expect(await ask('out.ns.svc.cluster.local')).toBe('192.0.2.5');
   expect([await ask('git.corp.example'), await ask('notcorp.example')]).toEqual(['192.0.2.101', '192.0.2.100']);
@@ -85,17 +85,19 @@ test('follows the ConfigMap and the nodes, and keeps the last good settings afte
   await change({ hosts: '192.0.2.6 nas\n192.0.2.256 printer' });
   const messages = async () =>
     (await cluster.client.resource(events).list({ namespace })).items.map(({ message }) => message);
-  await expect
-    .poll(messages, patiently)
-    .toEqual(['hosts, line 2: "192.0.2.256" is not an IP address. The last good settings stay in use.']);
+  await eventually(async () =>
+    expect(await messages()).toEqual([
+      'hosts, line 2: "192.0.2.256" is not an IP address. The last good settings stay in use.',
+    ]),
+  );
   expect(await ask('nas')).toBe('192.0.2.5');
   const askNewReplica = await startResolver(cluster);
   expect([await askNewReplica('nas'), await askNewReplica('corp.example')]).toEqual(['192.0.2.6', '192.0.2.101']);
 
   await change({ hosts: null, nodeNames: 'false', upstreamNameservers: JSON.stringify([other.text]) });
-  await expect.poll(() => ask('host1'), patiently).toBe('192.0.2.102');
+  await eventually(async () => expect(await ask('host1')).toBe('192.0.2.102'));
   await maps.delete('cluster-dns', { namespace });
-  await expect.poll(() => ask('git.corp.example'), patiently).toBe('192.0.2.100');
+  await eventually(async () => expect(await ask('git.corp.example')).toBe('192.0.2.100'));
 });
 
 test('starts with the default settings if it may not read the ConfigMap', async () => {

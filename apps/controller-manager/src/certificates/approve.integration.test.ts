@@ -2,7 +2,8 @@ import { certificateSigningRequests, clusterRoleBindings, configMaps, namespaces
 import { RestClient } from '@wherry/client';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { eventually, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { certificateApprovingController } from './approve.ts';
 
 let cluster: TestCluster;
@@ -50,7 +51,7 @@ async function ask({ as: [user, ...groups], signerName, subject, names, usages, 
 const conditionsOf = async (name: string) =>
   (await cluster.client.resource(certificateSigningRequests).get(name)).status?.conditions ?? [];
 const approved = (name: string) =>
-  eventually(async () => (await conditionsOf(name)).find(({ type }) => type === 'Approved'));
+  eventually(async () => (await conditionsOf(name)).find(({ type }) => type === 'Approved') ?? false);
 
 /**
  * Waits until a later request is approved. The controller has then processed the given ones, because it keeps the

@@ -10,11 +10,12 @@ import {
   volumeAttachments,
 } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { attachDetachController } from '../attach-detach/controller.ts';
 import { readAttachView } from '../attach-detach/view.ts';
 import { podGcController } from '../pod-gc/controller.ts';
 import type { Cache, Controller } from '../runner/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 const driver = 'disks.example.com';
@@ -80,7 +81,7 @@ async function attach(node: string, handle = 'disk'): Promise<void> {
 }
 
 async function detach(node: string): Promise<void> {
-  await eventually(async () => (await attachmentOn(node)).metadata.deletionTimestamp);
+  await eventually(async () => (await attachmentOn(node)).metadata.deletionTimestamp ?? false);
   await cluster.client.resource(volumeAttachments).patch(nameOn(node), { metadata: { finalizers: null } }, merge);
 }
 
@@ -105,7 +106,7 @@ test('a volume moves to another node only after its kubelet and its attacher hav
   expect(await listedOn('n1')).toEqual([diskName]);
 
   await setInUse('n1', []);
-  await eventually(async () => (await attachmentOn('n1')).metadata.deletionTimestamp);
+  await eventually(async () => (await attachmentOn('n1')).metadata.deletionTimestamp ?? false);
   expect(await listedOn('n1')).toEqual([]);
   await stop();
   await createPod('c', 'n2');

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { KubeObject, ObjectMeta } from '@wherry/apimachinery';
 import {
   apiServices,
@@ -17,13 +17,13 @@ import {
   type MetricSpec,
 } from '@wherry/api';
 import { customResource, formatTime } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { deploymentController } from '../deployment/controller.ts';
 import { horizontalPodAutoscalerController } from '../horizontal-pod-autoscaler/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';
 import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
-const until = <T>(look: () => Promise<T>): Promise<T> => vi.waitFor(look, { timeout: 20_000 });
 const times = { timestamp: formatTime(Date.now()), window: '10s' };
 const groups = {
   'metrics.k8s.io': 'v1beta1',
@@ -126,7 +126,7 @@ function statusWith(
   name: string,
   wanted: Partial<HorizontalPodAutoscalerStatus>,
 ): Promise<HorizontalPodAutoscalerStatus> {
-  return until(async () => {
+  return eventually(async () => {
     const { status } = await cluster.client.resource(horizontalPodAutoscalers).get(name, { namespace });
     expect(status).toMatchObject(wanted);
     return status!;
@@ -136,9 +136,9 @@ function statusWith(
 test('a Deployment is scaled up and down by cpu usage once the metrics API is available', async () => {
   const target = { type: 'Utilization', averageUtilization: 50 };
   await createWorkload('web', [{ type: 'Resource', resource: { name: 'cpu', target } }]);
-  await until(async () => expect(await listItems(cluster, pods, namespace)).toHaveLength(1));
+  await eventually(async () => expect(await listItems(cluster, pods, namespace)).toHaveLength(1));
   await makeReady();
-  await until(async () => {
+  await eventually(async () => {
     const { conditions } = await statusWith('web', { currentReplicas: 1 });
     const active = getCondition(conditions, 'ScalingActive');
     expect(active).toMatchObject({ status: 'False', reason: 'FailedGetResourceMetric' });
@@ -149,15 +149,15 @@ test('a Deployment is scaled up and down by cpu usage once the metrics API is av
 
   await serveMetrics();
   const size = async () => (await cluster.client.resource(deployments).get('web', { namespace })).spec.replicas;
-  await until(async () => {
+  await eventually(async () => {
     await makeReady();
     expect(await size()).toBe(3);
   });
   const { lastScaleTime } = await statusWith('web', { currentReplicas: 3, desiredReplicas: 3 });
   expect(lastScaleTime).toBeDefined();
   cpu = '1m';
-  await until(async () => expect(await size()).toBe(1));
-  await until(async () => {
+  await eventually(async () => expect(await size()).toBe(1));
+  await eventually(async () => {
     const said = (await listItems(cluster, events, namespace)).filter(({ reason }) => reason === 'SuccessfulRescale');
     expect(said.map(({ message }) => message)).toEqual(
       expect.arrayContaining([
@@ -181,7 +181,7 @@ test('pod, object and external metrics are requested at the paths of their APIs'
     { type: 'Object', object: { describedObject, metric, target: { type: 'Value', value: '7' } } },
     { type: 'External', external: { metric, target: averageValue } },
   ]);
-  await until(async () => {
+  await eventually(async () => {
     await makeReady();
     await statusWith('queue', {
       currentMetrics: [
@@ -217,15 +217,15 @@ test('a custom resource can be a target, and a rejected scale is reported in a c
     customResource<KubeObject & { spec: { size: number } }>({ group, version: 'v1', ...names }),
   );
   const metadata = { name: 'fleet', namespace };
-  await until(() => fleets.create({ metadata, spec: { size: 1 } }));
+  await eventually(() => fleets.create({ metadata, spec: { size: 1 } }));
   // The reference names a version that is not served, so the controller must use another version of the group.
   const scaleTargetRef = { apiVersion: `${group}/v1alpha1`, kind: 'Fleet', name: 'fleet' };
   const autoscalers = cluster.client.resource(horizontalPodAutoscalers);
   await autoscalers.create({ metadata, spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 5 } });
-  await until(async () => expect((await fleets.get('fleet', { namespace })).spec.size).toBe(2));
+  await eventually(async () => expect((await fleets.get('fleet', { namespace })).spec.size).toBe(2));
 
   await autoscalers.patch('fleet', { spec: { minReplicas: 3 } }, { namespace, type: 'merge' });
-  await until(async () => {
+  await eventually(async () => {
     const { conditions } = await statusWith('fleet', { currentReplicas: 2, desiredReplicas: 2 });
     expect(getCondition(conditions, 'AbleToScale')).toMatchObject({ status: 'False', reason: 'FailedUpdateScale' });
     const said = (await listItems(cluster, events, namespace)).find(({ reason }) => reason === 'FailedRescale');

@@ -12,10 +12,11 @@ import {
   type PodDisruptionBudgetStatus,
 } from '@wherry/api';
 import { customResource, formatTime } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { deploymentController } from '../deployment/controller.ts';
 import { disruptionController } from '../disruption/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -48,7 +49,7 @@ function budgetWith(wanted: PodDisruptionBudgetStatus): Promise<PodDisruptionBud
   return eventually(async () => {
     const { status } = await cluster.client.resource(podDisruptionBudgets).get('web', { namespace });
     expect(status).toMatchObject(wanted);
-    return status;
+    return status ?? false;
   });
 }
 
@@ -124,7 +125,7 @@ test('a budget uses the scale subresource of custom controllers, and fails for a
   await pod('b', [{ apiVersion: 'batch/v1', kind: 'Job', name: 'j', uid: 'j', controller: true }]);
   const { conditions } = await eventually(async () => {
     const { status } = await cluster.client.resource(podDisruptionBudgets).get('web', { namespace });
-    return getCondition(status?.conditions, 'DisruptionAllowed')?.reason === 'SyncFailed' && status;
+    return (getCondition(status?.conditions, 'DisruptionAllowed')?.reason === 'SyncFailed' && status) ?? false;
   });
   expect(conditions?.[0]?.message).toBe('jobs.batch does not implement the scale subresource');
 });

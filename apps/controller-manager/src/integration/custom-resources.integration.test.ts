@@ -1,9 +1,10 @@
 import { configMaps, customResourceDefinitions, namespaces, type CustomResourceDefinition } from '@wherry/api';
 import { isNotFound, type KubeObject } from '@wherry/apimachinery';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { namespaceController } from '../namespace/controller.ts';
-import { eventually, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {

@@ -10,10 +10,11 @@ import {
   type Namespace,
 } from '@wherry/api';
 import { isNotFound } from '@wherry/apimachinery';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { namespaceController } from '../namespace/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -149,8 +150,9 @@ test('a terminating namespace reports remaining finalizers, and is removed when 
   const held = await eventually(async () => {
     const found = await cluster.client.resource(namespaces).get(name);
     return (
-      found.status?.conditions?.some((one) => one.type === 'NamespaceFinalizersRemaining' && one.status === 'True') &&
-      found
+      (found.status?.conditions?.some((one) => one.type === 'NamespaceFinalizersRemaining' && one.status === 'True') &&
+        found) ??
+      false
     );
   });
   expect(held.status?.phase).toBe('Terminating');

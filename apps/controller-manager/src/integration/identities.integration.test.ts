@@ -14,13 +14,14 @@ import { createCa } from '@wherry/pki';
 import { createCertificateRequest } from '@wherry/pki/certificate-request';
 import { isSignedBy, parseJwt, verificationKey } from '@wherry/pki/jwt';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { bootstrapSigner } from '../bootstrap-token/sign.ts';
 import { reconcileTokenCleaner, tokenCleaner } from '../bootstrap-token/clean.ts';
 import { certificateApprovingController } from '../certificates/approve.ts';
 import { reconcileCleaner } from '../certificates/clean.ts';
 import { certificateSigningController } from '../certificates/sign.ts';
 import { serviceAccountTokenController } from '../service-account-token/controller.ts';
-import { eventually, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' });
 const base64 = (text: string) => Buffer.from(text).toString('base64');
@@ -67,7 +68,7 @@ async function approve(name: string): Promise<void> {
 const signed = (name: string) =>
   eventually(async () => {
     const { status } = await cluster.client.resource(certificateSigningRequests).get(name);
-    return status?.certificate ?? status?.conditions?.find(({ type }) => type === 'Failed')?.message;
+    return status?.certificate ?? status?.conditions?.find(({ type }) => type === 'Failed')?.message ?? false;
   });
 
 test('a node’s request to renew its certificate is approved and signed automatically', async () => {
@@ -143,7 +144,7 @@ test('a service account token Secret is filled in, and is deleted with its accou
   await cluster.client.resource(secrets).create({ metadata, type: 'kubernetes.io/service-account-token' });
   const filled = await eventually(async () => {
     const secret = await cluster.client.resource(secrets).get('robot-token', { namespace: 'default' });
-    return secret.data?.['token'] === undefined ? undefined : secret;
+    return secret.data?.['token'] === undefined ? false : secret;
   });
   const text = (key: string) => Buffer.from(filled.data![key]!, 'base64').toString();
   expect([text('namespace'), text('ca.crt')]).toEqual(['default', 'PEM']);
@@ -199,7 +200,7 @@ test('cluster-info is signed with every token that has the signing usage', async
   await cluster.client.resource(secrets).create(bootstrap('dddddd', {}));
   const data = await eventually(async () => {
     const info = await cluster.client.resource(configMaps).get('cluster-info', { namespace: 'kube-public' });
-    return info.data?.['jws-kubeconfig-cccccc'] === undefined ? undefined : info.data;
+    return info.data?.['jws-kubeconfig-cccccc'] === undefined ? false : info.data;
   });
   // The signature is an HMAC with SHA-256 of header and content, which has 43 characters in base64.
   expect(data).toEqual({

@@ -10,9 +10,10 @@ import {
   type PodStatus,
   type PodTemplateSpec,
 } from '@wherry/api';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { cronJobController } from '../cron-job/controller.ts';
 import { jobController } from '../job/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { ttlAfterFinishedController } from '../ttl-after-finished/controller.ts';
 
 let cluster: TestCluster;
@@ -83,7 +84,7 @@ test('a Job fails with BackoffLimitExceeded when its pods fail too often', async
 test('a suspended job has no pods until it is resumed', async () => {
   await cluster.start(controllers());
   await create({ suspend: true });
-  await eventually(async () => conditions(await getJob())?.includes('Suspended=True'));
+  await eventually(async () => conditions(await getJob())?.includes('Suspended=True') ?? false);
   expect(await listItems(cluster, pods, namespace)).toEqual([]);
   const suspend = (value: boolean) =>
     cluster.client.resource(jobs).patch('work', { spec: { suspend: value } }, { type: 'merge', namespace });

@@ -13,11 +13,12 @@ import {
   type Service,
 } from '@wherry/api';
 import { formatTime } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { endpointSliceController } from '../endpoint-slice/controller.ts';
 import { endpointSliceMirroringController } from '../endpoint-slice-mirroring/controller.ts';
 import { reconcileMirroredSlices } from '../endpoint-slice-mirroring/reconcile.ts';
 import { endpointsController } from '../endpoints/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -62,7 +63,7 @@ test('the EndpointSlices and Endpoints of a Service track its ready, unready and
   const slice = await eventually(async () => {
     const [found] = await slicesOf('web');
     const states = found?.endpoints?.map((endpoint) => endpoint.conditions?.ready);
-    return states?.length === 2 && states.includes(true) && found;
+    return (states?.length === 2 && states.includes(true) && found) ?? false;
   });
   expect(slice.addressType).toBe('IPv4');
   expect(slice.ports).toEqual([{ name: 'web', port: 8080, protocol: 'TCP' }]);
@@ -196,8 +197,10 @@ test('the Endpoints of a Service without a selector are mirrored to slices until
     return found.length === 1 && found[0]?.endpoints?.length === 3 && found;
   });
   expect(mirror?.metadata.name).toBe(slices[0]?.metadata.name);
-  const said = await eventually(async () =>
-    (await listItems(cluster, events, namespace)).find(({ reason }) => reason === 'TooManyAddressesToMirror'),
+  const said = await eventually(
+    async () =>
+      (await listItems(cluster, events, namespace)).find(({ reason }) => reason === 'TooManyAddressesToMirror') ??
+      false,
   );
   expect(said.message).toContain('1 addresses were skipped');
 

@@ -12,13 +12,14 @@ import {
   type Node,
 } from '@wherry/api';
 import { formatMicroTime, formatTime } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { nodeIpamController } from '../node-ipam/controller.ts';
 import { nodeLifecycleController } from '../node-lifecycle/controller.ts';
 import { podGcController } from '../pod-gc/controller.ts';
 import { rootCaController } from '../root-ca/controller.ts';
 import { serviceAccountController } from '../service-account/controller.ts';
 import { taintEvictionController } from '../taint-eviction/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;

@@ -10,9 +10,10 @@ import {
   type Pod,
   type ResourceQuota,
 } from '@wherry/api';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { resourceQuotaController } from '../resource-quota/controller.ts';
 import { claimProtectionController } from '../storage-protection/controllers.ts';
-import { eventually, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -213,8 +214,9 @@ test('a deleted claim is kept until the pod that uses it is deleted', async () =
     metadata: { name: 'data', namespace },
     spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
   });
-  await eventually(async () =>
-    (await claims.get('data', { namespace })).metadata.finalizers?.includes('kubernetes.io/pvc-protection'),
+  await eventually(
+    async () =>
+      (await claims.get('data', { namespace })).metadata.finalizers?.includes('kubernetes.io/pvc-protection') ?? false,
   );
   const volumes = [{ name: 'v', persistentVolumeClaim: { claimName: 'data' } }];
   await cluster.client.resource(pods).create(pod('user', undefined, { volumes, nodeName: 'node' }));

@@ -13,11 +13,12 @@ import {
   type StatefulSet,
 } from '@wherry/api';
 import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { garbageCollector } from '../garbage-collector/controller.ts';
 import { statefulSetController } from '../stateful-set/controller.ts';
 import { claimProtectionController } from '../storage-protection/controllers.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 /** Tests StatefulSets and DaemonSets with pods on simulated nodes, and with controllers that are killed. */
 let cluster: Cluster | undefined;

@@ -17,6 +17,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { storeUnvalidated } from '../../../../test/harness/control-plane/stored-objects.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { deploymentController } from '../deployment/controller.ts';
@@ -25,7 +26,7 @@ import { jobController } from '../job/controller.ts';
 import { replicaSetController } from '../replica-set/controller.ts';
 import { replicationControllerController } from '../replication-controller/controller.ts';
 import { statefulSetController } from '../stateful-set/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
@@ -88,7 +89,7 @@ afterAll(() => cluster.close());
 
 const podsOf = async (app: string): Promise<Pod[]> =>
   (await listItems(cluster, pods, namespace)).filter(({ metadata }) => metadata.labels?.['app'] === app);
-const firstPodOf = (app: string): Promise<Pod> => eventually(async () => (await podsOf(app))[0]);
+const firstPodOf = (app: string): Promise<Pod> => eventually(async () => (await podsOf(app))[0] ?? false);
 const claimNamed = (name: string) =>
   eventually(() => cluster.client.resource(persistentVolumeClaims).get(name, { namespace }));
 
@@ -107,7 +108,7 @@ test('a stored Deployment that is invalid now can roll out a new image', async (
 test('a StatefulSet with a corrected template replaces pods below its partition from the old revision', async () => {
   const before = await firstPodOf('statefulset');
   const sets = cluster.client.resource(statefulSets);
-  await eventually(async () => (await sets.get('statefulset', { namespace })).status?.currentRevision);
+  await eventually(async () => (await sets.get('statefulset', { namespace })).status?.currentRevision ?? false);
   const spec = {
     template: { spec: { ...templateOf('').spec, volumes: null } },
     updateStrategy: { rollingUpdate: { partition: 1 } },
@@ -115,8 +116,8 @@ test('a StatefulSet with a corrected template replaces pods below its partition 
   await sets.patch('statefulset', { spec }, { namespace, type: 'merge' });
   await eventually(async () => (await sets.get('statefulset', { namespace })).status?.observedGeneration === 2);
   await cluster.client.resource(pods).delete(before.metadata.name, { namespace });
-  const after = await eventually(async () =>
-    (await podsOf('statefulset')).find(({ metadata }) => metadata.uid !== before.metadata.uid),
+  const after = await eventually(
+    async () => (await podsOf('statefulset')).find(({ metadata }) => metadata.uid !== before.metadata.uid) ?? false,
   );
   expect(after.spec.containers[0]?.securityContext).toEqual({ procMount: 'Unmasked' });
   expect((await claimNamed('data-statefulset-0')).spec).toMatchObject(claim);

@@ -12,11 +12,12 @@ import {
   type Pod,
 } from '@wherry/api';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { ephemeralVolumeController } from '../ephemeral-volume/controller.ts';
 import { localPathProvisioner } from '../local-path/controller.ts';
 import { volumeBinder } from '../persistent-volume/controller.ts';
 import { claimProtectionController, volumeProtectionController } from '../storage-protection/controllers.ts';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 
 const namespace = 'default';
 let cluster: TestCluster;
@@ -67,7 +68,7 @@ const volumeIs = (name: string, phase: string) =>
 const said = (name: string, reason: string) =>
   eventually(async () => {
     const all = await listItems(cluster, events);
-    return all.find((event) => event.involvedObject.name === name && event.reason === reason)?.message;
+    return all.find((event) => event.involvedObject.name === name && event.reason === reason)?.message ?? false;
   });
 
 test('a claim is bound to the smallest volume that fits, and is annotated as bound by the controller', async () => {
@@ -289,10 +290,10 @@ test('a provisioned volume is marked as used when a pod starts, and a volume of 
     provisioned('c-old'),
   );
   await cluster.start([localPathProvisioner()]);
-  await expect.poll(() => used('c-old'), { timeout: 15_000 }).toBe('true');
+  await eventually(async () => expect(await used('c-old')).toBe('true'));
   expect([await used('a-old-and-awaited'), await used('b-new')]).toEqual([undefined, 'false']);
 
   const container = { name: 'c', image: 'i', imageID: '', containerID: 'docker://1', ready: true, restartCount: 0 };
   await cluster.client.resource(pods).updateStatus({ ...pod, status: { containerStatuses: [container] } });
-  await expect.poll(() => used('b-new'), { timeout: 15_000 }).toBe('true');
+  await eventually(async () => expect(await used('b-new')).toBe('true'));
 });

@@ -1,11 +1,12 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { clone } from '@wherry/apimachinery';
 import { deployments, events, getCondition, pods, replicaSets, replicationControllers, type Pod } from '@wherry/api';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { deploymentController } from '../deployment/controller.ts';
 import { newReplicaSet } from '../deployment/new-set.ts';
 import { replicaSetController } from '../replica-set/controller.ts';
 import { replicationControllerController } from '../replication-controller/controller.ts';
-import { eventually, listItems, startTestCluster, type TestCluster, webDeployment } from '../testing/cluster.ts';
+import { listItems, startTestCluster, type TestCluster, webDeployment } from '../testing/cluster.ts';
 
 let cluster: TestCluster;
 beforeEach(async () => {
@@ -81,8 +82,8 @@ test('a ReplicationController scales its pods and reports failed creations', asy
     { spec: { replicas: 1, template: { spec: { priorityClassName } } } },
     { namespace, type: 'merge' },
   );
-  const failed = await eventually(async () =>
-    getCondition((await rcs.get('old', { namespace })).status?.conditions, 'ReplicaFailure'),
+  const failed = await eventually(
+    async () => getCondition((await rcs.get('old', { namespace })).status?.conditions, 'ReplicaFailure') ?? false,
   );
   expect(failed).toMatchObject({ status: 'True', reason: 'FailedCreate' });
 });
@@ -95,7 +96,9 @@ test('a failed pod creation is reported in the conditions of the Deployment', as
     .create(
       webDeployment(1, { template: { ...template, spec: { ...template.spec, priorityClassName: 'unheard-of' } } }),
     );
-  const failed = await eventually(async () => getCondition((await getWeb()).status?.conditions, 'ReplicaFailure'));
+  const failed = await eventually(
+    async () => getCondition((await getWeb()).status?.conditions, 'ReplicaFailure') ?? false,
+  );
   expect(failed).toMatchObject({ status: 'True', reason: 'FailedCreate' });
   expect(failed.message).toContain('no PriorityClass with name unheard-of was found');
 });

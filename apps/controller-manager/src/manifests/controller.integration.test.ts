@@ -6,9 +6,9 @@ import { RestClient, type ClientConfig } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { ManifestsController } from './controller.ts';
 
-const patiently = { timeout: 25_000 };
 const inDefault = { namespace: 'default' };
 const log = createLogger('test');
 log.level = 'silent';
@@ -94,7 +94,9 @@ roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: cluster-
     'd.yaml': 'apiVersion: example.com/v1\nkind: Raft\nmetadata: {name: last}\n',
   });
   // Problems are reported together after a pass, so no other object has failed in the first one.
-  await expect.poll(messages, patiently).toMatch(/^ApplyFailed \S+d\.yaml: Raft last: no matches for kind "Raft".*$/);
+  await eventually(async () =>
+    expect(await messages()).toMatch(/^ApplyFailed \S+d\.yaml: Raft last: no matches for kind "Raft".*$/),
+  );
   const path = '/apis/example.com/v1/namespaces/harbour/boats/one';
   expect(await cluster.client.request({ method: 'GET', path })).toMatchObject({ kind: 'Boat' });
 });
@@ -104,17 +106,17 @@ test('repairs changed and deleted objects, follows files, and deletes nothing', 
     'a.yaml': configMap('a', 'one'),
     'b.yaml': configMap('b', 'one'),
   });
-  await expect.poll(values, patiently).toEqual({ a: 'one', b: 'one' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'one', b: 'one' }));
   const maps = cluster.client.resource(configMaps);
   await maps.patch('a', { data: { value: 'drift', other: 'kept' } }, { type: 'merge', ...inDefault });
   await maps.delete('b', inDefault);
-  await expect.poll(values, patiently).toEqual({ a: 'one', b: 'one' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'one', b: 'one' }));
   expect((await maps.get('a', inDefault)).data).toEqual({ value: 'one', other: 'kept' });
   rmSync(join(folder, 'a.yaml'));
   write('b.yaml', configMap('b', 'two'));
-  await expect.poll(values, patiently).toEqual({ a: 'one', b: 'two' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'one', b: 'two' }));
   write('b.yaml', `${configMap('b', 'three')}---\n[`);
-  await expect.poll(messages, patiently).toMatch(/InvalidManifest \S+b\.yaml: line 6: /);
+  await eventually(async () => expect(await messages()).toMatch(/InvalidManifest \S+b\.yaml: line 6: /));
   expect(await values()).toEqual({ a: 'one', b: 'two' });
 });
 
@@ -127,7 +129,7 @@ test('reports each mistake and applies everything else', async () => {
     '.hidden.yaml': configMap('hidden', 'one'),
     'old.yaml.bak': configMap('old', 'one'),
   });
-  await expect.poll(async () => (await messages()).split('\n'), patiently).toHaveLength(4);
+  await eventually(async () => expect((await messages()).split('\n')).toHaveLength(4));
   const text = await messages();
   expect(text).toMatch(/a\.yaml: ConfigMap a: .*dta/);
   expect(text).toMatch(/b\.yaml: ConfigMap good: the object is already defined in \S+a\.yaml/);
@@ -143,34 +145,34 @@ test('does not read a folder or a file that others can write', async () => {
   write('a.yaml', configMap('a', 'one'));
   write('b.yaml', configMap('b', 'one'));
   chmodSync(join(folder, 'b.yaml'), 0o666);
-  await expect.poll(messages, patiently).toContain(`run "chmod go-w ${folder}"`);
+  await eventually(async () => expect(await messages()).toContain(`run "chmod go-w ${folder}"`));
   expect(await values()).toEqual({});
   chmodSync(folder, 0o755);
-  await expect.poll(messages, patiently).toContain(`run "chmod go-w ${folder}/b.yaml"`);
-  await expect.poll(values, patiently).toEqual({ a: 'one' });
+  await eventually(async () => expect(await messages()).toContain(`run "chmod go-w ${folder}/b.yaml"`));
+  await eventually(async () => expect(await values()).toEqual({ a: 'one' }));
 });
 
 test('one control plane with manifests applies them, and another one takes over', async () => {
   await startControlPlane({});
   const first = await startControlPlane({ 'a.yaml': configMap('a', 'first') });
-  await expect.poll(values, patiently).toEqual({ a: 'first' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'first' }));
   await startControlPlane({ 'a.yaml': configMap('a', 'second'), 'b.yaml': configMap('b', 'second') });
   // A renewal of the Lease takes as long as many passes.
   const renewal = async () => (await readLease()).renewTime;
   const before = await renewal();
-  await expect.poll(renewal, patiently).not.toBe(before);
+  await eventually(async () => expect(await renewal()).not.toBe(before));
   expect(await values()).toEqual({ a: 'first' });
   rmSync(join(first.folder, 'a.yaml'));
-  await expect.poll(values, patiently).toEqual({ a: 'second', b: 'second' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'second', b: 'second' }));
 });
 
 test('reports a kubeconfig that cannot be used, and uses a new one without a restart', async () => {
   const { setAdmin } = await startControlPlane({ 'a.yaml': configMap('a', 'one') }, { ...cluster.config, servers: [] });
-  await expect.poll(messages, patiently).toContain('kubeconfig cannot be used');
+  await eventually(async () => expect(await messages()).toContain('kubeconfig cannot be used'));
   setAdmin(cluster.config);
-  await expect.poll(values, patiently).toEqual({ a: 'one' });
+  await eventually(async () => expect(await values()).toEqual({ a: 'one' }));
   const holder = async () => (await readLease()).holderIdentity;
   const before = await holder();
   setAdmin(await cluster.configFor('renewed', ['system:masters']));
-  await expect.poll(async () => [before, ''].includes(await holder()), patiently).toBe(false);
+  await eventually(async () => expect([before, ''].includes(await holder())).toBe(false));
 });

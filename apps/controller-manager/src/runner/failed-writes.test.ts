@@ -3,6 +3,7 @@ import { alreadyExists, timeout, type KubeObject } from '@wherry/apimachinery';
 import { mustParseCidr } from '@wherry/basics';
 import { keyOf, RestClient, type Clock, type ObjectStore, type RestRequest, type Worker } from '@wherry/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { cronJobController } from '../cron-job/controller.ts';
 import { daemonSetController } from '../daemon-set/controller.ts';
 import { nodeIpamController } from '../node-ipam/controller.ts';
@@ -54,7 +55,7 @@ function start(controller: Controller, key: string) {
         return { metadata: { resourceVersion } };
       });
       runner.wake(key);
-      await vi.waitUntil(() => [...workers].every(({ isIdle }) => isIdle), { interval: 1, timeout: 30_000 });
+      await eventually(() => [...workers].every(({ isIdle }) => isIdle));
       return sent;
     },
   };

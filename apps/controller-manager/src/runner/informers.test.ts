@@ -1,7 +1,8 @@
 import { object } from '@wherry/apimachinery';
 import type { ListOptions, RestClient } from '@wherry/client';
 import { configMaps, type Resource } from '@wherry/api';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { Informers } from './informers.ts';
 
 const widgets: Resource = {
@@ -28,7 +29,7 @@ test('the informer of a kind stops while the kind is not served', async () => {
   informers.of(configMaps as Resource);
   const stop = new AbortController();
   const started = informers.start(stop.signal).catch(() => 'aborted');
-  await vi.waitUntil(() => lists.length === 2, 20_000);
+  await eventually(() => lists.length === 2);
   informers.discovered({ resources: [], failures: [{ groupVersion: 'shop.example.com/v1', message: 'stale' }] });
   expect(lists.map(({ signal }) => signal?.aborted)).toEqual([false, false]);
   informers.discovered({ resources: [], failures: [] });
@@ -38,7 +39,7 @@ test('the informer of a kind stops while the kind is not served', async () => {
     ['configmaps', false],
   ]);
   informers.discovered({ resources: [{ resource: widgets, verbs: ['list'] }], failures: [] });
-  await vi.waitUntil(() => lists.length === 3, 20_000);
+  await eventually(() => lists.length === 3);
   expect(lists[2]).toMatchObject({ plural: 'widgets', signal: { aborted: false } });
   stop.abort();
   expect(await started).toBe('aborted');

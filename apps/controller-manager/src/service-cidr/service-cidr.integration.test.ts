@@ -1,6 +1,7 @@
 import { getCondition, serviceCidrs, services } from '@wherry/api';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { eventually, listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { listItems, startTestCluster, type TestCluster } from '../testing/cluster.ts';
 import { serviceCidrController } from './controller.ts';
 import { reconcileServiceCidr } from './reconcile.ts';
 

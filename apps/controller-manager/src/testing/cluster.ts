@@ -1,7 +1,6 @@
 import { PassThrough } from 'node:stream';
 import type { KubeObject } from '@wherry/apimachinery';
 import type { Deployment, Resource } from '@wherry/api';
-import { retry } from '@wherry/basics';
 import { RestClient, type ClientConfig, type RestRequest, type StreamResponse } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
@@ -67,16 +66,6 @@ class LaggingClient extends RestClient {
     late.once('close', () => response.body.destroy());
     return { ...response, body: late };
   }
-}
-
-/** Repeats `probe` until it returns a value. After the timeout, throws the last error. */
-export function eventually<T>(probe: () => Promise<T | undefined | false>, timeoutMs = 15_000): Promise<T> {
-  const attempt = async (): Promise<T> => {
-    const value = await probe();
-    if (value === undefined || value === false) throw new Error('the condition was never met');
-    return value;
-  };
-  return retry(attempt, { timeoutMs });
 }
 
 export async function listItems<T extends KubeObject>(

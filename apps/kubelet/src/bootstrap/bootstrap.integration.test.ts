@@ -11,6 +11,7 @@ import { RestClient, clusterEntryOf, loadKubeconfig } from '@wherry/client';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { startCluster, type Cluster } from '../../../../test/harness/control-plane/simulated-cluster.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { KubeletServer, type KubeletServerOptions } from '../server/server.ts';
 import { CertificateFiles } from './certificate-files.ts';
 import { openClientCredentials, type ClientCredentialsOptions } from './client-credentials.ts';
@@ -104,9 +105,6 @@ const optionsOf = (given: Partial<ClientCredentialsOptions> = {}): ClientCredent
 });
 const requestsOf = async ({ client }: Cluster) =>
   (await client.resource(certificateSigningRequests).list()).items.map(({ metadata }) => metadata.name);
-const eventually = async (holds: () => boolean | Promise<boolean>): Promise<void> => {
-  while (!(await holds())) await sleep(10);
-};
 
 test('a new node gets its certificate with a bootstrap token, and uses it again at the next start', async () => {
   await writeBootstrap(cluster);

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Registry } from '@wherry/daemon/metrics';
 import { createCa, issue } from '@wherry/pki';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { CertificateFiles } from './certificate-files.ts';
 import type { CertificateWithKey } from './certificate-with-key.ts';
 import { keepCertificateRenewed } from './certificate-renewal.ts';
@@ -20,9 +21,6 @@ const held = (notBeforeMs: number, notAfterMs: number): CertificateWithKey => ({
   notAfterMs,
   covers: () => true,
 });
-const until = async (holds: () => boolean): Promise<void> => {
-  while (!holds()) await sleep(2);
-};
 
 test('failed renewals are counted and repeated after delays that grow to five minutes', async () => {
   let nowMs = 0;
@@ -51,11 +49,11 @@ test('failed renewals are counted and repeated after delays that grow to five mi
     await sleep(10);
     expect(requested).toHaveLength(i);
     nowMs = expected;
-    await until(() => requested.length === i + 1 && failures === i + 1);
+    await eventually(() => requested.length === i + 1 && failures === i + 1);
     expected += pauseMs;
   }
   nowMs = expected;
-  await until(() => requested.length === 11);
+  await eventually(() => requested.length === 11);
   nowMs = expected + 699_000_000;
   await sleep(10);
   expect(requested).toHaveLength(11);
@@ -81,7 +79,7 @@ test('a missing certificate is requested at once, and the end of the kubelet can
     },
     stop.signal,
   );
-  await until(() => requested === 1);
+  await eventually(() => requested === 1);
   stop.abort();
   await running;
   expect(requested).toBe(1);
@@ -122,9 +120,9 @@ test('a certificate that a corrected clock makes invalid is requested again, but
   const renewal = { purpose: 'server', current: fromTheFuture, log, now: () => nowMs, random: () => 0, maxSleepMs: 1 };
   const running = keepCertificateRenewed({ ...renewal, obtain, failed: () => void failures++ }, stop.signal);
   nowMs = dayMs;
-  await until(() => failures === 1);
+  await eventually(() => failures === 1);
   nowMs += 2_000;
-  await until(() => failures === 2);
+  await eventually(() => failures === 2);
   expect(requests).toBe(2);
   stop.abort();
   await running;

@@ -1,6 +1,7 @@
 import { nodes, type NodeCondition } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { NodeAgent } from './node-agent.ts';
 import type { NodeStatusInput } from './node-object.ts';
 
@@ -53,12 +54,12 @@ afterAll(async () => {
 const storedCondition = async (): Promise<NodeCondition | undefined> =>
   (await cluster.client.resource(nodes).get('n')).status?.conditions?.find(({ type }) => type === 'NetworkUnavailable');
 const conditionBecomes = (status: string | undefined): Promise<void> =>
-  expect.poll(async () => (await storedCondition())?.status, { timeout: 10_000 }).toBe(status);
+  eventually(async () => expect((await storedCondition())?.status).toBe(status));
 
 /** Waits until the agent has written its last status: it does so before it observes the node again. */
 async function statusWritten(): Promise<void> {
   const before = observations;
-  await expect.poll(() => observations, { timeout: 10_000 }).toBeGreaterThan(before + 1);
+  await eventually(() => expect(observations).toBeGreaterThan(before + 1));
 }
 
 test('the condition NetworkUnavailable is written once it is known, and when it changes', async () => {

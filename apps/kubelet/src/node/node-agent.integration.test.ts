@@ -1,6 +1,7 @@
 import { nodes } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { NodeAgent } from './node-agent.ts';
 import type { NodeStatusInput } from './node-object.ts';
 
@@ -55,7 +56,7 @@ afterAll(async () => {
 
 const ready = async (): Promise<string | undefined> =>
   (await cluster.client.resource(nodes).get('n')).status?.conditions?.find(({ type }) => type === 'Ready')?.status;
-const isReady = (): Promise<void> => expect.poll(ready, { timeout: 10_000 }).toBe('True');
+const isReady = (): Promise<void> => eventually(async () => expect(await ready()).toBe('True'));
 
 test('a node whose Ready condition was set to Unknown becomes Ready again', async () => {
   await isReady();
@@ -81,11 +82,11 @@ test('an extended resource that somebody adds to the capacity can be allocated u
     const status = { capacity: { 'example.com/dongle': amount } };
     await api.patch('n', { status }, { type: 'merge', subresource: 'status' });
     const expected = amount ?? undefined;
-    await expect.poll(dongles, { timeout: 10_000 }).toEqual([expected, expected]);
+    await eventually(async () => expect(await dongles()).toEqual([expected, expected]));
     // The status is written when it changes, and not in each round.
     const { resourceVersion } = (await api.get('n')).metadata;
     const before = observations;
-    await expect.poll(() => observations, { timeout: 10_000 }).toBeGreaterThan(before + 2);
+    await eventually(() => expect(observations).toBeGreaterThan(before + 2));
     expect((await api.get('n')).metadata.resourceVersion).toBe(resourceVersion);
   }
 });
@@ -105,10 +106,10 @@ test('a kubelet that is started again leaves its node Ready while it prepares th
   await again.register(stop.signal);
   running = again.run(stop.signal);
   // The first observation is for the registration. The fourth begins only after the third has written the status.
-  await expect.poll(() => laterObservations, { timeout: 10_000 }).toBeGreaterThan(3);
+  await eventually(() => expect(laterObservations).toBeGreaterThan(3));
   expect(await ready()).toBe('True');
   nowMs += 10_000;
-  await expect.poll(ready, { timeout: 10_000 }).toBe('False');
+  await eventually(async () => expect(await ready()).toBe('False'));
 });
 
 test('the node has the version of Wherry, also after an upgrade of its host', async () => {
@@ -138,15 +139,11 @@ test('a second host with the name of the node is reported in a condition, until 
   const stopMoved = await start('192.0.2.1');
   await stopMoved();
   const stopOriginal = await start('192.0.2.2');
-  await expect
-    .poll(async () => (await api.get('twin')).status?.addresses?.[0]?.address, { timeout: 10_000 })
-    .toBe('192.0.2.2');
+  await eventually(async () => expect((await api.get('twin')).status?.addresses?.[0]?.address).toBe('192.0.2.2'));
   expect(await duplicate()).toBeUndefined();
   const stopCopy = await start('192.0.2.3');
-  await expect
-    .poll(async () => (await duplicate())?.message, { timeout: 10_000 })
-    .toMatch(/192.0.2.[23] and 192.0.2.[23] both run/);
+  await eventually(async () => expect((await duplicate())?.message).toMatch(/192.0.2.[23] and 192.0.2.[23] both run/));
   await stopCopy();
-  await expect.poll(() => ((nowMs += 121_000), duplicate()), { timeout: 10_000 }).toBeUndefined();
+  await eventually(async () => expect(await ((nowMs += 121_000), duplicate())).toBeUndefined());
   await stopOriginal();
 });

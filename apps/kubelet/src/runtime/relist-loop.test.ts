@@ -1,5 +1,6 @@
 import { Health } from '@wherry/daemon';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { runRelistLoop } from './relist-loop.ts';
 
 test.each(['hangs', 'fails'])(
@@ -15,13 +16,13 @@ test.each(['hangs', 'fails'])(
     void runRelistLoop(relist, { periodMs: 1, health, log: { warn: vi.fn() } }, stop.signal);
 
     now.mockReturnValue(300_000);
-    await vi.waitFor(() => expect(relist).toHaveBeenCalled(), 30_000);
+    await eventually(() => expect(relist).toHaveBeenCalled());
     expect(await answer()).toBe('ok');
     now.mockReturnValue(301_000);
     expect(await answer()).toContain('not listed for 301 s');
 
     relist.mockResolvedValue();
     repaired.resolve();
-    await expect.poll(answer, { timeout: 30_000 }).toBe('ok');
+    await eventually(async () => expect(await answer()).toBe('ok'));
   },
 );

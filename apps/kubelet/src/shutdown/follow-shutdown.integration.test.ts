@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { FakeLogind } from '../testing/fake-logind.ts';
 import { followShutdown } from './follow-shutdown.ts';
 import { Logind } from './logind.ts';
 
-const patience = { timeout: 30_000 };
 let dir: string;
 let host: FakeLogind;
 let stopKubelet: () => Promise<void>;
@@ -36,15 +36,15 @@ function startKubelet() {
   return { handler, log, podsStopped };
 }
 
-const locked = () => expect.poll(() => host.lockHolder, patience).toBeDefined();
-const unlocked = () => expect.poll(() => host.lockHolder, patience).toBeUndefined();
+const locked = () => eventually(() => expect(host.lockHolder).toBeDefined());
+const unlocked = () => eventually(() => expect(host.lockHolder).toBeUndefined());
 
 test('a shutdown waits until the pods have stopped, and a cancelled one is delayed again', async () => {
   const { handler, podsStopped } = startKubelet();
   await locked();
   expect(host.delaySeconds).toBe(45);
   host.setShuttingDown(true);
-  await expect.poll(() => handler.stop, patience).toHaveBeenCalledOnce();
+  await eventually(() => expect(handler.stop).toHaveBeenCalledOnce());
   expect(host.lockHolder).toBeDefined();
   podsStopped.resolve();
   await unlocked();
@@ -75,7 +75,7 @@ test('a lost lock is reported and taken again', async () => {
   const { handler, log } = startKubelet();
   await locked();
   process.kill(host.lockHolder ?? expect.fail('no lock'));
-  await expect.poll(() => log.warn, patience).toHaveBeenCalledOnce();
+  await eventually(() => expect(log.warn).toHaveBeenCalledOnce());
   await locked();
   expect(handler.stop).not.toHaveBeenCalled();
 });
@@ -83,5 +83,5 @@ test('a lost lock is reported and taken again', async () => {
 test('a kubelet that starts during a shutdown stops its pods', async () => {
   host.setShuttingDown(true);
   const { handler } = startKubelet();
-  await expect.poll(() => handler.stop, patience).toHaveBeenCalledOnce();
+  await eventually(() => expect(handler.stop).toHaveBeenCalledOnce());
 });

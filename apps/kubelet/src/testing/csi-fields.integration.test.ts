@@ -1,7 +1,8 @@
 import { csiNodes, persistentVolumeClaims, secrets, type PersistentVolume } from '@wherry/api';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { describeVolume, needsGroup } from '../volumes/csi/pod-volume.ts';
-import { CsiScene, driverName, eventually, namespace } from './csi-scene.ts';
+import { CsiScene, driverName, namespace } from './csi-scene.ts';
 
 test('the settings and the Secrets of a PersistentVolume reach its driver', async () => {
   const scene = await CsiScene.start();

@@ -19,8 +19,9 @@ import { createLogger } from '@wherry/daemon';
 import { GrpcServer, type Handlers } from '@wherry/grpc';
 import { nodeService, type NodeCapability } from '@wherry/kubelet-plugins/csi';
 import { registrationService } from '@wherry/kubelet-plugins/registration';
-import { onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { watchPlugins } from '../plugins/watch-plugins.ts';
 import { sha256 } from '../volumes/csi/pod-volume.ts';
 import { CsiPlugin } from '../volumes/csi-plugin.ts';
@@ -33,9 +34,6 @@ const calls = ['NodeStageVolume', 'NodePublishVolume', 'NodeExpandVolume', 'Node
 const context = { podIps: [], hostIps: [], nodeName: 'n', allocatable: {} };
 const log = createLogger('test-csi');
 log.level = 'silent';
-
-export const eventually = <T>(check: () => T | Promise<T>): Promise<T> =>
-  vi.waitFor(check, { timeout: 40_000, interval: 20 });
 
 /** An apiserver, the volumes of a kubelet with the credentials of its node, and a driver that mounts nothing. */
 export class CsiScene {

@@ -1,5 +1,6 @@
 import type { Logger } from '@wherry/daemon';
-import { expect, onTestFinished, test, vi } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { UsageStore } from '../core/usage-store.ts';
 import { kubeletMetrics, nodeWithKubelet } from '../testing/fake-kubelet.ts';
 import { maxConcurrentScrapes, Scraper } from './scraper.ts';
@@ -39,9 +40,9 @@ const node = { cpuCores: 1, memoryBytes: 1 };
 test('of 500 nodes 50 are read at once, and the others when places become free', async () => {
   const { scraper, reads, usage } = createScraper();
   for (let index = 0; index < 500; index++) scraper.follow(`node-${index}`);
-  await vi.waitFor(() => expect(reads).toHaveLength(maxConcurrentScrapes), 20_000);
+  await eventually(() => expect(reads).toHaveLength(maxConcurrentScrapes));
   for (let done = 0; done < 500; done++) {
-    await vi.waitFor(() => expect(reads.length).toBeGreaterThan(done), 20_000);
+    await eventually(() => expect(reads.length).toBeGreaterThan(done));
     expect(reads.length - done).toBeLessThanOrEqual(maxConcurrentScrapes);
     // A failure frees a place like a success.
     if (done % 2 === 0) reads[done]!.fail(new Error('no response'));
@@ -54,7 +55,7 @@ test('of 500 nodes 50 are read at once, and the others when places become free',
 test('a node that is removed is not read to the end, and leaves no metrics', async () => {
   const { scraper, reads, usage, results } = createScraper();
   scraper.follow('a');
-  await vi.waitFor(() => expect(reads).toHaveLength(1), 20_000);
+  await eventually(() => expect(reads).toHaveLength(1));
   scraper.unfollow('a');
   expect(reads[0]!.signal.aborted).toBe(true);
   reads[0]!.respond(kubeletMetrics(1_000, node, { 'ns/web/app': node }));
@@ -67,9 +68,9 @@ test('only the first failure of a node is a warning', async () => {
   const { scraper, reads, logged } = createScraper();
   scraper.follow('a');
   for (const count of [1, 2]) {
-    await vi.waitFor(() => expect(reads).toHaveLength(count), { timeout: 10_000 });
+    await eventually(() => expect(reads).toHaveLength(count));
     reads.at(-1)!.fail(new Error('no response'));
   }
-  await vi.waitFor(() => expect(logged).toHaveLength(2), 20_000);
+  await eventually(() => expect(logged).toHaveLength(2));
   expect(logged).toEqual(['warn: metrics of node not read', 'debug: metrics of node not read']);
 });

@@ -2,6 +2,7 @@ import { conflict, notFound, timeout } from '@wherry/apimachinery';
 import { declaredNodeFeatures, type Pod } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { Scheduler } from '../scheduler.ts';
@@ -63,15 +64,14 @@ afterEach(async () => {
   stop.abort();
   await running;
 });
-const until = (holds: () => boolean): Promise<boolean> => vi.waitUntil(holds, { timeout: 30_000, interval: 5 });
 
 test('takes back what a failed binding had assumed, says so, and tries again after a pause', async () => {
   outcomes = [conflict({ group: '', resource: 'pods' }, 'a', 'no'), 'bound'];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
-  await until(() => calls.includes('error'));
+  await eventually(() => calls.includes('error'));
   expect(scheduler.state.node('n')?.pods.size).toBe(0);
   expect(scheduler.queue.counts.backoff).toBe(1);
-  await until(() => calls.includes('Scheduled a'));
+  await eventually(() => calls.includes('Scheduled a'));
   expect(calls).toEqual([
     'bind a n',
     'error',
@@ -88,8 +88,8 @@ test('does not wait for a binding to decide on the next pod, which sees the firs
   outcomes = [];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
   scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
-  await until(() => calls.includes('FailedScheduling b'));
-  await until(() => calls.length === 4);
+  await eventually(() => calls.includes('FailedScheduling b'));
+  await eventually(() => calls.length === 4);
   expect(calls.toSorted((a, b) => a.localeCompare(b))).toEqual([
     'bind a n',
     'FailedScheduling b',
@@ -102,18 +102,18 @@ test('keeps a pod that restarts all its containers waiting until a node declares
   const pod = podFixture({ name: 'a' });
   pod.spec.containers = [{ name: 'app', restartPolicyRules: [{ action: 'RestartAllContainers' }] }];
   scheduler.setPod(undefined, pod);
-  await until(() => calls.length > 0);
+  await eventually(() => calls.length > 0);
   expect(calls[0]).toBe('unschedulable');
   const node = nodeFixture({ name: 'n', cpu: 1 });
   scheduler.setNode(node, { ...node, status: { ...node.status, declaredFeatures: [...declaredNodeFeatures] } });
-  await until(() => calls.includes('bind a n'));
+  await eventually(() => calls.includes('bind a n'));
 });
 
 test('gives the room of a pod that is gone before it is bound to the next one', async () => {
   outcomes = [notFound({ group: '', resource: 'pods' }, 'a')];
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
   scheduler.setPod(undefined, podFixture({ name: 'b', cpu: '600m' }));
-  await until(() => calls.includes('bind b n'));
+  await eventually(() => calls.includes('bind b n'));
   expect(calls).not.toContain('mark a SchedulerError');
   expect(scheduler.queue.get('default/a')).toBeUndefined();
 });
@@ -122,7 +122,7 @@ test('confirms an assumed pod when the apiserver says so, and frees its node whe
   outcomes = ['bound'];
   const pod = podFixture({ name: 'a', cpu: '1' });
   scheduler.setPod(undefined, pod);
-  await until(() => calls.includes('Scheduled a'));
+  await eventually(() => calls.includes('Scheduled a'));
   const placed = { ...pod, spec: { ...pod.spec, nodeName: 'n' } };
   scheduler.setPod(pod, placed);
   expect(scheduler.state.isAssumed('default/a')).toBe(false);
@@ -135,35 +135,35 @@ test('wakes a waiting pod when another is resized to less', async () => {
   const big = podFixture({ name: 'big', cpu: '900m', on: 'n' });
   scheduler.setPod(undefined, big);
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '600m' }));
-  await until(() => calls.includes('FailedScheduling a'));
+  await eventually(() => calls.includes('FailedScheduling a'));
   scheduler.setPod(big, podFixture({ name: 'big', cpu: '100m', on: 'n' }));
-  await until(() => calls.includes('bind a n'));
+  await eventually(() => calls.includes('bind a n'));
 });
 
 test('goes on when it is run again after a stop, with the pods whose binding the stop had cut off', async () => {
   scheduler.setPod(undefined, podFixture({ name: 'a', cpu: '1' }));
-  await until(() => calls.includes('bind a n'));
+  await eventually(() => calls.includes('bind a n'));
   stop.abort();
   await running;
   expect(scheduler.state.node('n')?.pods.size).toBe(0);
   outcomes = ['bound'];
   stop = new AbortController();
   running = scheduler.run(stop.signal);
-  await until(() => calls.includes('Scheduled a'));
+  await eventually(() => calls.includes('Scheduled a'));
 });
 
 test('gives the room that others had to make to the pod that they made it for', async () => {
   const low = podFixture({ name: 'low', cpu: '1', on: 'n' });
   scheduler.setPod(undefined, low);
   scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
-  await until(() => calls.includes('Preempted low'));
+  await eventually(() => calls.includes('Preempted low'));
   expect(calls).toContain('mark vip Unschedulable n');
   // Waits as long as vip, and would fit as well.
   scheduler.setPod(undefined, podFixture({ name: 'other', cpu: '1', spec: { priority: 10 } }));
-  await until(() => calls.includes('FailedScheduling other'));
+  await eventually(() => calls.includes('FailedScheduling other'));
   outcomes = ['bound'];
   scheduler.removePod(low);
-  await until(() => calls.includes('Scheduled vip'));
+  await eventually(() => calls.includes('Scheduled vip'));
   expect(calls).not.toContain('bind other n');
 });
 
@@ -173,15 +173,15 @@ test('looks for no other victims while the first ones are leaving', async () => 
   const low = ['a', 'b'].map((name) => podFixture({ name, cpu: '500m', on: 'n' }));
   for (const pod of low) scheduler.setPod(undefined, pod);
   scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
-  await until(() => calls.includes('preempt b'));
+  await eventually(() => calls.includes('preempt b'));
   scheduler.setNode(undefined, nodeFixture({ name: 'm', cpu: 1 }));
   scheduler.setPod(undefined, podFixture({ name: 'c', cpu: '1', on: 'm' }));
   scheduler.removePod(podFixture({ name: 'a', on: 'n' }));
-  await until(() => calls.filter((call) => call === 'FailedScheduling vip').length === 2);
+  await eventually(() => calls.filter((call) => call === 'FailedScheduling vip').length === 2);
   told.resolve();
   outcomes = ['bound'];
   scheduler.removePod(podFixture({ name: 'b', on: 'n' }));
-  await until(() => calls.includes('Scheduled vip'));
+  await eventually(() => calls.includes('Scheduled vip'));
   expect(calls).toContain('bind vip n');
   expect(calls.filter((call) => call.startsWith('preempt'))).toEqual(['preempt a', 'preempt b']);
 });
@@ -191,16 +191,16 @@ test('tries a pod again when a victim would not leave', async () => {
   evicted.catch(() => undefined);
   scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
   scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
-  await until(() => calls.filter((call) => call === 'preempt low').length === 2);
+  await eventually(() => calls.filter((call) => call === 'preempt low').length === 2);
   expect(calls).not.toContain('Preempted low');
 });
 
 test('takes the room back from a lesser pod that it was made for', async () => {
   scheduler.setPod(undefined, podFixture({ name: 'low', cpu: '1', on: 'n' }));
   scheduler.setPod(undefined, podFixture({ name: 'mid', cpu: '1', spec: { priority: 5 } }));
-  await until(() => calls.includes('mark mid Unschedulable n'));
+  await eventually(() => calls.includes('mark mid Unschedulable n'));
   scheduler.setPod(undefined, podFixture({ name: 'vip', cpu: '1', spec: { priority: 10 } }));
-  await until(() => calls.includes('withdraw mid'));
+  await eventually(() => calls.includes('withdraw mid'));
   expect(scheduler.state.nominations.nodeOf('default/mid')).toBeUndefined();
   expect(scheduler.state.nominations.nodeOf('default/vip')).toBe('n');
 });
@@ -211,7 +211,7 @@ test('keeps the room of a binding with an unknown outcome until the watch report
   // Without a time that passes, no backoff ends.
   using _now = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   for (const pod of [a, b]) scheduler.setPod(undefined, pod);
-  await until(() => calls.includes('FailedScheduling b'));
+  await eventually(() => calls.includes('FailedScheduling b'));
   expect(scheduler.state.node('n')?.pods.size).toBe(2);
   scheduler.setPod(a, { ...a, spec: { ...a.spec, nodeName: 'n' } });
   scheduler.removePod(b);

@@ -17,8 +17,9 @@ import {
 import { EventRecorder, RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { ClusterStorage } from './cluster-storage.ts';
 import { createDefaultProfiles } from '../testing/default-profile.ts';
 import { createSchedulerInformers } from '../informers.ts';
@@ -96,19 +97,17 @@ function createPod(name: string, ...claims: string[]): Promise<Pod> {
   const spec = { containers: [{ name: 'c', image: 'i' }], volumes };
   return cluster.client.resource(pods).create({ metadata: { name, namespace }, spec });
 }
-
-const until = <T>(read: () => Promise<T>) => vi.waitUntil(read, { timeout: 30_000, interval: 10 });
 const nodeOf = (name: string) =>
-  until(async () => (await cluster.client.resource(pods).get(name, { namespace })).spec.nodeName);
+  eventually(async () => (await cluster.client.resource(pods).get(name, { namespace })).spec.nodeName || false);
 const refusal = (name: string, part: string) =>
-  until(async () => {
+  eventually(async () => {
     const all = (await cluster.client.resource(events).list({ namespace })).items;
-    return all.find((event) => event.involvedObject.name === name && event.message?.includes(part))?.message;
+    return all.find((event) => event.involvedObject.name === name && event.message?.includes(part))?.message || false;
   });
 const reservedVolume = (claim: string): Promise<PersistentVolume> =>
-  until(async () => {
+  eventually(async () => {
     const all = (await cluster.client.resource(persistentVolumes).list()).items;
-    return all.find(({ spec }) => spec.claimRef?.name === claim);
+    return all.find(({ spec }) => spec.claimRef?.name === claim) ?? false;
   });
 /** As the volume controller does, when it finds the volume that names the claim. */
 async function bind(claim: string, volumeName: string): Promise<void> {
@@ -169,9 +168,9 @@ test('tells a provisioner the node, and tries again when it gives up', async () 
   await createPod('p', 'data');
   const { selectedNode } = volumeAnnotations;
   const selected = () =>
-    until(async () => {
+    eventually(async () => {
       const claim = await cluster.client.resource(persistentVolumeClaims).get('data', { namespace });
-      return claim.metadata.annotations?.[selectedNode];
+      return claim.metadata.annotations?.[selectedNode] || false;
     });
   await selected();
   const patch = { metadata: { annotations: { [selectedNode]: null } } };
@@ -210,7 +209,7 @@ test('selects only nodes in the allowedTopologies of the class for a provisioner
   await createNode('d');
   const claims = cluster.client.resource(persistentVolumeClaims);
   const annotations = async () => (await claims.get('data', { namespace })).metadata.annotations;
-  expect(await until(async () => (await annotations())?.[volumeAnnotations.selectedNode])).toBe('d');
+  expect(await eventually(async () => (await annotations())?.[volumeAnnotations.selectedNode] || false)).toBe('d');
 });
 
 const driver = 'disks.example.com';
@@ -229,13 +228,13 @@ const driversWith = (count: number) => ({ drivers: [{ name: driver, nodeID: 'id'
 const setLimit = (name: string, count: number) =>
   cluster.client.resource(csiNodes).create({ metadata: { name }, spec: driversWith(count) });
 const selectedNodeOf = (name: string) =>
-  until(async () => {
+  eventually(async () => {
     const { metadata } = await cluster.client.resource(persistentVolumeClaims).get(name, { namespace });
-    return metadata.annotations?.[volumeAnnotations.selectedNode];
+    return metadata.annotations?.[volumeAnnotations.selectedNode] || false;
   });
 
 /** The scheduler reads each kind with its own watch, so a test must wait for an object that it must not miss. */
-const cached = (read: () => unknown) => until(async () => read());
+const cached = (read: () => unknown) => eventually(async () => read() || false);
 
 test('counts the volumes of pods and of attachments against the limit of a driver, each once', async () => {
   await Promise.all([
@@ -332,7 +331,7 @@ test('preempts the pod that uses a claim with ReadWriteOncePod', async () => {
     metadata: { name: 'second', namespace },
     spec: { containers: spec.containers, volumes: spec.volumes, priorityClassName: 'high' },
   });
-  await until(async () => (await client.get('first', { namespace })).metadata.deletionTimestamp);
+  await eventually(async () => (await client.get('first', { namespace })).metadata.deletionTimestamp || false);
   await client.delete('first', { namespace, gracePeriodSeconds: 0 });
   expect(await nodeOf('second')).toBe('b');
 });

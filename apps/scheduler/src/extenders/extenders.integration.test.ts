@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { json } from 'node:stream/consumers';
 import { createCa, issue } from '@wherry/pki';
 import { afterAll, beforeEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import type { ExtenderConfiguration } from '../configuration/schema.ts';
 import { nodeFixture, podFixture, type PodFixtureOptions } from '../testing/pod-fixture.ts';
 import { startScheduler } from '../testing/scheduler-fixture.ts';
@@ -120,5 +121,5 @@ test('lets the extender choose the victims of a preemption', async () => {
     fixture.scheduler.setPod(undefined, podFixture({ name: `low-${on}`, on, cpu: 4 }));
   }
   await fixture.outcomeOf(podFixture({ name: 'high', cpu: 4, spec: { priority: 10 } }));
-  await expect.poll(() => fixture.preempted, { timeout: 20_000 }).toEqual(['low-b']);
+  await eventually(() => expect(fixture.preempted).toEqual(['low-b']));
 });

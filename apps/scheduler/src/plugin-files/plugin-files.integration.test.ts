@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { nodeFixture, podFixture } from '../testing/pod-fixture.ts';
 import { startScheduler, type SchedulerFixture } from '../testing/scheduler-fixture.ts';
 
@@ -115,7 +116,7 @@ test('evicts no pod from a node that the plugin rejects', async () => {
   expect(fixture.preempted).toEqual([]);
   fixture.scheduler.removePod(full);
   expect(await fixture.outcomeOf(important(''))).toContain('2 Insufficient cpu');
-  await expect.poll(() => fixture.preempted, { timeout: 20_000 }).toHaveLength(1);
+  await eventually(() => expect(fixture.preempted).toHaveLength(1));
   for (const pod of [full, ...others]) fixture.scheduler.removePod(pod);
 });
 

@@ -1,6 +1,7 @@
 import { deployments, mutatingWebhookConfigurations, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { startCluster, type Cluster } from '../index.ts';
 
 // The longer tests are in test/cluster/autoscaler.
@@ -34,7 +35,7 @@ test('by default, pods are recreated with the recommendation', { timeout }, asyn
     return items.map((pod) => pod.spec.containers[0]?.resources?.requests);
   };
   const requests = { cpu: '587m', memory: '1536Mi' };
-  await expect.poll(requestsAfterRound, { timeout }).toEqual([requests, requests]);
+  await eventually(async () => expect(await requestsAfterRound()).toEqual([requests, requests]));
 });
 
 test('a pod is evicted if its resize does not fit on its node', { timeout }, async () => {
@@ -58,7 +59,7 @@ test('a pod is evicted if its resize does not fit on its node', { timeout }, asy
     const { items } = await cluster.client.resource(pods).list({ labelSelector: 'app=large' });
     return items.map(({ status }) => status?.phase);
   };
-  await expect.poll(phasesAfterRound, { timeout }).toContain('Pending');
+  await eventually(async () => expect(await phasesAfterRound()).toContain('Pending'));
 });
 
 test('the webhook answers only clients that know its configuration', async () => {

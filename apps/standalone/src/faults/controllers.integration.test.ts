@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { cronJobs, deployments, jobs, nodes, pods, replicaSets, type Pod } from '@wherry/api';
 import { internalError, timeout, type KubeObject } from '@wherry/apimachinery';
 import { ConnectionError, RestClient, type RestRequest } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { connectionReset, lateEvents, lostEvents, serverError, startCluster, type Cluster } from '../index.ts';
 
 const namespace = 'default';
@@ -25,7 +26,6 @@ afterEach(async () => {
 
 const manifest = (apiVersion: string, kind: string, spec: object) => ({ apiVersion, kind, metadata, spec });
 const listPods = async (): Promise<Pod[]> => (await cluster.client.resource(pods).list({ namespace })).items;
-const until = (holds: () => unknown): Promise<unknown> => vi.waitUntil(holds, { timeout: 30_000, interval: 10 });
 
 type Send = () => Promise<unknown>;
 
@@ -79,7 +79,7 @@ describe('an object that is replaced while the watch is broken', () => {
     const [old] = await listPods();
     await replaceUnseen(resource, object);
     const areOld = async () => (await listPods()).map((pod) => pod.metadata.uid === old?.metadata.uid);
-    await expect.poll(areOld, { timeout: 15_000 }).toEqual([false]);
+    await eventually(async () => expect(await areOld()).toEqual([false]));
   });
 });
 
@@ -114,7 +114,7 @@ describe('a creation with an unknown outcome', () => {
     let ended = 0;
     intercept(/^POST .*\/pods$/, (send) => send().finally(() => ended++));
     await cluster.apply(manifest('batch/v1', 'Job', jobSpec));
-    await until(() => ended >= 2);
+    await eventually(() => ended >= 2);
     lateWatch.end();
     await cluster.clock.advance('1m');
     expect((await listPods()).map(({ status }) => status?.phase)).toEqual(['Succeeded']);

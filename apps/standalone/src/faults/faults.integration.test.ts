@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
 import { configMaps, deployments, secrets, type ConfigMap, type Resource } from '@wherry/api';
 import { Informer, RestClient } from '@wherry/client';
+import { eventually } from '../../../../test/harness/wait.ts';
 import {
   conflict,
   connectionReset,
@@ -54,7 +55,7 @@ async function startInformer() {
   const informer = new Informer(client, configMaps, { namespace });
   void informer.run(stop.signal).finally(() => client.close());
   await informer.waitForSync(stop.signal);
-  await vi.waitFor(() => expect(observeRequest).toHaveBeenCalledTimes(2));
+  await eventually(() => expect(observeRequest).toHaveBeenCalledTimes(2));
   const value = (name: string): string | undefined => informer.store.get(`${namespace}/${name}`)?.data?.['value'];
   return { informer, observeRequest, value };
 }
@@ -152,12 +153,12 @@ test('lost events never arrive, and the client lists again when the fault ends',
   const fault = cluster.faults.inject({ kind: 'ConfigMap', name: 'lost', client: user }, lostEvents());
   await set(cluster.client, 'lost', 'new');
   await cluster.client.resource(configMaps).create(newConfigMap('lost-not', { value: 'new' }));
-  await vi.waitFor(() => expect(value('lost-not')).toBe('new'));
+  await eventually(() => expect(value('lost-not')).toBe('new'));
   expect([value('lost'), fault.hits]).toEqual(['old', 1]);
   fault.end();
-  await vi.waitFor(() => expect(value('lost')).toBe('new'));
+  await eventually(() => expect(value('lost')).toBe('new'));
   // Two lists and two watches: the first ones, and those after the 410 response.
-  await vi.waitFor(() => expect(observeRequest).toHaveBeenCalledTimes(4));
+  await eventually(() => expect(observeRequest).toHaveBeenCalledTimes(4));
 });
 
 test('delayed events arrive in order', async () => {
@@ -170,17 +171,17 @@ test('delayed events arrive in order', async () => {
   await fault.waitForHit();
   expect(receivedCodes).toEqual([]);
   fault.end();
-  await vi.waitFor(() => expect(receivedCodes).toEqual(['1', '2', '3']));
+  await eventually(() => expect(receivedCodes).toEqual(['1', '2', '3']));
 });
 
 test('the client resumes an ended watch, and lists again after 410 Gone', async () => {
   const { observeRequest, value } = await startInformer();
   cluster.faults.inject({ client: user, times: 1 }, endedWatch());
-  await vi.waitFor(() => expect(observeRequest).toHaveBeenCalledTimes(3));
+  await eventually(() => expect(observeRequest).toHaveBeenCalledTimes(3));
   cluster.faults.inject({ client: user, times: 1 }, expiredWatch());
-  await vi.waitFor(() => expect(observeRequest).toHaveBeenCalledTimes(5));
+  await eventually(() => expect(observeRequest).toHaveBeenCalledTimes(5));
   await cluster.client.resource(configMaps).create(newConfigMap('after', { value: 'new' }));
-  await vi.waitFor(() => expect(value('after')).toBe('new'));
+  await eventually(() => expect(value('after')).toBe('new'));
 });
 
 test('faults affect the cluster components and the test client only if they are named', async () => {
@@ -230,7 +231,7 @@ test('a seed repeats random faults, and a correct client recovers from them', as
   using _usual = cluster.faults.random({ client: user });
   await cluster.client.resource(configMaps).create(newConfigMap('survivor'));
   for (let i = 0; i < 20; i++) await set(cluster.client, 'survivor', String(i));
-  await vi.waitFor(() => expect(value('survivor')).toBe('19'), 20_000);
+  await eventually(() => expect(value('survivor')).toBe('19'));
   print.mockRestore();
 });
 

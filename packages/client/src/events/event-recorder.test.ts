@@ -1,7 +1,8 @@
 import type { Event } from '@wherry/api';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { EventRecorder } from './event-recorder.ts';
-import { readBody, sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
+import { readBody, sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { RestClient } from '../rest/rest-client.ts';
 
 const pod = { apiVersion: 'v1', kind: 'Pod', metadata: { name: 'p', namespace: 'n', uid: 'u' } };
@@ -43,7 +44,7 @@ test('retries after server errors but not after a rejection, and never throws', 
   await using client = new RestClient(server.config);
   const recorder = new EventRecorder(client, 'test', { onError: (error) => void errors.push(error) });
   recorder.event(pod, 'Normal', 'A', 'b');
-  await waitUntil(() => errors.length === 1);
+  await eventually(() => errors.length === 1);
   expect(server.requests).toHaveLength(3);
   expect(errors[0]).toMatchObject({ code: 403 });
 });
@@ -64,5 +65,5 @@ test('limits the wait for an unreachable server', async () => {
   const recorder = new EventRecorder(client, 'test');
   recorder.event(pod, 'Normal', 'A', 'b');
   await recorder.flush(20);
-  await waitUntil(() => server.requests.length === 1);
+  await eventually(() => server.requests.length === 1);
 });

@@ -1,7 +1,7 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { Informer } from './informer.ts';
 import { LeaderElector } from '../leader-elector.ts';
 import { RestClient } from '../rest/rest-client.ts';
@@ -52,7 +52,7 @@ test('receives each change once and in order across apiserver restarts, without 
     cluster.client.close();
     cluster = await startTestApiserver({ storage, securePort: port });
   }
-  await waitUntil(() => receivedEvents.length >= expectedEvents.length);
+  await eventually(() => receivedEvents.length >= expectedEvents.length);
   expect(receivedEvents.map((line) => line.replace(/delete (\S+) .*/, 'delete $1 two'))).toEqual(expectedEvents);
   // Lists use `request`, watches use `stream`.
   expect(requests).toHaveBeenCalledTimes(1);
@@ -76,16 +76,16 @@ test('elects one of two candidates', async () => {
       retryPeriodMs: 50,
       async onStartedLeading(signal) {
         log.push(`start ${i}`);
-        await waitUntil(() => signal.aborted);
+        await eventually(() => signal.aborted);
         log.push(`end ${i}`);
       },
       onStoppedLeading: () => undefined,
     }).run(stop.signal),
   );
-  await waitUntil(() => log.length === 1);
+  await eventually(() => log.length === 1);
   const first = Number(log[0]?.slice(-1));
   stops[first]?.abort();
-  await waitUntil(() => log.length === 3);
+  await eventually(() => log.length === 3);
   stops[1 - first]?.abort();
   await Promise.all(runs);
   expect(log).toEqual([`start ${first}`, `end ${first}`, `start ${1 - first}`, `end ${1 - first}`]);

@@ -1,6 +1,7 @@
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { sendJson, startFakeServer, waitUntil, type Response } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { sendJson, startFakeServer, type Response } from '../testing/fake-server.ts';
 import { Informer } from './informer.ts';
 import { RestClient } from '../rest/rest-client.ts';
 
@@ -66,7 +67,7 @@ test('updates its store by list and watch, and resumes from the last bookmark wi
   const running = informer.run(controller.signal);
   await informer.waitForSync();
   expect(log).toEqual(['add a@1', 'add b@2']);
-  await waitUntil(() => server.requests.length === 3);
+  await eventually(() => server.requests.length === 3);
   expect(log.slice(2)).toEqual(['update a@1 a@6', 'delete b@7', 'add c@8']);
   expect(informer.store.list().map((o) => o.metadata.name)).toEqual(['a', 'c']);
   expect(informer.store.get('n/a')).toMatchObject({ apiVersion: 'v1', kind: 'ConfigMap' });
@@ -96,7 +97,7 @@ test('lists again after 410 and reports only the differences', async () => {
   const log = record(informer);
   const controller = new AbortController();
   const running = informer.run(controller.signal);
-  await waitUntil(() => server.requests.length === 4);
+  await eventually(() => server.requests.length === 4);
   expect(log.slice(3)).toEqual(['update b@2 b@40', 'add d@41', 'delete c@3']);
   expect(informer.lastResourceVersion).toBe('50');
   controller.abort();
@@ -111,7 +112,7 @@ test('reports an unreachable server and keeps retrying', async () => {
   const informer = new Informer(client, configMaps, { onError: (error) => void errors.push(error) });
   const controller = new AbortController();
   const running = informer.run(controller.signal);
-  await waitUntil(() => errors.length === 1);
+  await eventually(() => errors.length === 1);
   await using _back = await startFakeServer(scripted([list(5, [configMap('a', 1)])], []), { port: expiredStatus.port });
   await informer.waitForSync();
   expect(informer.store.size).toBe(1);
@@ -128,7 +129,7 @@ test('reports an error for a watch that the server closes at once', async () => 
   const informer = new Informer(client, configMaps, { onError: (error) => void errors.push(error) });
   const controller = new AbortController();
   const running = informer.run(controller.signal);
-  await waitUntil(() => errors.length > 0);
+  await eventually(() => errors.length > 0);
   controller.abort();
   await running;
   expect(errors[0]).toEqual(new Error('the server closed the watch too early'));
@@ -164,7 +165,7 @@ test.each([1, 8])('reports a new uid at version %i as a deletion and an addition
   informer.addHandler({ onUpdate: (old, object) => void updates.push(old.metadata.uid, object.metadata.uid) });
   const stop = new AbortController();
   const running = informer.run(stop.signal);
-  await waitUntil(() => informer.lastResourceVersion === '9');
+  await eventually(() => informer.lastResourceVersion === '9');
   stop.abort();
   await running;
   expect(log).toEqual(['add a@1', 'delete a@1', `add a@${version}`]);

@@ -2,7 +2,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { followServers, nextServers } from './follow-servers.ts';
 import { clusterEntryOf } from './kubeconfig-file.ts';
 import { RestClient } from '../rest/rest-client.ts';
@@ -45,10 +46,10 @@ test('adds a new server to client and kubeconfig, and fails over to it', async (
   const read = () => client.request({ method: 'GET', path: '/r' });
   expect(await read()).toEqual({ from: 'a' });
   announced = [...first.config.servers, ...second.config.servers];
-  await waitUntil(() => client.servers.length === 2);
+  await eventually(() => client.servers.length === 2);
   // It could not be updated so far, because it did not exist.
   writeFileSync(kubeconfig, complete);
-  await waitUntil(() => readFileSync(kubeconfig, 'utf8').includes(second.config.servers[0] as string));
+  await eventually(() => readFileSync(kubeconfig, 'utf8').includes(second.config.servers[0] as string));
   expect(client.servers).toEqual(announced);
   expect(JSON.parse(readFileSync(kubeconfig, 'utf8'))).toMatchObject({
     clusters: [{ name: 'c', cluster: { ...clusterEntryOf(announced), 'certificate-authority-data': 'kept' } }],
@@ -70,7 +71,7 @@ test('changes nothing without cluster-info or without a CA', async () => {
   await using client = new RestClient(server.config);
   const stop = new AbortController();
   const following = followServers(client, { signal: stop.signal, log: silent, periodMs: 5 });
-  await waitUntil(() => requestCount > 1);
+  await eventually(() => requestCount > 1);
   expect(client.servers).toEqual(server.config.servers);
   stop.abort();
   await following;

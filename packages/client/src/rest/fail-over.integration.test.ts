@@ -2,7 +2,8 @@ import { createServer as createTcpServer, type AddressInfo, type Socket } from '
 import { configMaps, type ConfigMap } from '@wherry/api';
 import { expect, test, vi } from 'vitest';
 import { startTestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { Informer } from '../informer/informer.ts';
 import { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';
@@ -46,7 +47,7 @@ test('tries each server once before it waits for Retry-After', async () => {
   await using client = new RestClient({ ...first.config, servers });
   const stop = new AbortController();
   const asked = client.request({ method: 'GET', path: '/r', signal: stop.signal });
-  await waitUntil(() => first.requests.length === 1 && second.requests.length === 1);
+  await eventually(() => first.requests.length === 1 && second.requests.length === 1);
   stop.abort(new Error('enough'));
   await expect(asked).rejects.toThrow();
   expect([first.requests.length, second.requests.length]).toEqual([1, 1]);
@@ -87,10 +88,10 @@ test('keeps a watch open on the previous server until it ends', async () => {
   });
   serving = false;
   expect(await client.request({ method: 'GET', path: '/r' })).toEqual({ from: 'b' });
-  await waitUntil(() => receivedEvents.length === 1);
+  await eventually(() => receivedEvents.length === 1);
   expect(ended).toBe(false);
   client.close();
-  await waitUntil(() => ended);
+  await eventually(() => ended);
 });
 
 test('fails over from a server that accepts connections but does not respond', async () => {
@@ -168,7 +169,7 @@ test('continues an informer across servers, with each change once and a single l
     alive = [alive[1]!, back];
     ports.push(ports.shift()!);
   }
-  await waitUntil(() => receivedEvents.length >= expectedEvents.length);
+  await eventually(() => receivedEvents.length >= expectedEvents.length);
   expect(receivedEvents).toEqual(expectedEvents);
   expect(requests).toHaveBeenCalledTimes(1);
   stop.abort();

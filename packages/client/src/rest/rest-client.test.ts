@@ -2,7 +2,8 @@ import { isNotFound, StatusError } from '@wherry/apimachinery';
 import { configMaps, pods } from '@wherry/api';
 import { WebSocketServer } from 'ws';
 import { describe, expect, test } from 'vitest';
-import { readBody, sendJson, startFakeServer, waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
+import { readBody, sendJson, startFakeServer } from '../testing/fake-server.ts';
 import { RestClient } from './rest-client.ts';
 import { ConnectionError } from '../transport/transport.ts';
 
@@ -83,7 +84,7 @@ describe.each(['h2', 'https1', 'http1'] as const)('over %s', (protocol) => {
     // The first request may be aborted before the connection exists.
     const before = server.requests.length;
     const pendingRequest = client.request({ ...request, signal: controller.signal });
-    await waitUntil(() => server.requests.length > before);
+    await eventually(() => server.requests.length > before);
     controller.abort(new Error('enough'));
     await expect(pendingRequest).rejects.toThrow('enough');
   });
@@ -100,7 +101,7 @@ test('shares one HTTP/2 session between requests and watches', async () => {
     for await (const _event of client.resource(pods).watch({ signal: controller.signal })) break;
   });
   await Promise.all([1, 2, 3].map(() => client.request({ method: 'GET', path: '/api' })));
-  await waitUntil(() => server.requests.length === 6);
+  await eventually(() => server.requests.length === 6);
   expect(server.sessions).toHaveLength(1);
   controller.abort();
   await Promise.all(watches);

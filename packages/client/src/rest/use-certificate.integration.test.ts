@@ -2,7 +2,7 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { configMaps, selfSubjectReviews } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../test/harness/control-plane/cluster-fixture.ts';
-import { waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { RestClient } from './rest-client.ts';
 
 let cluster: TestApiserver;
@@ -36,11 +36,11 @@ test('uses the new certificate for later requests while a watch continues', asyn
   })();
   const make = (name: string) => client.resource(configMaps).create({ metadata: { name, namespace: 'default' } });
   await make('before');
-  await waitUntil(() => receivedEvents.includes('before'));
+  await eventually(() => receivedEvents.includes('before'));
   client.useCertificate(await pairOf('new'));
   expect(await whoAmI(client)).toBe('new');
   await make('after');
-  await waitUntil(() => receivedEvents.includes('after'));
+  await eventually(() => receivedEvents.includes('after'));
   stop.abort();
   await watching;
 });

@@ -1,7 +1,7 @@
 import { connect as connectHttp2, createServer } from 'node:http2';
 import { connect, createServer as createTcpServer, type AddressInfo, type Socket } from 'node:net';
 import { expect, test } from 'vitest';
-import { waitUntil } from '../testing/fake-server.ts';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { Http2Transport } from './http2-transport.ts';
 import { ConnectionError, type TransportResponse } from './transport.ts';
 
@@ -55,11 +55,11 @@ test('detects a peer that no longer responds on an open connection', async () =>
   const { transport } = wire;
   const watch = await transport.request(get);
   const ended = endOf(watch);
-  await waitUntil(() => wire.pings() >= 3);
+  await eventually(() => wire.pings() >= 3);
   expect(transport.usable).toBe(true);
   wire.dropData();
   await expect(transport.request(get)).rejects.toBeInstanceOf(ConnectionError);
-  await waitUntil(ended);
+  await eventually(ended);
   expect(transport.usable).toBe(false);
   expect(watch.complete()).toBe(false);
 });
@@ -72,10 +72,10 @@ test('detects a dead peer also for a watch on a retired connection', async () =>
   transport.retire();
   await expect(transport.request(get)).rejects.toBeInstanceOf(ConnectionError);
   const before = wire.pings();
-  await waitUntil(() => wire.pings() >= before + 3);
+  await eventually(() => wire.pings() >= before + 3);
   expect([transport.usable, transport.ended, ended()]).toEqual([false, false, false]);
   wire.dropData();
-  await waitUntil(ended);
+  await eventually(ended);
   expect(watch.complete()).toBe(false);
   expect(transport.ended).toBe(true);
 });
@@ -87,8 +87,8 @@ test('closes a retired connection after the last response', async () => {
   const ended = watches.map(endOf);
   transport.retire();
   watches[0]?.body.destroy();
-  await waitUntil(() => ended[0]?.() === true);
+  await eventually(() => ended[0]?.() === true);
   expect(transport.ended).toBe(false);
   watches[1]?.body.destroy();
-  await waitUntil(() => transport.ended);
+  await eventually(() => transport.ended);
 });

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { until } from '../../../../test/harness/wait.ts';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import { MemoryNetwork } from '../testing/memory-network.ts';
-import { applied, eventually, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';
+import { applied, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';
 import { systemClock } from './types.ts';
 
 describe('a single member', () => {
@@ -207,9 +208,9 @@ describe('three members', () => {
     const { members, leader } = cluster;
     const other = others(members, leader)[0] as TestMember;
     leader.runner.transferLeadership(other.runner.status().id);
-    await eventually(
-      () => other.runner.status().role === 'leader',
+    await until(
       () => members.map(({ runner }) => runner.status()),
+      () => other.runner.status().role === 'leader',
     );
     expect(leader.runner.clusterTimeMs()).toBe(undefined);
     // The clock of a new cluster may still be 0.

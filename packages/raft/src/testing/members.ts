@@ -1,4 +1,4 @@
-import { poll } from '@wherry/basics';
+import { until } from '../../../../test/harness/wait.ts';
 import type { NodeId } from '../core/types.ts';
 import type { DataDirectory } from '../disk/disk.ts';
 import { RaftRunner, type RaftRunnerOptions } from '../runner/runner.ts';
@@ -41,33 +41,27 @@ export async function openMember(
 /** Waits until all given members agree on a leader, and returns it. */
 export async function leaderOf(members: readonly TestMember[]): Promise<TestMember> {
   const statuses = () => members.map(({ runner }) => runner.status());
-  await eventually(() => {
+  await until(statuses, () => {
     const all = statuses();
     const leader = all.find(({ role }) => role === 'leader');
     return leader !== undefined && all.every((one) => one.leader === leader.id && one.term === leader.term);
-  }, statuses);
+  });
   return members.find(({ runner }) => runner.status().role === 'leader') as TestMember;
 }
 
 /** Proposes items and waits until this member has applied them. */
 export async function propose(member: TestMember, ...items: string[]): Promise<void> {
   const payloads = items.map((item) => Buffer.from(item));
-  await eventually(
-    () => member.runner.propose(payloads),
+  await until(
     () => member.runner.status(),
+    () => member.runner.propose(payloads),
   );
   await applied([member], items.at(-1) as string);
 }
 
 export async function applied(members: readonly TestMember[], item: string): Promise<void> {
-  await eventually(
-    () => members.every(({ machine }) => machine.items.includes(item)),
+  await until(
     () => members.map(({ runner, machine }) => [runner.status(), machine.items.slice(-3)]),
+    () => members.every(({ machine }) => machine.items.includes(item)),
   );
-}
-
-/** Resolves when the condition is true. After the time limit it rejects with the result of `show`. */
-export async function eventually(condition: () => boolean, show: () => unknown, limitMs = 20_000): Promise<void> {
-  if (!(await poll(condition, { timeoutMs: limitMs, intervalMs: 2 })))
-    throw new Error(`not after ${limitMs} ms: ${JSON.stringify(show())}`);
 }

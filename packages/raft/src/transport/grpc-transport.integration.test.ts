@@ -1,11 +1,12 @@
 import type { ServiceError } from '@grpc/grpc-js';
 import { connect, createServer, type Socket } from 'node:net';
 import { afterEach, describe, expect, test } from 'vitest';
+import { until } from '../../../../test/harness/wait.ts';
 import type { Message, NodeId } from '../core/types.ts';
 import { MemoryDataDirectory } from '../disk/memory-data-directory.ts';
 import type { TransportReceiver } from '../runner/types.ts';
 import { makeCertificates } from '../testing/certificates.ts';
-import { applied, eventually, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';
+import { applied, leaderOf, openMember, propose, type TestMember } from '../testing/members.ts';
 import { fetchMembers } from './peer-calls.ts';
 import { encodeMessages } from './message-codec.ts';
 import { connectToPeer } from './peer-connection.ts';
@@ -76,12 +77,12 @@ function snapshotMessage(from: NodeId, to: NodeId): Message & { type: 'snapshot'
 }
 
 async function arrives(at: Node, message: Message, send: () => void): Promise<void> {
-  await eventually(
+  await until(
+    () => at.log,
     () => {
       send();
       return at.received.some((one) => JSON.stringify(one) === JSON.stringify(message));
     },
-    () => at.log,
   );
 }
 
@@ -94,9 +95,9 @@ describe('the gRPC transport', () => {
     b.received.length = 0;
     const messages = Array.from({ length: 3000 }, (_, i) => heartbeat(1, 2, i + 1));
     for (let i = 0; i < 3000; i += 100) a.transport.send(messages.slice(i, i + 100));
-    await eventually(
-      () => b.received.at(-1)?.type === 'heartbeat' && b.received.length >= 3000,
+    await until(
       () => b.received.length,
+      () => b.received.at(-1)?.type === 'heartbeat' && b.received.length >= 3000,
     );
     expect(b.received.slice(-3000)).toEqual(messages);
   });
@@ -118,9 +119,9 @@ describe('the gRPC transport', () => {
     await arrives(a, reply, () => b.transport.send([reply]));
     for (const what of ['sent 2', 'received 2', 'answered 2']) expect(seen.get(what)).toBeGreaterThan(0);
     await b.transport.close();
-    await eventually(
-      () => seen.has('failed 2'),
+    await until(
       () => a.log,
+      () => seen.has('failed 2'),
     );
   });
 
@@ -132,9 +133,9 @@ describe('the gRPC transport', () => {
     const append: Message = { type: 'append', from: 1, to: 2, term: 1, prevIndex: 0, prevTerm: 0, entries, commit: 0 };
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
     a.transport.send([append, append]);
-    await eventually(
-      () => b.received.filter(({ type }) => type === 'append').length === 2,
+    await until(
       () => b.received.length,
+      () => b.received.filter(({ type }) => type === 'append').length === 2,
     );
     const last = b.received.at(-1) as Message & { type: 'append' };
     expect(data.equals(last.entries[0]?.data as Buffer)).toBe(true);
@@ -145,9 +146,9 @@ describe('the gRPC transport', () => {
     introduce(a, b);
     await arrives(b, heartbeat(1, 2, 0), () => a.transport.send([heartbeat(1, 2, 0)]));
     await b.transport.close();
-    await eventually(
-      () => a.unreachable.includes(2),
+    await until(
       () => a.log,
+      () => a.unreachable.includes(2),
     );
     const again = await node(2, { listen: `127.0.0.1:${b.transport.port}` });
     await arrives(again, heartbeat(1, 2, 7), () => a.transport.send([heartbeat(1, 2, 7)]));
@@ -171,9 +172,9 @@ describe('the gRPC transport', () => {
     stranger.transport.setPeers(new Map([[1, [a.url]]]), []);
     const logged = (log: Node['log'], event: string) =>
       log.some(([name, { reason: loggedReason }]) => name === event && reason.test(String(loggedReason)));
-    await eventually(
-      () => logged(a.log, 'rejected peer') && logged(stranger.log, 'cannot reach peer'),
+    await until(
       () => [a.log, stranger.log],
+      () => logged(a.log, 'rejected peer') && logged(stranger.log, 'cannot reach peer'),
     );
     stranger.transport.send([heartbeat(id, 1, 1)]);
     await expect(stranger.transport.sendSnapshot(snapshotMessage(id, 1), chunks('x'))).rejects.toThrow(reason);
@@ -183,9 +184,9 @@ describe('the gRPC transport', () => {
   test('refuses a peer that expects another member at this address', async () => {
     const [a, b] = [await node(1), await node(2)];
     b.transport.setPeers(new Map([[3, [a.url]]]), []);
-    await eventually(
-      () => b.log.some(([, { reason }]) => /this is member 1, not 3/.test(String(reason))),
+    await until(
       () => b.log,
+      () => b.log.some(([, { reason }]) => /this is member 1, not 3/.test(String(reason))),
     );
   });
 
@@ -210,17 +211,17 @@ describe('the gRPC transport', () => {
     introduce(a, b);
     await arrives(a, heartbeat(2, 1, 0), () => b.transport.send([heartbeat(2, 1, 0)]));
     a.transport.setPeers(new Map([[1, [a.url]]]), [2]);
-    await eventually(
+    await until(
+      () => b.log,
       () =>
         b.log.some(([, { reason }]) => /member 2 was removed/.test(String(reason))) &&
         b.log.some(([event]) => event === 'removed'),
-      () => b.log,
     );
     a.received.length = 0;
     b.transport.send([heartbeat(2, 1, 1)]);
-    await eventually(
-      () => a.log.some(([event]) => event === 'rejected peer'),
+    await until(
       () => a.log,
+      () => a.log.some(([event]) => event === 'rejected peer'),
     );
     expect(a.received).toEqual([]);
   });
@@ -337,37 +338,37 @@ describe('the gRPC transport', () => {
       throw new Error('cannot read');
     }
     await expect(a.transport.sendSnapshot(snapshotMessage(1, 3), broken())).rejects.toThrow('cannot read');
-    await eventually(
-      () => received instanceof Error,
+    await until(
       () => received,
+      () => received instanceof Error,
     );
     async function* endless(): AsyncIterable<Uint8Array> {
       for (;;) yield Buffer.alloc(1 << 20);
     }
     received = undefined;
     const sending = expect(a.transport.sendSnapshot(snapshotMessage(1, 3), endless())).rejects.toThrow();
-    await eventually(
-      () => begun === 2,
+    await until(
       () => begun,
+      () => begun === 2,
     );
     await a.transport.close();
     await sending;
-    await eventually(
-      () => received instanceof Error,
+    await until(
       () => received,
+      () => received instanceof Error,
     );
     received = undefined;
     b.transport.setPeers(new Map([[3, [c.url]]]), []);
     const again = expect(b.transport.sendSnapshot(snapshotMessage(2, 3), endless())).rejects.toThrow();
-    await eventually(
-      () => begun === 3,
+    await until(
       () => begun,
+      () => begun === 3,
     );
     await c.transport.close();
     await again;
-    await eventually(
-      () => received instanceof Error,
+    await until(
       () => received,
+      () => received instanceof Error,
     );
   });
 

@@ -1,4 +1,5 @@
 import { afterEach, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { kvService, leaseService, maintenanceService } from '../etcd-proto/index.ts';
 import { MemoryEtcdStore } from '../testing/memory-etcd-store.ts';
 import { EtcdClient } from '../testing/etcd-contract/client.ts';
@@ -52,7 +53,7 @@ test('reports a stream when it ends', async () => {
       .on('end', resolve)
       .on('error', reject),
   );
-  await expect.poll(() => seen).toContain('server_stream etcdserverpb.Maintenance/Snapshot OK true');
+  await eventually(() => expect(seen).toContain('server_stream etcdserverpb.Maintenance/Snapshot OK true'));
 });
 
 test('serves metrics on the same port', async () => {

@@ -1,5 +1,6 @@
 import { status } from '@grpc/grpc-js';
 import { describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import {
   type DecodedMessage,
   type MessageInput,
@@ -140,7 +141,7 @@ describe('a watch', () => {
     const { stream } = await watch(api, { key: 'a' });
     expect(api.store.watcherCount).toBe(1);
     stream.close();
-    await expect.poll(() => api.store.watcherCount).toBe(0);
+    await eventually(() => expect(api.store.watcherCount).toBe(0));
   });
 
   test('continues after the last request of the client', async () => {
@@ -248,12 +249,10 @@ describe('a progress notification', () => {
     stream.send({ create: { key: 'a' } });
     await stream.next();
     await put(api, 'b');
-    await expect
-      .poll(async () => {
-        const { header, watchId, events } = await stream.next();
-        return [watchId, header?.revision, events.length];
-      })
-      .toEqual([0, 2, 0]);
+    await eventually(async () => {
+      const { header, watchId, events } = await stream.next();
+      expect([watchId, header?.revision, events.length]).toEqual([0, 2, 0]);
+    });
   });
 });
 

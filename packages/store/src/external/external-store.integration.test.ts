@@ -1,4 +1,5 @@
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { startEtcdApi } from '../etcd-api/index.ts';
 import type { Storage } from '../interface/storage.ts';
 import { openMemoryStore } from '../member/open.ts';
@@ -141,7 +142,7 @@ describe.skipIf(program === undefined)(`with ${program ?? 'no etcd: set $WHERRY_
       await etcd.kill();
       etcd.run();
       // The first request after the restart is a read. A write on the broken connection could have an unknown outcome.
-      await vi.waitFor(() => read(store, '/n'), 20_000);
+      await eventually(async () => void (await read(store, '/n')));
       await write(store, put('/m', `${round}`));
       await remove(store, '/m');
     }
@@ -178,7 +179,7 @@ describe.skipIf(program === undefined)(`with ${program ?? 'no etcd: set $WHERRY_
     await expect(write(store, put('/a', '3'))).rejects.toMatchObject({ code: 'unavailable' });
     await expect(store.get('/a')).rejects.toMatchObject({ code: 'unavailable' });
     proxy.open();
-    await vi.waitFor(() => write(store, put('/b', '1')), 20_000);
+    await eventually(() => write(store, put('/b', '1')));
     expect(['1', '2']).toContain(await read(store, '/a'));
   });
 

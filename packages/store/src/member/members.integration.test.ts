@@ -3,6 +3,7 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { readStoppedMember, restoreStore } from '../backup.ts';
 import type { StorageError } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -86,15 +87,15 @@ describe('three members', () => {
     urls['d'] = [url];
     const reasons: StorageError[] = [];
     const joined = await open('d', { onFailure: (error) => reasons.push(error) });
-    await until(async () => (await joined.get('/a', { consistency: 'serializable' })).kv !== undefined);
+    await eventually(async () => (await joined.get('/a', { consistency: 'serializable' })).kv !== undefined);
     expect(joined.status().isLearner).toBe(true);
     await eventually(() => leader.promoteMember(id));
-    await until(() => joined.members().find((member) => member.id === id)?.isLearner === false);
+    await eventually(() => joined.members().find((member) => member.id === id)?.isLearner === false);
     const watcher = new Collector(joined, '/', 0);
     const { revision } = await write(joined, put('/b', 'by the new one'));
     await watcher.reached(revision);
     await leader.removeMember(id);
-    await until(() => reasons.length > 0);
+    await eventually(() => reasons.length > 0);
     expect(reasons[0]).toMatchObject({ code: 'cluster', message: expect.stringContaining('was removed') });
     await expect(write(joined, put('/c', '1'))).rejects.toMatchObject({ code: 'unavailable' });
     expect(leader.members()).toHaveLength(3);
@@ -119,7 +120,7 @@ describe('three members', () => {
     expect(await read(recovered, '/last')).toBe('1');
     const reasons: string[] = [];
     for (const name of [leader, other]) await open(name, { onFailure: ({ message }) => void reasons.push(message) });
-    await until(() => reasons.length === 2);
+    await eventually(() => reasons.length === 2);
     for (const reason of reasons) expect(reason).toContain('was removed from the cluster');
     expect(recovered.members()).toHaveLength(1);
   });
@@ -176,17 +177,4 @@ async function freeUrl(): Promise<string> {
   const { port } = server.address() as { port: number };
   await new Promise((resolve) => server.close(resolve));
   return `http://127.0.0.1:${port}`;
-}
-
-async function eventually(act: () => Promise<void>): Promise<void> {
-  await until(() =>
-    act().then(
-      () => true,
-      () => false,
-    ),
-  );
-}
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await new Promise((resolve) => setTimeout(resolve, 20));
 }

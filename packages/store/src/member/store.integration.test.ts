@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MemoryDataDirectory, type DiskOperation, type DataDirectory } from '@wherry/raft/disk';
-import { describe, expect, test, vi } from 'vitest';
+import { describe, expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { changeKey, encodeWithChecksum, summaryKey } from '../disk/record.ts';
 import type { Storage } from '../interface/storage.ts';
 import { Collector } from '../testing/contract/collector.ts';
@@ -134,7 +135,7 @@ describe('limits', () => {
     await write(store, put('/a', 'x'.repeat(3000)));
     store.setQuota({ bytes: 1000 });
     await store.raiseAlarm({ member: store.status().memberId, type: 'noSpace' });
-    await vi.waitFor(() => store.txn({ compares: [], success: [put('/a', 'y')], ignoreQuota: true }), 30_000);
+    await eventually(() => store.txn({ compares: [], success: [put('/a', 'y')], ignoreQuota: true }));
     expect(store.alarms()).toHaveLength(1);
   });
 

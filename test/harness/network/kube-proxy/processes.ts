@@ -1,6 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
-import { retry } from '@wherry/basics';
 
 /** A program, or a TypeScript file of this repository, in a network namespace. Tests can wait for its output. */
 export class Program implements AsyncDisposable {
@@ -48,14 +47,4 @@ export class Program implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     await this.stop('SIGKILL');
   }
-}
-
-/** Calls `ask` until the result is as wanted. Throws the last result after 20 s. */
-export function until<T>(ask: () => Promise<T> | T, wanted: (answer: T) => boolean): Promise<T> {
-  const attempt = async (): Promise<T> => {
-    const answer = await ask();
-    if (!wanted(answer)) throw new Error(`not the expected result: ${String(answer)}`);
-    return answer;
-  };
-  return retry(attempt, { timeoutMs: 20_000 });
 }

@@ -3,10 +3,11 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { familyOf, joinHostPort, retry } from '@wherry/basics';
+import { familyOf, joinHostPort } from '@wherry/basics';
 import { nodes } from '@wherry/api';
 import type { ClientConfig } from '@wherry/client';
 import { startTestApiserver, type TestApiserver } from '../../control-plane/cluster-fixture.ts';
+import { until } from '../../wait.ts';
 import { TestNode, type TestPod } from './node.ts';
 
 const execute = promisify(execFile);
@@ -152,14 +153,4 @@ function toIpv6(address: string): string {
 
 export async function ip(command: string): Promise<string> {
   return (await execute('ip', command.split(' '))).stdout;
-}
-
-/** Calls `ask` until the result is as wanted. Throws the last result after 20 s. */
-export function until<T>(ask: () => Promise<T>, wanted: (answer: T) => boolean): Promise<T> {
-  const attempt = async (): Promise<T> => {
-    const answer = await ask();
-    if (!wanted(answer)) throw new Error(`not the expected result: ${JSON.stringify(answer)}`);
-    return answer;
-  };
-  return retry(attempt, { timeoutMs: 20_000, intervalMs: 25 });
 }

@@ -13,12 +13,12 @@ import {
 } from '@wherry/api';
 import { afterEach, beforeAll, expect } from 'vitest';
 import type { Cluster, ClusterOptions } from '../../../harness/node/cluster.ts';
-import { eventually } from '../../../harness/node/eventually.ts';
 import { rootDir, type Target } from '../../../harness/node/node.ts';
 import { podSpec } from '../../../harness/node/pods.ts';
 import { useCluster } from '../../../harness/node/suite.ts';
 import { type Driver, startDriver } from '../../../harness/node/csi-driver.ts';
 import { loopDevicesIn } from '../../../harness/node/loop-devices.ts';
+import { eventually } from '../../../harness/wait.ts';
 
 type ClaimSpec = PersistentVolumeClaim['spec'];
 

@@ -1,6 +1,7 @@
 import { configMaps } from '@wherry/api';
 import type { RestClient } from '@wherry/client';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { configMap, refusal } from '../../testing/objects.ts';
 import { startReviewWebhook, startWithAccess, temporaryFile } from '../../testing/review-server.ts';
 
@@ -8,7 +9,6 @@ const maps = '/api/v1/namespaces/default/configmaps';
 const get = (client: RestClient, path = maps, headers = {}) => client.request({ method: 'GET', path, headers });
 const post = (client: RestClient, path: string, body: object) =>
   client.request({ method: 'POST', path: `/apis/${path}`, body });
-const patience = { timeout: 30_000 };
 
 const [node, rbac] = ['Node', 'RBAC'].map((type) => ({ type, name: type.toLowerCase() })) as [object, object];
 const configuration = (...authorizers: object[]) => ({
@@ -69,7 +69,7 @@ test('access is denied while a webhook is slow or down, and administrators with 
   const { admin, as, path, rewrite, metrics } = await startWithChain(webhook('guard', hook), rbac);
   const ann = await as('ann');
   const waiting = refusal(get(ann, '/version'));
-  await vi.waitFor(() => expect(hook.reviews).toHaveLength(1), patience);
+  await eventually(() => expect(hook.reviews).toHaveLength(1));
   await admin.resource(configMaps).create(configMap('meanwhile'));
 
   await rewrite(path, configuration(webhook('guard', hook, { timeout: '50ms' }), rbac));
@@ -210,12 +210,12 @@ test('expressions of admission policies wait for the webhook, and do not block t
   });
   const create = async (user: string) =>
     (await as(user)).resource(configMaps).create(configMap(user), { dryRun: true });
-  await vi.waitFor(async () => expect((await refusal(create('bo'))).message).toContain('not allowed'), patience);
+  await eventually(async () => expect((await refusal(create('bo'))).message).toContain('not allowed'));
   expect((await refusal(create('broken'))).message).toContain('errored');
   const checks = (user: string) =>
     hook.reviews.filter(({ spec }) => spec.user === user && spec.resourceAttributes?.['verb'] === 'use');
   const waiting = create('slow');
-  await vi.waitFor(() => expect(checks('slow')).toHaveLength(1), patience);
+  await eventually(() => expect(checks('slow')).toHaveLength(1));
   await create('ann');
   expect(checks('ann')).toHaveLength(2);
   slow.resolve({ allowed: true });

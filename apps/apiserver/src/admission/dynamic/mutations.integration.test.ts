@@ -10,8 +10,9 @@ import {
   type MutatingAdmissionPolicyBinding,
 } from '@wherry/api';
 import { customResource } from '@wherry/client';
-import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { configMap, deployment, pod, refusal } from '../../testing/objects.ts';
 import { patching, WebhookServer } from '../../testing/webhook-server.ts';
 
@@ -228,7 +229,7 @@ test('changed custom resources are pruned and defaulted', async () => {
     spec: { group, scope: 'Namespaced', names, versions: [{ name: 'v1', served: true, storage: true, schema }] },
   });
   const gadgets = cluster.client.resource(customResource({ group, version: 'v1', ...names, namespaced: true }));
-  await vi.waitFor(() => gadgets.list(), 20_000);
+  await eventually(() => gadgets.list());
   const value = 'Object.spec{size: object.spec.size * 2, parts: [Object.spec.parts{}], more: 1}';
   const mutations = [patch(`[JSONPatch{op: "replace", path: "/spec", value: ${value}}]`)];
   await policy('gadgets', { ...on(group, '*'), mutations });

@@ -9,8 +9,9 @@ import {
   type ValidatingAdmissionPolicyBinding,
 } from '@wherry/api';
 import { customResource } from '@wherry/client';
-import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { configMap, deployment, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 
@@ -173,13 +174,11 @@ test('policies apply to custom resources and to server-side apply', async () => 
     spec: { group, scope: 'Namespaced', names, versions: [{ name: 'v1', served: true, storage: true, schema }] },
   });
   const gadgets = cluster.client.resource(customResource({ group, version: 'v1', ...names, namespaced: true }));
-  await vi.waitUntil(
-    () =>
-      gadgets.list().then(
-        () => true,
-        () => false,
-      ),
-    20_000,
+  await eventually(() =>
+    gadgets.list().then(
+      () => true,
+      () => false,
+    ),
   );
   const matchConstraints = { resourceRules: [{ ...rule, apiGroups: [group], resources: ['*'] }] };
   await policy('gadgets', { matchConstraints, validations: [{ expression: 'object.spec.size < 3' }] });
@@ -208,13 +207,10 @@ test('the status of a policy has warnings about expressions that do not match th
       { expression: expressions[2]! },
     ],
   });
-  const { status } = await vi.waitUntil(
-    async () => {
-      const found = await cluster.client.resource(validatingAdmissionPolicies).get('confused');
-      return found.status?.typeChecking && found;
-    },
-    { timeout: 20_000 },
-  );
+  const { status } = await eventually(async () => {
+    const found = await cluster.client.resource(validatingAdmissionPolicies).get('confused');
+    return (found.status?.typeChecking && found) ?? false;
+  });
   expect(status?.observedGeneration).toBe(1);
   const head = 'apps/v1, Kind=Deployment: ERROR: <input>:1:';
   expect(status?.typeChecking?.expressionWarnings).toEqual([

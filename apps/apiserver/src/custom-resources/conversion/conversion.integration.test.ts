@@ -6,8 +6,9 @@ import {
 } from '@wherry/api';
 import type { JsonMap, KubeObject } from '@wherry/apimachinery';
 import { customResource, type ResourceClient } from '@wherry/client';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { refusal, take } from '../../testing/objects.ts';
 import { WebhookServer, type AdmissionRequestBody } from '../../testing/webhook-server.ts';
 
@@ -36,7 +37,6 @@ afterAll(async () => {
 });
 
 const group = 'stable.example.com';
-const patiently = { timeout: 20_000, interval: 10 };
 const success = { status: 'Success' };
 
 function convert({ desiredAPIVersion: apiVersion, objects }: Asked): Site[] {
@@ -98,10 +98,10 @@ async function serve(plural: string): Promise<Kind> {
     },
   };
   await definitions().create(definition);
-  await vi.waitUntil(async () => {
+  await eventually(async () => {
     const { status } = await definitions().get(name);
-    return status?.conditions?.some((each) => each.type === 'Established' && each.status === 'True');
-  }, patiently);
+    return status?.conditions?.some((each) => each.type === 'Established' && each.status === 'True') ?? false;
+  });
   const client = (of: string) =>
     cluster.client.resource(customResource<Site>({ group, version: of, plural, kind: names.kind }));
   const storedIn = async (object: string) => {
@@ -120,12 +120,12 @@ async function serve(plural: string): Promise<Kind> {
       for (const each of found.spec.versions) each.storage = each.name === wanted;
       await definitions().update(found);
       // The new storage version applies a moment later.
-      await vi.waitUntil(async () => {
+      await eventually(async () => {
         await v1.create(site('probe'));
         const stored = await storedIn('probe');
         await v1.delete('probe', { namespace: 'default' });
         return stored === wanted;
-      }, patiently);
+      });
       asked.length = 0;
     },
   };

@@ -6,6 +6,7 @@ import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, type Store } from '@wherry/store';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { configMap, pod, refusal } from '../../testing/objects.ts';
 import { RawClient } from '../../testing/raw-client.ts';
 import { Capacity, type CapacityOptions } from './capacity.ts';
@@ -114,7 +115,7 @@ test('a full store accepts small changes, and accepts growth again after deletio
   await client.resource(configMaps).patch('small', { data: { a: 'b' } }, merge);
   expect((await refusal(client.resource(configMaps).patch('small', { data: large }, merge))).code).toBe(503);
   await client.request({ method: 'DELETE', path: '/api/v1/namespaces/default/configmaps' });
-  await vi.waitFor(() => create(large), 30_000);
+  await eventually(() => create(large));
   expect(store.alarms()).toEqual([]);
 });
 
@@ -123,8 +124,8 @@ test('history alone does not keep a store full', async () => {
   await client.resource(configMaps).create(configMap('busy', large));
   for (let i = 0; i < 40; i++)
     await client.resource(configMaps).patch('busy', { data: { round: String(i % 10) } }, merge);
-  await vi.waitFor(() => expect(store.stats().bytes).toBeLessThan(4 * mebibyte), 30_000);
-  await vi.waitFor(() => create(large), 30_000);
+  await eventually(() => expect(store.stats().bytes).toBeLessThan(4 * mebibyte));
+  await eventually(() => create(large));
 });
 
 test.each([
@@ -150,7 +151,7 @@ test('the memory estimate includes the authorizers’ data for bindings and pods
   ]) {
     const before = await estimate();
     await write();
-    await vi.waitFor(async () => expect(await estimate()).toBeGreaterThan(before + names.length * 200), 30_000);
+    await eventually(async () => expect(await estimate()).toBeGreaterThan(before + names.length * 200));
   }
 });
 
@@ -169,7 +170,7 @@ test('after an upgrade, an oversized store accepts writes with a warning, and ge
   }
   await client.request({ method: 'DELETE', path: '/api/v1/namespaces/default/configmaps' });
   await store.compactTo(await store.currentRevision(), { physical: true });
-  await vi.waitFor(() => expect(store.stats().quotaBytes).toBe(littleMemory / 3), 30_000);
+  await eventually(() => expect(store.stats().quotaBytes).toBe(littleMemory / 3));
 });
 
 test('a store that this version has filled is still full after a restart', async () => {
@@ -188,7 +189,7 @@ test('an apiserver starts on a store that refuses all puts, and creates its obje
   expect((await client.resource(namespaces).list()).items).toEqual([]);
   await store.clearAlarm(alarm);
   const path = '/apis/rbac.authorization.k8s.io/v1/clusterroles/view';
-  await vi.waitFor(() => client.request({ method: 'GET', path }), 30_000);
+  await eventually(() => client.request({ method: 'GET', path }));
 });
 
 test('the smallest limits of all members apply, until that member is removed', async () => {

@@ -5,8 +5,9 @@ import { configMaps, secrets, type Secret } from '@wherry/api';
 import { createLogger } from '@wherry/daemon';
 import { Registry } from '@wherry/daemon/metrics';
 import { openMemoryStore, openStore, type Storage } from '@wherry/store';
-import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { configMap, refusal, summary, take } from '../../testing/objects.ts';
 import { openEncryption } from './open-encryption.ts';
 
@@ -108,9 +109,9 @@ test('keys can be rotated while the apiserver runs, and an update without change
   const before = await client.get('a', inDefault);
   expect(await client.update(before)).toEqual(before);
   configure(gcm(key('k2', 2), key('k1', 1)));
-  await vi.waitFor(async () => {
+  await eventually(async () => {
     expect(await metrics.metrics()).toContain('automatic_reloads_total{status="success"} 1');
-  }, 20_000);
+  });
   expect(await client.get('a', inDefault)).toEqual(before);
   expect(await prefixOf(store, 'a')).toBe('k8s:enc:aesgcm:v1:k1:');
   const after = await client.update(before);
@@ -125,15 +126,15 @@ test('an invalid file changes nothing while the apiserver runs, and a later vali
   configure(gcm(key('k1', 1)));
   const { cluster, store } = await start();
   writeFileSync(file, 'kind: Nonsense');
-  await vi.waitFor(async () => {
+  await eventually(async () => {
     expect(await metrics.metrics()).toContain('automatic_reloads_total{status="failure"} 1');
-  }, 20_000);
+  });
   await cluster.client.resource(secrets).create(secret('a', 'one'));
   expect(await prefixOf(store, 'a')).toBe('k8s:enc:aesgcm:v1:k1:');
   configure(gcm(key('k2', 2), key('k1', 1)));
-  await vi.waitFor(async () => {
+  await eventually(async () => {
     expect(await metrics.metrics()).toContain('automatic_reloads_total{status="success"} 1');
-  }, 20_000);
+  });
   await cluster.client.resource(secrets).create(secret('b', 'two'));
   expect(await prefixOf(store, 'b')).toBe('k8s:enc:aesgcm:v1:k2:');
 });
@@ -233,9 +234,9 @@ test('values that another apiserver encrypted with a newer key can be read after
   await other.txn({ compares: [], success: [{ type: 'put', key: storageKey('a'), value: kv!.value }] });
   expect((await refusal(client.get('a', inDefault))).code).toBe(500);
   configure(gcm(key('k1', 1), key('k2', 1)));
-  await vi.waitFor(async () => {
+  await eventually(async () => {
     expect((await client.get('a', inDefault)).metadata.name).toBe('a');
-  }, 20_000);
+  });
 });
 
 test('an invalid file at the start causes an error with a single line', async () => {

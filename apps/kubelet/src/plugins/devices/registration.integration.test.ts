@@ -9,6 +9,7 @@ import { runProgram } from '@wherry/basics';
 import { GrpcClient, GrpcServer, type Handlers } from '@wherry/grpc';
 import { type Device, devicePluginService, deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { connectPlugin } from './connect-plugin.ts';
 import { DeviceManager } from './device-manager.ts';
 import { listenForDevicePlugins } from './registration-socket.ts';
@@ -100,7 +101,7 @@ test('bytes that are not HTTP/2 end only their connection', async () => {
   using _ = await servePlugin();
   await once(createConnection(join(dir, 'kubelet.sock')).end('x'.repeat(100)).resume(), 'close');
   await register();
-  await expect.poll(() => manager.counts({}), { timeout: 30_000 }).toMatchObject({ allocatable: { [gpu]: '1' } });
+  await eventually(async () => expect(await manager.counts({})).toMatchObject({ allocatable: { [gpu]: '1' } }));
 });
 
 test.each([

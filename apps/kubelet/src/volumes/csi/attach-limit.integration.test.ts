@@ -1,6 +1,7 @@
 import { csiDrivers, csiNodes } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { CsiScene, driverName, eventually } from '../../testing/csi-scene.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
+import { CsiScene, driverName } from '../../testing/csi-scene.ts';
 import { isLimitExceeded } from './attach-limit.ts';
 import type { PodVolume } from './pod-volume.ts';
 

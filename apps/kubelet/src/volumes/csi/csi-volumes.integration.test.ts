@@ -5,7 +5,8 @@ import { csiNodes, nodes, persistentVolumeClaims, persistentVolumes, secrets, se
 import { GrpcError } from '@wherry/grpc';
 import { expect, test } from 'vitest';
 import { damages } from '../../../../../test/harness/file-damage.ts';
-import { CsiScene, driverName, eventually, namespace } from '../../testing/csi-scene.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
+import { CsiScene, driverName, namespace } from '../../testing/csi-scene.ts';
 import { csiStateFolder } from '../disk/pod-paths.ts';
 import { VolumePendingError } from '../disk/volume-error.ts';
 

@@ -15,6 +15,7 @@ import { RestClient } from '@wherry/client';
 import { createLogger } from '@wherry/daemon';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually, until } from '../../../../../test/harness/wait.ts';
 import { ClaimResolver } from './claim-resolver.ts';
 import { LocalPathCleaner } from '../disk/local-path.ts';
 import { VolumeRecords } from '../disk/volume-records.ts';
@@ -80,23 +81,22 @@ async function mount(pod: Pod, claims = new ClaimResolver(node)) {
 async function recordOf(volume: string): Promise<unknown> {
   return JSON.parse(await readFile(join(dir, 'kubelet', 'persistent-volumes', volume), 'utf8'));
 }
-/** Repeats a request until the node authorizer knows which objects the pods of the node refer to. */
-async function eventually<T>(attempt: () => Promise<T>): Promise<T> {
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (!String(error).includes('no relationship found')) throw error;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
+
+/** Waits until the node authorizer knows which objects the pods of the node refer to. */
+async function mountWhenAllowed(...args: Parameters<typeof mount>): ReturnType<typeof mount> {
+  const [result] = await until(
+    () => Promise.allSettled([mount(...args)]),
+    ([one]) => one.status === 'fulfilled' || !String(one.reason).includes('no relationship found'),
+  );
+  if (result.status === 'rejected') throw result.reason;
+  return result.value;
 }
 
 test('a claim mounts the directory of its volume, read-only if the pod asks for that', async () => {
   const path = join(dir, 'host');
   await createBoundClaim('data', { hostPath: { path, type: 'DirectoryOrCreate' } });
   const pod = await podWith('data', {}, true);
-  expect(await eventually(() => mount(pod))).toMatchObject({ source: path, target: '/data', readOnly: true });
+  expect(await mountWhenAllowed(pod)).toMatchObject({ source: path, target: '/data', readOnly: true });
   expect((await stat(path)).isDirectory()).toBe(true);
 });
 
@@ -107,7 +107,7 @@ test('a volume beside the directory of the kubelet is recorded with its claim, a
     await mkdir(path, { recursive: true });
     await createBoundClaim(name, { hostPath: { path } });
     const pod = await podWith(name);
-    await eventually(() => mount(pod));
+    await mountWhenAllowed(pod);
   }
   expect(await recordOf('pv-near')).toEqual({ path: paths.near, claim: 'default/near' });
   await expect(recordOf('pv-far')).rejects.toThrow('ENOENT');
@@ -118,7 +118,7 @@ test('the directory of a local volume must exist, and gets the group of the pod'
   const path = join(dir, 'disk');
   await createBoundClaim('data', { local: { path }, nodeAffinity: anywhere });
   const pod = await podWith('data', { securityContext: { fsGroup: 4321 } });
-  await expect(eventually(() => mount(pod))).rejects.toThrow(
+  await expect(mountWhenAllowed(pod)).rejects.toThrow(
     `MountVolume.SetUp failed for volume "data" : path "${path}" does not exist`,
   );
   await mkdir(path);
@@ -131,18 +131,18 @@ test('the directory of a local volume must exist, and gets the group of the pod'
 test('the error names the type of an unsupported volume, or an unbound claim', async () => {
   await createBoundClaim('share', { iscsi: { targetPortal: 'files', iqn: 'iqn.2026-01.example:disk', lun: 0 } });
   const share = await podWith('share');
-  await expect(eventually(() => mount(share))).rejects.toThrow('no volume plugin matched: type iscsi is not supported');
+  await expect(mountWhenAllowed(share)).rejects.toThrow('no volume plugin matched: type iscsi is not supported');
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } }, storageClassName: '' };
   await cluster.client.resource(persistentVolumeClaims).create({ metadata: { name: 'free', namespace }, spec });
   const free = await podWith('free');
-  await expect(eventually(() => mount(free))).rejects.toThrow('error processing PVC default/free: PVC is not bound');
+  await expect(mountWhenAllowed(free)).rejects.toThrow('error processing PVC default/free: PVC is not bound');
 });
 
 test('the volume of a claim is requested once, and remembered until the pod is removed', async () => {
   await createBoundClaim('data', { hostPath: { path: dir } });
   const pod = await podWith('data');
   const claims = new ClaimResolver(node);
-  await eventually(() => mount(pod, claims));
+  await mountWhenAllowed(pod, claims);
   const lost = { status: { phase: 'Lost' } };
   const options = { namespace, type: 'merge', subresource: 'status' } as const;
   await cluster.client.resource(persistentVolumeClaims).patch('data', lost, options);
@@ -157,7 +157,7 @@ test('every user can write to a provisioned directory, and an annotation of the 
   const source = { hostPath: { path, type: 'DirectoryOrCreate' } };
   await createBoundClaim('data', source, { [volumeAnnotations.provisionedBy]: localPath.provisioner }, name);
   const pod = await podWith('data');
-  await eventually(() => mount(pod));
+  await mountWhenAllowed(pod);
   expect((await stat(path)).mode & 0o7777).toBe(0o777);
   await writeFile(join(path, 'file'), 'x');
   expect(await recordOf(name)).toEqual({ path, claim: 'default/data' });
@@ -173,10 +173,12 @@ test('every user can write to a provisioned directory, and an annotation of the 
     .patch('n', { metadata: { annotations: requested } }, { type: 'merge' });
   new LocalPathCleaner(node, log, new VolumeRecords(join(dir, 'kubelet'))).follow(own);
   const annotations = async () => (await cluster.client.resource(nodes).get('n')).metadata.annotations;
-  await expect.poll(annotations, { timeout: 30_000 }).toMatchObject({
-    [`${localPath.removalAnnotationPrefix}${name}`]: '',
-    [`${localPath.removalAnnotationPrefix}home`]: dir,
-  });
+  await eventually(async () =>
+    expect(await annotations()).toMatchObject({
+      [`${localPath.removalAnnotationPrefix}${name}`]: '',
+      [`${localPath.removalAnnotationPrefix}home`]: dir,
+    }),
+  );
   await expect(stat(path)).rejects.toThrow('ENOENT');
   await expect(recordOf(name)).rejects.toThrow('ENOENT');
   expect((await stat(dir)).isDirectory()).toBe(true);
@@ -190,7 +192,7 @@ test.each([
   const annotations = { [volumeAnnotations.provisionedBy]: localPath.provisioner, ...marks };
   await createBoundClaim('data', { hostPath: { path, type: 'DirectoryOrCreate' } }, annotations);
   const pod = await podWith('data');
-  if (Object.keys(marks).length === 0) await eventually(() => mount(pod));
+  if (Object.keys(marks).length === 0) await mountWhenAllowed(pod);
   await rm(path, { recursive: true, force: true });
   await eventually(() =>
     expect(mount(pod)).rejects.toThrow(`path "${path}" does not exist, but the volume was in use`),

@@ -4,6 +4,7 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { credentials, status } from '@grpc/grpc-js';
 import { afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { kvService, putRequest, putResponse, watchService } from '../../etcd-proto/index.ts';
 import { type Certificates, makeCertificates } from '../../testing/certificates.ts';
 import { startApi } from '../../testing/etcd-api.ts';
@@ -142,7 +143,7 @@ describe('a gRPC call', () => {
     const { headers } = await post(session(port), path, [aPut]);
     expect(headers).toMatchObject({ 'grpc-status': '8', 'grpc-message': 'etcdserver: too many requests' });
     streams[0]?.close();
-    await expect.poll(async () => (await post(session(port), path, [aPut])).trailers['grpc-status']).toBe('0');
+    await eventually(async () => expect((await post(session(port), path, [aPut])).trailers['grpc-status']).toBe('0'));
   });
 
   test('can be cancelled at any time', async () => {
@@ -156,7 +157,7 @@ describe('a gRPC call', () => {
     const stream = session(port).request({ ':method': 'POST', ':path': path, 'content-type': 'application/grpc' });
     stream.on('error', () => {});
     stream.end(aPut);
-    await expect.poll(() => answer).toBeDefined();
+    await eventually(() => expect(answer).toBeDefined());
     stream.close(constants.NGHTTP2_CANCEL);
     await new Promise((resolve) => stream.on('close', resolve));
     answer?.();
@@ -241,14 +242,14 @@ describe('closing the server', () => {
       return transact(asked);
     };
     const put = client.call(kvService.put, { key: 'a' });
-    await expect.poll(() => answer).toBeDefined();
+    await eventually(() => expect(answer).toBeDefined());
     const closing = api.close();
     answer?.();
     expect((await put).header?.revision).toBe(2);
     await closing;
     expect((await stream.next()).events).toHaveLength(1);
     await expect(stream.next()).rejects.toMatchObject({ code: status.UNAVAILABLE });
-    await expect.poll(() => store.watcherCount).toBe(0);
+    await eventually(() => expect(store.watcherCount).toBe(0));
   });
 
   test('also happens if a port is not available', async () => {

@@ -59,6 +59,7 @@ export const suites: readonly Suite[] = [
   row('wire', 'all', 8, 'test/api/wire/!(*etcd*|*as-kubectl).test.ts', ['apps/apiserver', 'packages/{api,apimachinery}'], { withoutRoot, programs: [...kubectls, python('kubernetes', 'kubernetes')] }),
   row('kubectl', 'all', 8, 'test/api/wire/*as-kubectl.test.ts', ['packages/{kubectl,command-line}'], { withoutRoot, programs: kubectls }),
   row('etcd', 'all', 3, 'test/api/wire/*etcd*.test.ts', ['packages/store', wherry('store')], { withoutRoot, programs: [...kubectls, ...etcd] }),
+  row('schemas', 'all', 1, 'test/api/schemas/*.test.ts', ['apps/apiserver/src/encoding', 'packages/{api,apimachinery}'], { withoutRoot, programs: ['k8s-api', 'k8s-apimachinery', 'k8s-apiextensions-apiserver', 'kube-apiserver'] }),
   row('cost', 'all', 2, 'test/api/cost/*.test.ts', ['apps/apiserver', 'packages/{api,apimachinery,cel}'], { withoutRoot }),
   row('validation', 'soak', 10, ['test/api/validation/main.ts', '--share=0.25'], [], { withoutRoot, programs: ['kube-apiserver'] }),
   row('validation-ip-families', 'soak', 2, ['test/api/validation/main.ts', '--ip-families'], [], { withoutRoot, programs: ['kube-apiserver'] }),

@@ -71,7 +71,8 @@ function readMapEntry(map: JsonMap, values: Schema, reader: ProtobufReader, dept
     if (reader.number === 1) key = reader.text;
     if (reader.number === 2) value = readValue(values, reader, depth);
   }
-  setOwn(map, key, value);
+  // A zero time has no value. In JSON it is null.
+  setOwn(map, key, value ?? null);
 }
 
 function emptyValue(schema: Schema): unknown {

@@ -250,7 +250,7 @@ NamespaceStatus phase=1 conditions=2
 Node metadata=1 spec=2 status=3
 NodeAddress type=1 address=2
 NodeAffinity requiredDuringSchedulingIgnoredDuringExecution=1 preferredDuringSchedulingIgnoredDuringExecution=2
-NodeAllocatableResourceClaimStatus resourceClaimName=1 containers=2
+NodeAllocatableResourceClaimStatus resourceClaimName=1 containers=2 resources=3
 NodeCondition type=1 status=2 lastHeartbeatTime=3 lastTransitionTime=4 reason=5 message=6
 NodeConfigSource configMap=2
 NodeConfigStatus assigned=1 active=2 lastKnownGood=3 error=4
@@ -463,7 +463,7 @@ CapacityRequestPolicyRange min=1 max=2 step=3
 CapacityRequirements requests=1
 Counter value=1
 CounterSet name=1 counters=2
-Device name=1 attributes=2 capacity=3 consumesCounters=4 nodeName=5 nodeSelector=6 allNodes=7 taints=8 bindsToNode=9 bindingConditions=10 bindingFailureConditions=11 allowMultipleAllocations=12
+Device name=1 attributes=2 capacity=3 consumesCounters=4 nodeName=5 nodeSelector=6 allNodes=7 taints=8 bindsToNode=9 bindingConditions=10 bindingFailureConditions=11 allowMultipleAllocations=12 nodeAllocatableResourceMappings=13
 DeviceAllocationConfiguration source=1 requests=2 *DeviceConfiguration=3
 DeviceAllocationResult results=1 config=2
 DeviceAttribute int=2 bool=3 string=4 version=5 ints=6 bools=7 strings=8 versions=9

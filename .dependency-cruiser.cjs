@@ -138,6 +138,12 @@ module.exports = {
       to: { path: '^apps/', pathNot: '^apps/$1/' },
     },
     { name: 'packages-do-not-import-apps', severity: 'error', from: { path: '^packages/' }, to: { path: '^apps/' } },
+    {
+      name: 'a-suite-imports-no-other-suite',
+      severity: 'error',
+      from: { path: '^(test/(api|cluster|hosts|node)/[^/]+|test/[^/]+|apps|packages)/' },
+      to: { path: '^test/', pathNot: ['^$1/', '^test/(harness/|suites\\.ts)'] },
+    },
     { name: 'examples-import-only-packages', severity: 'error', from: { path: '^examples/' }, to: { path: '^(apps|test)/' } },
     ...Object.entries(ladder).map(([name, allowed]) => ({
       name: `ladder-${name}`,

@@ -84,6 +84,8 @@ const inSandbox = [
   'node-at-rest',
   'memory',
   'named-clusters',
+  'compose',
+  'failover',
 ];
 
 const { values, positionals } = parseArgs({

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
+import { daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
 
 /** A program that tests can kill and start again. It ends with the process of the tests. */
 export class Daemon {
@@ -9,11 +10,12 @@ export class Daemon {
   readonly #env: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
 
-  /** @param env variables in addition to those of this process */
+  /** @param env variables in addition to those of this process, and to those that a host gives to a daemon */
   constructor(logFile: string, command: readonly string[], env: NodeJS.ProcessEnv = {}) {
     this.logFile = logFile;
     this.#command = command;
-    this.#env = env;
+    const own = command.includes(process.execPath) ? command.slice(command.indexOf(process.execPath)) : command;
+    this.#env = { ...daemonEnvironment(own), ...env };
   }
 
   get isRunning(): boolean {
@@ -22,6 +24,15 @@ export class Daemon {
 
   get pid(): number {
     return this.#child!.pid!;
+  }
+
+  /** Undefined while the program runs, and if a signal has ended it. */
+  get exitCode(): number | undefined {
+    return this.#child?.exitCode ?? undefined;
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    this.#child?.kill(signal);
   }
 
   /** Starts the program unless it runs, and does not wait for it. @param more arguments for this start only */

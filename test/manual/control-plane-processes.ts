@@ -1,6 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -8,11 +6,12 @@ import { RestClient } from '@wherry/client';
 import { expect } from 'vitest';
 import { apiserverComponent, controllerManagerComponent } from '../../apps/wherry/src/daemons/components.ts';
 import type { Component, Host } from '../../apps/wherry/src/config/host.ts';
-import { daemonCommandLine, daemonEnvironment } from '../../apps/wherry/src/host/processes/processes.ts';
+import { daemonCommandLine } from '../../apps/wherry/src/host/processes/processes.ts';
 import { ensureControlPlaneCertificates } from '../../apps/wherry/src/certs/certificates.ts';
 import { clusterClientConfig, writeKubeconfigs } from '../../apps/wherry/src/host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../apps/wherry/src/host/paths.ts';
 import { defaultClusterConfiguration } from '../../apps/wherry/src/config/cluster-configuration.ts';
+import { Daemon } from '../harness/daemon.ts';
 import { PageShell } from '../harness/pages/shell.ts';
 import { freePort } from '../harness/free-port.ts';
 import { eventually } from '../harness/wait.ts';
@@ -30,7 +29,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   readonly folder = mkdtempSync(join(tmpdir(), 'wherry-control-plane-'));
   readonly paths: ClusterPaths = clusterPaths(join(this.folder, 'home'));
   readonly #ports: { api: number; etcd: number; peer: number };
-  readonly #children = new Map<string, ChildProcess>();
+  readonly #children = new Map<string, Daemon>();
   #shells = 0;
 
   private constructor(api: number, etcd: number, peer: number) {
@@ -56,7 +55,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   }
 
   get apiserverPid(): number {
-    return this.#children.get('apiserver')!.pid!;
+    return this.#children.get('apiserver')!.pid;
   }
 
   /** Returns a new client for the administrator. */
@@ -77,12 +76,12 @@ export class ControlPlaneProcesses implements AsyncDisposable {
     });
     const child = this.#start(component, ['--bind-address=127.0.0.1', ...flags]);
     const isReady = async (): Promise<void> => {
-      if (child.exitCode !== null || child.signalCode !== null) return;
+      if (!child.isRunning) return;
       await using client = this.client();
       await client.request({ method: 'GET', path: '/api/v1/namespaces/default/services/kubernetes' });
     };
     await eventually(isReady, timeoutMs);
-    expect(child.exitCode ?? child.signalCode, this.log('apiserver')).toBe(null);
+    expect(child.isRunning, child.log()).toBe(true);
   }
 
   async startControllerManager(): Promise<void> {
@@ -91,11 +90,7 @@ export class ControlPlaneProcesses implements AsyncDisposable {
   }
 
   async stop(name: string, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-    const child = this.#children.get(name);
-    this.#children.delete(name);
-    if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
-    child.kill(signal);
-    await once(child, 'exit');
+    await this.#children.get(name)?.kill(signal);
   }
 
   log(name: string): string {
@@ -126,14 +121,9 @@ export class ControlPlaneProcesses implements AsyncDisposable {
     rmSync(this.folder, { recursive: true, force: true });
   }
 
-  #start(component: Component, flags: readonly string[]): ChildProcess {
+  #start(component: Component, flags: readonly string[]): Daemon {
     const command = daemonCommandLine({ ...component, args: [...component.args, ...flags] });
-    const log = openSync(join(this.paths.log, `${component.name}.log`), 'a');
-    const child = spawn(command[0]!, command.slice(1), {
-      stdio: ['ignore', log, log],
-      env: { ...process.env, ...daemonEnvironment(command) },
-    });
-    closeSync(log);
+    const child = new Daemon(join(this.paths.log, `${component.name}.log`), command).start();
     this.#children.set(component.name, child);
     return child;
   }

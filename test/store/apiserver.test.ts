@@ -32,7 +32,6 @@ async function ready(index: number): Promise<void> {
   await using alone = new RestClient({ servers: [cluster.hosts[index]!.url], ...cluster.admin });
   await eventually(`m${index} is ready`, async () => {
     await alone.request({ method: 'GET', path: '/readyz', timeoutMs: 3_000 });
-    return true;
   });
 }
 
@@ -152,7 +151,7 @@ test('clients of a disconnected apiserver continue at another one', async () => 
   const cutOff = cluster.hosts[(leader.index + 1) % 3]!;
   await using follower = new Follower(configFrom(cutOff.index), configMaps, 'default');
   await follower.start();
-  await cluster.fabric.mute(cutOff.index);
+  await cluster.setMuted(cutOff, true);
   await using direct = new RestClient({ servers: [cutOff.url], ...cluster.admin });
   await using elsewhere = new RestClient({ servers: [leader.url], ...cluster.admin });
   const probe = (path: string) =>
@@ -169,7 +168,7 @@ test('clients of a disconnected apiserver continue at another one', async () => 
   await eventually('the informer uses another apiserver', async () =>
     follower.changes.includes(`put while-cut-off ${made.metadata.resourceVersion}`),
   );
-  await cluster.fabric.unmute(cutOff.index);
+  await cluster.setMuted(cutOff, false);
   await ready(cutOff.index);
   await cluster.agree();
 });
@@ -184,7 +183,7 @@ test('the check for linearizability detects a stale read', async () => {
     const { data } = await behind.resource(configMaps).get('stale-0', { namespace: 'default', resourceVersion: '0' });
     return data?.['value'] === 'old';
   });
-  await cluster.fabric.mute(cutOff.index);
+  await cluster.setMuted(cutOff, true);
   await eventually('the other members accept a write', async () => {
     const written = await objects.write(ahead, 'stale-0', { type: 'update', value: 'new' });
     return written.outcome === 'done';
@@ -192,7 +191,7 @@ test('the check for linearizability detects a stale read', async () => {
   expect(objects.firstContradiction()).toBeUndefined();
   // With resourceVersion 0, a cache may answer with old data.
   const seen = await objects.read(behind, 'stale-0', { resourceVersion: '0' });
-  await cluster.fabric.unmute(cutOff.index);
+  await cluster.setMuted(cutOff, false);
   await ready(cutOff.index);
   expect(seen).toMatchObject({ outcome: 'read', value: 'old' });
   expect(objects.firstContradiction()).toMatch(/no order of them is possible/);

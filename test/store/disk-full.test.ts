@@ -32,11 +32,11 @@ test('the cluster continues without a leader whose disk is full, which joins aga
   const sinceMs = performance.now();
   await eventually('clients write again', async () => load.writes.since(sinceMs) > 40);
   // Without free space, the member does not start either.
-  const before = leader.process.logSize;
+  const before = leader.process.log().length;
   leader.process.start();
-  await eventually('its process ends again', async () => !leader.process.running);
+  await eventually('its process ends again', async () => !leader.process.isRunning);
   expect(leader.process.exitCode).not.toBe(0);
-  expect(leader.process.logSince(before)).toMatch(/ENOSPC|no space left/i);
+  expect(leader.process.log().slice(before)).toMatch(/ENOSPC|no space left/i);
   await fault.mend(cluster, leader);
   await cluster.answers(leader);
   await load.stop();

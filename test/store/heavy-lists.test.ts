@@ -25,7 +25,6 @@ test('sixteen concurrent compressed lists of 5,000 pods do not delay heartbeats 
   await using client = new RestClient(config);
   await eventually('the apiserver is ready', async () => {
     await client.request({ method: 'GET', path: '/readyz' });
-    return true;
   });
   await makePods(client);
   const before = await terms();

@@ -35,7 +35,6 @@ test('members are added, promoted and removed while clients write, and no write 
   added.process.start();
   await eventually('the learner has caught up and votes', async () => {
     await (await cluster.leader()).client.call(clusterService.memberPromote, { id });
-    return true;
   });
   await cluster.answers(added);
   expect(await cluster.members()).toHaveLength(4);
@@ -47,7 +46,7 @@ test('members are added, promoted and removed while clients write, and no write 
     await leaving.client.call(clusterService.memberRemove, { id: leavingId! }, 5_000).catch(() => undefined);
     return (await idOf(leaving)) === undefined;
   });
-  await leaving.process.exited();
+  await eventually('its process ends', () => !leaving.process.isRunning);
   expect(leaving.process.exitCode).not.toBe(0);
 
   const sinceMs = performance.now();

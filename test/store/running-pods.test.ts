@@ -72,7 +72,7 @@ async function available(name: string, replicas: number): Promise<void> {
     },
     readyMs,
   ).catch(async (error: unknown) => {
-    throw new Error(`${String(error)}\n${worker.log()}\n${await everything()}`, { cause: error });
+    throw new Error(`${String(error)}\n${await everything()}`, { cause: error });
   });
 }
 
@@ -149,7 +149,7 @@ test('with every fault of the leader, clients continue, pods are unaffected, and
   const lost = [...load.acknowledged].filter(([name, value]) => there.get(name) !== value);
   expect(lost).toEqual([]);
   expect(await worker.containers(`${steady}-`)).toEqual(containers);
-  expect([...worker.daemons].filter(([, { running }]) => !running)).toEqual([]);
+  expect([...worker.daemons].filter(([, { isRunning }]) => !isRunning)).toEqual([]);
 
   for (const { resource, follower, from } of followed) {
     const { metadata } = await client.resource(resource).list(inDefault);

@@ -1,19 +1,15 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
-import { clusterEntryOf } from '@wherry/client';
 import { ensureLeafCertificate, type KeyPair } from '@wherry/pki';
 import { ensureBaseImage } from '../../apps/wherry/src/add-ons/images/node-image.ts';
 import { requireHostRuntime } from '../../apps/wherry/src/runtimes/open-runtime.ts';
 import { buildDemoImage } from '../../apps/wherry/src/add-ons/images/demo.ts';
-import { Engine } from '../harness/hosts/engine.ts';
-import { killProcesses, removeCgroups, unmountBelow } from '../harness/hosts/leftovers.ts';
-import { MemberProcess } from '../harness/store/member-process.ts';
+import { writeKubeconfig } from '../harness/control-plane/write-kubeconfig.ts';
+import { Daemon } from '../harness/daemon.ts';
+import { Host } from '../harness/hosts/host.ts';
 import type { StoreCluster } from '../harness/store/store-cluster.ts';
 
-const run = promisify(execFile);
 const apps = fileURLToPath(new URL('../../apps/', import.meta.url));
 const podCidr = '10.244.0.0/16';
 const nodeName = 'worker';
@@ -24,31 +20,26 @@ const nodeName = 'worker';
  */
 export class Worker implements AsyncDisposable {
   readonly #cluster: StoreCluster;
-  readonly #host: number;
+  readonly #host: Host;
   readonly #folder: string;
   readonly #ca: KeyPair;
-  readonly engine: Engine;
-  readonly daemons = new Map<string, MemberProcess>();
+  readonly daemons = new Map<string, Daemon>();
   /** Path of the administrator's kubeconfig. */
   kubeconfig = '';
 
   /** @param host index of a host in the cluster that is not a member. The worker uses its network */
   constructor(cluster: StoreCluster, host: number) {
     this.#cluster = cluster;
-    this.#host = host;
     this.#folder = join(cluster.folder, 'worker');
     mkdirSync(this.#folder);
     const read = (name: string): string => readFileSync(join(cluster.folder, 'pki', name), 'utf8');
     this.#ca = { cert: read('ca.crt'), key: read('ca.key') };
-    const { fabric } = cluster;
-    this.engine = new Engine(join(this.#folder, 'docker'), fabric.netns(host), fabric.enter(host));
+    this.#host = new Host(cluster.fabric, host + 1, nodeName, this.#folder);
   }
 
   async start(): Promise<void> {
-    const { fabric } = this.#cluster;
-    await run('ip', ['-n', fabric.netns(this.#host), 'route', 'add', 'default', 'via', fabric.testsAddress]);
-    await this.engine.start();
-    const runtime = await requireHostRuntime(this.engine.endpoint);
+    await this.#host.start();
+    const runtime = await requireHostRuntime(this.#host.engine.endpoint);
     await ensureBaseImage(runtime);
     await buildDemoImage(runtime);
     this.kubeconfig = await this.#kubeconfig('admin', 'kubernetes-admin', ['system:masters']);
@@ -59,24 +50,15 @@ export class Worker implements AsyncDisposable {
 
   /** Returns the ids of running containers whose pod names begin with `prefix`, including sandboxes. */
   async containers(prefix: string): Promise<string[]> {
-    const running = await this.engine.docker.listContainers();
+    const running = await this.#host.engine.docker.listContainers();
     return running
       .filter(({ Labels }) => Labels['io.kubernetes.pod.name']?.startsWith(prefix))
       .map(({ Id }) => Id)
       .toSorted();
   }
 
-  /** Returns the last lines of all logs. */
-  log(): string {
-    return [...this.daemons].map(([name, daemon]) => `--- ${name}\n${daemon.log(15)}`).join('\n');
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const daemon of this.daemons.values()) await daemon.kill();
-    const netns = this.#cluster.fabric.netns(this.#host);
-    await killProcesses(netns, netns);
-    await unmountBelow(this.#folder);
-    await removeCgroups(netns);
+    await this.#host.powerOff();
   }
 
   async #controllers(copy: number): Promise<void> {
@@ -103,11 +85,10 @@ export class Worker implements AsyncDisposable {
     this.#daemon('kubelet', 'kubelet', [
       `--kubeconfig=${await this.#kubeconfig('kubelet', `system:node:${nodeName}`, ['system:nodes'])}`,
       `--hostname-override=${nodeName}`,
-      `--node-ip=${this.#cluster.fabric.address(this.#host)}`,
+      `--node-ip=${this.#host.address}`,
       `--root-dir=${join(this.#folder, 'kubelet')}`,
-      `--cgroup-root=/${this.engine.cgroup}`,
       `--cluster-cidr=${podCidr}`,
-      `--container-runtime-endpoint=${this.engine.endpoint}`,
+      `--container-runtime-endpoint=${this.#host.engine.endpoint}`,
     ]);
     this.#daemon('kube-proxy', 'kube-proxy', [
       `--kubeconfig=${await this.#kubeconfig('kube-proxy', 'system:kube-proxy')}`,
@@ -117,9 +98,8 @@ export class Worker implements AsyncDisposable {
   }
 
   #daemon(name: string, app: string, flags: string[]): void {
-    const { fabric } = this.#cluster;
-    const command = [...fabric.enter(this.#host), process.execPath, join(apps, app, 'src/main.ts'), ...flags];
-    this.daemons.set(name, new MemberProcess(command, join(this.#folder, `${name}.log`)));
+    const command = [...this.#host.enter, process.execPath, join(apps, app, 'src/main.ts'), ...flags];
+    this.daemons.set(name, new Daemon(join(this.#folder, `${name}.log`), command));
   }
 
   /** Creates a kubeconfig with all apiservers. */
@@ -130,20 +110,7 @@ export class Worker implements AsyncDisposable {
       organizations,
       usages: ['client'],
     });
-    const base64 = (text: string): string => Buffer.from(text).toString('base64');
-    const entry = clusterEntryOf(this.#cluster.urls);
-    const path = join(this.#folder, `${name}.kubeconfig`);
-    const kubeconfig = {
-      apiVersion: 'v1',
-      kind: 'Config',
-      clusters: [{ name: 'ha', cluster: { ...entry, 'certificate-authority-data': base64(this.#ca.cert) } }],
-      users: [
-        { name: 'ha', user: { 'client-certificate-data': base64(pair.cert), 'client-key-data': base64(pair.key) } },
-      ],
-      contexts: [{ name: 'ha', context: { cluster: 'ha', user: 'ha' } }],
-      'current-context': 'ha',
-    };
-    writeFileSync(path, JSON.stringify(kubeconfig));
-    return path;
+    const config = { servers: this.#cluster.urls, ca: this.#ca.cert, ...pair };
+    return writeKubeconfig(join(this.#folder, `${name}.kubeconfig`), config);
   }
 }

@@ -183,7 +183,7 @@ test.each(['SIGTERM', 'SIGKILL'] as const)(
       before = await ok(shape);
       return before === last;
     });
-    await plane.restartApiserver(signal);
+    await plane.apiserver.restart(signal);
     const uids = (text: string): unknown =>
       (JSON.parse(text) as { items: { metadata: { uid: string; name: string } }[] }).items.map(({ metadata }) => [
         metadata.name,
@@ -196,7 +196,7 @@ test.each(['SIGTERM', 'SIGKILL'] as const)(
 
 test('an apiserver that starts before etcd waits for it', async () => {
   await etcd.kill();
-  const started = plane.restartApiserver('SIGTERM');
+  const started = plane.apiserver.restart('SIGTERM');
   await eventually('the apiserver logs that it is waiting', async () => {
     return readFileSync(join(plane.dir, 'apiserver.log'), 'utf8').includes('waiting for etcd');
   });
@@ -223,7 +223,7 @@ test('keys can be rotated without a restart, and the old key can be removed afte
   const again = await plane.kubectl(wherry, ['etcd', 'rewrite', 'secrets']);
   expect(again.stdout).toMatch(/^secrets: 0 of \d+ rewritten\n$/);
   useKeys('k2');
-  await plane.restartApiserver('SIGTERM');
+  await plane.apiserver.restart('SIGTERM');
   const shown = await ok(['get', 'secret', 'hidden', '-o', 'jsonpath={.data.text}']);
   expect(Buffer.from(shown, 'base64').toString()).toBe(secretText);
 });

@@ -1,11 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { hideAges } from '../../harness/ages.ts';
 import { oldAndNew, wherry } from '../../harness/programs.ts';
 import { run } from '../../harness/run.ts';
 import { seed, seedStatuses } from './command-lines/seed.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
-import { hideAges, wordsOf } from './side-by-side.ts';
+import { wordsOf } from './side-by-side.ts';
 
 /** Both command lines read the same objects, and no controller changes them in the meantime. */
 let plane: ControlPlane;

@@ -1,5 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { hideAges } from '../../harness/ages.ts';
 import { wherry } from '../../harness/programs.ts';
 import { run, type Result } from '../../harness/run.ts';
 import type { ControlPlane } from './control-plane.ts';
@@ -95,12 +96,4 @@ function hideDifferences(text: string, { letter }: Side, namespace: string): str
       .replaceAll(/\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[-+]\d\d:\d\d)\b/g, 'TIME')
       .replaceAll(/\b[A-Z][a-z]{2}, \d\d [A-Z][a-z]{2} \d{4} \d\d:\d\d:\d\d [-+]\d{4}\b/g, 'TIME'),
   );
-}
-
-/**
- * Replaces ages, because they change between two commands. The spaces after them may change too. Ages in minutes
- * look like amounts of CPU, so scenarios must use amounts of at least 100m, which are kept.
- */
-export function hideAges(text: string): string {
-  return text.replaceAll(/(?<=^|\s)(\d+m?\d*s|\d{1,2}m)(?=\s|$)/g, 'AGE').replaceAll(/\bAGE {2,}/g, 'AGE  ');
 }

@@ -4,6 +4,7 @@ import { delimiter, join } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { ApiserverProcess, type Identity } from '../../harness/control-plane/apiserver-process.ts';
 import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 import { benchDefinition } from '../load/bench-definition.ts';
 import { peakBytes } from '../../harness/usage.ts';
 import { waitUntilEstablished } from './custom-resources.ts';
@@ -72,20 +73,8 @@ function customResource(n: number): object {
 }
 
 async function kubectl(identity: Identity, folder: string, args: readonly string[]): Promise<void> {
-  const kubeconfig = join(folder, 'kubeconfig');
-  const base64 = (text: string): string => Buffer.from(text).toString('base64');
-  const { ca, cert, key, port } = identity;
-  const cluster = { server: `https://127.0.0.1:${port}`, 'certificate-authority-data': base64(ca) };
-  const user = { 'client-certificate-data': base64(cert), 'client-key-data': base64(key) };
-  const config = {
-    apiVersion: 'v1',
-    kind: 'Config',
-    clusters: [{ name: 'bench', cluster }],
-    users: [{ name: 'bench', user }],
-    contexts: [{ name: 'bench', context: { cluster: 'bench', user: 'bench' } }],
-    'current-context': 'bench',
-  };
-  await writeFile(kubeconfig, JSON.stringify(config), { mode: 0o600 });
+  const servers = [`https://127.0.0.1:${identity.port}`];
+  const kubeconfig = await writeKubeconfig(join(folder, 'kubeconfig'), { ...identity, servers });
   const global = [`--kubeconfig=${kubeconfig}`, `--cache-dir=${join(folder, 'cache')}`];
   await runProgram(findKubectl(), [...global, ...args], { timeoutMs: applyTimeoutMs });
 }

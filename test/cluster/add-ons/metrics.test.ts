@@ -15,7 +15,7 @@ afterAll(async () => {
   await ok(kubectl, ['delete', 'deployment,horizontalpodautoscaler', name, '--ignore-not-found', '--wait=false']);
 });
 
-test('top shows nodes and pods within 30 seconds after the start of a cluster', async () => {
+test('top shows nodes and pods', async () => {
   for (const program of [kubectl, wherry]) {
     const nodes = await eventually('top nodes', () => ok(program, ['top', 'nodes', '--no-headers']));
     expect(nodes).toMatch(/^\S+ +\d+m +\d+% +\d+Mi +\d+%/);

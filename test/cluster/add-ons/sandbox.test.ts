@@ -49,7 +49,11 @@ test('tests that remove a cluster with its volumes leave the cluster of the user
   const state = async () => [await containers(), readFileSync(join(homedir(), '.kube/config'), 'utf8')];
   const before = await state();
 
-  const tests = start(`${checkoutRoot}scripts/e2e`, ['host-as-before', '-t', 'without a running cluster'], outside);
+  const tests = start(
+    `${checkoutRoot}scripts/sandbox`,
+    ['vitest', 'run', '--project=restarts', 'host-as-before', '-t', 'without a running cluster'],
+    outside,
+  );
   await eventually(
     'the tests end',
     async () => {
@@ -66,9 +70,9 @@ test('tests that remove a cluster with its volumes leave the cluster of the user
 });
 
 test('a suite that changes its host refuses to run outside a sandbox', async () => {
-  const { code, stderr } = await run('vitest', ['list', '--project', 'e2e', '--filesOnly'], { env: outside });
+  const { code, stderr } = await run('vitest', ['list', '--project', 'up', '--filesOnly'], { env: outside });
   expect(code).toBe(1);
-  expect(stderr).toContain('scripts/suite e2e');
+  expect(stderr).toContain('scripts/test up');
 });
 
 test.each(['SIGTERM', 'SIGKILL'] as const)('after %s, no process of a sandbox is left', async (signal) => {

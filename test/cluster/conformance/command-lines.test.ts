@@ -2,6 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hideAges } from '../../harness/ages.ts';
 import { kubectl, kubectls, wherry } from '../../harness/programs.ts';
 import { ok, run, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -185,17 +186,7 @@ describe('the tables of both command lines', () => {
   ])('are the same for: %s %s %s %s', async (...args) => {
     await eventually(`the same output of ${args.join(' ')}`, async () => {
       const [theirs, ours] = await Promise.all([run(kubectl, args), run(wherry, args)]);
-      expect(withoutAges(ours)).toEqual(withoutAges(theirs));
-      return true;
+      expect({ ...ours, stdout: hideAges(ours.stdout) }).toEqual({ ...theirs, stdout: hideAges(theirs.stdout) });
     });
   });
 });
-
-/**
- * Ages may differ, because the command lines run one after another. The difference is so small that it rarely changes
- * the width of a column.
- */
-function withoutAges<T extends { stdout: string }>(result: T): T {
-  const ages = /\b(?:\d+[dhms])+(?= |\n|$)/g;
-  return { ...result, stdout: result.stdout.replace(ages, (age) => age.replaceAll(/\d/g, '0')) };
-}

@@ -33,7 +33,6 @@ async function uses(of: Scene, name: string, amounts: Amounts): Promise<void> {
   await eventually(`what ${name} counts`, async () => {
     const { status } = await must<Quota>('GET', of.path('resourcequotas', name));
     expect(status.used).toMatchObject(amounts);
-    return true;
   });
 }
 const refusal = async (...request: Parameters<typeof rest>): Promise<[number, string]> => {

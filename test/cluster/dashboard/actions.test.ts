@@ -2,7 +2,7 @@ import { cronJobs, deployments, jobs, nodes, podDisruptionBudgets, pods, statefu
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../harness/wait.ts';
-import { startDashboard, type DashboardFixture } from './open-page.ts';
+import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
 let dashboard: DashboardFixture;
 const metadata = (name: string): { name: string; namespace: string } => ({ name, namespace: 'default' });

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clusterRoleBindings, configMaps, serviceAccounts } from '@wherry/api';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { openPage, runDashboard, startDashboard, type DashboardFixture } from './open-page.ts';
-import { writeKubeconfig } from './write-kubeconfig.ts';
+import { openPage, runDashboard, startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 
 let dashboard: DashboardFixture;
 

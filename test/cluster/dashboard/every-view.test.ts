@@ -1,7 +1,7 @@
 import { deployments, secrets, services } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { findLowContrast } from './low-contrast.ts';
-import { startDashboard, type DashboardFixture } from './open-page.ts';
+import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
 let dashboard: DashboardFixture;
 

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { Page, Request } from 'playwright-core';
 import { faultViews, showView, sizes, startWithFaults, type FaultView } from './fault-views.ts';
 import { viewsOfManifest } from './manifest-views.ts';
-import { nextFrame, openWindow, runDashboard, startBrowser } from './open-page.ts';
+import { nextFrame, openWindow, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor, show } from './play.ts';
 
 /** A manifest with faults, for a cluster that already runs. */

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { eventually } from '../../harness/wait.ts';
 import { faultViews, showView, sizes, startWithFaults } from './fault-views.ts';
 import { solveExercise } from './lessons.ts';
-import { openPage, runDashboard, type DashboardProcess } from './open-page.ts';
+import { openPage, runDashboard, type DashboardProcess } from '../../harness/open-page.ts';
 import { shellFor, show, type Play } from './play.ts';
 
 let play: Play;

@@ -1,7 +1,7 @@
 import { deployments } from '@wherry/api';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { startDashboard } from './open-page.ts';
+import { startDashboard } from '../../harness/open-page.ts';
 
 const maxSteps = 40;
 

@@ -3,7 +3,7 @@ import { customResource } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { smallGatewayDefinitions } from '../../harness/control-plane/gateway-definitions.ts';
 import { eventually } from '../../harness/wait.ts';
-import { startDashboard, type DashboardFixture } from './open-page.ts';
+import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
 let dashboard: DashboardFixture;
 

@@ -1,7 +1,7 @@
 import { deployments } from '@wherry/api';
 import type { BrowserContextOptions } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startDashboard, type DashboardFixture } from './open-page.ts';
+import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
 let dashboard: DashboardFixture;
 beforeAll(async () => {

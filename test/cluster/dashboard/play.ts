@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
-import { openWindow, startBrowser, type OpenPage } from './open-page.ts';
+import { openWindow, startBrowser, type OpenPage } from '../../harness/open-page.ts';
 
 /** The shell command that runs Wherry, such as `npx wherry`. */
 const wherry =

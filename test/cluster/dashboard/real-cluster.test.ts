@@ -6,7 +6,7 @@ import { down, get, up } from '../../harness/hosts/one-host.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { exerciseTitles, solveExercise, takeTour } from './lessons.ts';
-import { type DashboardProcess, openPage, runDashboard, startBrowser } from './open-page.ts';
+import { type DashboardProcess, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { shellFor } from './play.ts';
 
 const kubeconfig = join(homedir(), '.kube/config');

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { configMaps } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { startCluster, type Cluster } from '../../harness/control-plane/simulated-cluster.ts';
-import { openPage, runDashboard, startBrowser } from './open-page.ts';
-import { writeKubeconfig } from './write-kubeconfig.ts';
+import { openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 
 test('a page that is open during a restart of the apiserver says so, and goes on', async () => {
   await using resources = new AsyncDisposableStack();

@@ -6,7 +6,7 @@ import { parseArgs, promisify } from 'node:util';
 import type { Browser, Page } from 'playwright-core';
 import { programPath } from '../../harness/programs.ts';
 import { shootFaults, shootManifest } from './fault-screenshots.ts';
-import { nextFrame, runDashboard, startBrowser } from './open-page.ts';
+import { nextFrame, runDashboard, startBrowser } from '../../harness/open-page.ts';
 import { startCluster } from '../../harness/control-plane/simulated-cluster.ts';
 
 const folder = fileURLToPath(new URL('../../../docs/pictures/', import.meta.url));

@@ -13,8 +13,8 @@ import type { RestClient } from '@wherry/client';
 import type { KeyPair } from '@wherry/pki';
 import { SpdyConnection, type SpdyStream } from '@wherry/streaming';
 import { startTestApiserver } from '../../harness/control-plane/cluster-fixture.ts';
-import { type OpenPage, openPage, runDashboard, startBrowser } from './open-page.ts';
-import { writeKubeconfig } from './write-kubeconfig.ts';
+import { type OpenPage, openPage, runDashboard, startBrowser } from '../../harness/open-page.ts';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 
 export const linesPerSecond = 10_000;
 const intervalMs = 50;

@@ -2,7 +2,7 @@ import { configMaps } from '@wherry/api';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../harness/wait.ts';
-import { startDashboard, type DashboardFixture } from './open-page.ts';
+import { startDashboard, type DashboardFixture } from '../../harness/open-page.ts';
 
 let dashboard: DashboardFixture;
 /** When `old` existed, and `settings` was red. */

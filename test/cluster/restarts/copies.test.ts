@@ -36,7 +36,6 @@ test('another copy takes over when the leading controller-manager or scheduler i
       process.kill(pidOf(name), 'SIGKILL');
       await eventually('the copy was restarted', async () => {
         await up('--no-demo');
-        return true;
       });
       if ((await holder()) !== before) break;
     }

@@ -1,13 +1,12 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import tls from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { poll } from '@wherry/basics';
 import { ensureClusterPki, ensureLeafCertificate } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
+import { Daemon } from '../daemon.ts';
 import { freePort } from '../free-port.ts';
-import { checkoutRoot } from '../programs.ts';
 
 const main = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
 const startTimeoutMs = 300_000;
@@ -24,7 +23,7 @@ export interface Identity {
 export class ApiserverProcess implements AsyncDisposable {
   readonly folder: string;
   readonly identity: Identity;
-  #child: ChildProcess | undefined;
+  #daemon: Daemon | undefined;
 
   private constructor(folder: string, identity: Identity) {
     this.folder = folder;
@@ -69,8 +68,8 @@ export class ApiserverProcess implements AsyncDisposable {
   async start(environment: NodeJS.ProcessEnv = {}, flags: string[] = []): Promise<number> {
     const args = [main, `--data-dir=${join(this.folder, 'data')}`, ...this.sharedFlags(this.identity.port), ...flags];
     const started = performance.now();
-    const env = { ...process.env, ...daemonEnvironment([process.execPath, ...args]), ...environment };
-    this.#child = await startServer(process.execPath, args, this.identity, env);
+    this.#daemon = new Daemon(join(this.folder, 'apiserver.log'), [process.execPath, ...args], environment);
+    await startServer(this.#daemon, this.identity);
     return performance.now() - started;
   }
 
@@ -82,12 +81,11 @@ export class ApiserverProcess implements AsyncDisposable {
   }
 
   get pid(): number | undefined {
-    return this.#child?.pid;
+    return this.#daemon?.pid;
   }
 
-  async stop(): Promise<void> {
-    if (this.#child !== undefined) await stopServer(this.#child);
-    this.#child = undefined;
+  async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
+    await this.#daemon?.kill(signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -97,23 +95,16 @@ export class ApiserverProcess implements AsyncDisposable {
 }
 
 /** Starts an apiserver. Resolves when it is ready. */
-export async function startServer(
-  program: string,
-  args: string[],
-  identity: Identity,
-  env: NodeJS.ProcessEnv = process.env,
-): Promise<ChildProcess> {
-  const log: string[] = [];
-  const child = spawn(program, args, { stdio: ['ignore', 'pipe', 'pipe'], env, cwd: checkoutRoot });
-  for (const stream of [child.stdout, child.stderr])
-    stream.on('data', (data: Buffer) => void (log.push(data.toString()) > 200 && log.shift()));
-  const hasStarted = (): Promise<boolean> => {
-    if (child.exitCode !== null || child.signalCode !== null) throw new Error(`the apiserver ended:\n${log.join('')}`);
-    return isReady(identity);
-  };
-  if (await poll(hasStarted, { timeoutMs: startTimeoutMs, intervalMs: 2 })) return child;
-  child.kill('SIGKILL');
-  throw new Error(`the apiserver did not become ready:\n${log.join('')}`);
+export async function startServer(daemon: Daemon, identity: Identity): Promise<void> {
+  daemon.start();
+  // Benchmarks measure the start, so the interval stays short.
+  const hasStarted = await poll(() => !daemon.isRunning || isReady(identity), {
+    timeoutMs: startTimeoutMs,
+    intervalMs: 2,
+  });
+  if (hasStarted && daemon.isRunning) return;
+  await daemon.kill();
+  throw new Error(`the apiserver did not become ready:\n${daemon.log().slice(-20_000)}`);
 }
 
 export async function stopServer(child: ChildProcess): Promise<void> {

@@ -1,23 +1,24 @@
-import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
 import { issue, type KeyPair, readKeyPair } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { ApiserverProcess } from './apiserver-process.ts';
 import { UpstreamProcess } from './upstream-process.ts';
 import { condaProgram } from '../programs.ts';
 import { Daemon } from '../daemon.ts';
+import { writeKubeconfig } from './write-kubeconfig.ts';
 
 export interface Apiserver {
   readonly port: number;
   /** Returns the ids of its processes. Upstream's apiserver has an etcd. */
   pids(): number[];
   /** Stops the processes and starts them again. Returns the time from their start until it is ready, in ms. */
-  restart(): Promise<number>;
+  restart(signal?: NodeJS.Signals): Promise<number>;
 }
 
 export interface ControlPlane {
+  /** The folder of the apiserver, which tests can use too. */
+  readonly dir: string;
   readonly apiserver: Apiserver;
   /** A client with the permissions of system:masters. */
   readonly client: RestClient;
@@ -30,14 +31,14 @@ export interface ControlPlane {
 }
 
 export interface ControlPlaneOptions {
-  readonly isUpstream: boolean;
-  readonly folder: string;
+  readonly isUpstream?: boolean;
+  readonly folder?: string;
   /** The address at which the nodes reach the apiserver. */
-  readonly address: string;
+  readonly address?: string;
   readonly clusterCidr?: string;
   /** Flags that only Wherry's apiserver gets. */
   readonly apiserverFlags?: readonly string[];
-  readonly controllerManagerFlags: readonly string[];
+  readonly controllerManagerFlags?: readonly string[];
   readonly schedulerFlags?: readonly string[];
 }
 
@@ -55,9 +56,9 @@ export async function startControlPlane(
   options: ControlPlaneOptions,
   parts: AsyncDisposableStack,
 ): Promise<ControlPlane> {
-  const { isUpstream, folder, address, controllerManagerFlags } = options;
   const { clusterCidr = '10.244.0.0/16', schedulerFlags = [] } = options;
   const files = parts.use(await ApiserverProcess.prepare());
+  const { isUpstream = false, folder = files.folder, address = '127.0.0.1', controllerManagerFlags = [] } = options;
   const apiserver = await startApiserver(files, options, parts);
   const { port } = apiserver;
   const pki = join(files.folder, 'pki');
@@ -66,14 +67,14 @@ export async function startControlPlane(
   const kubeconfigFor = async (user: string, groups: string[] = []): Promise<string> => {
     const path = join(folder, `${user.replaceAll(':', '-')}.kubeconfig`);
     const pair = await issue(ca, { commonName: user, organizations: groups, usages: ['client'] });
-    writeFileSync(path, JSON.stringify(kubeconfig(`https://${address}:${port}`, ca, pair)));
-    return path;
+    const servers = [`https://${address}:${port}`];
+    return writeKubeconfig(path, { servers, tlsServerName: 'localhost', ca: ca.cert, ...pair });
   };
   const start = async (name: 'controller-manager' | 'scheduler', flags: readonly string[]): Promise<Daemon> => {
     const command = daemonCommand(name, isUpstream);
     const common = [`--kubeconfig=${await kubeconfigFor(`system:kube-${name}`)}`, '--leader-elect=false'];
     const all = [...command, ...common, '--secure-port=0', ...flags];
-    const daemon = new Daemon(join(folder, `${name}.log`), all, daemonEnvironment(command));
+    const daemon = new Daemon(join(folder, `${name}.log`), all);
     parts.defer(() => daemon.kill());
     return daemon.start();
   };
@@ -88,7 +89,7 @@ export async function startControlPlane(
   const scheduler = await start('scheduler', schedulerFlags);
   const { cert, key } = files.identity;
   const client = parts.use(new RestClient({ servers: [`https://127.0.0.1:${port}`], ca: ca.cert, cert, key }));
-  return { apiserver, client, controllerManager, scheduler, ca, caFile, kubeconfigFor };
+  return { dir: files.folder, apiserver, client, controllerManager, scheduler, ca, caFile, kubeconfigFor };
 }
 
 function upstreamFolder(): string {
@@ -98,7 +99,7 @@ function upstreamFolder(): string {
 /** Resolves when the apiserver is ready. */
 async function startApiserver(
   files: ApiserverProcess,
-  { isUpstream, address, apiserverFlags = [] }: ControlPlaneOptions,
+  { isUpstream, address = '127.0.0.1', apiserverFlags = [] }: ControlPlaneOptions,
   parts: AsyncDisposableStack,
 ): Promise<Apiserver> {
   const bindAddress = address === '127.0.0.1' ? address : '0.0.0.0';
@@ -106,7 +107,7 @@ async function startApiserver(
   if (!isUpstream) {
     const start = () => files.start({}, [...flags, ...apiserverFlags]);
     await start();
-    const restart = () => files.stop().then(start);
+    const restart = (signal?: NodeJS.Signals) => files.stop(signal).then(start);
     return { port: files.identity.port, pids: () => [files.pid!], restart };
   }
   upstreamFolder();
@@ -114,17 +115,4 @@ async function startApiserver(
   const own = ['--kubelet-preferred-address-types=InternalIP', '--shutdown-watch-termination-grace-period=1s'];
   const upstream = parts.use((await UpstreamProcess.startIfNamed(files, [...flags, ...own]))!);
   return { port: upstream.identity.port, pids: () => upstream.pids, restart: () => upstream.restart() };
-}
-
-function kubeconfig(server: string, ca: KeyPair, { cert, key }: KeyPair): object {
-  const name = 'test';
-  const cluster = { server, 'tls-server-name': 'localhost', 'certificate-authority-data': btoa(ca.cert) };
-  return {
-    apiVersion: 'v1',
-    kind: 'Config',
-    clusters: [{ name, cluster }],
-    users: [{ name, user: { 'client-certificate-data': btoa(cert), 'client-key-data': btoa(key) } }],
-    contexts: [{ name, context: { cluster: name, user: name } }],
-    'current-context': name,
-  };
 }

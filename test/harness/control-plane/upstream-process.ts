@@ -1,8 +1,8 @@
-import type { ChildProcess } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
-import { type ApiserverProcess, type Identity, startServer, stopServer } from './apiserver-process.ts';
+import { Daemon } from '../daemon.ts';
+import { type ApiserverProcess, type Identity, startServer } from './apiserver-process.ts';
 import { freePort } from '../free-port.ts';
 
 /**
@@ -12,13 +12,12 @@ import { freePort } from '../free-port.ts';
 export class UpstreamProcess implements AsyncDisposable {
   readonly identity: Identity;
   readonly #etcd: EtcdProcess;
-  readonly #command: readonly [program: string, args: string[]];
-  #child: ChildProcess | undefined;
+  readonly #daemon: Daemon;
 
-  private constructor(identity: Identity, etcd: EtcdProcess, command: readonly [string, string[]]) {
+  private constructor(identity: Identity, etcd: EtcdProcess, daemon: Daemon) {
     this.identity = identity;
     this.#etcd = etcd;
-    this.#command = command;
+    this.#daemon = daemon;
   }
 
   /**
@@ -41,19 +40,23 @@ export class UpstreamProcess implements AsyncDisposable {
       ...ours.sharedFlags(identity.port),
       ...flags,
     ];
-    const upstream = new UpstreamProcess(identity, etcd, [apiserver, args]);
+    const upstream = new UpstreamProcess(
+      identity,
+      etcd,
+      new Daemon(join(ours.folder, 'kube-apiserver.log'), [apiserver, ...args]),
+    );
     await upstream.#run();
     return upstream;
   }
 
   /** The apiserver and its etcd. */
   get pids(): number[] {
-    return [this.#child!.pid!, this.#etcd.pid!];
+    return [this.#daemon.pid, this.#etcd.pid!];
   }
 
   /** Starts both again with their data. @returns the time until the apiserver is ready, in ms */
   async restart(): Promise<number> {
-    await stopServer(this.#child!);
+    await this.#daemon.kill('SIGTERM');
     await this.#etcd.kill('SIGTERM');
     const started = performance.now();
     this.#etcd.run();
@@ -63,7 +66,7 @@ export class UpstreamProcess implements AsyncDisposable {
 
   async #run(): Promise<void> {
     try {
-      this.#child = await startServer(...this.#command, this.identity);
+      await startServer(this.#daemon, this.identity);
     } catch (error) {
       await this.#etcd[Symbol.asyncDispose]();
       throw error;
@@ -71,7 +74,7 @@ export class UpstreamProcess implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#child !== undefined) await stopServer(this.#child);
+    await this.#daemon.kill('SIGTERM');
     await this.#etcd[Symbol.asyncDispose]();
   }
 }

@@ -10,6 +10,7 @@ import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 import { Hosts, sharedRun } from './hosts.ts';
 import { joinLines } from './join-lines.ts';
+import { shortPeriods } from './one-host.ts';
 import { Agent, type Peer, peer, peerImage } from './peers.ts';
 import { type Traces, tracesOf } from './traces.ts';
 
@@ -150,7 +151,7 @@ export async function sharedCluster(): Promise<Cluster> {
   writeFileSync(begun, '');
   await hosts.start();
   writeFileSync(untouchedFile(hosts), JSON.stringify(await Promise.all(hosts.all.map(tracesOf))));
-  const cluster = await makeCluster(hosts, controlPlaneCount);
+  const cluster = await makeCluster(hosts, controlPlaneCount, [shortPeriods]);
   writeFileSync(made, '');
   return cluster;
 }

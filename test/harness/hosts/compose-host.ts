@@ -1,46 +1,41 @@
-import { spawn } from 'node:child_process';
-import { closeSync, existsSync, mkdirSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { readFileIfExists } from '../../../apps/wherry/src/host/processes/proc.ts';
+import { Daemon } from '../daemon.ts';
 import { kubectl, checkoutRoot } from '../programs.ts';
 import { eventually } from '../wait.ts';
-import { killProcesses, mountsBelow, removeCgroups, unmountBelow } from './leftovers.ts';
+import { mountsBelow } from './leftovers.ts';
 import { ok } from '../run.ts';
 
-const prefix = 'wherry-compose-';
-/** Needs a file system on disk, because the engines of the nodes use overlay mounts. */
-const parentFolder = '/var/tmp';
 const sysResource = 24n;
 const buildTimeoutMs = 300_000;
 
-/** A machine with Docker and Compose: a network namespace with its own Docker engine. */
+/** The sandbox as a machine with Docker and Compose. */
 export class ComposeHost implements AsyncDisposable {
-  /** The name of the network namespace, and of the cgroup of all containers. */
-  readonly name = `${prefix}${process.pid}`;
-  readonly folder = join(parentFolder, this.name);
+  readonly folder: string = mkdtempSync('/var/tmp/wherry-compose-');
+  readonly #dockerd = new Daemon(join(this.folder, 'dockerd.log'), ['dockerd']);
   readonly #engine = new Docker({ socketPath: join(this.folder, 'docker.sock') });
 
   /** Starts the machine and creates the images of docker-compose.yml from programs of this machine. */
   static async start(): Promise<ComposeHost> {
-    await sweep();
     const host = new ComposeHost();
-    try {
-      await host.#start();
-      await ok(join(checkoutRoot, 'scripts/bundle'), [join(checkoutRoot, '.bundle')]);
-      await host.run(join(checkoutRoot, 'deploy/docker/build-bases'), []);
-      await host.compose('build', '--quiet');
-    } catch (error) {
-      await host[Symbol.asyncDispose]();
-      throw error;
-    }
+    const { folder } = host;
+    host.#dockerd.start(
+      `--data-root=${folder}/data`,
+      `--exec-root=${folder}/exec`,
+      `--host=unix://${folder}/docker.sock`,
+    );
+    await eventually('the engine answers', () => host.docker('version'));
+    // Another suite may use this folder of the checkout at the same time.
+    await ok('sh', ['-ec', 'mkdir -p .bundle; mount -t tmpfs tmpfs .bundle; scripts/bundle .bundle']);
+    await host.run(join(checkoutRoot, 'deploy/docker/build-bases'), []);
+    await host.compose('build', '--quiet');
     return host;
   }
 
   /** Runs a program on the machine that must succeed. */
   run(program: string, args: readonly string[], timeoutMs?: number): Promise<string> {
-    const [enter, ...words] = [...this.#enter, program, ...args] as [string, ...string[]];
-    return ok(enter, words, { env: this.#environment(), ...(timeoutMs === undefined ? {} : { timeoutMs }) });
+    return ok(program, [...args], { env: this.#environment(), ...(timeoutMs === undefined ? {} : { timeoutMs }) });
   }
 
   docker(...args: string[]): Promise<string> {
@@ -104,17 +99,13 @@ export class ComposeHost implements AsyncDisposable {
       ...lines(await this.docker('ps', '--all', '--format', '{{.Names}}')),
       ...lines(await this.docker('volume', 'ls', '--quiet')),
       ...networks.filter((name) => !['bridge', 'host', 'none'].includes(name)),
-      ...links.map(({ ifname }) => ifname).filter((name) => !['lo', 'docker0'].includes(name)),
+      ...links.map(({ ifname }) => ifname).filter((name) => !['lo', 'eth0', 'docker0'].includes(name)),
       ...mountsBelow(this.folder).filter((path) => !path.endsWith('/data')),
     ];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (process.env['WHERRY_KEEP'] === undefined) await take(this.name);
-  }
-
-  get #enter(): string[] {
-    return ['nsenter', `--net=/run/netns/${this.name}`];
+    await this.#dockerd.kill('SIGTERM');
   }
 
   #environment(): NodeJS.ProcessEnv {
@@ -130,55 +121,4 @@ export class ComposeHost implements AsyncDisposable {
       PATH: `${process.env['PATH']}:/usr/sbin:/sbin`,
     };
   }
-
-  async #start(): Promise<void> {
-    mkdirSync(this.folder, { recursive: true });
-    writeFileSync(join(this.folder, 'owner'), beginOf(process.pid) ?? '');
-    await ok('ip', ['netns', 'add', this.name]);
-    await ok('ip', ['-n', this.name, 'link', 'set', 'lo', 'up']);
-    const place = (name: string): string => join(this.folder, name);
-    writeFileSync(place('empty.json'), '{}');
-    const flags = [
-      `--data-root=${place('data')}`,
-      `--exec-root=${place('exec')}`,
-      `--pidfile=${place('docker.pid')}`,
-      `--host=unix://${place('docker.sock')}`,
-      `--config-file=${place('empty.json')}`,
-      `--cgroup-parent=${this.name}`,
-    ];
-    const [program, ...args] = [...this.#enter, 'dockerd', ...flags] as [string, ...string[]];
-    const log = openSync(place('dockerd.log'), 'a');
-    spawn(program, args, { detached: true, stdio: ['ignore', log, log], cwd: '/' }).unref();
-    closeSync(log);
-    await eventually('the engine answers', async () => (await this.docker('version')) !== '');
-  }
-}
-
-/** Removes what earlier runs that were killed have left behind. */
-async function sweep(): Promise<void> {
-  const found = [...readdirSync(parentFolder), ...(existsSync('/run/netns') ? readdirSync('/run/netns') : [])];
-  for (const name of new Set(found)) {
-    const [, pid] = /^wherry-compose-(\d+)$/.exec(name) ?? [];
-    if (pid === undefined) continue;
-    const owner = join(parentFolder, name, 'owner');
-    // Process ids are reused, so the start time of the owner must match too.
-    if (!existsSync(owner) || readFileSync(owner, 'utf8') !== beginOf(Number(pid))) await take(name);
-  }
-}
-
-/** Returns the start time of a process in ticks since the boot, or undefined if it does not exist. */
-function beginOf(pid: number): string | undefined {
-  const stat = readFileIfExists(`/proc/${pid}/stat`);
-  return stat?.slice(stat.lastIndexOf(')') + 2).split(' ')[19];
-}
-
-async function take(name: string): Promise<void> {
-  if (existsSync(`/run/netns/${name}`)) {
-    await killProcesses(name, name);
-    await removeCgroups(name);
-    await ok('ip', ['netns', 'del', name]);
-  }
-  const folder = join(parentFolder, name);
-  await unmountBelow(folder);
-  rmSync(folder, { recursive: true, force: true });
 }

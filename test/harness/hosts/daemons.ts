@@ -1,7 +1,5 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readLogTail } from '../../../apps/wherry/src/host/processes/processes.ts';
-import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
 import { eventually } from '../wait.ts';
 import type { Host } from './host.ts';
 
@@ -28,12 +26,7 @@ export async function restart(daemon: Daemon): Promise<void> {
 
 export async function healthy(daemon: Daemon): Promise<void> {
   const { host, name } = daemon;
-  await eventually(`${name} on ${host.name} is well`, () => isWell(daemon)).catch((cause: unknown) => {
-    throw new Error(
-      `${name} on ${host.name} is not well. Its log ends:\n${readLogTail(clusterPaths(host.home), name)}`,
-      { cause },
-    );
-  });
+  await eventually(`${name} on ${host.name} is well`, () => isWell(daemon));
 }
 
 async function isWell({ host, name }: Daemon): Promise<boolean> {

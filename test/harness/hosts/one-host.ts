@@ -4,11 +4,13 @@ import { ok, run } from '../run.ts';
 
 export const daemonNames = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'] as const;
 export type DaemonName = (typeof daemonNames)[number];
+/** A flag of `up` and `init`. */
+export const shortPeriods = `--config=${import.meta.dirname}/short-periods.yaml`;
 const timeoutMs = 280_000;
 
 /** vitest calls this once for a suite whose files share the cluster. The cluster ends with the sandbox. */
 export async function setup(): Promise<void> {
-  await up();
+  await up(shortPeriods);
 }
 
 /** Starts the cluster of this host, unless it runs already. $WHERRY_RUNTIME can name a containerd. */

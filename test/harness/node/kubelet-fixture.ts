@@ -1,7 +1,7 @@
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { once } from 'node:events';
-import { mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readdir, readFile, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -10,9 +10,11 @@ import type { ApiserverOptions } from '@wherry/apiserver';
 import { RestClient } from '@wherry/client';
 import { openMemoryStore } from '@wherry/store';
 import { cgroupFolder, isCgroupV2 } from '../../../apps/kubelet/src/cgroups/cgroupfs.ts';
-import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import { startTestApiserver, type TestApiserver } from '../control-plane/cluster-fixture.ts';
-import { programPath } from '../programs.ts';
+import { daemonCommand } from '../control-plane/control-plane.ts';
+import { writeKubeconfig } from '../control-plane/write-kubeconfig.ts';
+import { Daemon } from '../daemon.ts';
+import { removeAllButLogs } from '../hosts/leftovers.ts';
 import { eventually } from '../wait.ts';
 import { type RuntimeName, runtimeUnderTest } from './containerd.ts';
 import { type NodeRuntime, nodeRuntime, runDocker } from './node-runtime.ts';
@@ -51,7 +53,7 @@ export interface KubeletNode {
   startKubelet(more?: readonly string[]): Promise<void>;
   /** Starts the kubelet without waiting. */
   spawnKubelet(more?: readonly string[]): void;
-  /** Returns the end of the log of the newest kubelet. */
+  /** Returns the log of the newest kubelet. */
   kubeletLog(): string;
   /** Waits until the node is registered, and gives it its podCIDRs. */
   assignPodCidr(podCIDRs?: string[]): Promise<void>;
@@ -82,7 +84,7 @@ export async function startKubeletNode(
   // If a step fails, everything that was created before is removed. `close` does the same in reverse order.
   await using begun = new AsyncDisposableStack();
   const dir = await mkdtemp(join(tmpdir(), 'kubelet-'));
-  begun.defer(() => removeDirectory(dir));
+  begun.defer(() => removeAllButLogs(dir));
   begun.defer(() => run('ip', ['netns', 'del', netns]).then(() => undefined));
   await makeNamespace();
   const runtime = nodeRuntime(runtimeName, dir, ['nsenter', `--net=/run/netns/${netns}`]);
@@ -95,12 +97,15 @@ export async function startKubeletNode(
   let api = await startApi({ storage });
   begun.defer(() => api.close());
   const client = begun.use(new RestClient(api.config));
-  await writeKubeconfig(api, dir);
+  const servers = [`https://${hostAddress}:${api.server.port}`];
+  await writeKubeconfig(join(dir, 'kubeconfig'), { ...api.config, servers, tlsServerName: 'localhost' });
+  await writeFile(join(dir, 'ca.crt'), api.config.ca ?? '');
   // Repeated, because the kubelet may be removing containers at the same time.
   begun.defer(() =>
     eventually('all containers are removed', async () => runtime.remove(...(await runtime.ids({ all: true })))),
   );
-  let kubelet: ReturnType<typeof spawnKubelet> | undefined;
+  const kubelet = kubeletDaemon(dir, runtime, flags);
+  let logStart = 0;
 
   const node: KubeletNode = {
     client,
@@ -129,9 +134,10 @@ export async function startKubeletNode(
       await node.readiness('True');
     },
     spawnKubelet(more = []) {
-      kubelet = spawnKubelet(dir, runtime, [...flags, ...more]);
+      logStart = kubelet.log().length;
+      kubelet.start(...more);
     },
-    kubeletLog: () => kubelet?.log() ?? '',
+    kubeletLog: () => kubelet.log().slice(logStart),
     async assignPodCidr(podCIDRs = ['10.244.9.0/24']) {
       const stored = await eventually('the node is registered', () => client.resource(nodes).get('node'));
       const spec = { podCIDR: podCIDRs[0], podCIDRs };
@@ -151,9 +157,7 @@ export async function startKubeletNode(
         if (found === undefined) throw new Error(own.map((event) => `${event.reason}: ${event.message}`).join('\n'));
         return found.message ?? '';
       }),
-    async killKubelet() {
-      if (kubelet !== undefined) await ended(kubelet.child, 'SIGKILL');
-    },
+    killKubelet: () => kubelet.kill(),
     async withEmptyCluster(work) {
       const securePort = api.server.port;
       await api.close();
@@ -214,21 +218,6 @@ export async function startKubeletNode(
   return node;
 }
 
-/** Resolves when the process has ended, also if it had ended before. */
-async function ended(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
-  if (child.exitCode !== null || child.signalCode !== null) return;
-  const exited = once(child, 'exit');
-  child.kill(signal);
-  await exited;
-}
-
-/** Unmounts everything below a directory, and removes it. */
-async function removeDirectory(dir: string): Promise<void> {
-  const mounts = (await readFile('/proc/self/mounts', 'utf8')).split('\n').map((line) => line.split(' ')[1] ?? '');
-  for (const mount of mounts.filter((path) => path.startsWith(`${dir}/`)).reverse()) await run('umount', [mount]);
-  await rm(dir, { recursive: true, force: true });
-}
-
 async function makeNamespace(): Promise<void> {
   await run('ip', ['netns', 'del', netns]).catch(() => undefined);
   const commands = [
@@ -253,39 +242,7 @@ async function startApi(options: Partial<ApiserverOptions>): Promise<TestApiserv
   return startTestApiserver({ bindAddress: '0.0.0.0', kubelet: { cert, key }, ...options });
 }
 
-async function writeKubeconfig({ config, server }: TestApiserver, dir: string): Promise<void> {
-  const base64 = (text = ''): string => Buffer.from(text).toString('base64');
-  const kubeconfig = {
-    apiVersion: 'v1',
-    kind: 'Config',
-    'current-context': 'test',
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-    clusters: [
-      {
-        name: 'test',
-        cluster: {
-          server: `https://${hostAddress}:${server.port}`,
-          'tls-server-name': 'localhost',
-          'certificate-authority-data': base64(config.ca),
-        },
-      },
-    ],
-    users: [
-      {
-        name: 'test',
-        user: { 'client-certificate-data': base64(config.cert), 'client-key-data': base64(config.key) },
-      },
-    ],
-  };
-  await writeFile(join(dir, 'kubeconfig'), JSON.stringify(kubeconfig));
-  await writeFile(join(dir, 'ca.crt'), config.ca ?? '');
-}
-
-function spawnKubelet(
-  dir: string,
-  runtime: NodeRuntime,
-  more: readonly string[],
-): { child: ChildProcess; log(): string } {
+function kubeletDaemon(dir: string, runtime: NodeRuntime, more: readonly string[]): Daemon {
   const flags = [
     `--kubeconfig=${dir}/kubeconfig`,
     '--hostname-override=node',
@@ -300,24 +257,8 @@ function spawnKubelet(
     `--cni-bin-dir=${dir}/plugins`,
     ...more,
   ];
-  const main = new URL('../../../apps/kubelet/src/main.ts', import.meta.url).pathname;
-  const args = [`--net=/run/netns/${netns}`, process.execPath, main, ...flags];
-  const child = spawn('setpriv', ['--pdeathsig=KILL', 'nsenter', ...args], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    env: {
-      ...process.env,
-      ...daemonEnvironment([process.execPath, main]),
-      PATH: `${programPath(runtime.name)}:${process.env['PATH']}`,
-    },
-  });
-  let text = '';
-  child.stderr.on('data', (chunk: Buffer) => {
-    text = (text + chunk.toString()).slice(-20_000);
-  });
-  child.once('exit', (code) => {
-    if (code !== null && code !== 0) process.stderr.write(`the kubelet ended with ${code}:\n${text}\n`);
-  });
-  return { child, log: () => text };
+  const command = ['nsenter', `--net=/run/netns/${netns}`, ...daemonCommand('kubelet', false), ...flags];
+  return new Daemon(join(dir, 'kubelet.log'), command, { PATH: runtime.path });
 }
 
 async function exec(client: RestClient, name: string, command: string[]): ReturnType<KubeletNode['exec']> {

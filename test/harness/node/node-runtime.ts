@@ -1,11 +1,10 @@
-import { type ChildProcess, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { inspectImage } from '@wherry/cri';
 import { fullImageName } from '../../../apps/kubelet/src/images/registry-address.ts';
+import { Daemon } from '../daemon.ts';
 import { programPath } from '../programs.ts';
 import { eventually } from '../wait.ts';
 import { Containerd, type RuntimeName } from './containerd.ts';
@@ -67,7 +66,7 @@ export async function runDocker(dir: string, ...args: string[]): Promise<string>
 function dockerRuntime(dir: string, enter: readonly string[]): NodeRuntime {
   const docker = (...args: string[]): Promise<string> => runDocker(dir, ...args);
   const lines = async (...args: string[]): Promise<string[]> => (await docker(...args)).split('\n').filter(Boolean);
-  let engine: ChildProcess | undefined;
+  const engine = new Daemon(join(dir, 'dockerd.log'), [...enter, 'dockerd']);
   return {
     name: 'docker',
     endpoint: `unix://${dir}/docker.sock`,
@@ -78,14 +77,11 @@ function dockerRuntime(dir: string, enter: readonly string[]): NodeRuntime {
       const paths = [`--data-root=${dir}/data`, `--exec-root=${dir}/exec`, `--pidfile=${dir}/pid`];
       const switches = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--add-runtime=other=runc'];
       const args = [...paths, `--host=${this.endpoint}`, `--config-file=${dir}/empty.json`, ...switches, ...flags];
-      // The engine ends with the test process, also if that is killed.
-      engine = spawn('setpriv', ['--pdeathsig=TERM', ...enter, 'dockerd', ...args], { stdio: 'ignore' });
+      engine.start(...args);
       await eventually('Docker answers', () => docker('version'));
     },
-    async kill() {
-      if (engine?.kill('SIGTERM')) await once(engine, 'exit');
-    },
-    signal: (signal) => void engine?.kill(signal),
+    kill: () => engine.kill('SIGTERM'),
+    signal: (signal) => engine.signal(signal),
     async ids({ pod, container, all } = {}) {
       const labels = [
         `pod.name${pod === undefined ? '' : `=${pod}`}`,

@@ -4,7 +4,6 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { runProgram } from '@wherry/basics';
 import { issue } from '@wherry/pki';
-import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
 import type { Fabric } from '../network/fabric.ts';
 import { eventually } from '../wait.ts';
 import { hideKernelParameters, upstreamKubeletSettings } from './upstream-kubelet.ts';
@@ -76,7 +75,7 @@ export async function startNode(options: NodeOptions, parts: AsyncDisposableStac
     name,
     folder,
     runtime,
-    kubelet: daemon('kubelet', command, { ...daemonEnvironment(command), PATH: runtime.path }).start(),
+    kubelet: daemon('kubelet', command, { PATH: runtime.path }).start(),
     daemons,
     daemon,
     path: (onNode) => `/proc/${pid}/root${onNode}`,

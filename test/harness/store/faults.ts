@@ -14,19 +14,19 @@ export interface Fault {
 export const faults: Readonly<Record<string, Fault>> = {
   'kill -9 of the leader': {
     strike: (_, host) => host.process.kill(),
-    mend: async (_, host) => host.process.start(),
+    mend: async (_, host) => void host.process.start(),
   },
   'a leader that is cut off': {
-    strike: (cluster, host) => cluster.fabric.cut(host.index),
-    mend: (cluster, host) => cluster.fabric.join(host.index),
+    strike: (cluster, host) => cluster.fabric.disconnect(host.index + 1),
+    mend: (cluster, host) => cluster.fabric.connect(host.index + 1),
   },
   'a leader whose messages to other members are lost': {
-    strike: (cluster, host) => cluster.fabric.mute(host.index),
-    mend: (cluster, host) => cluster.fabric.unmute(host.index),
+    strike: (cluster, host) => cluster.setMuted(host, true),
+    mend: (cluster, host) => cluster.setMuted(host, false),
   },
   'a paused leader': {
-    strike: async (_, host) => host.process.pause(),
-    mend: async (_, host) => host.process.resume(),
+    strike: async (_, host) => host.process.signal('SIGSTOP'),
+    mend: async (_, host) => host.process.signal('SIGCONT'),
   },
 };
 
@@ -34,11 +34,11 @@ export const faults: Readonly<Record<string, Fault>> = {
 export function fullDisk(disks: Disks): Fault {
   return {
     async strike(cluster, { index, process }) {
-      const before = process.logSize;
+      const before = process.log().length;
       disks.fill(index);
-      await eventually('its process ends', async () => !process.running, endsMs);
+      await eventually('its process ends', async () => !process.isRunning, endsMs);
       if (process.exitCode === 0) throw new Error('it ended with exit code 0');
-      const said = process.logSince(before);
+      const said = process.log().slice(before);
       if (!/ENOSPC|no space left/i.test(said)) throw new Error(`it ended without the expected message:\n${said}`);
     },
     async mend(_, { index, process }) {

@@ -1,21 +1,25 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ensureClusterPki, ensureEtcdPki, ensureLeafCertificate } from '@wherry/pki';
 import { clusterService, maintenanceService, type DecodedMessage, type statusResponse } from '@wherry/store/etcd-proto';
+import { Daemon } from '../daemon.ts';
+import { removeAllButLogs } from '../hosts/leftovers.ts';
+import { Fabric } from '../network/fabric.ts';
+import { ok } from '../run.ts';
 import { eventually } from '../wait.ts';
 import { EtcdClient, type Tls } from './etcd-client.ts';
-import { MemberProcess } from './member-process.ts';
-import { Fabric } from './network.ts';
 
 const apiserver = fileURLToPath(new URL('../../../apps/apiserver/src/main.ts', import.meta.url));
+let lastNetwork = 0;
 
 export interface Host {
+  /** One less than the number of the host in the fabric. */
   readonly index: number;
   readonly name: string;
   readonly address: string;
-  readonly process: MemberProcess;
+  readonly process: Daemon;
   /** Client of the etcd v3 API of the member. */
   readonly client: EtcdClient;
   readonly clientAddress: string;
@@ -53,11 +57,13 @@ export class StoreCluster implements AsyncDisposable {
   }
 
   static async create(options: StoreClusterOptions): Promise<StoreCluster> {
-    const fabric = await Fabric.create(options.hosts);
+    const fabric = new Fabric(++lastNetwork);
+    await fabric.create();
+    for (let number = 1; number <= options.hosts; number++) await fabric.add(number);
     const folder = mkdtempSync(join(tmpdir(), 'wherry-ha-'));
     const pki = join(folder, 'pki');
     const now = new Date();
-    const ipAddresses = [...Array(options.hosts).keys()].map((host) => fabric.address(host));
+    const ipAddresses = [...Array(options.hosts).keys()].map((host) => fabric.address(host + 1));
     const { ca } = await ensureClusterPki({
       dir: pki,
       dnsNames: ['localhost', 'kubernetes', 'kubernetes.default'],
@@ -90,7 +96,6 @@ export class StoreCluster implements AsyncDisposable {
   async answers(host: Host): Promise<void> {
     await eventually(`${host.name} answers`, async () => {
       await host.client.get('/');
-      return true;
     });
   }
 
@@ -108,7 +113,7 @@ export class StoreCluster implements AsyncDisposable {
 
   async statuses(): Promise<{ host: Host; status: DecodedMessage<typeof statusResponse> }[]> {
     const asked = this.hosts.map(async (host) => {
-      if (!host.process.running) return [];
+      if (!host.process.isRunning) return [];
       const status = await host.client.call(maintenanceService.status, {}, 500).catch(() => undefined);
       return status === undefined ? [] : [{ host, status }];
     });
@@ -118,7 +123,7 @@ export class StoreCluster implements AsyncDisposable {
   /** Waits until all members have the same content, according to their checksums. */
   async agree(): Promise<void> {
     await eventually('all members have the same content', async () => {
-      const running = this.hosts.filter(({ process }) => process.running);
+      const running = this.hosts.filter(({ process }) => process.isRunning);
       await Promise.all(running.map(({ client }) => client.get('/')));
       const known = await Promise.all(running.map(({ client }) => client.call(maintenanceService.hashKv, {}, 10_000)));
       const seen = new Set(
@@ -126,6 +131,12 @@ export class StoreCluster implements AsyncDisposable {
       );
       return seen.size === 1;
     });
+  }
+
+  /** Blocks packets from a host to the other hosts, or lets them pass again. This process can still reach it. */
+  async setMuted(host: Host, isMuted: boolean): Promise<void> {
+    const [program, ...args] = [...this.fabric.enter(host.index + 1), 'ip', 'route', isMuted ? 'add' : 'del'];
+    for (const other of this.hosts) if (other !== host) await ok(program, [...args, 'blackhole', other.address]);
   }
 
   async members() {
@@ -138,12 +149,12 @@ export class StoreCluster implements AsyncDisposable {
       client[Symbol.dispose]();
       await process.kill();
     }
-    await this.fabric[Symbol.asyncDispose]();
-    rmSync(this.folder, { recursive: true, force: true });
+    await this.fabric.destroy();
+    await removeAllButLogs(this.folder);
   }
 
   #host(index: number): Host {
-    const address = this.fabric.address(index);
+    const address = this.fabric.address(index + 1);
     const name = `m${index}`;
     const dataDir = this.#options.dataDirs?.[index] ?? join(this.folder, name);
     mkdirSync(this.folder, { recursive: true });
@@ -153,7 +164,7 @@ export class StoreCluster implements AsyncDisposable {
       name,
       address,
       dataDir,
-      process: new MemberProcess([...this.fabric.enter(index), ...command], join(this.folder, `${name}.log`)),
+      process: new Daemon(join(this.folder, `${name}.log`), [...this.fabric.enter(index + 1), ...command]),
       client: new EtcdClient(`${address}:2379`, this.tls),
       clientAddress: `${address}:2379`,
       url: `https://${address}:6443`,
@@ -164,12 +175,12 @@ export class StoreCluster implements AsyncDisposable {
   #cluster(index: number): { members: string; state: 'new' | 'existing' } {
     const first = this.#options.members ?? this.#options.hosts;
     const known = [...Array(Math.max(first, index + 1)).keys()];
-    const members = known.map((host) => `m${host}=https://${this.fabric.address(host)}:2380`).join(',');
+    const members = known.map((host) => `m${host}=https://${this.fabric.address(host + 1)}:2380`).join(',');
     return { members, state: index < first ? 'new' : 'existing' };
   }
 
   #apiserver(index: number, dataDir: string): string[] {
-    const address = this.fabric.address(index);
+    const address = this.fabric.address(index + 1);
     const pki = (name: string): string => join(this.folder, 'pki', name);
     const { members, state } = this.#cluster(index);
     return [
@@ -200,7 +211,7 @@ export class StoreCluster implements AsyncDisposable {
   }
 
   #etcd(index: number, dataDir: string): string[] {
-    const address = this.fabric.address(index);
+    const address = this.fabric.address(index + 1);
     const pki = (name: string): string => join(this.folder, 'pki/etcd', name);
     const { members, state } = this.#cluster(index);
     const tls = ['', 'peer-'].flatMap((prefix) => {

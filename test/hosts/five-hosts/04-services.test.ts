@@ -202,7 +202,6 @@ describe('the DNS name of a Service', () => {
     const addresses = new Set(servers.map(addressOf));
     await eventually('both', async () => {
       expect(new Set(await resolve('A', name))).toEqual(addresses);
-      return true;
     });
     const records = (await resolve('SRV', `_tcp._tcp.${name}`)) as { name: string; port: number }[];
     expect(records.map(({ port }) => port)).toEqual([80, 80]);
@@ -217,7 +216,6 @@ describe('the DNS name of a Service', () => {
     const address = member.get('named')!.pod.status?.podIP;
     await eventually('anna', async () => {
       expect(await resolve('A', 'anna.family.services.svc.cluster.local')).toEqual([address]);
-      return true;
     });
   });
 
@@ -227,7 +225,6 @@ describe('the DNS name of a Service', () => {
       expect(await resolve('CNAME', 'elsewhere.services.svc.cluster.local')).toEqual([
         'headless.services.svc.cluster.local',
       ]);
-      return true;
     });
     expect(servers.map(addressOf)).toContain(await peer('client-2').one({ do: 'lookup', name: 'elsewhere' }));
   });

@@ -139,7 +139,6 @@ async function settlesAs(expected: ReadonlySet<string>): Promise<void> {
       ...[...seen].filter((one) => !expected.has(one)).map((one) => `allowed: ${one}`),
     ];
     expect(wrong).toEqual([]);
-    return true;
   });
 }
 

@@ -69,6 +69,5 @@ test('many pods leave no container, interface, mount, rule or folder behind', as
   await eventually('all are gone', async () => (await resource.list(at)).items.length === 0, patienceMs);
   await eventually('nothing is left', async () => {
     expect(await added()).toEqual([]);
-    return true;
   });
 });

@@ -1,6 +1,7 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { openStore } from '@wherry/store';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 import { wherry } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { startTestApiserver } from '../../harness/control-plane/cluster-fixture.ts';
@@ -20,19 +21,7 @@ export async function startRestored(backup: string, folder: string): Promise<Res
   await ok(wherry, ['etcd', 'snapshot', 'restore', backup, `--data-dir=${path}`]);
   const storage = await openStore({ path });
   const { config, close } = await startTestApiserver({ storage });
-  const base64 = (text = ''): string => Buffer.from(text).toString('base64');
-  const kubeconfig = join(folder, 'kubeconfig');
-  const cluster = { server: config.servers[0], 'certificate-authority-data': base64(config.ca) };
-  const user = { 'client-certificate-data': base64(config.cert), 'client-key-data': base64(config.key) };
-  const content = {
-    apiVersion: 'v1',
-    kind: 'Config',
-    clusters: [{ name: 'restored', cluster }],
-    users: [{ name: 'restored', user }],
-    contexts: [{ name: 'restored', context: { cluster: 'restored', user: 'restored' } }],
-    'current-context': 'restored',
-  };
-  writeFileSync(kubeconfig, JSON.stringify(content), { mode: 0o600 });
+  const kubeconfig = await writeKubeconfig(join(folder, 'kubeconfig'), config);
   return {
     kubeconfig,
     [Symbol.asyncDispose]: async () => {

@@ -23,8 +23,7 @@ describe('docs/compose.md', () => {
       ...here.environment,
       ...Object.fromEntries(variables.map((line) => line.split(/=(.*)/s).slice(0, 2))),
     };
-    const enter = ['nsenter', `--net=/run/netns/${host.name}`];
-    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment, enter }), waitMs });
+    await runPage(join(checkoutRoot, 'docs/compose.md'), { reader: () => ({ ...here, environment }), waitMs });
     expect(await host.left()).toEqual([]);
   });
 });

@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { RestClient } from '@wherry/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { eventually } from '../../harness/wait.ts';
 
@@ -24,7 +25,7 @@ beforeAll(async () => {
   node = await startKubeletNode();
   await node.startKubelet();
   dir = await mkdtemp(join(tmpdir(), 'our-cli-'));
-  await writeFile(join(dir, 'kubeconfig'), kubeconfig());
+  await writeKubeconfig(join(dir, 'kubeconfig'), node.client.config);
   const command = ['sh', '-c', 'echo begun; while read l; do echo "got $l"; done; sleep 600'];
   await node.create('app', { containers: [{ name: 'app', image: node.image, command, stdin: true }] });
   await node.pod('app', (pod) => pod.status?.phase === 'Running');
@@ -35,21 +36,6 @@ afterAll(async () => {
   if (dir !== undefined) await rm(dir, { recursive: true });
   await node?.close();
 });
-
-function kubeconfig(): string {
-  const { config } = node.client;
-  const base64 = (words = ''): string => Buffer.from(words).toString('base64');
-  const user = { 'client-certificate-data': base64(config.cert), 'client-key-data': base64(config.key) };
-  const cluster = { server: config.servers[0], 'certificate-authority-data': base64(config.ca) };
-  return JSON.stringify({
-    apiVersion: 'v1',
-    kind: 'Config',
-    'current-context': 'test',
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-    clusters: [{ name: 'test', cluster }],
-    users: [{ name: 'test', user }],
-  });
-}
 
 async function echoInPod(name: string): Promise<ChildProcess> {
   const [id = ''] = (await node.docker('ps', '-q', '--filter', `label=io.kubernetes.pod.name=${name}`)).split('\n');

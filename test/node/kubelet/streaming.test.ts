@@ -8,6 +8,7 @@ import { KubeConfig, Exec, PortForward } from '@kubernetes/client-node';
 import { PassThrough } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { writeKubeconfig } from '../../harness/control-plane/write-kubeconfig.ts';
 import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { programPath } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -24,7 +25,7 @@ beforeAll(async () => {
   node = await startKubeletNode();
   await node.startKubelet();
   dir = await mkdtemp(join(tmpdir(), 'kubelet-streaming-'));
-  await writeFile(join(dir, 'kubeconfig'), kubeconfig());
+  await writeKubeconfig(join(dir, 'kubeconfig'), node.client.config);
   const { image } = node;
   const resources = { requests: { cpu: '100m' } };
   const container = (name: string, command: string[]) => ({ name, image, command, resources, stdin: true });
@@ -39,22 +40,6 @@ afterAll(async () => {
   if (dir !== undefined) await rm(dir, { recursive: true });
   await node?.close();
 });
-
-function kubeconfig(): string {
-  const { config } = node.client;
-  const base64 = (text = ''): string => Buffer.from(text).toString('base64');
-  const user = { 'client-certificate-data': base64(config.cert), 'client-key-data': base64(config.key) };
-  return JSON.stringify({
-    apiVersion: 'v1',
-    kind: 'Config',
-    'current-context': 'test',
-    contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
-    clusters: [
-      { name: 'test', cluster: { server: config.servers[0], 'certificate-authority-data': base64(config.ca) } },
-    ],
-    users: [{ name: 'test', user }],
-  });
-}
 
 /** Starts a server on the loopback address of the pod, which only port-forward can reach. */
 async function serveInPod(name: string): Promise<ChildProcess> {
@@ -181,10 +166,7 @@ describe.each(versions)('kubectl %s', (version) => {
     const socket: Socket = connect(port, '127.0.0.1');
     socket.on('error', () => undefined);
     await once(socket, 'close');
-    await eventually('the words', async () => {
-      child.kill('SIGINT');
-      return said;
-    });
+    child.kill('SIGINT');
     expect((await said).err).toContain('error forwarding port 81 to pod');
   });
 
@@ -293,7 +275,7 @@ describe('kubectl 1.36 only', () => {
 
 test('the JavaScript client can run commands and forward ports', async () => {
   const config = new KubeConfig();
-  config.loadFromString(kubeconfig());
+  config.loadFromFile(node.kubeconfig);
   const out = new PassThrough();
   const status = await new Promise<{ status?: string }>((resolve, reject) => {
     new Exec(config)

@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url';
 import { createLogger } from '@wherry/daemon';
 import { chromium, type Browser, type BrowserContextOptions, type Page } from 'playwright-core';
 import { onTestFinished } from 'vitest';
-import { startCluster, type Cluster } from '../../harness/control-plane/simulated-cluster.ts';
+import { startCluster, type Cluster } from './control-plane/simulated-cluster.ts';
 
 /** On a busy machine, pages need much longer than usual. Tests have limits of their own. */
 const actionMs = 50_000;
-/** The bundled program that `scripts/dashboard-test` builds, because its page opens faster, or the sources. */
+/** The bundled program that the suites build, because its page opens faster, or the sources. */
 const program =
-  process.env['WHERRY_DASHBOARD'] ?? fileURLToPath(new URL('../../../apps/dashboard/src/main.ts', import.meta.url));
+  process.env['WHERRY_DASHBOARD'] ?? fileURLToPath(new URL('../../apps/dashboard/src/main.ts', import.meta.url));
 
 export interface DashboardFixture extends AsyncDisposable {
   readonly cluster: Cluster;

@@ -15,6 +15,7 @@ import { serverSideApply } from './apiserver/server-side-apply.ts';
 import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
 import { compose } from './cluster/compose.ts';
+import { dashboard } from './cluster/dashboard.ts';
 import { namedClusters } from './cluster/named-clusters.ts';
 import { packageStart } from './cluster/package-start.ts';
 import { playAndWhy } from './cluster/play.ts';
@@ -69,6 +70,7 @@ const parts: Record<string, Part> = {
   play: playAndWhy,
   'cluster-load': clusterLoad,
   'cluster-limit': clusterLimit,
+  dashboard,
   dns,
   compose,
   'named-clusters': namedClusters,

@@ -44,7 +44,8 @@ test('the corpus contains all kinds that can be created', async () => {
   expect(missing.filter((kind) => kind !== 'events.k8s.io/v1 Event')).toEqual([]);
 });
 
-describe.each(oldAndNew)('$name', ({ name: client, path }) => {
+// Outside the soak, corpus.test.ts covers each kind with the old kubectl.
+describe.each(process.env['WHERRY_SOAK'] ? oldAndNew : oldAndNew.slice(1))('$name', ({ name: client, path }) => {
   test.each([...kinds.keys()])('%s', async (id) => {
     const { metadata, ...rest } = kinds.get(id)! as Manifest & { metadata: { namespace?: string } };
     const name = `every-${metadata.name}`;

@@ -9,7 +9,7 @@ usage: install.sh [--prefix DIR] [TARBALL]     install or upgrade Wherry
 
   --prefix DIR   installation folder (default: $PREFIX, or /usr/local). Each version is installed in
                  DIR/lib/wherry/<version>, and DIR/bin/wherry is a link to the current one.
-  --uninstall    remove all versions; fails while their daemons are running
+  --uninstall    remove all versions; fails while daemons of this host use one
   TARBALL        wherry-<version>-linux-<arch>.tar.gz (default: the unpacked files next to this script)
 
 An upgrade does not stop running daemons. They switch to the new version with "wherry upgrade".
@@ -39,8 +39,9 @@ case $prefix in /*) ;; *) fail "--prefix must begin with /: $prefix" ;; esac
 prefix=${prefix%/}
 lib=$prefix/lib/wherry
 
-# Returns whether a process runs a program in the folder.
-runs() {
+# Returns whether a process runs a program in the folder, or a stopped daemon would start one.
+is_used() {
+  if grep -q -s -F -e "$1/" /etc/systemd/system/wherry-*.service /var/lib/wherry/services/*.json; then return 0; fi
   for file in /proc/[0-9]*/cmdline; do
     # The process may have ended in the meantime.
     if tr '\0' '\n' 2>/dev/null < "$file" | grep -q -F -e "$1/"; then return 0; fi
@@ -53,7 +54,7 @@ runs() {
 
 if [ $uninstall = yes ]; then
   [ -d "$lib" ] || fail "Wherry is not installed in $prefix"
-  if runs "$lib"; then fail "daemons are running from $lib; run \"wherry reset\" (or \"wherry down\") first"; fi
+  if is_used "$lib"; then fail "daemons of this host use $lib; run \"wherry reset\" (or \"wherry down\") first"; fi
   if [ "$(readlink "$prefix/bin/wherry" 2>/dev/null)" = ../lib/wherry/current/bin/wherry ]; then rm "$prefix/bin/wherry"; fi
   rm -rf "$lib"
   echo "removed $lib and $prefix/bin/wherry"
@@ -102,6 +103,8 @@ before=$(readlink "$lib/current" 2>/dev/null || true)
 if [ -d "$lib/$name" ]; then
   rm -rf "$work"
 else
+  # A power failure must not leave an incomplete version, which a second installation would keep.
+  find "$work" -exec sync {} +
   mv "$work" "$lib/$name"
 fi
 work=
@@ -113,17 +116,18 @@ link() {
 mkdir -p "$prefix/bin"
 link "$name" "$lib/current"
 link ../lib/wherry/current/bin/wherry "$prefix/bin/wherry"
-# Keep the previous version for a downgrade, and all versions whose daemons are running.
+# Keep the previous version for a downgrade, and all versions that daemons use.
+outdated=
 for old in "$lib"/*/; do
   old=${old%/}
-  case ${old##*/} in "$name" | "$before" | current) continue ;; esac
-  runs "$old" || rm -rf "$old"
+  case ${old##*/} in "$name" | current) continue ;; esac
+  if is_used "$old"; then outdated=${old##*/}; elif [ "$old" != "$lib/$before" ]; then rm -rf "$old"; fi
 done
 
 echo "installed Wherry $name in $prefix"
 case ":$PATH:" in *":$prefix/bin:"*) ;; *) echo "add $prefix/bin to PATH" ;; esac
-if [ -n "$before" ] && [ "$before" != "$name" ] && runs "$lib/$before"; then
-  echo "the daemons of this host still run $before; run \"wherry upgrade\" to upgrade them"
+if [ -n "$outdated" ]; then
+  echo "the daemons of this host still run $outdated; run \"wherry upgrade\" to upgrade them"
 else
   for program in dockerd iptables-restore ip conntrack; do
     if PATH=$PATH:/usr/sbin:/sbin command -v $program > /dev/null; then continue; fi

@@ -121,6 +121,7 @@ export const suites: readonly Suite[] = [
 
   row('package', 'core', 2, ['scripts/package-test'], ['apps/{npm-package,standalone}', 'package*.json'], { withoutRoot }),
   row('tarball', 'all', 5, ['test/install/tarball/trial'], [...bundle, 'deploy/install.sh', wherry('daemons')], { programs: ['debootstrap'] }),
+  row('debian', 'all', 5, ['test/install/tarball/debian'], ['scripts/tarball', 'deploy/{debian,systemd,install.sh}'], { programs: ['debootstrap'] }),
   row('arm64', 'all', 2, ['test/install/tarball/arm64'], bundle),
   ...['01', '02', '03', '04', '05', '06', '1'].map((part) => row(`vm-${part}`, 'soak', 25, ['test/install/vm/trial', part], [], { alone: true })),
 ];

@@ -33,8 +33,10 @@ const python = (folder: string, name: string): string => `/usr/lib/python3/dist-
 
 const daemons = 'apps/{apiserver,controller-manager,scheduler,kubelet,kube-proxy,cluster-dns}';
 const store = 'packages/{raft,store}';
-const bundle = ['apps/wherry/src/bundle', 'scripts/{bundle,tarball}'];
+const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
 const wherry = (folders: string): string => `apps/wherry/src/${folders}`;
+const virtualHosts = wherry('life-cycle/{named-clusters,virtual-hosts}');
+const upgrade = [wherry('{life-cycle/upgrade,config,daemons}'), 'apps/{wherry,kubelet,apiserver}'];
 
 const withoutRoot = true;
 const oneHost = { setup: 'test/harness/hosts/one-host.ts' };
@@ -58,7 +60,7 @@ export const suites: readonly Suite[] = [
 
   row('wire', 'all', 8, 'test/api/wire/!(*etcd*|*as-kubectl).test.ts', ['apps/apiserver', 'packages/{api,apimachinery}'], { withoutRoot, programs: [...kubectls, python('kubernetes', 'kubernetes')] }),
   row('kubectl', 'all', 8, 'test/api/wire/*as-kubectl.test.ts', ['packages/{kubectl,command-line}'], { withoutRoot, programs: kubectls }),
-  row('etcd', 'all', 3, 'test/api/wire/*etcd*.test.ts', ['packages/store', wherry('store')], { withoutRoot, programs: [...kubectls, ...etcd] }),
+  row('etcd', 'all', 3, 'test/api/wire/*etcd*.test.ts', ['packages/store', wherry('{store,commands/etcd}')], { withoutRoot, programs: [...kubectls, ...etcd] }),
   row('schemas', 'all', 1, 'test/api/schemas/*.test.ts', ['apps/apiserver/src/encoding', 'packages/{api,apimachinery}'], { withoutRoot, programs: ['k8s-api', 'k8s-apimachinery', 'k8s-apiextensions-apiserver', 'kube-apiserver'] }),
   row('cost', 'all', 2, 'test/api/cost/*.test.ts', ['apps/apiserver', 'packages/{api,apimachinery,cel}'], { withoutRoot }),
   row('validation', 'soak', 10, ['test/api/validation/main.ts', '--share=0.25'], [], { withoutRoot, programs: ['kube-apiserver'] }),
@@ -83,7 +85,7 @@ export const suites: readonly Suite[] = [
   row('mutations', 'soak', 30, ['test/sim/mutate.ts'], [], { withoutRoot, alone: true }),
   row('store', 'all', 6, 'test/store/*.test.ts', [store, 'apps/apiserver/src/{storage,cache}', 'packages/client']),
 
-  row('up', 'core', 2, 'test/cluster/up/*.test.ts', [daemons, 'apps/wherry', 'deploy/{addons,demo}', 'scripts/{up,install,sandbox}'], { ...oneHost, programs: kubectls }),
+  row('up', 'core', 2, 'test/cluster/up/*.test.ts', [daemons, 'apps/wherry', 'deploy/{addons,demo}', 'scripts/{up,install,programs,sandbox}'], { ...oneHost, programs: kubectls }),
   row('conformance', 'all', 6, 'test/cluster/conformance/*.test.ts', [daemons, 'packages/kubectl'], { setup: 'test/cluster/conformance/isolation.ts', programs: kubectls }),
   row('conformance-containerd', 'all', 3, 'test/cluster/conformance/{pods,volumes}.test.ts', ['apps/kubelet/src/runtime/cri'], { ...oneHost, ...on('containerd-2.1') }),
   row('add-ons', 'all', 3, 'test/cluster/add-ons/*.test.ts', [wherry('add-ons'), 'deploy/addons', 'apps/{metrics-server,cloud-controller-manager}', 'scripts/sandbox'], { ...oneHost, programs: ['helm', 'traefik'] }),
@@ -91,7 +93,7 @@ export const suites: readonly Suite[] = [
   row('dashboard', 'core', 1, 'test/cluster/dashboard/objects.test.ts', ['apps/dashboard'], { ...inBrowser, withoutRoot }),
   row('dashboard-views', 'all', 7, 'test/cluster/dashboard/!(objects|real-cluster).test.ts', ['apps/{dashboard,standalone}'], { ...inBrowser, withoutRoot }),
   row('dashboard-real', 'all', 4, 'test/cluster/dashboard/real-cluster.test.ts', ['apps/dashboard'], inBrowser),
-  row('why', 'all', 4, 'test/cluster/why/real/!(upstream).test.ts', ['packages/diagnosis', 'apps/standalone'], { ...oneHost, programs: ['helm'] }),
+  row('why', 'all', 4, 'test/cluster/why/real/!(upstream).test.ts', ['packages/diagnosis', wherry('commands/explain'), 'apps/standalone'], { ...oneHost, programs: ['helm'] }),
   row('why-upstream', 'soak', 2, 'test/cluster/why/real/upstream.test.ts', [], { programs: ['kube-apiserver'] }),
   row('monitoring', 'all', 2, 'test/cluster/monitoring/*.test.ts', ['{apps/kubelet,packages/daemon}/src/metrics', 'apps/kubelet/src/stats'], { ...oneHost, programs: ['prometheus', 'rsyslogd:rsyslog'] }),
   row('autoscaler', 'all', 4, 'test/cluster/autoscaler/*.test.ts', ['apps/vertical-pod-autoscaler']),
@@ -101,17 +103,17 @@ export const suites: readonly Suite[] = [
   row('network-add-on', 'all', 2, 'test/hosts/join/*.test.ts', ['apps/kubelet/src/network/cni', 'packages/cni'], { programs: containerd, env: { WHERRY_POD_NETWORK: 'none' } }),
   row('five-hosts', 'all', 10, 'test/hosts/five-hosts/*.test.ts', [daemons, 'apps/wherry']),
   row('life-cycle', 'all', 6, 'test/hosts/life-cycle/!(years|addresses).test.ts', [wherry('{life-cycle,commands,config,checks}')]),
-  row('renewal', 'all', 6, 'test/hosts/life-cycle/{years,addresses}.test.ts', [wherry('{certs,host}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: ['faketime'] }),
+  row('renewal', 'all', 6, 'test/hosts/life-cycle/{years,addresses}.test.ts', [wherry('{certs,host/network,life-cycle/maintenance}'), 'apps/kubelet/src/bootstrap', 'packages/pki'], { programs: ['faketime'] }),
   row('small-hosts', 'all', 4, 'test/hosts/small/*.test.ts', ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'], { programs: disks }),
-  row('recovery', 'all', 7, 'test/hosts/recovery/lost-majority.test.ts', [wherry('store'), 'apps/wherry']),
-  row('damaged-hosts', 'all', 9, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host}'), 'apps/wherry']),
+  row('recovery', 'all', 7, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),
+  row('damaged-hosts', 'all', 9, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
-  row('named', 'all', 7, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', ['apps/wherry', 'docs/clusters.md']),
-  row('named-faults', 'all', 9, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', ['apps/wherry'], { programs: ['faketime'] }),
-  row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', [wherry('compose'), 'deploy/docker', 'docker-compose.yml'], { programs: compose }),
-  row('upgrade', 'core', 1, 'test/hosts/upgrade/one-host.test.ts', ['apps/wherry', store], from(releasedCommits.at(-1)!)),
-  row('upgrade-hosts', 'all', 4, 'test/hosts/upgrade/several-hosts.test.ts', ['apps/wherry', store], from(releasedCommits.at(-1)!)),
-  ...releasedCommits.slice(0, -1).map((commit) => row(`upgrade-${commit}`, 'all', 5, 'test/hosts/upgrade/*.test.ts', ['apps/wherry', store], from(commit))),
+  row('named', 'all', 7, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
+  row('named-faults', 'all', 9, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', [virtualHosts, wherry('checks')], { programs: ['faketime'] }),
+  row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', ['apps/compose', wherry('daemons/supervisor'), 'deploy/docker', 'docker-compose.yml'], { programs: compose }),
+  row('upgrade', 'core', 1, 'test/hosts/upgrade/one-host.test.ts', upgrade, from(releasedCommits.at(-1)!)),
+  row('upgrade-hosts', 'all', 4, 'test/hosts/upgrade/several-hosts.test.ts', upgrade, from(releasedCommits.at(-1)!)),
+  ...releasedCommits.slice(0, -1).map((commit) => row(`upgrade-${commit}`, 'all', 5, 'test/hosts/upgrade/*.test.ts', upgrade, from(commit))),
 
   row('released', 'all', 3, 'test/manual/released/*.test.ts', [wherry('{commands,config}'), 'apps/*/src/{flags,options}.ts', 'apps/{standalone,npm-package}', 'packages/kubectl'], { withoutRoot }),
   row('manual', 'all', 10, 'test/manual/run/one-machine.test.ts', ['README.md', 'docs', 'examples', wherry('commands')], { programs: [...etcd, 'prometheus', 'traefik'] }),

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createWriteStream, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { relative } from 'node:path';
 import { finished } from 'node:stream/promises';
+import { checkoutRoot } from '../harness/programs.ts';
 import type { Suite } from '../suites.ts';
 import type { Selection } from './select.ts';
 
@@ -33,7 +34,9 @@ export function prepare({ withoutRoot, programs = [] }: Suite): string | undefin
 }
 
 export function install(programs: readonly string[]): string | undefined {
-  const { status, stdout } = spawnSync('scripts/programs', programs, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const { status, stdout } = spawnSync(`${checkoutRoot}scripts/programs`, programs, {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   if (status === 3) return stdout.toString().trim().split('\n').at(-1);
   if (status !== 0) throw new Error(`scripts/programs ${programs.join(' ')} has failed\n${stdout.toString()}`);
   return undefined;

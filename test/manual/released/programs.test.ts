@@ -24,7 +24,7 @@ describeReleased('programs from the documents of a released version', (commit) =
   test('their types are right', { timeout: timeoutMs }, async () => {
     const config = {
       extends: join(checkoutRoot, 'tsconfig.json'),
-      include: ['docs', join(checkoutRoot, 'packages/*/src/*.d.ts')],
+      include: ['docs'],
     };
     files.write('tsconfig.json', JSON.stringify(config));
     const compiler = join(checkoutRoot, 'node_modules/typescript-7/bin/tsc');

@@ -1,4 +1,5 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../test/harness/wait.ts';
 import { LineBuffer } from './line-buffer.ts';
 import { LogFeed, skippedLines } from './log-feed.ts';
 
@@ -32,7 +33,7 @@ function feedOf(connections, options = {}) {
 test('a feed continues after the last line when its connection ends', async () => {
   const { feed, queries, lines } = feedOf([[`${line(1)}\n${line(2)}\n`], [`${line(2)}\n${line(3)}\n`]]);
   const running = feed.run();
-  await vi.waitFor(() => expect(lines()).toEqual([line(1), line(2), line(3)]));
+  await eventually(() => expect(lines()).toEqual([line(1), line(2), line(3)]));
   const common = { container: 'app', previous: false, follow: true, timestamps: true };
   expect(queries[0]).toEqual({ ...common, tailLines: 10_000, sinceTime: undefined });
   expect(queries[1]).toEqual({ ...common, tailLines: 100_000, sinceTime: time(2) });
@@ -63,10 +64,10 @@ test('a full buffer ends the connection while the user reads, and the log contin
   ]);
   feed.hold = true;
   const running = feed.run();
-  await vi.waitFor(() => expect(feed.state.phase).toBe('held'));
+  await eventually(() => expect(feed.state.phase).toBe('held'));
   expect(lines()).toEqual([line(1), line(2), line(3)]);
   feed.hold = false;
-  await vi.waitFor(() => expect(lines()).toEqual([line(2), line(3), line(4)]));
+  await eventually(() => expect(lines()).toEqual([line(2), line(3), line(4)]));
   expect(queries[1].sinceTime).toBe(time(3));
   feed.stop();
   await running;
@@ -76,9 +77,9 @@ test('a pause that was too long leaves a mark', async () => {
   const { feed, lines } = feedOf([[`${line(1)}\n${line(2)}\n${line(3)}\n`], [`${line(8)}\n`]]);
   feed.hold = true;
   const running = feed.run();
-  await vi.waitFor(() => expect(feed.state.phase).toBe('held'));
+  await eventually(() => expect(feed.state.phase).toBe('held'));
   feed.hold = false;
-  await vi.waitFor(() => expect(lines()).toEqual([line(3), skippedLines, line(8)]));
+  await eventually(() => expect(lines()).toEqual([line(3), skippedLines, line(8)]));
   feed.stop();
   await running;
 });

@@ -1,4 +1,5 @@
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { PictureModel } from '../model/picture-model.ts';
 import { start, timeAt } from '../model/testing.ts';
 import { followCluster, type Cluster } from './follow-cluster.ts';
@@ -36,8 +37,8 @@ function follow(count: number, trace: Cluster['trace']) {
 
 test('the model gets the nodes, the pods, the apiservers and their time', async () => {
   const { model, clock, problems, end } = follow(2, openTrace);
-  await vi.waitFor(() => expect(model.apiservers).toHaveLength(2));
-  await vi.waitFor(() => expect(model.nodes).toMatchObject([{ name: 'node-1', isReady: true, hasProxy: true }]));
+  await eventually(() => expect(model.apiservers).toHaveLength(2));
+  await eventually(() => expect(model.nodes).toMatchObject([{ name: 'node-1', isReady: true, hasProxy: true }]));
   expect(model.timeline.podsAt(start).list).toMatchObject([{ name: 'web', node: 'node-1', phase: 'Pending' }]);
   expect(Math.abs(clock.now() - start)).toBeLessThan(10_000);
   expect(new Set(problems)).toEqual(new Set([undefined]));
@@ -51,14 +52,14 @@ const refuse: Cluster['trace'] = () => ({
 
 test('a refused trace shows the message of the apiserver', async () => {
   const { problems, end } = follow(1, refuse);
-  await vi.waitFor(() => expect(problems.at(-1)).toBe(refusal));
+  await eventually(() => expect(problems.at(-1)).toBe(refusal));
   await end();
 });
 
 test('the picture goes on while one of several apiservers is down', async () => {
   const { model, problems, end } = follow(2, (index, signal) => (index === 0 ? refuse : openTrace)(index, signal));
-  await vi.waitFor(() => expect(model.nodes).toHaveLength(1));
+  await eventually(() => expect(model.nodes).toHaveLength(1));
   expect(model.apiservers).toMatchObject([{ name: '192.0.2.1:6443' }]);
-  await vi.waitFor(() => expect(problems.at(-1)).toBeUndefined());
+  await eventually(() => expect(problems.at(-1)).toBeUndefined());
   await end();
 });

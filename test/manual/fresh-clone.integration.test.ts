@@ -25,8 +25,8 @@ const hostPrograms =
   'bash sh env cat chmod cp cut date dirname du find git grep gzip install ln mkdir mktemp mv readlink realpath rm sed sha256sum sort tar uname xargs';
 const recorded = ['npm', 'node', 'npx', 'vitest'];
 
-/** These scripts need no npm packages, or are sourced by others. */
-const withoutPackages = ['programs', 'node-path', 'sandbox'];
+/** These scripts need no npm packages, or only other scripts use them. */
+const withoutPackages = ['programs', 'node-path', 'sandbox', 'folder-cycles.ts'];
 const scripts = readdirSync(join(root, 'scripts')).filter((name) => !withoutPackages.includes(name));
 const { scripts: npmScripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
   scripts: Record<string, string>;
@@ -47,6 +47,7 @@ beforeEach(() => {
   for (const name of recorded) standIn(join('bin', name), `echo "${name} $*" >> ${folder}/calls`);
   standIn('bin/id', 'echo 0');
   standIn('bin/apt-get', 'exit 0');
+  standIn('bin/dpkg-deb', 'exit 0');
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 

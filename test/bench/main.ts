@@ -83,6 +83,7 @@ const inSandbox = [
   'cri-kubelet',
   'csi-pod-start',
   'proxy-nftables',
+  'pod-network',
   'node-at-rest',
   'memory',
   'named-clusters',

@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { createModelBuilder, Proxier, removeProxyRules } from '@wherry/kube-proxy';
 import { Iptables } from '@wherry/node-iptables';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -10,7 +9,7 @@ import {
   service,
   slice,
 } from '../../apps/kube-proxy/src/testing/scenarios.ts';
-import { Network } from '../harness/network/kube-proxy/network.ts';
+import { Machines } from '../harness/network/machines.ts';
 
 /** The iptables mode against both backends of the kernel. The suite of packets tests what the rules do in all modes. */
 const foreignNat = `*nat
@@ -38,31 +37,36 @@ const web: Scenario = {
       service: {
         ...made,
         metadata: { ...made.metadata, annotations: { 'wherry.io/load-balancer-addresses': 'pool' } },
-        status: { loadBalancer: { ingress: [{ ip: '192.168.77.200' }] } },
+        status: { loadBalancer: { ingress: [{ ip: '198.19.78.200' }] } },
       },
-      slices: [slice(made, [['http', 8080]], [{ ip: '10.244.0.6' }])],
+      slices: [slice(made, [['http', 8080]], [{ ip: '10.244.1.12' }])],
     },
   ],
 };
 
 describe.each(['nft', 'legacy'] as const)('with iptables-%s', (backend) => {
-  let network: Network;
+  const machines = new Machines();
+  const on = machines.get;
   let prefix: string[];
 
   beforeAll(async () => {
-    network = Network.create(`kp${process.pid % 10_000}${backend[0]}`);
-    prefix = ['ip', 'netns', 'exec', network.node.netns];
-    network.node.run('sysctl', '-q', '-w', 'net.ipv4.ip_forward=1', 'net.ipv4.conf.all.route_localnet=1');
-    await network.pod2.serve('tcp', 8080, 'pod2');
+    await machines.start();
+    prefix = on('node1').enter;
+    on('node1').sysctl('ipv4.ip_forward=1', 'ipv4.conf.all.route_localnet=1');
+    await on('pod12').serve('tcp', 8080);
   });
-  afterAll(() => network[Symbol.asyncDispose]());
+  afterAll(() => machines[Symbol.asyncDispose]());
 
   describe.each([4, 6] as const)('the rules of IPv%i', (family) => {
     const program = `${family === 4 ? 'iptables' : 'ip6tables'}-${backend}`;
-    const run = (words: string): string => network.node.run(program, ...words.split(' '));
-    const restore = (input: string) =>
-      execFileSync('ip', [...prefix.slice(1), `${program}-restore`, '--noflush'], { input });
-    const rulesNow = (): string[] => (network.node.run(`${program}-save`).match(/^(-A .*|:\S+ -)/gm) ?? []).toSorted();
+    const run = (words: string): string => on('node1').run(program, ...words.split(' '));
+    const restore = (input: string) => on('node1').feed(input, `${program}-restore`, '--noflush');
+    const rulesNow = (): string[] =>
+      (
+        on('node1')
+          .run(`${program}-save`)
+          .match(/^(-A .*|:\S+ -)/gm) ?? []
+      ).toSorted();
     const sync = (scenario: Scenario, full: boolean) => proxier.sync(scenarioModel(scenario, family), full);
     let proxier: Proxier;
     let foreign: string[];
@@ -100,7 +104,7 @@ describe.each(['nft', 'legacy'] as const)('with iptables-%s', (backend) => {
     });
 
     test.runIf(family === 4)('carry packets', async () => {
-      expect(await network.outside.ask('tcp', '192.168.77.1', 30080, 30_000)).toBe('pod2 10.244.0.1');
+      expect(await on('outside').ask('tcp', '198.19.78.1', 30080, 30_000)).toBe('pod12 10.244.1.1');
     });
 
     test('are removed by a cleanup, which keeps rules of other programs', async () => {
@@ -113,15 +117,15 @@ describe.each(['nft', 'legacy'] as const)('with iptables-%s', (backend) => {
   // CVE-2020-8558. This test is the last one, because it removes the loopback address of the other machine.
   test('a machine on the same network cannot reach the loopback address of the node', async () => {
     await new Proxier(await Iptables.open({ prefix })).sync(createModelBuilder(defaultConfig)(web.views), true);
-    await network.node.serve('tcp', 7777, 'secret');
-    network.outside.run('ip', 'addr', 'del', '127.0.0.1/8', 'dev', 'lo');
-    network.outside.run('ip', 'route', 'add', '127.0.0.1/32', 'via', '192.168.77.1', 'src', '192.168.77.2');
-    network.outside.run('sysctl', '-q', '-w', 'net.ipv4.conf.all.route_localnet=1', 'net.ipv4.conf.all.rp_filter=0');
-    const connect = (timeoutMs: number): Promise<string> => network.outside.ask('tcp', '127.0.0.1', 7777, timeoutMs);
+    await on('node1').serve('tcp', 7777, 'secret');
+    on('outside').run('ip', 'addr', 'del', '127.0.0.1/8', 'dev', 'lo');
+    on('outside').run('ip', 'route', 'add', '127.0.0.1/32', 'via', '198.19.78.1', 'src', '198.19.78.9');
+    on('outside').sysctl('ipv4.conf.all.route_localnet=1', 'ipv4.conf.all.rp_filter=0');
+    const connect = (timeoutMs: number): Promise<string> => on('outside').ask('tcp', '127.0.0.1', 7777, timeoutMs);
     await expect(connect(500)).rejects.toThrow('timeout');
-    expect(await network.node.ask('tcp', '127.0.0.1', 7777, 30_000)).toMatch(/^secret /);
+    expect(await on('node1').ask('tcp', '127.0.0.1', 7777, 30_000)).toMatch(/^secret /);
     // Without this chain the connection succeeds, so the chain is what prevents it.
-    network.node.run(`iptables-${backend}`, '-F', 'KUBE-FIREWALL');
+    on('node1').run(`iptables-${backend}`, '-F', 'KUBE-FIREWALL');
     expect(await connect(30_000)).toMatch(/^secret /);
   });
 });

@@ -1,15 +1,16 @@
-import { Machines } from '../../harness/network/pod-network/machines.ts';
-import type { Place } from '../../harness/network/pod-network/place.ts';
+import type { Machine } from '../../harness/network/machine.ts';
+import { PodNetwork, reaches } from '../../harness/network/pod-network.ts';
+import { cpuSeconds, total } from '../../harness/usage.ts';
 import { duration, median, ratio, type Table } from '../report.ts';
 
 const rounds = 5;
-const floodMs = 2_000;
+const floodBytes = 1e9;
 const pings = 4_000;
 
 interface Route {
   readonly name: string;
-  readonly from: Place;
-  readonly to: Place;
+  readonly from: Machine;
+  readonly to: Machine;
   readonly address: string;
   readonly rates: number[];
   /** CPU time of both ends per gigabyte. */
@@ -22,13 +23,14 @@ interface Route {
  * turns, so that other load on the machine affects all of them.
  */
 export async function podNetwork(): Promise<Table> {
-  await using hostGw = await Machines.open(`bench-hgw${process.pid % 10_000}`, 79);
-  await using vxlan = await Machines.open(`bench-vx${process.pid % 10_000}`, 81);
+  await using hostGw = new PodNetwork([4], 79);
+  await using vxlan = new PodNetwork([4], 81);
   const routes = [...(await routesOf(hostGw, 'host-gw')), ...(await routesOf(vxlan, 'vxlan')).slice(1)];
   for (let round = 0; round < rounds; round++) {
     for (const route of routes) {
       await flood(route);
-      route.times.push(...(await route.from.pingPong(route.address, pings / rounds)));
+      const times = await route.from.one({ do: 'pingPong', host: route.address, port: 80, rounds: pings / rounds });
+      route.times.push(...(JSON.parse(times) as number[]));
     }
   }
   const rows = routes.map(({ name, rates, cpuMs, times }) => [
@@ -45,12 +47,13 @@ export async function podNetwork(): Promise<Table> {
 }
 
 /** The connections to measure: between the machines, and between a pod on each of them. */
-async function routesOf(machines: Machines, backend: 'host-gw' | 'vxlan'): Promise<Route[]> {
-  const [first, second] = [await machines.add(1), await machines.add(2)];
-  for (const node of [first, second]) await node.start(await machines.config(), { backend });
+async function routesOf(network: PodNetwork, backend: 'host-gw' | 'vxlan'): Promise<Route[]> {
+  await network.start();
+  const [first, second] = [await network.add(1), await network.add(2)];
+  for (const node of [first, second]) await node.start({ backend });
   const [pod, other] = [await first.pod('a'), await second.pod('b')];
-  await machines.connected(pod, other);
-  const route = (name: string, from: Place, to: Place, address: string): Route => ({
+  await reaches(pod, other);
+  const route = (name: string, from: Machine, to: Machine, address: string): Route => ({
     name,
     from,
     to,
@@ -61,17 +64,17 @@ async function routesOf(machines: Machines, backend: 'host-gw' | 'vxlan'): Promi
   });
   return [
     route('Host to host', first.host, second.host, second.address),
-    route(`Pod to pod, ${backend}`, pod.place, other.place, other.address),
+    route(`Pod to pod, ${backend}`, pod, other, other.address),
   ];
 }
 
 async function flood({ from, to, address, rates, cpuMs }: Route): Promise<void> {
-  const spent = async (): Promise<number> => (await from.cpuMs()) + (await to.cpuMs());
+  // The kernel does most of the network's work in the context of the sender and the receiver.
+  const spent = async (): Promise<number> => 1_000 * (await total([from.pid, to.pid], cpuSeconds));
   const [before, fromMs] = [await spent(), performance.now()];
-  const rate = await from.flood(address, floodMs);
-  const bytes = (rate * (performance.now() - fromMs)) / 1_000;
-  rates.push(rate);
-  cpuMs.push(((await spent()) - before) / (bytes / 1e9));
+  await from.tcp(address, { size: floodBytes });
+  rates.push((floodBytes * 1_000) / (performance.now() - fromMs));
+  cpuMs.push(((await spent()) - before) / (floodBytes / 1e9));
 }
 
 function gigabits(bytesPerSecond: number): string {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { poll, runProgram } from '@wherry/basics';
 import { daemonEnvironment } from '../../../apps/wherry/src/host/processes/processes.ts';
-import { kubeconfigText } from '../../harness/network/kube-proxy/apiserver.ts';
+import { kubeconfigOf } from '../../../apps/standalone/src/cluster/kubeconfig.ts';
 import { BenchClient, each } from '../../harness/control-plane/bench-client.ts';
 import { ApiserverProcess, stopServer } from '../../harness/control-plane/apiserver-process.ts';
 import { residentBytes } from '../../harness/usage.ts';
@@ -77,7 +77,7 @@ async function prepareProxies({ folder, identity }: ApiserverProcess, client: Be
   const status = { addresses: [{ type: 'InternalIP', address: '10.128.0.1' }] };
   await client.ask('POST', '/api/v1/nodes', { body: JSON.stringify({ metadata: { name: 'node1' }, status }) });
   const [kubeconfig, url] = [join(folder, 'kubeconfig'), `https://127.0.0.1:${identity.port}`];
-  await writeFile(kubeconfig, kubeconfigText(url, { ...identity, servers: [url] }), { mode: 0o600 });
+  await writeFile(kubeconfig, JSON.stringify(kubeconfigOf({ ...identity, servers: [url] })), { mode: 0o600 });
   const flags = [
     `--kubeconfig=${kubeconfig}`,
     '--hostname-override=node1',

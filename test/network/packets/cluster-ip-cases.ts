@@ -1,9 +1,9 @@
 import { services } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { at, atNodePort, inDefault, type PacketCluster, targetPorts } from './cluster.ts';
-import type { PodName } from './machines.ts';
+import type { PodName } from '../../harness/network/machines.ts';
+import { inDefault } from '../../harness/network/proxy-cluster.ts';
+import { at, atNodePort, type PacketCluster, targetPorts } from './cluster.ts';
 import { expectOutcomes } from './outcomes.ts';
-import { waitMs } from './selection.ts';
 
 export function clusterIPCases(cluster: PacketCluster): void {
   test('keeps the address of a pod, and masquerades nodes and clients outside', async () => {
@@ -75,7 +75,7 @@ export function endpointCases(cluster: PacketCluster): void {
 
   test('an open connection continues after its endpoint is removed, even if it was the last one', async () => {
     const service = await cluster.addService({ endpoints: [] });
-    const talk = (name: string) => cluster.machines.get('pod12').talk(name, service.spec.clusterIP ?? '', 80, waitMs);
+    const talk = (name: string) => cluster.machines.get('pod12').talk(name, service.spec.clusterIP ?? '', 80);
     await cluster.setEndpoints(service, ['pod11'], targetPorts.lasting);
     expect(await talk('first')).toBe('pod11');
     await cluster.setEndpoints(service, ['pod21'], targetPorts.lasting);

@@ -1,124 +1,63 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import {
-  type Endpoint,
-  endpointSlices,
-  namespaces,
-  nodes,
-  type Resource,
-  roleBindings,
-  roles,
-  type Service,
-  services,
-} from '@wherry/api';
+import { readFileSync } from 'node:fs';
+import { namespaces, nodes, type Resource, roleBindings, roles, type Service, services } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { poll, retry } from '@wherry/basics';
-import type { ResourceClient } from '@wherry/client';
 import { parseAllDocuments } from 'yaml';
-import { kubeconfigText, ReachableApiserver } from '../../harness/network/kube-proxy/apiserver.ts';
-import { Program } from '../../harness/network/kube-proxy/processes.ts';
-import { type AddressPlan, addressPlans, type Family, podCidr } from './addresses.ts';
-import { addressOf, Machines, type NodeName, nodeNames, nodeOf, numberOf, type PodName, podNames } from './machines.ts';
-import { type Mode, upstreamProxy, waitMs } from './selection.ts';
+import type { Daemon } from '../../harness/daemon.ts';
+import type { Family } from '../../harness/network/fabric.ts';
+import { type NodeName, nodeNames, podNames } from '../../harness/network/machines.ts';
+import {
+  type EndpointShape,
+  inDefault,
+  ProxyCluster,
+  type ServiceShape,
+  targetPort,
+} from '../../harness/network/proxy-cluster.ts';
+import { eventually } from '../../harness/wait.ts';
+import { type Mode, upstreamProxy } from './selection.ts';
 import { hostPort, type Probe, Traffic } from './traffic.ts';
 
-export const inDefault = { namespace: 'default' } as const;
 export const leaseNamespace = 'load-balancer-leases';
 
 /** Each pod serves both protocols at these ports. It answers with its name, and at the second port with "other". The third keeps TCP connections open. */
-export const targetPorts = { first: 8080, other: 8081, lasting: 8082 };
+export const targetPorts = { first: targetPort, other: 8081, lasting: 8082 };
 
-export type EndpointShape = PodName | ({ readonly pod: PodName } & Partial<Endpoint>);
-
-export interface ServiceShape {
-  readonly spec?: Service['spec'];
-  readonly annotations?: Record<string, string>;
-  readonly ingress?: readonly { readonly ip: string; readonly ipMode?: string }[];
-  readonly endpoints: readonly EndpointShape[];
-}
-
-const zoneLabels = (name: NodeName) => ({ 'topology.kubernetes.io/zone': `zone-of-${name}` });
-
-/** An apiserver, and a kube-proxy process on each of two nodes. There are no controllers: tests write the slices. */
-export class PacketCluster implements AsyncDisposable {
+/** Two nodes with three pods each, and kube-proxy in one mode. */
+export class PacketCluster extends ProxyCluster {
   readonly mode: Mode;
-  readonly plans: readonly AddressPlan[];
-  /** The addresses of the primary family. */
-  readonly plan: AddressPlan;
-  readonly proxies = new Map<NodeName, Program>();
-  machines!: Machines;
-  traffic!: Traffic;
-  readonly #parts = new AsyncDisposableStack();
-  #api!: ReachableApiserver;
-  #folder = '';
+  readonly proxies = new Map<NodeName, Daemon>();
+  readonly traffic = new Traffic(this.machines, this.plan);
   #count = 0;
   #markerPort = 1_000;
 
   constructor(mode: Mode, families: readonly Family[]) {
+    super(families, podNames);
     this.mode = mode;
-    this.plans = families.map((family) => addressPlans[family]);
-    this.plan = this.plans[0] as AddressPlan;
   }
 
   get isUpstream(): boolean {
     return this.mode.startsWith('upstream-');
   }
 
-  async start(): Promise<void> {
-    this.#folder = this.#parts.adopt(mkdtempSync(join(tmpdir(), 'packets-')), (path) =>
-      rmSync(path, { recursive: true }),
-    );
-    this.machines = this.#parts.use(new Machines(`pk${process.pid}`, this.plans));
-    this.traffic = new Traffic(this.machines, this.plan);
-    const socket = join(this.#folder, 'apiserver.sock');
-    const serviceClusterIpRange = this.plans.map(({ serviceCidr }) => serviceCidr).join(',');
-    this.#api = this.#parts.use(
-      await ReachableApiserver.start(socket, { serviceClusterIpRange, advertiseAddress: this.plan.lan(9) }),
-    );
-    const config = await this.#api.running.configFor('system:kube-proxy');
-    writeFileSync(join(this.#folder, 'kubeconfig'), kubeconfigText('https://127.0.0.1:6443', config));
+  override async start(): Promise<void> {
+    await super.start();
     await this.#allowLeases();
     await this.#serve();
+    if (!this.isUpstream) await this.#setZones();
     for (const name of nodeNames) {
-      await this.#register(name);
-      await this.machines.get(name).relay(6443, socket);
-      if (!this.mode.endsWith('nftables')) this.#dropForwardedTraffic(name);
-      this.startProxy(name);
+      this.#setUpForwarding(name);
+      this.startInMode(name);
     }
-    await this.#create('marker', { spec: { ipFamilyPolicy: 'PreferDualStack' }, endpoints: ['pod13'] });
+    await this.createService('marker', { spec: { ipFamilyPolicy: 'PreferDualStack' }, endpoints: ['pod13'] });
     await this.settle();
     if (!this.isUpstream) return;
     // Upstream's kube-proxy 1.34 can miss a zone that its node already has at its start.
-    for (const name of nodeNames)
-      await this.resource(nodes).patch(name, { metadata: { labels: zoneLabels(name) } }, { type: 'merge' });
+    await this.#setZones();
     await this.settle();
   }
 
-  startProxy(name: NodeName, ...moreFlags: string[]): void {
-    const mode = this.mode.replace('upstream-', '');
-    const flags = [
-      `--kubeconfig=${join(this.#folder, 'kubeconfig')}`,
-      `--hostname-override=${name}`,
-      `--cluster-cidr=${this.plans.map(({ clusterCidr }) => clusterCidr).join(',')}`,
-      '--iptables-min-sync-period=0',
-      '--conntrack-max-per-core=0',
-      `--proxy-mode=${mode}`,
-    ];
-    const keepHost = [
-      '--conntrack-tcp-timeout-established=0',
-      '--conntrack-tcp-timeout-close-wait=0',
-      '--oom-score-adj=0',
-    ];
-    const { netns } = this.machines.get(name);
-    const proxy = this.isUpstream
-      ? new Program(netns, upstreamProxy(), ...flags, ...keepHost)
-      : new Program(netns, '../../../apps/kube-proxy/src/main.ts', ...flags, ...moreFlags);
-    this.proxies.set(name, this.#parts.use(proxy));
-  }
-
-  resource<T extends KubeObject>(of: Resource<T>): ResourceClient<T> {
-    return this.#api.running.client.resource(of);
+  startInMode(name: NodeName, ...more: string[]): void {
+    const flags = ['--conntrack-max-per-core=0', `--proxy-mode=${this.mode.replace('upstream-', '')}`, ...more];
+    this.proxies.set(name, this.startProxy(flags, name, this.isUpstream ? upstreamProxy() : undefined));
   }
 
   /** Returns an address that the machine outside routes to the first node, and that no Service has yet. */
@@ -128,15 +67,14 @@ export class PacketCluster implements AsyncDisposable {
 
   /** Creates a Service with the port 80 for TCP and UDP, and waits until both nodes have its rules. */
   async addService(shape: ServiceShape): Promise<Service> {
-    const service = await this.#create(`service-${++this.#count}`, shape);
+    const service = await this.createService(`service-${++this.#count}`, shape);
     await this.settle();
     return service;
   }
 
   /** Replaces the endpoints of a Service, and waits until both nodes have the new rules. */
   async setEndpoints(service: Service, endpoints: readonly EndpointShape[], port = targetPorts.first): Promise<void> {
-    for (const { metadata, ...patch } of this.#slices(service, endpoints, port))
-      await this.resource(endpointSlices).patch(metadata.name, patch, { type: 'merge', ...inDefault });
+    await this.writeEndpoints(service, endpoints, port);
     await this.settle();
   }
 
@@ -150,8 +88,7 @@ export class PacketCluster implements AsyncDisposable {
       const ports = [{ name: `port-${port}`, port, protocol: 'TCP' }];
       const options = { type: 'merge', ...inDefault } as const;
       const marker = await this.resource(services).patch('marker', { spec: { ports } }, options);
-      for (const { metadata, ...patch } of this.#slices(marker, ['pod13'], targetPorts.first))
-        await this.resource(endpointSlices).patch(metadata.name, patch, options);
+      await this.writeEndpoints(marker, ['pod13']);
       const addresses = marker.spec.clusterIPs ?? [];
       await Promise.all(
         nodeNames.flatMap((from) =>
@@ -163,83 +100,41 @@ export class PacketCluster implements AsyncDisposable {
 
   /** Connects until this server answers. Attempts that are too early get no answer, so their time limit starts low. */
   async reach(probe: Probe, server: string): Promise<void> {
-    let [timeoutMs, outcome] = [50, ''];
-    const isReached = await poll(
-      async () => {
-        outcome = await this.traffic.send(probe, (timeoutMs = Math.min(timeoutMs * 1.3, 10_000)));
-        return outcome.startsWith(`${server} `);
-      },
-      { timeoutMs: waitMs },
-    );
-    if (isReached) return;
-    const logs = [...this.proxies].map(([name, { output }]) => `${name}:\n${output.slice(-3_000)}`);
-    throw new Error(`${server} does not answer ${JSON.stringify(probe)}: ${outcome}\n${logs.join('\n')}`);
-  }
-
-  /** Repeats an assertion until it holds. */
-  eventually(assertion: () => Promise<void> | void): Promise<void> {
-    return retry(assertion, { timeoutMs: waitMs, intervalMs: 50 });
-  }
-
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.#parts.disposeAsync();
-  }
-
-  async #create(name: string, { spec, annotations, ingress, endpoints }: ServiceShape): Promise<Service> {
-    const ports = ['TCP', 'UDP'].map((protocol) => ({ name: protocol.toLowerCase(), port: 80, protocol }));
-    const service = await this.resource(services).create({
-      metadata: { name, annotations, ...inDefault },
-      spec: { ports, ...spec },
+    let timeoutMs = 50;
+    await eventually(`${server} answers ${JSON.stringify(probe)}`, async () => {
+      const outcome = await this.traffic.send(probe, (timeoutMs = Math.min(timeoutMs * 1.3, 10_000)));
+      if (!outcome.startsWith(`${server} `)) throw new Error(outcome);
     });
-    for (const slice of this.#slices(service, endpoints, targetPorts.first))
-      await this.resource(endpointSlices).create(slice);
-    if (ingress === undefined) return service;
-    const status = { loadBalancer: { ingress } };
-    return this.resource(services).patch(name, { status }, { type: 'merge', subresource: 'status', ...inDefault });
   }
 
-  #slices({ metadata, spec }: Service, endpoints: readonly EndpointShape[], port: number) {
-    return this.plans.map((plan) => ({
-      metadata: {
-        name: `${metadata.name}-${plan.family}`,
-        labels: { 'kubernetes.io/service-name': metadata.name },
-        ...inDefault,
-      },
-      addressType: `IPv${plan.family}`,
-      ports: (spec.ports ?? []).map(({ name, protocol }) => ({ name, protocol, port })),
-      endpoints: endpoints.map((shape): Endpoint => {
-        const { pod, ...more } = typeof shape === 'string' ? { pod: shape } : shape;
-        return { addresses: [addressOf(pod, plan)], nodeName: nodeOf(pod), conditions: { ready: true }, ...more };
-      }),
-    }));
+  async #setZones(): Promise<void> {
+    for (const name of nodeNames) {
+      const labels = { 'topology.kubernetes.io/zone': `zone-of-${name}` };
+      await this.resource(nodes).patch(name, { metadata: { labels } }, { type: 'merge' });
+    }
   }
 
   async #serve(): Promise<void> {
-    await Promise.all(podNames.map((name) => this.machines.get(name).echo(targetPorts.lasting, name)));
+    for (const name of podNames)
+      await this.machines.get(name).one({ do: 'serve', protocol: 'tcp', port: targetPorts.lasting, kind: 'lasting' });
     for (const protocol of ['tcp', 'udp'] as const) {
       await Promise.all([
-        ...nodeNames.map((name) => this.machines.get(name).serve(protocol, hostPort, 'host', '::')),
-        ...podNames.map((name) => this.machines.get(name).serve(protocol, targetPorts.first, name, '::')),
-        ...podNames.map((name) => this.machines.get(name).serve(protocol, targetPorts.other, 'other', '::')),
+        ...nodeNames.map((name) => this.machines.get(name).serve(protocol, hostPort, 'host')),
+        ...podNames.map((name) => this.machines.get(name).serve(protocol, targetPorts.first, name)),
+        ...podNames.map((name) => this.machines.get(name).serve(protocol, targetPorts.other, 'other')),
       ]);
     }
   }
 
-  async #register(name: NodeName): Promise<void> {
-    const podCIDRs = this.plans.map((plan) => podCidr(plan, numberOf(name)));
-    await this.resource(nodes).create({
-      metadata: { name, labels: this.isUpstream ? {} : zoneLabels(name) },
-      spec: { podCIDR: podCIDRs[0], podCIDRs },
-      status: { addresses: this.plans.map((plan) => ({ type: 'InternalIP', address: addressOf(name, plan) })) },
-    });
-  }
-
-  /** Docker drops forwarded traffic, and the kubelet accepts that of pods. */
-  #dropForwardedTraffic(name: NodeName): void {
+  /** On a real node, Docker drops forwarded traffic, and the kubelet enables forwarding for pods. */
+  #setUpForwarding(name: NodeName): void {
+    const node = this.machines.get(name);
     for (const { family } of this.plans) {
-      const rules = ['-P FORWARD DROP', '-A FORWARD -i cbr0 -j ACCEPT', '-A FORWARD -o cbr0 -j ACCEPT'];
-      for (const rule of rules)
-        this.machines.get(name).run(family === 4 ? 'iptables' : 'ip6tables', ...rule.split(' '));
+      const program = family === 4 ? 'iptables' : 'ip6tables';
+      node.sysctl(`ipv${family}.conf.all.forwarding=1`, `bridge.bridge-nf-call-${program}=1`);
+      if (this.mode.endsWith('nftables')) continue;
+      for (const rule of ['-P FORWARD DROP', '-A FORWARD -i cbr0 -j ACCEPT', '-A FORWARD -o cbr0 -j ACCEPT'])
+        node.run(program, ...rule.split(' '));
     }
   }
 

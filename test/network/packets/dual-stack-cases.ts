@@ -1,7 +1,8 @@
 import { endpointSlices, services } from '@wherry/api';
 import { expect, test } from 'vitest';
-import { addressPlans } from './addresses.ts';
-import { at, atNodePort, inDefault, type PacketCluster } from './cluster.ts';
+import { addressPlans } from '../../harness/network/addresses.ts';
+import { inDefault } from '../../harness/network/proxy-cluster.ts';
+import { at, atNodePort, type PacketCluster } from './cluster.ts';
 import { healthOf } from './external-cases.ts';
 import { expectOutcomes } from './outcomes.ts';
 

@@ -1,8 +1,10 @@
 import { type Service, services } from '@wherry/api';
+import { joinHostPort } from '@wherry/basics';
 import { expect, test } from 'vitest';
-import { at, atNodePort, type EndpointShape, type Entrance, inDefault, type PacketCluster } from './cluster.ts';
+import { type EndpointShape, inDefault } from '../../harness/network/proxy-cluster.ts';
+import { waitMs } from '../../harness/wait.ts';
+import { at, atNodePort, type Entrance, type PacketCluster } from './cluster.ts';
 import { expectOutcomes, type Outcomes } from './outcomes.ts';
-import { waitMs } from './selection.ts';
 import { hostPort } from './traffic.ts';
 
 interface Exposed {
@@ -113,7 +115,7 @@ export function balancerCases(cluster: PacketCluster): void {
 
   test('is not bypassed by pods if its ipMode is Proxy', async () => {
     const ip = plan.lan(9);
-    await cluster.machines.get('outside').serve('tcp', 80, 'balancer', '::');
+    await cluster.machines.get('outside').serve('tcp', 80, 'balancer');
     await cluster.addService({
       spec: { type: 'LoadBalancer' },
       ingress: [{ ip, ipMode: 'Proxy' }],
@@ -123,16 +125,19 @@ export function balancerCases(cluster: PacketCluster): void {
   });
 
   test('reaches the health port of kube-proxy', async () => {
-    const response = await cluster.machines
-      .get('outside')
-      .request(plan.lan(1), 10_256, 'GET /healthz HTTP/1.0\r\n\r\n', waitMs);
-    expect(response).toMatch(/^HTTP\S+ 200 /);
+    const url = `http://${joinHostPort(plan.lan(1), 10_256)}/healthz`;
+    expect(await cluster.machines.get('outside').http(url, waitMs)).toMatch(/^200 /);
   });
 
   test('learns from the healthCheckNodePort which nodes have endpoints', async () => {
     const { service } = await expose(cluster, ['pod11', 'pod12'], { externalTrafficPolicy: 'Local' });
     expect(await healthOf(cluster, service, plan.lan(1))).toEqual({ status: 200, localEndpoints: 2 });
     expect(await healthOf(cluster, service, plan.lan(2))).toEqual({ status: 503, localEndpoints: 0 });
+    await cluster.setEndpoints(service, ['pod21']);
+    expect(await healthOf(cluster, service, plan.lan(2))).toEqual({ status: 200, localEndpoints: 1 });
+    await cluster.resource(services).delete(service.metadata.name, inDefault);
+    await cluster.settle();
+    await expect(healthOf(cluster, service, plan.lan(1))).rejects.toThrow('ECONNREFUSED');
   });
 
   test.skipIf(cluster.isUpstream)(
@@ -152,7 +157,7 @@ export function balancerCases(cluster: PacketCluster): void {
         expect(await cluster.traffic.send(used(from))).toBe(`host from ${from}`);
       }
       // A process that starts later gets connections of other machines at once, and those of its host after some seconds.
-      await cluster.machines.get('node1').serve('tcp', 8090, 'late', '::');
+      await cluster.machines.get('node1').serve('tcp', 8090, 'late');
       for (const from of ['outside', 'pod12'] as const)
         expect(await cluster.traffic.send(free(from))).toBe(`late from ${from}`);
       await cluster.reach(free('node1'), 'late');
@@ -160,11 +165,10 @@ export function balancerCases(cluster: PacketCluster): void {
   );
 }
 
-export async function healthOf({ machines }: PacketCluster, { spec }: Service, address: string): Promise<object> {
-  const response = await machines
-    .get('outside')
-    .request(address, spec.healthCheckNodePort ?? 0, 'GET / HTTP/1.0\r\n\r\n', waitMs);
-  const [head = '', body = ''] = response.split('\r\n\r\n');
-  const { localEndpoints } = JSON.parse(body) as { localEndpoints: number };
-  return { status: Number(head.split(' ')[1]), localEndpoints };
+export async function healthOf({ machines }: PacketCluster, service: Service, address: string): Promise<object> {
+  const url = `http://${joinHostPort(address, service.spec.healthCheckNodePort ?? 0)}/`;
+  const response = await machines.get('outside').http(url, waitMs);
+  const { localEndpoints, ...rest } = JSON.parse(response.slice(4)) as { localEndpoints: number };
+  expect(rest).toEqual({ service: { ...inDefault, name: service.metadata.name }, serviceProxyHealthy: true });
+  return { status: Number(response.slice(0, 3)), localEndpoints };
 }

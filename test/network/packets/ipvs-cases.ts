@@ -1,14 +1,14 @@
 import { joinHostPort } from '@wherry/basics';
 import { expect, test } from 'vitest';
+import { eventually } from '../../harness/wait.ts';
 import { at, type PacketCluster, targetPorts } from './cluster.ts';
-import { waitMs } from './selection.ts';
 
 /** The cases restart the first node's kube-proxy with other flags, so they come last. */
 export function ipvsCases(cluster: PacketCluster): void {
   const run = (command: string): string => cluster.machines.get('node1').run(...command.split(' '));
   const restart = async (flag: string): Promise<void> => {
-    await cluster.proxies.get('node1')?.stop();
-    cluster.startProxy('node1', flag);
+    await cluster.proxies.get('node1')?.kill('SIGTERM');
+    cluster.startInMode('node1', flag);
     await cluster.settle();
   };
 
@@ -23,7 +23,7 @@ export function ipvsCases(cluster: PacketCluster): void {
   test('with lc, give connections to the endpoint that has the fewest', async () => {
     await restart('--ipvs-scheduler=lc');
     const service = await cluster.addService({ endpoints: [] });
-    const talk = (name: string) => cluster.machines.get('pod12').talk(name, service.spec.clusterIP ?? '', 80, waitMs);
+    const talk = (name: string) => cluster.machines.get('pod12').talk(name, service.spec.clusterIP ?? '', 80);
     await cluster.setEndpoints(service, ['pod11'], targetPorts.lasting);
     for (const name of ['a', 'b', 'c']) await talk(name);
     await cluster.setEndpoints(service, ['pod11', 'pod21'], targetPorts.lasting);
@@ -51,13 +51,13 @@ export function ipvsCases(cluster: PacketCluster): void {
     const foreign = joinHostPort(cluster.plan.lan(1), 7000);
     run(`ipvsadm --add-service --tcp-service ${foreign} --scheduler rr`);
     await restart('--proxy-mode=nftables');
-    await cluster.eventually(() => {
+    await eventually(() => {
       expect(run('ipvsadm --save --numeric')).toBe(`-A -t ${foreign} -s rr\n`);
       expect(run('ip route show table all proto 202')).toBe('');
       expect(run(cluster.plan.family === 4 ? 'iptables-save' : 'ip6tables-save')).not.toContain('KUBE-');
     });
     await restart('--proxy-mode=ipvs');
-    await cluster.eventually(() => expect(run('nft list tables')).not.toContain('kube-proxy'));
+    await eventually(() => expect(run('nft list tables')).not.toContain('kube-proxy'));
     await cluster.settle();
   });
 }

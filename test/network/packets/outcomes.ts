@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
+import type { MachineName } from '../../harness/network/machines.ts';
 import { bothProtocols, type Entrance, type PacketCluster } from './cluster.ts';
-import type { MachineName } from './machines.ts';
 
 /** The outcome for each client, as `Traffic` reports it. The name of a server alone accepts any client address. */
 export type Outcomes = { readonly [client in MachineName]?: string };

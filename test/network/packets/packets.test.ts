@@ -1,20 +1,20 @@
 import { afterAll, beforeAll, describe } from 'vitest';
-import { PacketCluster } from './cluster.ts';
 import { clusterIPCases, endpointCases, udpCases } from './cluster-ip-cases.ts';
+import { PacketCluster } from './cluster.ts';
 import { dualStackCases } from './dual-stack-cases.ts';
 import { balancerCases, externalCases } from './external-cases.ts';
 import { ipvsCases } from './ipvs-cases.ts';
 import { policyCases } from './policy-cases.ts';
 import { poolCases } from './pool-cases.ts';
-import { selectedModes, selectedStacks, stacks, waitMs } from './selection.ts';
+import { selectedModes, selectedStacks, stacks } from './selection.ts';
 
-/** The same packets for each mode of kube-proxy and each IP family. scripts/packet-test explains how to select them. */
+/** The same packets for each mode of kube-proxy in WHERRY_PROXY_MODES, and each stack in WHERRY_IP_FAMILIES. */
 for (const mode of selectedModes) {
   for (const stack of selectedStacks) {
-    describe(`${mode} ${stack}`, { timeout: 5 * waitMs }, () => {
+    describe(`${mode} ${stack}`, () => {
       const cluster = new PacketCluster(mode, stacks[stack]);
-      beforeAll(() => cluster.start(), 5 * waitMs);
-      afterAll(() => cluster[Symbol.asyncDispose](), waitMs);
+      beforeAll(() => cluster.start());
+      afterAll(() => cluster[Symbol.asyncDispose]());
 
       if (stack === 'dual') {
         describe('a Service', () => dualStackCases(cluster));

@@ -1,11 +1,11 @@
 import { namespaces, networkPolicies, type NetworkPolicy, type Pod, pods, type Service } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { isConnectionAllowed } from '../../../apps/kube-proxy/src/testing/policy-oracle.ts';
+import { addressOf, type MachineName, type PodName, podNames } from '../../harness/network/machines.ts';
+import { eventually } from '../../harness/wait.ts';
 import { at, atNodePort, type PacketCluster, targetPorts } from './cluster.ts';
-import { addressOf, type MachineName, nodeOf, type PodName, podNames } from './machines.ts';
 import { expectOutcomes, type Outcomes } from './outcomes.ts';
 import { denyAll, examplePolicy, policyExamples } from './policy-examples.ts';
-import { waitMs } from './selection.ts';
 import type { Probe } from './traffic.ts';
 
 const namespaceLabels = { x: { ns: 'x' }, y: { ns: 'y' }, z: { ns: 'z' } };
@@ -20,6 +20,7 @@ const doors = [
 /** The pods and policies of the cluster. */
 class Policies {
   readonly #cluster: PacketCluster;
+  readonly #pods = new Map<PodName, Pod>();
   #applied: readonly NetworkPolicy[] = [];
 
   constructor(cluster: PacketCluster) {
@@ -33,11 +34,9 @@ class Policies {
   }
 
   async createPod(name: PodName): Promise<void> {
-    const { status, ...pod } = this.#pod(name);
-    await this.#cluster.resource(pods).create(pod);
-    await this.#cluster
-      .resource(pods)
-      .patch(name, { status }, { type: 'merge', subresource: 'status', namespace: roles[name].charAt(0) });
+    const [namespace, label] = roles[name];
+    const port = label === 'b' ? targetPorts.other : targetPorts.first;
+    this.#pods.set(name, await this.#cluster.createPod(name, namespace, { pod: label }, port));
   }
 
   /** Replaces all policies. */
@@ -50,7 +49,7 @@ class Policies {
 
   /** Waits until the connections of all pods and the machine outside to all pods have the documented outcome. */
   async expectMatrix(): Promise<void> {
-    const objects = { policies: this.#applied, pods: podNames.map((name) => this.#pod(name)), namespaceLabels };
+    const objects = { policies: this.#applied, pods: [...this.#pods.values()], namespaceLabels };
     const clients: MachineName[] = [...podNames, 'outside'];
     const all = this.#cluster.plans.flatMap((plan) =>
       clients.flatMap((from) =>
@@ -69,7 +68,7 @@ class Policies {
       ),
     );
     expect(all.some(({ isAllowed }) => !isAllowed)).toBe(this.#applied.length > 0);
-    await this.#cluster.eventually(async () => {
+    await eventually(async () => {
       const outcomes = await this.#cluster.traffic.overtake(all.map(({ probe }) => probe));
       const wrong = all.flatMap(({ probe: { from, protocol, address, port }, isAllowed }, index) => {
         const isRight = isAllowed ? outcomes[index]?.endsWith(` from ${from}`) : outcomes[index] === 'dropped';
@@ -78,28 +77,14 @@ class Policies {
       expect(wrong).toEqual([]);
     });
   }
-
-  #pod(name: PodName): Pod {
-    const [namespace, label = ''] = roles[name];
-    const containerPort = label === 'b' ? targetPorts.other : targetPorts.first;
-    const podIPs = this.#cluster.plans.map((plan) => ({ ip: addressOf(name, plan) }));
-    return {
-      metadata: { namespace, name, labels: { pod: label } },
-      spec: {
-        nodeName: nodeOf(name),
-        containers: [{ name: 'c', image: 'none', ports: [{ name: 'web', containerPort }] }],
-      },
-      status: { phase: 'Running', podIP: podIPs[0]?.ip, podIPs },
-    };
-  }
 }
 
 export function policyCases(cluster: PacketCluster): void {
   const policies = new Policies(cluster);
   const examples = policyExamples(cluster.plan);
   const isDual = cluster.plans.length > 1;
-  beforeAll(() => policies.createPods(), 5 * waitMs);
-  afterAll(() => policies.apply([]), waitMs);
+  beforeAll(() => policies.createPods());
+  afterAll(() => policies.apply([]));
 
   for (const example of examples) {
     if (isDual && !/block|named port,|both directions/.test(example.name)) continue;
@@ -151,9 +136,7 @@ function policyLimitCases(cluster: PacketCluster, policies: Policies): void {
     await policies.apply([denyAll]);
     await cluster.resource(pods).delete('pod23', { namespace: 'z', gracePeriodSeconds: 0 });
     const bothWays = [atPod('pod23')('pod13'), atPod('pod13')('pod23')];
-    await cluster.eventually(async () =>
-      expect(await cluster.traffic.overtake(bothWays)).toEqual(['dropped', 'dropped']),
-    );
+    await eventually(async () => expect(await cluster.traffic.overtake(bothWays)).toEqual(['dropped', 'dropped']));
     await policies.createPod('pod23');
     await policies.expectMatrix();
   });

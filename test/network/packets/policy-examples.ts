@@ -1,5 +1,5 @@
 import type { NetworkPolicy } from '@wherry/api';
-import { type AddressPlan, addressPlans, podCidr } from './addresses.ts';
+import { type AddressPlan, addressPlans, podCidr } from '../../harness/network/addresses.ts';
 
 /**
  * Policies that apply together, and a description of their effect. The namespaces x, y and z have the label ns, and

@@ -1,9 +1,10 @@
 import { leases, type Service, services } from '@wherry/api';
 import { beforeAll, expect, test } from 'vitest';
-import { at, atNodePort, inDefault, leaseNamespace, type PacketCluster } from './cluster.ts';
-import { type NodeName, nodeNames } from './machines.ts';
+import { type NodeName, nodeNames } from '../../harness/network/machines.ts';
+import { inDefault } from '../../harness/network/proxy-cluster.ts';
+import { eventually } from '../../harness/wait.ts';
+import { at, atNodePort, leaseNamespace, type PacketCluster } from './cluster.ts';
 import { expectOutcomes } from './outcomes.ts';
-import { waitMs } from './selection.ts';
 import { hostPort } from './traffic.ts';
 
 /** A Service with an address from the pool, on the local network. */
@@ -20,7 +21,7 @@ class PoolAddress {
   async create(): Promise<void> {
     // Real hosts have duplicate address detection.
     for (const name of this.#cluster.plan.family === 6 ? nodeNames : [])
-      this.#cluster.machines.get(name).run('sh', '-c', 'echo 1 > /proc/sys/net/ipv6/conf/eth0/accept_dad');
+      this.#cluster.machines.get(name).sysctl('ipv6.conf.eth0.accept_dad=1');
     this.service = await this.#cluster.addService({
       annotations: { 'wherry.io/load-balancer-addresses': 'pool' },
       spec: { type: 'LoadBalancer' },
@@ -51,12 +52,12 @@ class PoolAddress {
 export function poolCases(cluster: PacketCluster): void {
   const pool = new PoolAddress(cluster);
   const { address } = pool;
-  beforeAll(() => pool.create(), 5 * waitMs);
+  beforeAll(() => pool.create());
 
   test('can be reached from everywhere, and exactly one node has it', async () => {
     for (const from of ['outside', 'pod12', 'pod22', 'node1', 'node2'] as const)
       await cluster.reach(at(address)(from), 'pod11');
-    await cluster.eventually(async () => expect(pool.holders()).toEqual(await pool.leaseHolders()));
+    await eventually(async () => expect(pool.holders()).toEqual(await pool.leaseHolders()));
   });
 
   test('does not lead to NodePorts and processes of its node', async () => {
@@ -76,7 +77,7 @@ export function poolCases(cluster: PacketCluster): void {
     for (const name of ['node2', 'node1', 'node2', 'node1'] as const) {
       await cluster.setEndpoints(pool.service, [name === 'node1' ? 'pod11' : 'pod21']);
       const expected = hardwareAddress(cluster.machines.get(name).run('ip', 'link', 'show', 'eth0'));
-      await cluster.eventually(() =>
+      await eventually(() =>
         expect(hardwareAddress(cluster.machines.get('outside').run('ip', 'neighbour', 'show', address))).toBe(expected),
       );
     }
@@ -90,7 +91,7 @@ export function poolCases(cluster: PacketCluster): void {
 
   test('is removed with its Lease when the Service is deleted', async () => {
     await cluster.resource(services).delete(pool.service.metadata.name, inDefault);
-    await cluster.eventually(async () => expect([...pool.holders(), ...(await pool.leaseHolders())]).toEqual([]));
+    await eventually(async () => expect([...pool.holders(), ...(await pool.leaseHolders())]).toEqual([]));
   });
 }
 
@@ -99,25 +100,25 @@ function failureCases(cluster: PacketCluster, pool: PoolAddress): void {
     const [first = 'node1'] = pool.holders();
     const others = nodeNames.filter((name) => name !== first);
     // A paused process is the most difficult case, because the address must be removed without it.
-    void cluster.proxies.get(first)?.stop('SIGSTOP');
+    process.kill(cluster.proxies.get(first)!.pid, 'SIGSTOP');
     let most = 0;
-    await cluster.eventually(() => {
+    await eventually(() => {
       const holders = pool.holders();
       most = Math.max(most, holders.length);
       expect(holders).toEqual(others);
     });
     await cluster.reach(at(pool.address)('outside'), 'pod11');
     expect(most).toBe(1);
-    void cluster.proxies.get(first)?.stop('SIGCONT');
+    process.kill(cluster.proxies.get(first)!.pid, 'SIGCONT');
     await cluster.settle();
     expect(pool.holders()).toEqual(others);
   });
 
   test('is removed when kube-proxy is killed, and returns with it', async () => {
-    for (const proxy of cluster.proxies.values()) await proxy.stop('SIGKILL');
-    await cluster.eventually(() => expect(pool.holders()).toEqual([]));
-    for (const name of nodeNames) cluster.startProxy(name);
-    await cluster.eventually(() => expect(pool.holders()).toHaveLength(1));
+    for (const proxy of cluster.proxies.values()) await proxy.kill();
+    await eventually(() => expect(pool.holders()).toEqual([]));
+    for (const name of nodeNames) cluster.startInMode(name);
+    await eventually(() => expect(pool.holders()).toHaveLength(1));
     await cluster.reach(at(pool.address)('outside'), 'pod11');
   });
 }

@@ -1,8 +1,7 @@
-import { type MachineName, type Machines, nodeOf, type PodName, addressOf } from './machines.ts';
-import type { AddressPlan } from './addresses.ts';
-import { waitMs } from './selection.ts';
-
-export type Protocol = 'tcp' | 'udp';
+import type { AddressPlan } from '../../harness/network/addresses.ts';
+import { type MachineName, type Machines, nodeOf, type PodName, addressOf } from '../../harness/network/machines.ts';
+import type { Ask, Outcome, Protocol } from '../../harness/network/peer.ts';
+import { waitMs } from '../../harness/wait.ts';
 
 export interface Probe {
   readonly from: MachineName;
@@ -29,32 +28,29 @@ export class Traffic {
   }
 
   /** Waits for the answer or the rejection. */
-  async send({ from, protocol, address, port, sourcePort }: Probe, timeoutMs = waitMs): Promise<string> {
-    const source = sourcePort ?? 10_000 + (this.#sourcePort++ % 20_000);
-    try {
-      const [server, client = ''] = (
-        await this.#machines.get(from).ask(protocol, address, port, timeoutMs, source)
-      ).split(' ');
-      return `${server} from ${this.#machines.nameAt(client)}`;
-    } catch (error) {
-      const { message } = error as Error;
-      return message === 'timeout' ? 'dropped' : message === 'ECONNREFUSED' ? 'refused' : message;
-    }
+  async send(probe: Probe, timeoutMs = waitMs): Promise<string> {
+    const [outcome] = await this.#machines.get(probe.from).do([this.#order(probe, timeoutMs)]);
+    return this.#describe(outcome!);
   }
 
   /**
    * Sends probes of which some may be dropped. No clock decides this: a probe counts as dropped if later connections of
-   * all clients were answered, and all servers have processed what they received. Nothing else may be sent meanwhile.
+   * all clients were answered, and all servers have processed what they received. Calls must not overlap.
    */
   async overtake(probes: readonly Probe[]): Promise<string[]> {
-    const outcomes = probes.map((probe) => this.send(probe));
     const clients = [...new Set(probes.map(({ from }) => from))];
+    for (const client of clients) {
+      const asks = probes.filter(({ from }) => from === client).map((probe) => this.#order(probe, waitMs));
+      await this.#machines.get(client).one({ do: 'begin', asks });
+    }
     for (const protocol of ['tcp', 'udp', 'tcp'] as const) {
       await Promise.all(clients.map((from) => this.#control(from, protocol)));
-      await Promise.all(this.#machines.all.map((host) => host.ping()));
+      await Promise.all(this.#machines.all.map((machine) => machine.do([])));
     }
-    await Promise.all(clients.map((from) => this.#machines.get(from).giveUp()));
-    return Promise.all(outcomes);
+    const outcomes = new Map<MachineName, Outcome[]>();
+    for (const from of clients)
+      outcomes.set(from, JSON.parse(await this.#machines.get(from).one({ do: 'giveUp' })) as Outcome[]);
+    return probes.map(({ from }) => this.#describe(outcomes.get(from)!.shift()!));
   }
 
   /** Returns the names of the servers that answer some of 40 connections. One of two is missed once in 2^39 runs. */
@@ -62,6 +58,17 @@ export class Traffic {
     const names = new Set<string>();
     for (let count = 0; count < 40; count++) names.add((await this.send(probe)).split(' ')[0] ?? '');
     return [...names].toSorted();
+  }
+
+  #order({ protocol, address: host, port, sourcePort }: Probe, timeoutMs: number): Ask {
+    const fresh = 10_000 + (this.#sourcePort++ % 20_000);
+    return { do: 'ask', protocol, host, port, timeoutMs, sourcePort: sourcePort ?? fresh };
+  }
+
+  #describe(outcome: Outcome): string {
+    if ('error' in outcome) return { timeout: 'dropped', ECONNREFUSED: 'refused' }[outcome.error] ?? outcome.error;
+    const [server, client = ''] = outcome.reply.split(' ');
+    return `${server} from ${this.#machines.nameAt(client)}`;
   }
 
   async #control(from: MachineName, protocol: Protocol): Promise<void> {

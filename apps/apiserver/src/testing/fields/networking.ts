@@ -32,7 +32,7 @@ const service: Table = {
     externalIPs: rules('external-ips'),
     externalName: alias,
     'externalTrafficPolicy internalTrafficPolicy': { 'Cluster Local': packets },
-    healthCheckNodePort: testsIn('test/network/kube-proxy-daemon.test.ts')('answers the health check of a Service'),
+    healthCheckNodePort: testsIn('test/network/packets/external-cases.ts')('learns from the healthCheckNodePort'),
     ipFamilies: { '""': inert('It is the zero value of the type.'), IPv4: families, IPv6: dualStack },
     ipFamilyPolicy: { 'PreferDualStack RequireDualStack': dualStack, SingleStack: families },
     loadBalancerClass: balancers('is ignored if it has the class of another load balancer'),

@@ -1,18 +1,16 @@
-import { createInterface } from 'node:readline';
+import { createServer } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { nodes } from '@wherry/api';
 import { familyOf } from '@wherry/basics';
 import { Informer, RestClient, type ClientConfig } from '@wherry/client';
-import { followNodes } from '../../../../apps/kubelet/src/network/bridge/between-nodes/follow-nodes.ts';
-import { BridgeNetwork } from '../../../../apps/kubelet/src/network/bridge/bridge.ts';
-import type { NodeNetworkBackend, RulesKind } from '../../../../apps/kubelet/src/network/bridge/network-settings.ts';
-import { matchPodRanges } from '../../../../apps/kubelet/src/network/bridge/pod-range.ts';
-import { openRuleWriter } from '../../../../apps/kubelet/src/network/bridge/rules/rule-writer.ts';
-import type { HostPort } from '../../../../apps/kubelet/src/pod/settings/host-ports.ts';
+import { followNodes } from '../../../apps/kubelet/src/network/bridge/between-nodes/follow-nodes.ts';
+import { BridgeNetwork } from '../../../apps/kubelet/src/network/bridge/bridge.ts';
+import type { NodeNetworkBackend, RulesKind } from '../../../apps/kubelet/src/network/bridge/network-settings.ts';
+import { matchPodRanges } from '../../../apps/kubelet/src/network/bridge/pod-range.ts';
+import { openRuleWriter } from '../../../apps/kubelet/src/network/bridge/rules/rule-writer.ts';
+import type { HostPort } from '../../../apps/kubelet/src/pod/settings/host-ports.ts';
 
-/**
- * Runs only the network code of a kubelet. The options are a JSON argument, and orders are JSON lines on standard
- * input.
- */
+/** Runs only the network code of a kubelet. The options are a JSON argument, and orders are posted to `socket`. */
 export interface NodeProcessOptions {
   readonly config: ClientConfig;
   readonly nodeName: string;
@@ -20,19 +18,18 @@ export interface NodeProcessOptions {
   readonly backend: NodeNetworkBackend;
   readonly rules: RulesKind;
   readonly podCidrs: readonly string[];
-  readonly mtu: number;
+  readonly socket: string;
   readonly dir: string;
 }
 
 export interface NodeOrder {
-  readonly id: number;
   readonly op: 'setUp' | 'expose' | 'tearDown' | 'condition' | 'mtu' | 'ensure';
-  readonly uid: string;
-  readonly pid: number;
+  readonly uid?: string;
+  readonly pid?: number;
   readonly ports?: readonly HostPort[];
 }
 
-const { config, dir, mtu, rules, podCidrs, ...options } = JSON.parse(process.argv[2] ?? '{}') as NodeProcessOptions;
+const { config, dir, socket, rules, podCidrs, ...options } = JSON.parse(process.argv[2] ?? '{}') as NodeProcessOptions;
 const log = Object.fromEntries(
   ['debug', 'info', 'warn', 'error'].map((level) => [
     level,
@@ -52,7 +49,7 @@ const between = await followNodes({
   client,
   ownNode,
   ranges,
-  mtu,
+  mtu: 0,
   log,
   changed: () => undefined,
   problem: () => undefined,
@@ -66,44 +63,30 @@ const bridge = await BridgeNetwork.open({
   log,
   existingSandboxes: async () => [],
 });
-void orders();
-answer({ id: 0, reply: 'ready' });
+createServer({ keepAliveTimeout: 0 }, (request, response) => {
+  (json(request) as Promise<NodeOrder>).then(follow).then(
+    (reply) => response.end(JSON.stringify(reply ?? null)),
+    (error: unknown) => response.writeHead(500).end(String(error)),
+  );
+}).listen(socket, () => log.info({}, 'accepting orders'));
 await Promise.all([running, between.run(signal)]);
 
-async function orders(): Promise<void> {
-  for await (const line of createInterface({ input: process.stdin })) {
-    const order = JSON.parse(line) as NodeOrder;
-    follow(order).then(
-      (reply) => answer({ id: order.id, reply }),
-      (error: Error) => answer({ id: order.id, error: error.message }),
-    );
-  }
-  process.exit();
-}
-
-async function follow({ op, uid: podUid, pid, ports = [] }: NodeOrder): Promise<unknown> {
+async function follow({ op, uid: podUid = '', pid = 0, ports = [] }: NodeOrder): Promise<unknown> {
   const sandbox = { podUid, attempt: 0 };
   switch (op) {
     case 'setUp':
       await bridge.setUp(sandbox, { pid });
       return bridge.addresses(sandbox);
     case 'expose':
-      await bridge.expose(sandbox, bridge.addresses(sandbox), ports);
-      return '';
+      return bridge.expose(sandbox, bridge.addresses(sandbox), ports);
     case 'tearDown':
-      await bridge.tearDown(sandbox);
-      return '';
+      return bridge.tearDown(sandbox);
     case 'condition':
-      return between.network.condition ?? null;
+      return between.network.condition;
     case 'mtu':
       return between.network.mtu;
     case 'ensure':
       await bridge.ensure();
-      await between.network.sync();
-      return '';
+      return between.network.sync();
   }
-}
-
-function answer(message: unknown): void {
-  process.stdout.write(`${JSON.stringify(message)}\n`);
 }

@@ -1,4 +1,7 @@
-export type Family = 4 | 6;
+import type { Family } from './fabric.ts';
+
+/** The number of the Fabric that is the local network. */
+export const lanNumber = 78;
 
 /** The addresses of the test network in one family. */
 export interface AddressPlan {
@@ -32,7 +35,7 @@ export const addressPlans: Readonly<Record<Family, AddressPlan>> = {
     everything: '0.0.0.0/0',
     loopback: '127.0.0.1',
     unusedClusterIP: '10.96.0.99',
-    lan: (number) => `192.168.78.${number}`,
+    lan: (number) => `198.19.${lanNumber}.${number}`,
     pod: (node, number) => `10.244.${node}.${number}`,
     routed: (number) => `203.0.113.${number}`,
     around: (address, hostBits) => `${address}/${32 - hostBits}`,
@@ -46,7 +49,7 @@ export const addressPlans: Readonly<Record<Family, AddressPlan>> = {
     everything: '::/0',
     loopback: '::1',
     unusedClusterIP: 'fd00:96::63',
-    lan: (number) => `fd00:78::${number.toString(16)}`,
+    lan: (number) => `fd19:${lanNumber}::${number.toString(16)}`,
     pod: (node, number) => `fd00:244:0:${node}::${number === 0 ? '' : number.toString(16)}`,
     routed: (number) => `2001:db8:113::${number.toString(16)}`,
     around: (address, hostBits) => `${address}/${128 - hostBits}`,

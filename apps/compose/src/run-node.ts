@@ -1,19 +1,18 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { hostname, networkInterfaces } from 'node:os';
-import { join } from 'node:path';
 import { retry, waitForLink } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import {
   buildAppImages,
-  daemonEnvironment,
   createKubeletLink,
   clusterPaths,
   buildDemoImage,
+  type Service,
+  Supervisor,
 } from '@wherry/wherry/for-compose';
 import Docker from 'dockerode';
 import { relayDns } from './dns-relay.ts';
 import { prepareNodeContainer } from './prepare-container.ts';
-import { runWithRestarts, type RestartableProgram } from './restart-program.ts';
 
 const state = '/var/lib/wherry';
 const socket = '/run/docker.sock';
@@ -23,7 +22,7 @@ const resolvConf = '/run/wherry/resolv.conf';
 const pollMs = 100;
 const readyTimeoutMs = 300_000;
 /** Time for the Docker engine to stop its containers. */
-const graceMs = 8_000;
+const killAfterMs = 8_000;
 
 /** Runs Docker engine, kubelet and kube-proxy in this container. `flags` are passed to the kubelet. */
 export async function runNode(flags: readonly string[], signal: AbortSignal): Promise<void> {
@@ -33,37 +32,33 @@ export async function runNode(flags: readonly string[], signal: AbortSignal): Pr
   const address = ownAddress();
   mkdirSync('/run/wherry', { recursive: true });
   writeFileSync(resolvConf, `nameserver ${address}\n`);
-  const running = [relayDns(address, 53, dockerResolver, signal), runWithRestarts(engineProgram(), signal, graceMs)];
+  const services = [engineService()];
+  const log = (line: string): void => void process.stderr.write(`${line}\n`);
+  // The health check of the container finds daemons that hang.
+  const options = { services, output: 'inherit', killAfterMs, exitWhenEmpty: false, signal, log } as const;
+  const supervisor = new Supervisor(clusterPaths(), options);
+  const running = [relayDns(address, 53, dockerResolver, signal), supervisor.run()];
   const docker = new Docker({ socketPath: socket });
   await waitForEngine(docker, signal);
   // Each node builds the images itself, because no registry is available, and before the kubelet starts pods.
   const images = buildAppImages(`unix://${socket}`, clusterPaths(), 'shared');
   await buildDemoImage(await images.base());
   for (const problem of await images.all()) process.stderr.write(`${problem}\n`);
-  const daemons = [kubeletProgram(address, flags), kubeProxyProgram()].map((daemon) =>
-    runWithRestarts(daemon, signal, graceMs),
-  );
-  await Promise.all([...running, ...daemons]);
+  services.push(daemonService('kubelet', [`--node-ip=${address}`, ...flags]), daemonService('kube-proxy', []));
+  supervisor.wake();
+  await Promise.all(running);
 }
 
 /** Returns the command of the Docker engine. The kubelet provides the network, so the engine has no bridge. */
-function engineProgram(): RestartableProgram {
+function engineService(): Service {
   const flags = ['--bridge=none', '--iptables=false', '--ip6tables=false', '--ip-forward=false', '--log-level=error'];
-  return { name: 'dockerd', command: ['dockerd', `--host=unix://${socket}`, `--data-root=${state}/docker`, ...flags] };
+  const command = ['dockerd', `--host=unix://${socket}`, `--data-root=${state}/docker`, ...flags];
+  return { name: 'dockerd', command, wanted: true, generation: 1 };
 }
 
-function kubeletProgram(address: string, flags: readonly string[]): RestartableProgram {
-  return daemonProgram('kubelet', [`--node-ip=${address}`, `--hostname-override=${hostname()}`, ...flags]);
-}
-
-function kubeProxyProgram(): RestartableProgram {
-  return daemonProgram('kube-proxy', [`--hostname-override=${hostname()}`]);
-}
-
-function daemonProgram(name: string, flags: readonly string[]): RestartableProgram {
-  const main = programPath(name);
-  const command = [process.execPath, main, `--config=${join('/etc/wherry/config', `${name}.yaml`)}`, ...flags];
-  return { name, command, environment: daemonEnvironment(command) };
+function daemonService(name: string, flags: readonly string[]): Service {
+  const common = [`--config=/etc/wherry/config/${name}.yaml`, `--hostname-override=${hostname()}`];
+  return { name, command: [process.execPath, programPath(name), ...common, ...flags], wanted: true, generation: 1 };
 }
 
 function ownAddress(): string {

@@ -9,5 +9,5 @@ export { hasHadStore } from './host/host.ts';
 export { writeKubeconfigs } from './host/kubeconfigs/kubeconfigs.ts';
 export { clusterPaths } from './host/paths.ts';
 export { hasEnded } from './host/processes/proc.ts';
-export { daemonEnvironment } from './host/processes/processes.ts';
+export { type Service, Supervisor } from './daemons/supervisor/supervisor.ts';
 export { runWherry } from './host/processes/run-wherry.ts';

@@ -19,10 +19,11 @@ const sharedPrograms = [
   'wherry',
   'envtest',
   'play',
+  'supervise',
+  'compose',
 ] as const;
 /** Scripts that run in a separate process or thread, or before the main module of a program. */
 const scriptSources: Readonly<Record<string, string>> = {
-  compose: 'apps/compose/src/main.ts',
   'connect-inside': 'apps/kubelet/src/runtime/docker/streams/connect-inside.ts',
   'import-reachable': 'apps/wherry/src/daemons/import-reachable.ts',
   'plugin-thread': 'apps/scheduler/src/plugin-files/plugin-thread.ts',

@@ -16,13 +16,17 @@ export function userFacingCommand(url: string = import.meta.url): string {
   return url.includes('/node_modules/') ? 'npx wherry' : 'wherry';
 }
 
-/** Programs that have a folder in apps/standalone/src instead of an app. */
-const standalonePrograms = ['envtest', 'play'];
+/** Main files of the programs that are not an app of their own. */
+const mainFiles: Readonly<Record<string, string>> = {
+  envtest: 'standalone/src/envtest/main.ts',
+  play: 'standalone/src/play/main.ts',
+  supervise: 'wherry/src/supervise.ts',
+};
 
 /** Returns the main file of a program. `app` is the name of its folder in apps/, such as `apiserver`. */
 export function programPath(app: string): string {
-  const folder = standalonePrograms.includes(app) ? `standalone/src/${app}` : `${app}/src`;
-  return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../apps/${folder}/main.ts`);
+  const source = mainFiles[app] ?? `${app}/src/main.ts`;
+  return resolveFromModule(isBundle ? `./${app}.mjs` : `../../../apps/${source}`);
 }
 
 /** Returns the path of a file or folder in deploy/, such as `cluster-dns.yaml`. */

@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs';
 import Docker from 'dockerode';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { kubectl } from '../../harness/programs.ts';
+import { kubectl, wherry } from '../../harness/programs.ts';
 import { ok, start } from '../../harness/run.ts';
 import { type DaemonName, daemonNames, get, killDaemon, pidOf, up } from '../../harness/hosts/one-host.ts';
 import { eventually } from '../../harness/wait.ts';
+import { clusterPaths } from '../../../apps/wherry/src/host/paths.ts';
+import { supervisorManager } from '../../../apps/wherry/src/daemons/managers/supervisor-manager.ts';
 
 const docker = new Docker();
 
@@ -80,19 +81,19 @@ describe('self-healing', () => {
   });
 
   test('restarts a daemon that hangs', async () => {
-    // A second watchdog with the command line of the one from `up` saves the test from waiting for two minutes.
-    const watchdogPid = readFileSync('/run/wherry/watchdog.pid', 'utf8').trim();
-    const [node = '', ...args] = readFileSync(`/proc/${watchdogPid}/cmdline`, 'utf8').split('\0').slice(0, -1);
+    // A supervisor with a shorter limit saves the test from waiting for two minutes.
+    await supervisorManager(clusterPaths()).replaceSupervisor({ always: true });
     const hanging = pidOf('kube-proxy')!;
     process.kill(hanging, 'SIGSTOP');
-    const watchdog = start(node, [...args, '--liveness-timeout=15s']);
+    const supervisor = start(wherry, ['supervise', '--liveness-timeout=15s']);
     try {
       await eventually('another kube-proxy runs', async () => ![hanging, undefined].includes(pidOf('kube-proxy')));
     } finally {
-      watchdog.child.kill('SIGKILL');
+      supervisor.child.kill('SIGKILL');
     }
-    expect(watchdog.output()).toContain('kube-proxy no longer answers on /livez and is restarted');
+    expect(supervisor.output()).toContain('kube-proxy no longer answers on /livez and is restarted');
     await eventually('it is healthy', async () => (await fetch('http://127.0.0.1:10256/healthz')).ok);
+    await up('--no-demo');
   });
 
   describe.each([...daemonNames.map((name) => [name]), [...daemonNames]])('after kill -9 of %s %s', (...names) => {
@@ -102,7 +103,7 @@ describe('self-healing', () => {
       const marker = `marker-${Date.now()}`;
       await ok(kubectl, ['create', 'configmap', marker, '--from-literal=kept=yes']);
       for (const name of names.filter((n): n is DaemonName => typeof n === 'string')) killDaemon(name);
-      await up('--no-demo');
+      await eventually('the daemons are back', () => ok(wherry, ['status']));
       expect(await ok(kubectl, ['get', 'configmap', marker, '-o', 'jsonpath={.data.kept}'])).toBe('yes');
       // New objects are processed, and existing ones are unchanged.
       await ok(kubectl, ['create', 'deployment', marker, '--image=wherry/demo:1']);

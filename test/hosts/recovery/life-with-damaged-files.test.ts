@@ -107,7 +107,7 @@ test('reset works although all files are damaged', async () => {
     damage(host, [...replaceableFiles(host), 'pki/ca.crt']);
     await host.wherryOk(['reset', '--yes', `--container-runtime-endpoint=${host.runtimeEndpoint}`]);
     expect(replaceableFiles(host)).toEqual([]);
-    expect((await host.run(['pgrep', '-f', `main.ts .*${host.home}`])).stdout).toBe('');
+    expect((await host.run(['pgrep', '-f', `(main|supervise).ts .*${host.home}`])).stdout).toBe('');
   }
 });
 
@@ -121,5 +121,5 @@ test('up rebuilds its files, and down needs none of them', async () => {
   damage(worker, [...replaceableFiles(worker), 'pki/ca.key']);
   await worker.wherryOk(['down']);
   expect(filesOf(worker)).toEqual([]);
-  expect((await worker.run(['pgrep', '-f', `main.ts .*${worker.home}`])).stdout).toBe('');
+  expect((await worker.run(['pgrep', '-f', `(main|supervise).ts .*${worker.home}`])).stdout).toBe('');
 });

@@ -60,7 +60,7 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
     expect(names).toHaveLength(3);
     const doctor = async (): Promise<string> => (await run(wherry, ['doctor'], options)).stdout;
     {
-      // The lock delays the repair by the watchdog.
+      // The lock delays the repair by the supervisor.
       using _lock = await lockHost(paths);
       if (runtime === 'docker') await ok('docker', ['rmi', '--force', ...names]);
       else await ok('ctr', ['-n', 'k8s.io', 'images', 'rm', ...names.map((image) => `docker.io/${image}`)], options);

@@ -2,6 +2,7 @@ import { lstatSync } from 'node:fs';
 import { wantedImages } from '../add-ons/images/image-record.ts';
 import type { Host } from '../config/host.ts';
 import { chooseDaemonManager } from '../daemons/managers/choose-manager.ts';
+import { hasAddress } from '../host/network/host-address.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { findRunningDaemons } from '../host/processes/running-daemons.ts';
 import { findMissingImages } from '../runtimes/missing-images.ts';
@@ -21,4 +22,14 @@ export async function findLostImages(paths: ClusterPaths, host: Host): Promise<s
   const daemons = await chooseDaemonManager(paths, host).list();
   if (daemons.every(({ state }) => state === 'stopped')) return undefined;
   return await findMissingImages(host.runtimeEndpoint, wantedImages(paths));
+}
+
+export function mustMove({ movedFrom, followsAddress, nodeIp }: Host): boolean {
+  return movedFrom !== undefined || (followsAddress === true && !hasAddress(nodeIp));
+}
+
+/** A move replaces the secondary address too, so this is false while one is due. */
+export function hasLostSecondaryAddress(host: Host): boolean {
+  const { followsAddress, secondaryNodeIp } = host;
+  return followsAddress === true && secondaryNodeIp !== undefined && !hasAddress(secondaryNodeIp) && !mustMove(host);
 }

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import { installationFolder, programPath } from '@wherry/bundle/program-path';
 import { expect, test } from 'vitest';
 import { importsOf, findReachableSources } from './reachable-sources.ts';
 
@@ -29,4 +30,10 @@ test('sources that a daemon imports dynamically are found too', () => {
   expect(found).toContain('packages/daemon/src/metrics/metrics.ts');
   expect(found).not.toContain('apps/apiserver/src/main.ts');
   expect(found.filter((path) => path.includes('.test.'))).toEqual([]);
+});
+
+test('the supervisor loads neither the command line nor the API client', () => {
+  const isLarge = (path: string): boolean =>
+    /\/(commands|kubectl|client|api|command-line(?!\/src\/errors))\//.test(path.slice(installationFolder().length));
+  expect([...findReachableSources(programPath('supervise'))].filter(isLarge)).toEqual([]);
 });

@@ -1,11 +1,12 @@
-import { mkdirSync, readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readdirSync, existsSync } from 'node:fs';
+import { join, basename } from 'node:path';
 import type { Component } from '../config/host.ts';
 import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/files/record-file.ts';
+import { hostRecordPath } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { daemonCommandLine } from '../host/processes/processes.ts';
 
-/** Desired state of a daemon, stored in `<state>/services/<name>.json`. */
+/** Desired state of a daemon, stored in `<state>/services/<name>.json`, or in `<state>/up-services`. */
 export interface ServiceFile {
   name: string;
   /** Folder of the program in apps/. */
@@ -67,8 +68,17 @@ function namesIn(path: string): string[] {
   }
 }
 
+/** `wherry up` has a folder of its own, because all versions take `services` as the sign of `init` or `join`. */
+export function upServiceFolder(paths: ClusterPaths): string {
+  return join(paths.state, 'up-services');
+}
+
+export function hasUpServices(paths: ClusterPaths): boolean {
+  return existsSync(upServiceFolder(paths)) && !existsSync(hostRecordPath(paths));
+}
+
 function serviceFolder(paths: ClusterPaths): string {
-  return join(paths.state, 'services');
+  return hasUpServices(paths) ? upServiceFolder(paths) : join(paths.state, 'services');
 }
 
 export function serviceFilePath(paths: ClusterPaths, name: string): string {
@@ -80,5 +90,5 @@ export function serviceRecord(paths: ClusterPaths, name: string): RecordFile {
 }
 
 function copyFolder(paths: ClusterPaths): string {
-  return join(copiesFolder(paths), 'services');
+  return join(copiesFolder(paths), basename(serviceFolder(paths)));
 }

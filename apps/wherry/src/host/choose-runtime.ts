@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
-import { CliError, string } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import { readRecord, recordFile, writeRecord } from './files/record-file.ts';
 import { countControlPlanes, readHost } from './host.ts';
 import { type ClusterPaths, commandFor, defaultContainerdEndpoint, defaultDockerEndpoint } from './paths.ts';

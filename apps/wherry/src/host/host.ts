@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { CliError } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import { type ControlPlane, maxControlPlanes, listControlPlanes } from '../config/control-plane.ts';
 import type { Host } from '../config/host.ts';
 import { extractionAdvice, readRecord, recordFile, writeRecord } from './files/record-file.ts';

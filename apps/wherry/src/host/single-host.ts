@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { CliError } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import type { Host } from '../config/host.ts';
 import { type Settings, settingsOf } from '../config/settings.ts';

@@ -8,7 +8,7 @@ import { stringify } from 'yaml';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
 import { formatClusterStatus } from '../../commands/inspect/status-text.ts';
-import type { ServiceManager, DaemonState } from '../../daemons/managers/daemon-manager.ts';
+import type { DaemonManager, DaemonState } from '../../daemons/managers/daemon-manager.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { evaluateClocks } from '../host/evaluate-host.ts';
@@ -159,7 +159,7 @@ describe('the status of a partially unavailable cluster', () => {
   let paths: ClusterPaths;
   let home: string;
   let health: Server;
-  let services: ServiceManager;
+  let services: DaemonManager;
 
   beforeAll(async () => {
     apiserver = await startTestApiserver();
@@ -199,7 +199,7 @@ describe('the status of a partially unavailable cluster', () => {
       state('gone', { url: `http://127.0.0.1:${await freePort()}`, path: '/healthz' }),
       { ...state('halted', { url: '', path: '' }), state: 'stopped' },
     ];
-    services = { list: () => Promise.resolve(states) } as ServiceManager;
+    services = { list: () => Promise.resolve(states) } as DaemonManager;
   });
 
   afterAll(async () => {

@@ -18,8 +18,9 @@ import { isValidAt } from '../../certs/renewal-plan.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { chooseDaemonManager, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { healthProblem, waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { hasUpServices } from '../../daemons/service-files.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireApi } from '../../host/kubeconfigs/api-problem.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
@@ -170,15 +171,11 @@ async function restartDaemons(
   restart: boolean,
 ): Promise<void> {
   if (daemons.length === 0) return;
-  const managed = chooseServiceManager(paths);
-  // Daemons of `wherry up` have no service manager.
-  const services = (await managed.list()).length > 0 ? managed : chooseDaemonManager(paths);
+  const services = chooseDaemonManager(paths);
   const states = await services.list();
-  const instruction =
-    services === managed ? `run "${commandFor(paths, 'restart')}"` : 'run this command with --restart';
   if (!restart) {
     out(
-      `\nDone renewing certificates. You must restart ${joinNames(daemons)} on this host, so that they use the new certificates: ${instruction}.\n`,
+      `\nDone renewing certificates. You must restart ${joinNames(daemons)} on this host, so that they use the new certificates: run "${commandFor(paths, 'restart')}".\n`,
     );
     return;
   }
@@ -190,7 +187,8 @@ async function restartDaemons(
   const isDown = problems.length > 0 && !problems.includes(undefined);
   for (const daemon of daemons) {
     const copies = copiesOf(daemon);
-    for (const { name, health } of copies) {
+    for (const { name, health, state } of copies) {
+      if (state === 'stopped' && hasUpServices(paths)) continue;
       if (!(await services.restart(name))) continue;
       // Daemons are restarted one at a time, so that clients can switch to the remaining ones.
       if (!isDown) await waitUntilHealthy(services, { name, health });

@@ -11,8 +11,7 @@ export const maintainCommand: CommandSpec = defineCommand({
   usage: '[flags]',
   description: `Renew the certificates of this host that have less than four months left, and restart the daemons that use them. If the
 address of this host is gone and no flag gave it, move to the new one. Build the images of add-ons again if they were
-removed, and restore the link /var/lib/kubelet. Rebuild damaged files, and make a scheduled backup if one is due. Pods
-keep running.
+removed, and restore the link /var/lib/kubelet. Make a scheduled backup if one is due. Pods keep running.
 
 Missing and damaged files of this host are rebuilt. For those that cannot be, the command prints the remedy.
 

@@ -3,14 +3,15 @@ import { checkRestart } from '../../checks/check-restart.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
 import { withRequiredStore } from '../../daemons/host-daemons.ts';
-import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
-import type { DaemonState, ServiceManager } from '../../daemons/managers/daemon-manager.ts';
+import { selectServices, chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
+import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
 import { requireStore } from '../../store/missing-store.ts';
+import { homeFlag } from '../flags.ts';
 
 export const restartCommand: CommandSpec = defineCommand({
   name: 'restart',
@@ -26,14 +27,14 @@ running.
 Without names, the command first does what "wherry maintain" does at a boot: it renews certificates and follows a new
 address.`,
   flags: {
-    home: string('Directory of the cluster, if "init" or "join" was run with --home'),
+    ...homeFlag,
     timeout: duration('Time to wait for each daemon to become healthy', 60_000),
   },
   run: async ({ flags, args, out }) => {
     requireRoot('wherry restart');
     const paths = clusterPaths(flags.home || undefined);
     if (args.length === 0 || args.includes('apiserver')) requireStore(paths);
-    const services = chooseServiceManager(paths);
+    const services = chooseDaemonManager(paths);
     using _lock = await lockHost(paths);
     await repairBeforeStart(paths, args);
     const chosen = await selectServices(services, args);
@@ -46,7 +47,7 @@ address.`,
 
 async function restartInOrder(
   paths: ClusterPaths,
-  services: ServiceManager,
+  services: DaemonManager,
   daemons: readonly DaemonState[],
   { timeoutMs, out }: { timeoutMs: number; out: (text: string) => void },
 ): Promise<void> {
@@ -55,9 +56,14 @@ async function restartInOrder(
     // The service of an older version lacks a flag.
     const apiserver = name === 'apiserver' && withRequiredStore({ name, health, args: command.slice(2) });
     if (apiserver && !apiserver.args.every((arg) => command.includes(arg))) await services.ensure(apiserver);
-    else await services.restart(name);
+    else if (!(await services.restart(name)))
+      throw new CliError(`${name} is not set up; run "${commandFor(paths, 'up')}"`);
     try {
-      await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
+      // The apiservers of `wherry up` need each other for a majority.
+      const isEarly = daemons
+        .slice(index + 1)
+        .some((next) => next.name.startsWith('apiserver') && next.state === 'stopped');
+      if (!isEarly) await waitUntilHealthy(services, daemon, { timeoutMs, maxRestarts: Infinity });
     } catch (error) {
       // Stopped daemons are started in any case, so that they work as soon as the cluster does.
       for (const next of daemons.slice(index + 1)) if (next.state === 'stopped') await services.restart(next.name);

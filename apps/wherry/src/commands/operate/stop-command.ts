@@ -1,7 +1,8 @@
-import { type CommandSpec, defineCommand, string } from '@wherry/command-line';
-import { selectServices, chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { type CommandSpec, defineCommand } from '@wherry/command-line';
+import { selectServices, chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { homeFlag } from '../flags.ts';
 
 export const stopCommand: CommandSpec = defineCommand({
   name: 'stop',
@@ -11,10 +12,10 @@ export const stopCommand: CommandSpec = defineCommand({
 
 Pods keep running, and the rules for Services and network policies stay in place. Stopped daemons stay stopped, even
 after a reboot, until you start them with "wherry restart".`,
-  flags: { home: string('Directory of the cluster, if "init" or "join" was run with --home') },
+  flags: homeFlag,
   run: async ({ flags, args, out }) => {
     requireRoot('wherry stop');
-    const services = chooseServiceManager(clusterPaths(flags.home || undefined));
+    const services = chooseDaemonManager(clusterPaths(flags.home || undefined));
     for (const { name } of (await selectServices(services, args)).toReversed())
       out(`${name} ${(await services.stop(name)) ? 'stopped' : 'was not running'}\n`);
   },

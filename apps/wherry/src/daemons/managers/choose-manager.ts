@@ -1,15 +1,17 @@
 import { existsSync, readlinkSync } from 'node:fs';
-import { CliError } from '@wherry/command-line';
+import { join } from 'node:path';
+import { CliError } from '@wherry/command-line/errors';
 import { type Host, isSingleHost } from '../../config/host.ts';
 import { readHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import type { ServiceManager, DaemonManager, DaemonState } from './daemon-manager.ts';
-import { processManager } from './process-manager.ts';
+import { hasUpServices } from '../service-files.ts';
+import type { DaemonManager, DaemonState } from './daemon-manager.ts';
 import { supervisorManager } from './supervisor-manager.ts';
 import { systemdManager } from './systemd-manager.ts';
+import { upManager } from './up-manager.ts';
 
 /** Returns the given daemons of this host, or all of them, in start order. */
-export async function selectServices(services: ServiceManager, named: readonly string[]): Promise<DaemonState[]> {
+export async function selectServices(services: DaemonManager, named: readonly string[]): Promise<DaemonState[]> {
   const all = await services.list();
   const installed = all.map(({ name }) => name);
   const unknown = named.find((name) => !installed.includes(name));
@@ -23,12 +25,17 @@ export async function selectServices(services: ServiceManager, named: readonly s
 }
 
 /** Returns the manager of this host's daemons, whichever command has set the host up. */
-export function chooseDaemonManager(paths: ClusterPaths, host: Host | undefined = readHost(paths)): DaemonManager {
-  return host === undefined || isSingleHost(host) ? processManager(paths, host) : chooseServiceManager(paths);
+export function chooseDaemonManager(paths: ClusterPaths, host?: Host): DaemonManager {
+  // A host that has lost its record can still be stopped.
+  const isOfUp = host
+    ? isSingleHost(host)
+    : !existsSync(join(paths.state, 'services')) && readHost(paths) === undefined;
+  return isOfUp ? upManager(paths, host) : chooseServiceManager(paths);
 }
 
-export function chooseServiceManager(paths: ClusterPaths): ServiceManager {
-  return isSystemdUsable() ? systemdManager(paths) : supervisorManager(paths);
+/** Returns a manager that knows only the daemons with a service file. */
+export function chooseServiceManager(paths: ClusterPaths): DaemonManager {
+  return isSystemdUsable() && !hasUpServices(paths) ? systemdManager(paths) : supervisorManager(paths);
 }
 
 /**

@@ -13,7 +13,10 @@ export interface DaemonState {
   health: Component['health'];
 }
 
-/** Runs the daemons of this host. */
+/** Result of `ensure` for a daemon that was left alone. */
+export const alreadyRunning = 'already running';
+
+/** Keeps the daemons of this host running, as services of systemd or of Wherry's supervisor. */
 export interface DaemonManager {
   /** Runs a daemon with exactly these flags, and restarts it if it has others. Does not wait until it is healthy. */
   ensure(component: Component): Promise<string>;
@@ -26,13 +29,6 @@ export interface DaemonManager {
   logTail(name: string, lines?: number): Promise<string>;
   /** Returns the path of a daemon's log, for error messages. */
   logFile?(name: string): string;
-}
-
-/** Result of `ensure` for a daemon that was left alone. */
-export const alreadyRunning = 'already running';
-
-/** Keeps the daemons running, also after a crash or a reboot: as services of systemd or of Wherry's supervisor. */
-export interface ServiceManager extends DaemonManager {
   readonly kind: 'systemd' | 'supervisor';
   /**
    * Replaces the supervisor if it runs from another installation. With `always`, it is replaced in any case, because

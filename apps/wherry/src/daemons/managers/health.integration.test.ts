@@ -18,10 +18,7 @@ async function waitFor(script: string, checks: number, limits: HealthLimits): Pr
   await using server = createServer((_, response) => response.writeHead(++seen > checks ? 200 : 503).end());
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const health = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, path: '/healthz' };
-  const daemons: DaemonManager = {
-    ensure: async () => 'started',
-    restart: async () => true,
-    stop: async () => true,
+  const daemons: Pick<DaemonManager, 'list' | 'logTail'> = {
     list: async () => [{ name: 'kubelet', state: 'running', pid: child.pid, restarts: 0, command: [], health }],
     logTail: async () => 'the log',
   };

@@ -21,7 +21,7 @@ export interface HealthLimits {
 
 /** Waits until a daemon is healthy. Throws an error with the end of its log as soon as it stays stopped. */
 export async function waitUntilHealthy(
-  daemons: DaemonManager,
+  daemons: Pick<DaemonManager, 'list' | 'logTail' | 'logFile'>,
   { name, health }: Pick<Component, 'name' | 'health'>,
   limits: HealthLimits = {},
 ): Promise<void> {
@@ -38,7 +38,7 @@ export async function waitUntilHealthy(
  * start one. Returns the last problem if the wait has failed.
  */
 export async function waitForDaemon(
-  daemons: DaemonManager,
+  daemons: Pick<DaemonManager, 'list'>,
   name: string,
   findProblem: () => Promise<string | undefined>,
   limits: HealthLimits = {},

@@ -9,7 +9,7 @@ import {
   readLogTail,
   removePidFile,
   startDetached,
-  wherryCommandLine,
+  supervisorCommandLine,
 } from '../../host/processes/processes.ts';
 import {
   readServiceFile,
@@ -22,7 +22,7 @@ import {
 import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
 import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
 import { runningSupervisor } from '../supervisor/supervisor-state.ts';
-import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
+import { type DaemonManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 
 /** Time limit for changes. Stopping a daemon can take 15 s, and the supervisor may have to start first. */
 const timeoutMs = 45_000;
@@ -35,9 +35,9 @@ export function supervisorManager(
   paths: ClusterPaths,
   programs: { of(component: Component): string[]; supervisor: string[] } = {
     of: daemonCommandLine,
-    supervisor: supervisorCommand(paths),
+    supervisor: supervisorCommandLine(paths, '--exit-when-empty'),
   },
-): ServiceManager {
+): DaemonManager {
   const find = (service: ServiceFile): ServiceProcess | undefined =>
     findSupervisedDaemon(paths, service.name, [
       service.command,
@@ -113,11 +113,6 @@ export function supervisorManager(
   };
 }
 
-/** Returns the command for a supervisor that exits with its last daemon. */
-function supervisorCommand(paths: ClusterPaths): string[] {
-  return wherryCommandLine(paths, 'supervise', '--exit-when-empty');
-}
-
 /** Waits until the supervisor has applied a change, or has scheduled it. It starts a supervisor if none is running. */
 async function waitForSupervisor(paths: ClusterPaths, command: string[], service: ServiceFile): Promise<void> {
   const ends: string[] = [];
@@ -127,7 +122,7 @@ async function waitForSupervisor(paths: ClusterPaths, command: string[], service
     const state = runningSupervisor(paths);
     const memory = state?.services[service.name];
     if (memory?.generation === service.generation && memory.stoppingSince === undefined) {
-      if (memory.pid !== undefined || memory.retryAt !== undefined) return true;
+      if (memory.pid !== undefined || memory.retryAt !== undefined || memory.isTerminated === true) return true;
     }
     if (ends.length >= maxSupervisorExits) {
       const details = `${ends.join(', ')}; last lines of its log:\n${readLogTail(paths, 'supervisor')}`;
@@ -157,8 +152,8 @@ async function waitUntil(description: string, condition: () => boolean): Promise
     throw new Error(`timed out after ${timeoutMs / 1000} s, waiting until ${description}`);
 }
 
-function serviceState(
-  { name, command, health }: ServiceFile,
+export function serviceState(
+  { name, command, health }: Pick<ServiceFile, 'name' | 'command' | 'health'>,
   found: ServiceProcess | undefined,
   memory: ServiceHistory | undefined,
 ): DaemonState {

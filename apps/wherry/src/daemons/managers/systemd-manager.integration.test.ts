@@ -16,7 +16,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages, readTree } from '../../../../../test/harness/file-damage.ts';
 import type { Component } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
-import type { ServiceManager } from './daemon-manager.ts';
+import type { DaemonManager } from './daemon-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
@@ -170,7 +170,7 @@ describe('daemons as systemd units', () => {
   let paths: ClusterPaths;
   let calls: string[];
   let active: Set<string>;
-  let services: ServiceManager;
+  let services: DaemonManager;
   const folder = (): string => join(home, 'units');
 
   beforeEach(() => {

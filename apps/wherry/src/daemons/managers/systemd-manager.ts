@@ -16,7 +16,7 @@ import {
   serviceFileFor,
   writeServiceFile,
 } from '../service-files.ts';
-import { type ServiceManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
+import { type DaemonManager, type DaemonState, alreadyRunning } from './daemon-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
 
 /** Time limit for systemctl, which waits up to 15 s for a daemon to stop. */
@@ -36,7 +36,7 @@ const hostSystemd: SystemdHost = {
 };
 
 /** Manages daemons as systemd units, which are created from the templates in deploy/systemd. */
-export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSystemd): ServiceManager {
+export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSystemd): DaemonManager {
   const systemctl = (...args: string[]): Promise<string> => host.run('systemctl', args);
   const unitFile = (name: string): string => join(host.unitFolder, unitName(paths, name));
   const properties = async (name: string): Promise<Record<string, string>> => {
@@ -113,7 +113,7 @@ interface Unit {
 function maintenanceTimer(
   paths: ClusterPaths,
   host: SystemdHost,
-): Pick<ServiceManager, 'scheduleMaintenance' | 'endMaintenance'> {
+): Pick<DaemonManager, 'scheduleMaintenance' | 'endMaintenance'> {
   const pathOf = ({ name }: Unit): string => join(host.unitFolder, name);
   return {
     scheduleMaintenance: async () => {

@@ -1,9 +1,10 @@
 import { readdirSync } from 'node:fs';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { parseLogLine } from '../../host/processes/log-line.ts';
 import { commandLineOf, stdoutPathOf, startTimeOf } from '../../host/processes/proc.ts';
-import { logFilePath, readPid, writePidFile } from '../../host/processes/processes.ts';
+import { logFilePath, readPid, writePidFile, readLastLines } from '../../host/processes/processes.ts';
 import { isSameFolder } from '../../host/processes/running-daemons.ts';
-import type { ServiceProcess } from './supervise-plan.ts';
+import type { ServiceProcess, ServiceHistory } from './supervise-plan.ts';
 
 /** Returns the process in the daemon's PID file if its command line or log file matches. */
 export function findSupervisedDaemon(
@@ -48,4 +49,20 @@ function identifyOwnProcess(
   if (!isSameFolder(pid, paths.log, paths.log)) return undefined;
   const known = commands.some((other) => JSON.stringify(other) === JSON.stringify(command));
   return known || stdoutPathOf(pid) === logFilePath(paths, name) ? { pid, command, startedAt } : undefined;
+}
+
+/**
+ * Returns whether a daemon has logged a stop signal. Its exit status is not enough: only its parent gets it, and a
+ * shutdown that takes too long ends with an error.
+ */
+export function hasLoggedStopSignal(
+  paths: ClusterPaths,
+  name: string,
+  { pid, startedAt = 0 }: ServiceHistory,
+): boolean {
+  return readLastLines(paths, name).some((line) => {
+    const fields = parseLogLine(line);
+    // The log can have lines of an earlier process with the same ID.
+    return fields?.msg === 'stopping' && fields['pid'] === pid && Date.parse(fields.time ?? '') >= startedAt;
+  });
 }

@@ -20,6 +20,8 @@ export interface ServiceHistory {
   readonly retryAt?: number | undefined;
   /** Time at which the process was told to stop. */
   readonly stoppingSince?: number | undefined;
+  /** Whether the user has ended the daemon. It stays stopped until its next generation. */
+  readonly isTerminated?: boolean;
 }
 
 export type ServiceHistories = Readonly<Record<string, ServiceHistory>>;
@@ -44,6 +46,8 @@ export interface SupervisorPlanInput {
   readonly hanging?: readonly string[];
   /** Whether all daemons must stop, in reverse start order. */
   readonly stopAll: boolean;
+  /** Time between SIGTERM and SIGKILL. */
+  readonly killAfterMs?: number | undefined;
   readonly now: number;
 }
 
@@ -58,7 +62,6 @@ const firstDelayMs = 1_000;
 const maxDelayMs = 60_000;
 /** Run time after which the failures of a daemon are reset. */
 const stableAfterMs = 120_000;
-const killAfterMs = 15_000;
 
 /** Returns the delay before the next start, which grows with the number of consecutive failures. */
 export function restartDelayMs(failures: number): number {
@@ -67,7 +70,7 @@ export function restartDelayMs(failures: number): number {
 
 /** Plans the next actions for all daemons. The history of a removed daemon is dropped when its process has ended. */
 export function planServices(input: SupervisorPlanInput): SupervisorPlan {
-  const { services, processes, stopAll, now } = input;
+  const { services, processes, stopAll, killAfterMs = 15_000, now } = input;
   const known = new Map(services.map((service) => [service.name, service]));
   // Removed daemons come last in start order, so they stop first.
   const orphans = Object.keys(input.history).filter((name) => !known.has(name));
@@ -83,7 +86,7 @@ export function planServices(input: SupervisorPlanInput): SupervisorPlan {
     const isWaiting = stopAll && name !== lastAlive;
     const isHanging = input.hanging?.includes(name) === true;
     const [previous, process] = [input.history[name], processes[name]];
-    const step = planService({ name, wanted, isWaiting, isHanging, previous, process, now });
+    const step = planService({ name, wanted, isWaiting, isHanging, previous, process, killAfterMs, now });
     if (step.history) history[name] = step.history;
     if (step.action) actions.push(step.action);
     if (step.wakeAt !== undefined) wakeTimes.push(step.wakeAt);
@@ -99,6 +102,7 @@ interface ServiceInput {
   isHanging: boolean;
   previous: ServiceHistory | undefined;
   process: ServiceProcess | undefined;
+  killAfterMs: number;
   now: number;
 }
 
@@ -109,11 +113,13 @@ interface ServicePlan {
 }
 
 function planService(one: ServiceInput): ServicePlan {
+  const { previous, wanted } = one;
+  if (previous?.isTerminated === true && previous.generation === wanted?.generation) return { history: previous };
   return one.process === undefined ? planStopped(one) : planRunning(one, one.process);
 }
 
 function planRunning(
-  { name, wanted, isWaiting, isHanging, previous, now }: ServiceInput,
+  { name, wanted, isWaiting, isHanging, previous, killAfterMs, now }: ServiceInput,
   process: ServiceProcess,
 ): ServicePlan {
   const { pid } = process;

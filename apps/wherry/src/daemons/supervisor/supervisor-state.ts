@@ -16,12 +16,13 @@ export interface SupervisorState {
   lastEnds: Record<string, string>;
 }
 
-/** Reads the stored state of the supervisor. A file that was damaged by a crash is ignored. */
+/** Reads the state of the supervisor, which only its user can see. A file that was damaged by a crash is ignored. */
 export function readSupervisorState(paths: ClusterPaths): SupervisorState | undefined {
   try {
     return JSON.parse(readFileSync(stateFile(paths), 'utf8')) as SupervisorState;
   } catch (error) {
-    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    const { code = '' } = error as NodeJS.ErrnoException;
+    if (error instanceof SyntaxError || ['ENOENT', 'EACCES'].includes(code)) return undefined;
     throw error;
   }
 }

@@ -2,14 +2,15 @@ import { spawn } from 'node:child_process';
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
+import { until } from '../../../../../test/harness/wait.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
-import type { ServiceManager, DaemonState } from '../managers/daemon-manager.ts';
+import { supervisorCommandLine } from '../../host/processes/processes.ts';
+import type { DaemonManager, DaemonState } from '../managers/daemon-manager.ts';
 import { supervisorManager } from '../managers/supervisor-manager.ts';
 import { removeServiceFile } from '../service-files.ts';
 import { runningSupervisor } from './supervisor-state.ts';
@@ -25,16 +26,16 @@ const [, , home, name, port] = process.argv;
 const say = (what) => appendFileSync(home + '/events', what + ' ' + name + '\\n');
 const answer = (_, response) => (say('asked'), response.end('ok'));
 if (port) createServer(answer).listen(Number(port.slice(7)), '127.0.0.1');
+process.on('SIGTERM', () => { say('stop'); process.exit(0); });
 console.log('hello from ' + name);
 say('start');
 if (existsSync(home + '/' + name + '.fail')) process.exit(7);
-process.on('SIGTERM', () => { say('stop'); process.exit(0); });
 setInterval(() => {}, 1000);
 `;
 
 let home: string;
 let paths: ClusterPaths;
-let services: ServiceManager;
+let services: DaemonManager;
 
 beforeEach(() => {
   home = mkdtempSync(join(tmpdir(), 'wherry-supervisor-'));
@@ -43,11 +44,11 @@ beforeEach(() => {
   services = servicesWith();
 });
 
-function servicesWith(...flags: string[]): ServiceManager {
+function servicesWith(...flags: string[]): DaemonManager {
   const program = join(home, 'daemon.mjs');
   return supervisorManager(paths, {
     of: ({ name, args }) => [process.execPath, program, home, name, ...args],
-    supervisor: [process.execPath, programPath('wherry'), 'supervise', '--exit-when-empty', `--home=${home}`, ...flags],
+    supervisor: supervisorCommandLine(paths, '--exit-when-empty', ...flags),
   });
 }
 
@@ -56,7 +57,7 @@ afterEach(async () => {
   rmSync(home, { recursive: true });
 });
 
-const component = (name: string, ...args: string[]): Parameters<ServiceManager['ensure']>[0] => ({
+const component = (name: string, ...args: string[]): Parameters<DaemonManager['ensure']>[0] => ({
   name,
   args,
   health: { url: 'http://127.0.0.1:1', path: '/healthz' },
@@ -65,23 +66,13 @@ const component = (name: string, ...args: string[]): Parameters<ServiceManager['
 const events = (): string[] =>
   existsSync(join(home, 'events')) ? readFileSync(join(home, 'events'), 'utf8').trim().split('\n') : [];
 
-async function eventually<T>(look: () => T | Promise<T>, holds: (seen: T) => boolean): Promise<T> {
-  const deadline = Date.now() + 20_000;
-  for (;;) {
-    const seen = await look();
-    if (holds(seen)) return seen;
-    if (Date.now() > deadline) expect.fail(`in vain; last seen: ${JSON.stringify(seen)}`);
-    await sleep(20);
-  }
-}
-
 async function stateOf(name: string): Promise<DaemonState> {
   const found = (await services.list()).find((service) => service.name === name);
   return found ?? expect.fail(`no service ${name}`);
 }
 
 async function running(name: string, notPid?: number): Promise<DaemonState & { pid: number }> {
-  const state = await eventually(
+  const state = await until(
     () => stateOf(name),
     ({ pid }) => pid !== undefined && pid !== notPid,
   );
@@ -90,7 +81,7 @@ async function running(name: string, notPid?: number): Promise<DaemonState & { p
 
 /** The supervisor may not have written its state file yet when the process appears. */
 const startedAnew = (name: string, beforePid: number): Promise<DaemonState> =>
-  eventually(
+  until(
     () => stateOf(name),
     ({ pid, restarts }) => pid !== undefined && pid !== beforePid && restarts === 1,
   );
@@ -134,7 +125,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(await services.stop('kubelet')).toBe(false);
     expect(await services.ensure(component('kubelet'))).toBe('started');
     await running('kubelet');
-    await eventually(
+    await until(
       () => services.logTail('kubelet', 1),
       (text) => text === 'hello from kubelet',
     );
@@ -147,16 +138,20 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(existsSync(join(paths.run, 'kubelet.pid'))).toBe(false);
   });
 
-  test('restarts a killed daemon and counts the restart', async () => {
+  test.each([
+    ['SIGKILL', 'signal SIGKILL'],
+    ['SIGTERM', 'exit code 0'],
+  ])('restarts a daemon after %s and counts the restart', async (signal, end) => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
-    process.kill(pid, 'SIGKILL');
+    await until(events, (seen) => seen.length === 1);
+    process.kill(pid, signal);
     await startedAnew('kubelet', pid);
-    expect(runningSupervisor(paths)?.lastEnds['kubelet']).toBe('signal SIGKILL');
+    expect(runningSupervisor(paths)?.lastEnds['kubelet']).toBe(end);
   });
 
   test('restarts a daemon that hangs, and no other', async () => {
-    services = servicesWith('--liveness-timeout=4s');
+    services = servicesWith('--liveness-timeout-ms=4000');
     const ports = [await freePort(), await freePort()];
     for (const [index, name] of ['scheduler', 'kubelet'].entries()) {
       const health = { url: `http://127.0.0.1:${ports[index]}`, path: '/healthz' };
@@ -164,7 +159,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     }
     const [scheduler, kubelet] = [await running('scheduler'), await running('kubelet')];
     // A daemon that has never answered is still starting. With the second request, the first answer has arrived.
-    await eventually(events, (seen) => seen.filter((event) => event === 'asked kubelet').length === 2);
+    await until(events, (seen) => seen.filter((event) => event === 'asked kubelet').length === 2);
     process.kill(kubelet.pid, 'SIGSTOP');
     await startedAnew('kubelet', kubelet.pid);
     expect((await running('scheduler')).pid).toBe(scheduler.pid);
@@ -173,7 +168,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
   test('waits for daemons if it was started manually, and exits when the last one is removed', async () => {
     const args = [programPath('wherry'), 'supervise', `--home=${home}`];
     const byHand = spawn(process.execPath, args, { stdio: 'ignore' });
-    await eventually(
+    await until(
       () => runningSupervisor(paths)?.pid,
       (pid) => pid === byHand.pid,
     );
@@ -181,7 +176,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await running('kubelet');
     expect(runningSupervisor(paths)?.pid).toBe(byHand.pid);
     await services.remove('kubelet');
-    await eventually(
+    await until(
       () => byHand.exitCode,
       (code) => code === 0,
     );
@@ -190,7 +185,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
   test('increases the delay for a daemon that exits at once, and reacts to changes immediately', async () => {
     writeFileSync(join(home, 'kubelet.fail'), '');
     await services.ensure(component('kubelet'));
-    await eventually(
+    await until(
       () => runningSupervisor(paths)?.services['kubelet']?.failures ?? 0,
       (failures) => failures >= 3,
     );
@@ -206,10 +201,10 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await services.ensure(component('apiserver'));
     await services.ensure(component('kubelet'));
     const [apiserver, kubelet] = [await running('apiserver'), await running('kubelet')];
-    await eventually(events, (seen) => seen.length === 2);
+    await until(events, (seen) => seen.length === 2);
     const first = runningSupervisor(paths)!.pid;
     process.kill(first, 'SIGKILL');
-    await eventually(
+    await until(
       () => runningSupervisor(paths),
       (state) => state === undefined,
     );
@@ -227,9 +222,9 @@ describe('the supervisor', { timeout: 60_000 }, () => {
 
   test('stops all daemons on SIGTERM in reverse order, and starts them again the next time', async () => {
     for (const name of ['kube-proxy', 'apiserver', 'kubelet']) await services.ensure(component(name));
-    await eventually(events, (seen) => seen.length === 3);
+    await until(events, (seen) => seen.length === 3);
     process.kill(runningSupervisor(paths)!.pid, 'SIGTERM');
-    await eventually(
+    await until(
       () => runningSupervisor(paths),
       (state) => state === undefined,
     );
@@ -243,7 +238,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     const names = ['apiserver', 'scheduler', 'kubelet', 'kube-proxy'];
     await Promise.all(names.map((name) => services.ensure(component(name))));
     for (const name of names) await running(name);
-    await eventually(events, (seen) => seen.length === names.length);
+    await until(events, (seen) => seen.length === names.length);
     expect(events().toSorted()).toEqual(names.map((name) => `start ${name}`).toSorted());
   });
 
@@ -256,24 +251,24 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await services.replaceSupervisor({ always: true });
     expect(await services.ensure(component('kubelet'))).toBe('already running');
     expect(runningSupervisor(paths)!.pid).not.toBe(before);
-    const newer = servicesWith('--request-timeout=1s');
+    const newer = servicesWith('--liveness-timeout-ms=90000');
     await newer.replaceSupervisor();
     expect(runningSupervisor(paths)).toBeUndefined();
     expect(await newer.ensure(component('kubelet'))).toBe('already running');
     expect((await running('kubelet')).pid).toBe(pid);
-    expect(commandLineOf(runningSupervisor(paths)!.pid)).toContain('--request-timeout=1s');
+    expect(commandLineOf(runningSupervisor(paths)!.pid)).toContain('--liveness-timeout-ms=90000');
   });
 
   test('limits the size of the logs', async () => {
     await services.ensure(component('kubelet'));
     const log = join(paths.log, 'kubelet.log');
-    await eventually(
+    await until(
       () => readFileSync(log, 'utf8'),
       (text) => text.includes('hello'),
     );
     appendFileSync(log, Buffer.alloc((32 << 20) + 1, 'x'));
-    await eventually(() => existsSync(`${log}.1`), Boolean);
-    await eventually(
+    await until(() => existsSync(`${log}.1`), Boolean);
+    await until(
       () => readFileSync(log).length,
       (size) => size === 0,
     );
@@ -283,7 +278,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
     process.kill(runningSupervisor(paths)!.pid, 'SIGKILL');
-    await eventually(
+    await until(
       () => runningSupervisor(paths),
       (state) => state === undefined,
     );

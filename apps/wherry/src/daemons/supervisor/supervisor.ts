@@ -2,23 +2,32 @@ import { mkdirSync } from 'node:fs';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { signalProcess, startTimeOf } from '../../host/processes/proc.ts';
 import { logFilePath, removePidFile, startProcess } from '../../host/processes/processes.ts';
-import { readServiceFiles, type ServiceFile } from '../service-files.ts';
-import { findSupervisedDaemon, findDaemonInProc } from './daemon-process.ts';
+import { readServiceFiles, hasUpServices } from '../service-files.ts';
+import { findSupervisedDaemon, findDaemonInProc, hasLoggedStopSignal } from './daemon-process.ts';
 import { LivenessMonitor } from './liveness-monitor.ts';
 import { rotateLog } from './rotate-log.ts';
-import { type SupervisorAction, type ServiceHistories, planServices, type ServiceProcess } from './supervise-plan.ts';
 import {
-  readSupervisorState,
-  removeSupervisorState,
-  type SupervisorState,
-  writeSupervisorState,
-} from './supervisor-state.ts';
+  type SupervisorAction,
+  type ServiceHistories,
+  planServices,
+  type ServiceProcess,
+  type DesiredService,
+} from './supervise-plan.ts';
+import { readSupervisorState, removeSupervisorState, writeSupervisorState } from './supervisor-state.ts';
 
 /** Interval at which processes are checked, because daemons of an earlier supervisor send no exit event. */
 const pollMs = 1_000;
 const logCheckMs = 2_000;
 
+/** A program to keep running. With `health`, it is also restarted if it hangs. */
+export type Service = DesiredService & { readonly health?: { url: string } };
+
 export interface SuperviseOptions {
+  /** Replaces the service files. The list may grow while the supervisor runs. */
+  services?: readonly Service[];
+  /** Replaces the log files with the output of this process. */
+  output?: 'inherit';
+  killAfterMs?: number;
   exitWhenEmpty: boolean;
   livenessTimeoutMs?: number | undefined;
   /** Signal that stops all daemons and then ends `run`. */
@@ -33,7 +42,6 @@ export class Supervisor {
   readonly #lastEnds: Record<string, string>;
   /** Whether the supervisor has ever had daemons. It exits after the last of them was removed. */
   #hadServices = false;
-  readonly #identity: Pick<SupervisorState, 'pid' | 'startedAt' | 'exitWhenEmpty'>;
   readonly #monitor: LivenessMonitor;
   #histories: ServiceHistories;
   #searchedProc = false;
@@ -46,8 +54,6 @@ export class Supervisor {
     this.#paths = paths;
     this.#options = options;
     this.#monitor = new LivenessMonitor(options.livenessTimeoutMs);
-    const { exitWhenEmpty } = options;
-    this.#identity = { pid: process.pid, startedAt: startTimeOf(process.pid)!, exitWhenEmpty };
     const before = readSupervisorState(paths);
     this.#histories = before?.services ?? {};
     this.#lastEnds = before?.lastEnds ?? {};
@@ -71,7 +77,7 @@ export class Supervisor {
         const wakeAt = this.#reconcileOrLog();
         if (Object.keys(this.#histories).length === 0) {
           // The files are read again, because a daemon may have been added since the last step.
-          const isDone = (exitWhenEmpty || this.#hadServices) && readServiceFiles(this.#paths).length === 0;
+          const isDone = (exitWhenEmpty || this.#hadServices) && this.#services().length === 0;
           if (signal.aborted || isDone) return;
         }
         await this.#sleep(Math.max(0, Math.min(pollMs, (wakeAt ?? Number.POSITIVE_INFINITY) - Date.now())));
@@ -80,6 +86,10 @@ export class Supervisor {
       signal.removeEventListener('abort', wakeUp);
       removeSupervisorState(this.#paths);
     }
+  }
+
+  #services(): readonly Service[] {
+    return this.#options.services ?? readServiceFiles(this.#paths);
   }
 
   /** Runs one step. Errors such as a full disk are logged and must not end the supervisor. */
@@ -98,7 +108,7 @@ export class Supervisor {
 
   #reconcile(): number | undefined {
     const now = Date.now();
-    const services = readServiceFiles(this.#paths);
+    const services = this.#services();
     this.#hadServices ||= services.length > 0;
     const processes: Record<string, ServiceProcess> = {};
     for (const name of new Set([...services.map((service) => service.name), ...Object.keys(this.#histories)])) {
@@ -111,11 +121,13 @@ export class Supervisor {
         findSupervisedDaemon(this.#paths, name, [wanted, history?.command]) ??
         (sought === undefined ? undefined : findDaemonInProc(this.#paths, name, sought));
       if (found) processes[name] = found;
+      if (history?.pid !== undefined && history.pid !== found?.pid && hasLoggedStopSignal(this.#paths, name, history))
+        this.#markTerminated(name);
     }
     this.#searchedProc = true;
-    const stopAll = this.#options.signal.aborted;
+    const [stopAll, { killAfterMs }] = [this.#options.signal.aborted, this.#options];
     const hanging = this.#findHanging(services, processes);
-    const plan = planServices({ services, history: this.#histories, processes, hanging, stopAll, now });
+    const plan = planServices({ services, history: this.#histories, processes, hanging, stopAll, killAfterMs, now });
     for (const name of Object.keys(this.#histories)) {
       if (plan.history[name] === undefined) removePidFile(this.#paths, name);
     }
@@ -133,10 +145,18 @@ export class Supervisor {
     return plan.wakeAt;
   }
 
-  #findHanging(services: readonly ServiceFile[], processes: Readonly<Record<string, ServiceProcess>>): string[] {
-    const running = services.flatMap(({ name, health: { url } }) => {
+  /** Users of `wherry up` end daemons to see the effect, or to start them in a debugger. Other hosts restart them. */
+  #markTerminated(name: string): void {
+    const history = this.#histories[name];
+    if (history === undefined || history.stoppingSince !== undefined || !hasUpServices(this.#paths)) return;
+    const terminated = { ...history, pid: undefined, retryAt: undefined, isTerminated: true };
+    this.#histories = { ...this.#histories, [name]: terminated };
+  }
+
+  #findHanging(services: readonly Service[], processes: Readonly<Record<string, ServiceProcess>>): string[] {
+    const running = services.flatMap(({ name, health }) => {
       const pid = processes[name]?.pid;
-      return pid === undefined ? [] : [{ name, pid, url }];
+      return pid === undefined || health === undefined ? [] : [{ name, pid, url: health.url }];
     });
     const hanging = this.#monitor.findHanging(running);
     for (const name of hanging) this.#options.log(`${name} no longer answers on /livez and is restarted`);
@@ -151,17 +171,27 @@ export class Supervisor {
       signalProcess(action.pid, action.signal);
       return undefined;
     }
-    const pid = startProcess(this.#paths, name, action.command, (reason) => {
+    const ended = (reason: string): void => {
       this.#options.log(`${name} ended: ${reason}`);
       this.#lastEnds[name] = reason;
+      // The event can arrive after the start of the next process.
+      const isLatest = (this.#histories[name]?.pid ?? pid) === pid;
+      if (isLatest && ['exit code 0', 'signal SIGTERM'].includes(reason)) this.#markTerminated(name);
       this.wake();
-    });
+    };
+    const pid = startProcess(this.#paths, name, action.command, ended, this.#options.output);
     this.#options.log(`started ${name}${pid === undefined ? '' : ` (process ${pid})`}`);
     return pid;
   }
 
   #saveState(): void {
-    const state = { ...this.#identity, services: this.#histories, lastEnds: this.#lastEnds };
+    // The start time changes when the clock is set.
+    const identity = {
+      pid: process.pid,
+      startedAt: startTimeOf(process.pid)!,
+      exitWhenEmpty: this.#options.exitWhenEmpty,
+    };
+    const state = { ...identity, services: this.#histories, lastEnds: this.#lastEnds };
     // Commands find the supervisor by this file, so it is also written if it was lost.
     if (JSON.stringify(state) !== JSON.stringify(readSupervisorState(this.#paths)))
       writeSupervisorState(this.#paths, state);

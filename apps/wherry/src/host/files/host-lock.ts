@@ -1,7 +1,7 @@
 import { existsSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { poll, temporaryPath } from '@wherry/basics';
-import { CliError } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import type { ClusterPaths } from '../paths.ts';
 import { commandLineOf, readFileIfExists } from '../processes/proc.ts';
 
@@ -25,9 +25,17 @@ export async function lockFile(path: string, subject: string): Promise<Disposabl
   return { [Symbol.dispose]: () => rmSync(path, { force: true }) };
 }
 
+export function isHostLocked(paths: ClusterPaths): boolean {
+  return isRunning(readFileIfExists(join(paths.run, 'host.lock')));
+}
+
+function isRunning(holder: string | undefined): boolean {
+  return holder !== undefined && holder === describeProcess(Number.parseInt(holder, 10));
+}
+
 function tryLock(path: string): boolean {
   const holder = readFileIfExists(path);
-  if (holder !== undefined && holder === describeProcess(Number.parseInt(holder, 10))) return false;
+  if (isRunning(holder)) return false;
   if (holder !== undefined) rmSync(path, { force: true });
   mkdirSync(dirname(path), { recursive: true });
   // A link makes the file appear with its content.

@@ -18,7 +18,7 @@ interface LogLine {
  * unchanged.
  */
 export function formatLogLine(line: string): string {
-  const fields = parseLine(line);
+  const fields = parseLogLine(line);
   if (fields?.msg === undefined) return line;
   const { level = 0, time = '', msg, err } = fields;
   const others = Object.entries(fields)
@@ -29,7 +29,7 @@ export function formatLogLine(line: string): string {
   return `  ${time} ${kind}${msg}${err?.message === undefined ? '' : `: ${err.message}`}${details}`;
 }
 
-function parseLine(line: string): LogLine | undefined {
+export function parseLogLine(line: string): LogLine | undefined {
   if (!line.startsWith('{')) return undefined;
   try {
     return JSON.parse(line) as LogLine;

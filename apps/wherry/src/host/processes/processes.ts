@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { poll } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
@@ -10,9 +10,7 @@ import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, stdoutPath
 import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from './running-daemons.ts';
 
 const stopTimeoutMs = 15_000;
-
-/** The process that restarts hanging daemons of `wherry up`: the name of its files, and its flag of `wherry supervise`. */
-export const watchdogProcess = { name: 'watchdog', flag: '--only-hanging' } as const;
+const maxTailBytes = 256 << 10;
 
 /**
  * Returns environment variables that reduce the memory of a daemon. V8's space for young objects is small, except in an
@@ -42,21 +40,30 @@ export function daemonCommandLine(component: Component): string[] {
 
 /** Returns the command line of a `wherry` command of this installation, for the given cluster. */
 export function wherryCommandLine(paths: ClusterPaths, ...args: string[]): string[] {
-  const home = paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
-  return [process.execPath, programPath('wherry'), ...args, ...home];
+  return [process.execPath, programPath('wherry'), ...args, ...homeArgs(paths)];
+}
+
+export function supervisorCommandLine(paths: ClusterPaths, ...args: string[]): string[] {
+  return [process.execPath, programPath('supervise'), ...args, ...homeArgs(paths)];
+}
+
+function homeArgs(paths: ClusterPaths): string[] {
+  return paths.state === clusterPaths().state ? [] : [`--home=${paths.home}`];
 }
 
 /**
  * Starts a program that keeps running after this process exits, with a log file and a PID file.
  * @param ended called once, with the exit status or the reason why the program did not start
+ * @param output replaces the log file with the output of this process
  */
 export function startProcess(
   paths: ClusterPaths,
   name: string,
   command: readonly string[],
   ended?: (reason: string) => void,
+  output?: 'inherit',
 ): number | undefined {
-  const pid = startDetached(paths, name, command, (reason) => ended?.(reason));
+  const pid = startDetached(paths, name, command, (reason) => ended?.(reason), output);
   if (pid !== undefined) writePidFile(paths, name, pid);
   else if (ended === undefined) throw new Error(`cannot start ${command[0]}`);
   return pid;
@@ -68,14 +75,15 @@ export function startDetached(
   name: string,
   command: readonly string[],
   ended: (reason: string) => void,
+  output?: 'inherit',
 ): number | undefined {
   mkdirSync(paths.log, { recursive: true });
   mkdirSync(paths.run, { recursive: true });
-  const log = openSync(logFilePath(paths, name), 'a');
+  const log = output ?? openSync(logFilePath(paths, name), 'a');
   const [program, ...args] = command as [string, ...string[]];
   const env = { ...process.env, ...daemonEnvironment(command) };
   const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], cwd: '/', env });
-  closeSync(log);
+  if (log !== 'inherit') closeSync(log);
   child.once('error', (error) => ended(error.message));
   child.once('exit', (code, signal) => ended(signal === null ? `exit code ${code}` : `signal ${signal}`));
   child.unref();
@@ -145,10 +153,16 @@ export function removePidFile(paths: ClusterPaths, name: string): void {
   rmSync(pidFile(paths, name), { force: true });
 }
 
+/** Stops the process that `wherry up` of version 0.2 runs instead of the supervisor. */
+export async function stopOldWatchdog(paths: ClusterPaths): Promise<void> {
+  const watchdog = findRunningProcess(paths, 'watchdog', '--only-hanging');
+  if (watchdog !== undefined) await stopProcess(watchdog, ['SIGKILL']);
+  removePidFile(paths, 'watchdog');
+}
+
 /** Stops all daemons of this cluster, in reverse start order. Returns the names of their programs. */
 export async function stopRunningDaemons(paths: ClusterPaths): Promise<string[]> {
-  const watchdog = findRunningProcess(paths, watchdogProcess.name, watchdogProcess.flag);
-  if (watchdog !== undefined) await stopProcess(watchdog, ['SIGKILL']);
+  await stopOldWatchdog(paths);
   const running = findRunningDaemons(paths).toReversed();
   for (const daemon of running) await stopProcess(daemon);
   return [...new Set(running.map(({ app }) => app))];
@@ -156,8 +170,20 @@ export async function stopRunningDaemons(paths: ClusterPaths): Promise<string[]>
 
 /** Returns the last lines of a program's log, for error messages. */
 export function readLogTail(paths: ClusterPaths, name: string, lines = 15): string {
-  const text = readFileIfExists(logFilePath(paths, name)) ?? '';
-  return text.trimEnd().split('\n').slice(-lines).map(formatLogLine).join('\n');
+  return readLastLines(paths, name).slice(-lines).map(formatLogLine).join('\n');
+}
+
+/** Reads only the end of a log, which can be large. */
+export function readLastLines(paths: ClusterPaths, name: string): string[] {
+  const size = statSync(logFilePath(paths, name), { throwIfNoEntry: false })?.size;
+  if (size === undefined) return [];
+  const [file, tail] = [openSync(logFilePath(paths, name), 'r'), Buffer.alloc(Math.min(size, maxTailBytes))];
+  try {
+    const length = readSync(file, tail, { position: size - tail.length });
+    return tail.toString('utf8', 0, length).trimEnd().split('\n');
+  } finally {
+    closeSync(file);
+  }
 }
 
 export function logFilePath(paths: ClusterPaths, name: string): string {

@@ -22,7 +22,7 @@ import type { Settings } from '../../config/settings.ts';
 import { warmCompileCache } from '../../daemons/compile-cache.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { readUpRuntime, runtimeChangeProblems, runtimeProblems, writeUpRuntime } from '../../host/choose-runtime.ts';
-import { lockHost } from '../../host/files/host-lock.ts';
+import { lockHost, isHostLocked } from '../../host/files/host-lock.ts';
 import { countControlPlanes, readHost } from '../../host/host.ts';
 import { mergeIntoUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { hostNetworks } from '../../host/network/host-address.ts';
@@ -36,7 +36,6 @@ import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '..
 import { describeStoreStatus } from '../../store/join-store.ts';
 import { requireFurtherStores } from '../../store/local-members.ts';
 import { requireStore } from '../../store/missing-store.ts';
-import { startWatchdog } from '../maintenance/watchdog.ts';
 import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
 import { hostAdminClient, prepareControlPlane, startControlPlane, hasStoreData } from '../steps/start-control-plane.ts';
 import {
@@ -104,15 +103,17 @@ export async function up(options: UpOptions): Promise<void> {
   const isExpanding = existingCount > 0 && controlPlanes > existingCount;
   const mustRestart = ({ app }: Component): boolean => options.renew === true || (isExpanding && app !== 'apiserver');
   const context = { ...beginSetup(paths, host, progress), mustRestart };
+  // A new cluster had no folder for the lock, which keeps the supervisor from repairing what is not set up yet.
+  using _firstLock = isHostLocked(paths) ? undefined : await lockHost(paths);
   // The ranges belong to the data of the store, so they are recorded before it exists.
   if (existingCount === 0)
     writeUpSettings(paths, { cluster: { ...defaultClusterConfiguration(), networking: host.cluster.networking } });
   await prepareControlPlane(context);
   await progress.step('compile cache', () => warmCompileCache(paths, hostDaemons(paths, host)));
   await checkPendingRestarts(context);
+  await context.daemons.replaceSupervisor({ always: true });
   await startControlPlane(context);
   await startDaemons(context, ['kubelet', 'kube-proxy']);
-  await startWatchdog(options.home);
   // Settings with which a daemon does not start are not used again.
   writeUpSettings(paths, host);
   if (controlPlanes > 1) await progress.step('store', () => describeStoreStatus(paths));

@@ -2,6 +2,7 @@ import { CliError, throwCollected } from '@wherry/command-line';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
+import { hasLostSecondaryAddress, mustMove } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
@@ -9,13 +10,7 @@ import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-probl
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { followAddress, isAddressGone } from './follow-address.ts';
-import {
-  certificatesToRenew,
-  daemonsWithOldCertificates,
-  hasLostSecondaryAddress,
-  mustMove,
-  runsProgram,
-} from './pending-work.ts';
+import { certificatesToRenew, daemonsWithOldCertificates, runsProgram } from './pending-work.ts';
 import { restoreLostParts } from './restore-parts.ts';
 import { backUpIfDue } from './scheduled-backup.ts';
 import { followSecondaryAddress } from './secondary-address.ts';

@@ -2,11 +2,10 @@ import { statSync } from 'node:fs';
 import { certificatePath, findCertificates, type FoundCertificate } from '../../certs/find-certificates.ts';
 import { dueCertificates } from '../../certs/renewal-plan.ts';
 import { needsRepair } from '../../checks/files/repair-files.ts';
-import { hasLostParts } from '../../checks/lost-parts.ts';
+import { hasLostParts, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
-import { hasAddress } from '../../host/network/host-address.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { isBackupDue } from '../../store/backups/schedule.ts';
@@ -22,16 +21,6 @@ export async function hasPendingWork(paths: ClusterPaths, now: Date): Promise<bo
   if (mustMove(host) || hasLostSecondaryAddress(host) || certificatesToRenew(paths, host, now).length > 0) return true;
   const old = daemonsWithOldCertificates(paths, await chooseDaemonManager(paths, host).list(), now);
   return old.length > 0 || (await hasLostParts(paths, host)) || (await isBackupDue(paths, host, now));
-}
-
-export function mustMove({ movedFrom, followsAddress, nodeIp }: Host): boolean {
-  return movedFrom !== undefined || (followsAddress === true && !hasAddress(nodeIp));
-}
-
-/** A move replaces the secondary address too, so this is false while one is due. */
-export function hasLostSecondaryAddress(host: Host): boolean {
-  const { followsAddress, secondaryNodeIp } = host;
-  return followsAddress === true && secondaryNodeIp !== undefined && !hasAddress(secondaryNodeIp) && !mustMove(host);
 }
 
 export function certificatesToRenew(paths: ClusterPaths, host: Host, now: Date): FoundCertificate[] {

@@ -1,11 +1,12 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
-import { CliError } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
+import { lockFile } from '../../host/files/host-lock.ts';
 import { readJsonFile } from '../../host/files/record-file.ts';
-import { namedClustersFolder } from '../../host/paths.ts';
+import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { recordFromNodes } from './record-from-nodes.ts';
 
 const formatVersion = 1;
@@ -81,4 +82,10 @@ export function listClusters(): ClusterRecord[] {
 
 export function unknownCluster(name: string): CliError {
   return new CliError(`there is no cluster named ${JSON.stringify(name)}; "wherry cluster list" shows the clusters`);
+}
+
+/** Runs short work on things that all clusters share: ranges, rules, forwarding and the user's kubeconfig. */
+export async function withMachineLock<T>(work: () => T | Promise<T>): Promise<T> {
+  using _lock = await lockFile(`${namedClustersRunFolder}.lock`, 'the clusters of this machine');
+  return await work();
 }

@@ -4,7 +4,12 @@ import { ProgramError, readTextFileSync, runProgram } from '@wherry/basics';
 import { resolvConfForPods } from '../../host/network/resolv-conf.ts';
 import { clusterPaths, type ClusterPaths, namedClustersRunFolder, pathsOnDisk } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
-import { daemonEnvironment, logFilePath, wherryCommandLine } from '../../host/processes/processes.ts';
+import {
+  daemonEnvironment,
+  logFilePath,
+  wherryCommandLine,
+  supervisorCommandLine,
+} from '../../host/processes/processes.ts';
 import { dockerConfigurationPath, readDockerSettings } from '../../runtimes/docker-configuration.ts';
 import { startInBackground } from '../virtual-hosts/commands.ts';
 import { startEngine } from '../virtual-hosts/engine.ts';
@@ -69,8 +74,11 @@ export class LocalNode {
 
   /** Starts the supervisor unless it runs. It starts the daemons that `init` or `join` have set up. */
   startDaemons(): void {
-    const command = wherryCommandLine(clusterPaths(), 'supervise', '--exit-when-empty');
-    if (this.host.cgroup.processes().some((pid) => commandLineOf(pid)?.[2] === 'supervise')) return;
+    const command = supervisorCommandLine(clusterPaths(), '--exit-when-empty');
+    // Version 0.2 runs the supervisor as a command of `wherry`.
+    const isSupervisor = (pid: number): boolean =>
+      /\/supervise\.(ts|mjs) | supervise$/.test(commandLineOf(pid)?.slice(1, 3).join(' ') ?? '');
+    if (this.host.cgroup.processes().some(isSupervisor)) return;
     const env = { ...nodeEnvironment(), ...daemonEnvironment(command) };
     startInBackground([...this.host.enter, ...command], logFilePath(this.paths, 'supervisor'), env);
   }

@@ -112,9 +112,3 @@ export function kubeconfigOf(name: string): Required<KubeconfigSource> {
 export function lockCluster(name: string): Promise<Disposable> {
   return lockFile(`${namedClustersRunFolder}-${name}.lock`, `the cluster ${name}`);
 }
-
-/** Runs short work on things that all clusters share: ranges, rules, forwarding and the user's kubeconfig. */
-export async function withMachineLock<T>(work: () => T | Promise<T>): Promise<T> {
-  using _lock = await lockFile(`${namedClustersRunFolder}.lock`, 'the clusters of this machine');
-  return await work();
-}

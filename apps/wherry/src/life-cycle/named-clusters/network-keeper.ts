@@ -1,11 +1,15 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterPaths, clusterPaths, namedClustersRunFolder } from '../../host/paths.ts';
-import { findRunningProcess, startProcess, stopProcess, wherryCommandLine } from '../../host/processes/processes.ts';
+import {
+  findRunningProcess,
+  startProcess,
+  stopProcess,
+  supervisorCommandLine,
+} from '../../host/processes/processes.ts';
 import { listLinks } from '../virtual-hosts/commands.ts';
 import { isWayOutIntact, linkOf, openWayOut } from './cluster-network.ts';
-import { clusterFolder, readCluster, unknownCluster } from './cluster-record.ts';
-import { withMachineLock } from './named-cluster.ts';
+import { clusterFolder, readCluster, unknownCluster, withMachineLock } from './cluster-record.ts';
 
 const processName = 'network';
 const intervalMs = 10_000;
@@ -13,7 +17,7 @@ const intervalMs = 10_000;
 /** Starts the process that runs `keepNetwork`. It replaces a running one, which may be of another version. */
 export async function startNetworkKeeper(name: string): Promise<void> {
   await stopNetworkKeeper(name);
-  startProcess(pathsOf(name), processName, wherryCommandLine(clusterPaths(), 'supervise', flagOf(name)));
+  startProcess(pathsOf(name), processName, supervisorCommandLine(clusterPaths(), flagOf(name)));
 }
 
 /** The caller must hold the lock of the machine, so that no repair is under way. */

@@ -1,5 +1,5 @@
 import { type Cidr, cidrsOverlap, formatCidr, mustParseCidr } from '@wherry/basics';
-import { CliError } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line/errors';
 import { type ClusterRanges, parseRanges } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import type { ClusterRecord, NodeRecord } from './cluster-record.ts';

@@ -2,6 +2,7 @@ import { rmSync } from 'node:fs';
 import { shellWord } from '@wherry/basics';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
+import { hasUpServices, upServiceFolder } from '../../daemons/service-files.ts';
 import { removeKubeletLink } from '../../host/files/kubelet-link.ts';
 import { unmountVolumes } from '../../host/files/mounts.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -25,9 +26,11 @@ export function stopDaemons(step: Step, paths: ClusterPaths): Promise<void> {
     const services = chooseServiceManager(paths);
     await services.endMaintenance();
     const names = (await services.list()).map(({ name }) => name).toReversed();
+    const reported = hasUpServices(paths) ? await stopRunningDaemons(paths) : names;
     // A daemon whose service file is lost still has its unit.
     for (const name of new Set([...names, ...daemonNames])) await services.remove(name);
-    const stopped = [...names, ...(await stopRunningDaemons(paths))];
+    rmSync(upServiceFolder(paths), { recursive: true, force: true });
+    const stopped = [...reported, ...(await stopRunningDaemons(paths))];
     // A kubelet that was killed leaves the setting with which it delays a shutdown.
     if (names.includes('kubelet') && services.kind === 'systemd') rmSync(logindSetting, { force: true });
     return stopped.length === 0 ? 'none running' : `stopped ${stopped.join(', ')}`;

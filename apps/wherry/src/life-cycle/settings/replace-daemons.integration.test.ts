@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
 import type { Component } from '../../config/host.ts';
-import type { ServiceManager } from '../../daemons/managers/daemon-manager.ts';
+import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { supervisorManager } from '../../daemons/managers/supervisor-manager.ts';
 import { writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
@@ -15,7 +15,7 @@ import { replaceDaemons } from './replace-daemons.ts';
 let cluster: TestApiserver;
 let home: string;
 let paths: ClusterPaths;
-let services: ServiceManager;
+let services: DaemonManager;
 let port: number;
 
 beforeAll(async () => {

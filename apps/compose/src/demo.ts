@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
-import { type Node, nodes } from '@wherry/api';
+import { nodes } from '@wherry/api';
 import { retry } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { loadKubeconfig, RestClient } from '@wherry/client';
@@ -10,6 +10,7 @@ import {
   clusterPaths,
   defaultClusterConfiguration,
   runWherry,
+  isNodeReady,
 } from '@wherry/wherry/for-compose';
 import { passesHealthCheck } from './load-balancer.ts';
 
@@ -80,9 +81,7 @@ async function ensureAddOns(client: RestClient): Promise<boolean> {
 
 async function areReady(client: RestClient, names: readonly string[]): Promise<void> {
   const { items } = await client.resource(nodes).list();
-  const isReady = ({ status }: Node): boolean =>
-    status?.conditions?.some(({ type, status: holding }) => type === 'Ready' && holding === 'True') === true;
-  const missing = names.filter((name) => !items.some((node) => node.metadata.name === name && isReady(node)));
+  const missing = names.filter((name) => !items.some((node) => node.metadata.name === name && isNodeReady(node)));
   if (missing.length > 0) throw new Error(`not ready: ${missing.join(', ')}`);
 }
 

@@ -2,191 +2,159 @@ import type { CommandEntry } from '@wherry/command-line';
 import { kubectlCommands } from '@wherry/kubectl';
 import { withHistory } from './commands/history/with-history.ts';
 
-const group = 'Cluster Commands';
-
 /** Commands that create, operate and remove clusters. */
 export const clusterCommands: readonly CommandEntry[] = [
   {
     name: 'play',
-    group,
     summary: 'Start a cluster with simulated nodes and its dashboard, without root or containers',
     load: async () => (await import('./commands/launch/play-command.ts')).playCommand,
   },
   {
     name: 'up',
-    group,
     summary: 'Start a cluster on this host',
     load: async () => (await import('./commands/set-up/up-command.ts')).upCommand,
   },
   {
     name: 'down',
-    group,
     summary: 'Stop and remove the cluster that "wherry up" started',
     load: async () => (await import('./commands/set-up/down-command.ts')).downCommand,
   },
   {
     name: 'cluster',
-    group,
     summary: 'List the clusters that "wherry up --name" created',
     load: async () => (await import('./commands/set-up/cluster-command.ts')).clusterCommand,
   },
   {
     name: 'node',
-    group,
     summary: 'Add, remove, stop, start, disconnect and connect the nodes of named clusters',
     load: async () => (await import('./commands/set-up/node-command.ts')).nodeCommand,
   },
   {
     name: 'init',
-    group,
     summary: 'Create a cluster, with this host as its first control plane',
     load: async () => (await import('./commands/set-up/init-command.ts')).initCommand,
   },
   {
     name: 'join',
-    group,
     summary: 'Join this host to a cluster, as a worker or as a control plane',
     load: async () => (await import('./commands/set-up/join-command.ts')).joinCommand,
   },
   {
     name: 'reset',
-    group,
     summary: 'Remove this host from its cluster, and undo all changes that init or join made to it',
     load: async () => (await import('./commands/set-up/reset-command.ts')).resetCommand,
   },
   {
     name: 'settings',
-    group,
     summary: 'Show or change the settings of the cluster: flags of the daemons, and backups',
     load: async () => (await import('./commands/operate/settings-command.ts')).settingsCommand,
   },
   {
     name: 'upgrade',
-    group,
     summary: 'Upgrade this host to the installed version: its daemons, their flags, and the add-ons of the cluster',
     load: async () => (await import('./commands/operate/upgrade-command.ts')).upgradeCommand,
   },
   {
     name: 'token',
-    group,
     summary: 'Manage the bootstrap tokens that hosts use to join the cluster',
     load: async () => (await import('./commands/set-up/token-command.ts')).tokenCommand,
   },
   {
     name: 'certs',
-    group,
     summary: 'Show and renew the certificates of this host, or upload the shared ones for new control-plane hosts',
     load: async () => (await import('./commands/operate/certs-command.ts')).certsCommand,
   },
   {
     name: 'addon',
-    group,
     summary: 'List, enable and disable the add-ons of the cluster',
     load: async () => (await import('./commands/operate/addon-command.ts')).addonCommand,
   },
   {
     name: 'backup',
-    group,
     summary: 'Save the store, the keys and the settings of the cluster to one private file',
     load: async () => (await import('./commands/operate/backup-command.ts')).backupCommand,
   },
   {
     name: 'restore',
-    group,
     summary: 'Restore a backup on this empty host, or in place on a control plane',
     load: async () => (await import('./commands/operate/restore-command.ts')).restoreCommand,
   },
   {
     name: 'recover',
-    group,
     summary: 'Make this control plane a cluster again after the loss of the others, or copy the store from one of them',
     load: async () => (await import('./commands/operate/recover-command.ts')).recoverCommand,
   },
   {
     name: 'move',
-    group,
     summary: 'Make the daemons of this host use its new IP address',
     load: async () => (await import('./commands/operate/move-command.ts')).moveCommand,
   },
   {
     name: 'registries',
-    group,
     summary: 'Configure the container runtime of this host with the mirrors and authorities in registries.yaml',
     load: async () => (await import('./commands/operate/registries-command.ts')).registriesCommand,
   },
   {
     name: 'maintain',
-    group,
     summary: 'Renew the certificates of this host that are due, and follow a new address',
     load: async () => (await import('./commands/operate/maintain-command.ts')).maintainCommand,
   },
   {
     name: 'etcd',
-    group,
     summary: 'Manage the data store of the cluster (etcd): members, backups and alarms',
     load: async () => (await import('./commands/etcd/etcd-command.ts')).etcdCommand,
   },
   {
     name: 'image',
-    group,
     summary: 'Copy images from this host to the nodes without a registry, and list the images of the nodes',
     load: async () => (await import('./commands/operate/image-command.ts')).imageCommand,
   },
   {
     name: 'supervise',
-    group,
     summary: 'Run the daemons of this host and restart them when they fail, on hosts without systemd',
     load: async () => (await import('./commands/operate/supervise-command.ts')).superviseCommand,
   },
   {
     name: 'doctor',
-    group,
     summary: 'Check this host for problems, and suggest how to fix them',
     load: async () => (await import('./commands/inspect/doctor-command.ts')).doctorCommand,
   },
   {
     name: 'status',
-    group,
     summary: 'Show the health of the cluster: daemons, apiservers, store members, leaders and nodes',
     load: async () => (await import('./commands/inspect/status-command.ts')).statusCommand,
   },
   {
     name: 'dashboard',
-    group,
     summary: 'Open the dashboard of the cluster in a web browser',
     load: async () => (await import('./commands/launch/dashboard-command.ts')).dashboardCommand,
   },
   {
     name: 'why',
-    group,
     summary: 'Find the root cause of a problem, and show a command that would repair it',
     load: async () => (await import('./commands/explain/why-command.ts')).whyCommand,
   },
   {
     name: 'envtest',
-    group,
     summary: "Print a folder for KUBEBUILDER_ASSETS, so that Go's envtest runs on Wherry",
     load: async () => (await import('./commands/launch/envtest-command.ts')).envtestCommand,
   },
   {
     name: 'trace',
-    group,
     summary: 'Show who created or changed an object, which components reacted, and how long each step took',
     load: async () => (await import('./commands/explain/trace-command.ts')).traceCommand,
   },
   {
     name: 'stop',
-    group,
     summary: 'Stop the daemons of this host',
     load: async () => (await import('./commands/operate/stop-command.ts')).stopCommand,
   },
   {
     name: 'restart',
-    group,
     summary: 'Restart the daemons of this host, for example after an upgrade',
     load: async () => (await import('./commands/operate/restart-command.ts')).restartCommand,
   },
-];
+].map((entry) => ({ ...entry, group: 'Cluster Commands' }));
 
 /** All commands of the program. */
 export const wherryCommands: readonly CommandEntry[] = [...withHistory(kubectlCommands), ...clusterCommands];

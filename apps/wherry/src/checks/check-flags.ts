@@ -1,14 +1,16 @@
-import { existsSync } from 'node:fs';
-import { isAbsolute, resolve } from 'node:path';
+import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { isAbsolute, resolve, extname, join } from 'node:path';
 import { ProgramError, runProgram } from '@wherry/basics';
+import { createCa } from '@wherry/pki';
 import { daemonNames, type ExtraArg, type ExtraArgs, filesInFlags } from '../config/extra-args.ts';
 import type { Host, Component } from '../config/host.ts';
 import { extraArgsOf } from '../config/settings.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import type { ClusterPaths } from '../host/paths.ts';
+import { certificateUser, writeKubeconfig } from '../host/kubeconfigs/kubeconfigs.ts';
+import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { daemonCommandLine, daemonEnvironment } from '../host/processes/processes.ts';
 import { failOnProblems } from './host-checks.ts';
-import { createStandInCredentials } from './stand-in-credentials.ts';
 
 /** Time limit for a daemon to check its flags, which takes much less time even on a busy host. */
 const timeoutMs = 180_000;
@@ -83,4 +85,28 @@ function describeError(daemon: string, stderr: string): string {
   return unknown === undefined
     ? `${daemon}: ${message}`
     : `${daemon}: unknown flag ${unknown}; "wherry settings flags ${daemon}" lists all flags`;
+}
+
+export interface StandInCredentials extends Disposable {
+  /** Returns a flag with the stand-in for its file, or the same flag if it names no such file. */
+  replace(flag: string): string;
+}
+
+/**
+ * Creates a temporary certificate, key and kubeconfig that no cluster trusts. With them, daemons can check their other
+ * flags before a command has created or repaired the files of the host.
+ * @param ownFlags the flags that Wherry sets itself; only their files are replaced
+ */
+async function createStandInCredentials(ownFlags: readonly string[]): Promise<StandInCredentials> {
+  const pair = await createCa('stand-in');
+  const folder = mkdtempSync(join(tmpdir(), 'wherry-check-'));
+  const texts = { crt: pair.cert, key: pair.key, pub: pair.key };
+  for (const [ending, text] of Object.entries(texts)) writeFileSync(join(folder, `stand-in.${ending}`), text);
+  writeKubeconfig(clusterPaths(folder), 'stand-in', pair.cert, ['https://localhost'], certificateUser(pair));
+  const files = new Set(ownFlags.flatMap((flag) => /=(\/.*\.(?:crt|key|pub|kubeconfig))$/.exec(flag)?.[1] ?? []));
+  return {
+    replace: (flag) =>
+      flag.replace(/(?<==).*/, (path) => (files.has(path) ? join(folder, `stand-in${extname(path)}`) : path)),
+    [Symbol.dispose]: () => rmSync(folder, { recursive: true }),
+  };
 }

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { RestClient } from '@wherry/client';
 import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
-import { type Invocation, string } from '@wherry/command-line';
+import type { Invocation } from '@wherry/command-line';
 import { clusterPaths } from '../host/paths.ts';
 
 /**

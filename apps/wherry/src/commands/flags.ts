@@ -1,5 +1,3 @@
-import { join } from 'node:path';
-import { Client } from '@grpc/grpc-js';
 import { string, type Invocation, UsageError, duration, list, bool } from '@wherry/command-line';
 import type { NetworkFlags } from '../config/network-flags.ts';
 import { toSocketUrl } from '../host/choose-runtime.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { changedFixedFields, setSettings, unsetSettings } from './change-settings.ts';
+import { changedFixedFields, setSettings, unsetSettings, parseSettings, formatSettings } from './change-settings.ts';
 import { configurationProblems, defaultClusterConfiguration } from './cluster-configuration.ts';
-import { parseSettings, formatSettings } from './settings-text.ts';
 import type { Settings } from './settings.ts';
 
 const cluster = defaultClusterConfiguration();

@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '@wherry/command-line';
-import type { ClusterConfiguration } from './cluster-configuration.ts';
+import { stringify } from 'yaml';
+import { type ClusterConfiguration, configurationVersion } from './cluster-configuration.ts';
+import { parseConfiguration } from './configuration-file.ts';
 import type { ExtraArg } from './extra-args.ts';
 import { type Settings, removeEmptyFields } from './settings.ts';
 
@@ -126,4 +128,31 @@ function writeArgs(settings: Settings, section: FlagSection, args: ExtraArg[]): 
 
 function withCluster(settings: Settings, change: Partial<ClusterConfiguration>): Settings {
   return { ...settings, cluster: removeEmptyFields({ ...settings.cluster, ...change }) };
+}
+
+/** Formats settings as a file for --config of `up`, `init` and `settings apply`. */
+export function formatSettings({ cluster, kubeletExtraArgs = [], hostBackup }: Settings): string {
+  const documents: object[] = [cluster];
+  if (kubeletExtraArgs.length > 0)
+    documents.push({
+      apiVersion: configurationVersion,
+      kind: 'InitConfiguration',
+      nodeRegistration: { kubeletExtraArgs },
+    });
+  const text = documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
+  if (hostBackup === undefined) return text;
+  return `${text}# On this host: backup.keys=true, in ${hostBackup.directory ?? 'the default directory'}\n`;
+}
+
+/**
+ * Reads a configuration file. A missing document leaves its part of the settings unchanged.
+ * @throws {Error} if the file is not valid
+ */
+export function parseSettings(text: string, path: string, current: Settings): Settings {
+  const { cluster, init, join } = parseConfiguration(text, path);
+  const node = init ?? join;
+  return {
+    ...withGivenCluster(current, cluster ?? current.cluster),
+    kubeletExtraArgs: node === undefined ? current.kubeletExtraArgs : node.nodeRegistration?.kubeletExtraArgs,
+  };
 }

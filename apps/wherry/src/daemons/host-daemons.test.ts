@@ -1,6 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import { expect, test } from 'vitest';
 import { initInstructions } from '../certs/bootstrap/join-instructions.ts';
@@ -11,6 +9,7 @@ import { readHost, writeHost } from '../host/host.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { singleHost } from '../host/single-host.ts';
 import { apiserverUrlsForHost, joinEndpoint } from '../life-cycle/steps/start-control-plane.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { hostDaemons } from './host-daemons.ts';
 import { renderUnit } from './managers/systemd-unit.ts';
 
@@ -97,12 +96,11 @@ test('lists its own store member first, then the initial ones', () => {
 });
 
 test('stores the record of a host', () => {
-  const home = mkdtempSync(join(tmpdir(), 'wherry-host-'));
+  const home = temporaryFolder();
   const paths = clusterPaths(home);
   expect(readHost(paths)).toBeUndefined();
   writeHost(paths, plane);
   expect(readHost(paths)).toEqual(plane);
-  rmSync(home, { recursive: true });
 });
 
 test('includes all names and addresses of the apiserver in its certificate', () => {

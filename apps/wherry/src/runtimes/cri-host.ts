@@ -23,8 +23,8 @@ import {
   type ImageRecipe,
   imagesKept,
   wherryLabel,
+  removePodLogs,
 } from './host-runtime.ts';
-import { removePodLogs } from './pod-logs.ts';
 
 const timeoutMs = 120_000;
 

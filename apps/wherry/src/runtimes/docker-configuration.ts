@@ -4,6 +4,9 @@ import { poll, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { defaultDockerEndpoint } from '../host/paths.ts';
 import { commandLineOf, readFileIfExists, signalProcess } from '../host/processes/proc.ts';
+import { gatherDockerEngine } from './engine-facts.ts';
+
+export const liveRestoreRemedy = `add "live-restore": true to ${dockerConfigurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore`;
 
 export const dockerConfigurationPath = '/etc/docker/daemon.json';
 const pidPath = '/var/run/docker.pid';
@@ -48,4 +51,19 @@ function parseSettings(text: string | undefined): DockerSettings {
   } catch (error) {
     throw new CliError(`${dockerConfigurationPath} is not valid JSON: ${(error as Error).message}`);
   }
+}
+
+/**
+ * Turns on the live-restore of the host's Docker engine, without a restart.
+ * @throws {CliError} if the engine does not accept the setting; its configuration is then unchanged
+ */
+export async function enableLiveRestore(endpoint: string): Promise<string> {
+  const isOn = async (): Promise<boolean> => {
+    const engine = await gatherDockerEngine(endpoint);
+    return engine.answers && engine.liveRestore;
+  };
+  if (await isOn()) return 'already on';
+  const change = (settings: object) => ({ ...settings, 'live-restore': true });
+  await changeDockerConfiguration(endpoint, { name: 'live-restore', change, isInForce: isOn });
+  return `set in ${dockerConfigurationPath}`;
 }

@@ -1,10 +1,10 @@
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { expect, test } from 'vitest';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 import { removeContainers as removeWith } from '../life-cycle/remove/clean-host.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { buildContainerPrefix, dockerHost } from './docker-host.ts';
 
 const removeContainers = (engine: Docker, paths: ClusterPaths) => removeWith(dockerHost(engine), paths);
@@ -17,7 +17,7 @@ const containers = [
 ];
 
 test('the links to the logs of containers are removed, and the folders unless others use them', async () => {
-  const home = mkdtempSync(join(tmpdir(), 'home-'));
+  const home = temporaryFolder();
   const paths = clusterPaths(home);
   const folder = join(home, 'log/pods/shop_web_u1/app');
   mkdirSync(folder, { recursive: true });
@@ -33,7 +33,6 @@ test('the links to the logs of containers are removed, and the folders unless ot
   };
   await removeContainers(engine as unknown as Docker, paths);
   expect(readdirSync(join(home, 'log'), { recursive: true })).toEqual(['containers', 'containers/foreign.log']);
-  rmSync(home, { recursive: true });
 });
 
 test('only the containers of the given home folder are removed', async () => {

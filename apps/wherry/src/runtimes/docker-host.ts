@@ -10,8 +10,8 @@ import {
   type ImageRecipe,
   imagesKept,
   wherryLabel,
+  removePodLogs,
 } from './host-runtime.ts';
-import { removePodLogs } from './pod-logs.ts';
 
 const removalTimeoutMs = 30_000;
 const builtByWherry = { all: true, filters: { label: [`${wherryLabel}=true`] } };

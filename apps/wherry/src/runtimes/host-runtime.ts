@@ -1,4 +1,5 @@
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
+import { join, dirname } from 'node:path';
 import type { Readable } from 'node:stream';
 import type { ImageConfiguration } from '@wherry/cri';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -41,4 +42,17 @@ export function clusterLabels(paths: ClusterPaths): Record<string, string> {
 
 export function imagesKept(containers: number): string {
   return `kept, because ${containers} containers of another Wherry cluster on this host may use them`;
+}
+
+/** Removes the logs of a container's pod, or the links to them that the kubelet created for log collectors. */
+export function removePodLogs({ podLogs }: ClusterPaths, id: string, labels: Readonly<Record<string, string>>): void {
+  const label = (name: string): string => labels[`io.kubernetes.${name}`] ?? '';
+  const [namespace, pod, container] = [label('pod.namespace'), label('pod.name'), label('container.name')];
+  const [, byContainer] = logFolders(podLogs);
+  rmSync(join(byContainer, `${pod}_${namespace}_${container}-${id}.log`), { force: true });
+  rmSync(join(podLogs, `${namespace}_${pod}_${label('pod.uid')}`), { recursive: true, force: true });
+}
+
+export function logFolders(podLogs: string): [byPod: string, byContainer: string] {
+  return [podLogs, join(dirname(podLogs), 'containers')];
 }

@@ -1,6 +1,5 @@
 import { clusterService, maintenanceService } from '@wherry/store/etcd-proto';
-import { EtcdClient } from './etcd-client.ts';
-import { formatMemberId, type EtcdMember } from './members.ts';
+import { EtcdClient, formatMemberId, type EtcdMember } from './etcd-client.ts';
 
 const timeoutMs = 4_000;
 

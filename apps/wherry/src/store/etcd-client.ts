@@ -4,12 +4,22 @@ import { join } from 'node:path';
 import { createSecureContext, type PeerCertificate } from 'node:tls';
 import { Client, connectivityState, credentials, type ServiceError, status } from '@grpc/grpc-js';
 import { checkServerIdentity, hostOfUrl, requirePemFiles, trustAnchors } from '@wherry/basics';
-import { CliError, string } from '@wherry/command-line';
-import type { GrpcMethod } from '@wherry/store/etcd-proto';
+import { CliError } from '@wherry/command-line';
+import {
+  type GrpcMethod,
+  clusterService,
+  type DecodedMessage,
+  type member,
+  type memberListResponse,
+  type EtcdId,
+} from '@wherry/store/etcd-proto';
 import { etcdClientUrls } from '../config/control-plane.ts';
 import { knownStoreEndpoints } from '../config/host.ts';
 import { readHost } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
+
+/** Returns whether a member has started. Until then it has no name and no client URLs. */
+export const isMemberStarted = (found: EtcdMember): boolean => found.name !== '';
 
 export const commandTimeoutMs = 10_000;
 
@@ -196,4 +206,15 @@ function readFileOrFail(path: string): Buffer {
   } catch (error) {
     throw new CliError(`unable to read ${path}: ${(error as Error).message}`);
   }
+}
+
+export type EtcdMember = DecodedMessage<typeof member>;
+
+export async function listEtcdMembers(etcd: EtcdClient): Promise<DecodedMessage<typeof memberListResponse>> {
+  return etcd.call(clusterService.memberList, { linearizable: true });
+}
+
+/** Formats a member ID like etcdctl, in hexadecimal. */
+export function formatMemberId(id: EtcdId): string {
+  return BigInt.asUintN(64, BigInt(id)).toString(16);
 }

@@ -4,8 +4,7 @@ import { allowFirstStart, containsStore } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
 import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { EtcdClient } from './etcd-client.ts';
-import { formatMemberId, listEtcdMembers, type EtcdMember, isMemberStarted } from './members.ts';
+import { EtcdClient, isMemberStarted, formatMemberId, listEtcdMembers, type EtcdMember } from './etcd-client.ts';
 
 const timeoutMs = 60_000;
 const retryMs = 200;

@@ -1,8 +1,7 @@
 import { clusterService, kvService } from '@wherry/store/etcd-proto';
 import { type Host, hostControlPlane } from '../config/host.ts';
-import { EtcdClient } from './etcd-client.ts';
+import { EtcdClient, listEtcdMembers } from './etcd-client.ts';
 import type { StoreAccess } from './join-store.ts';
-import { listEtcdMembers } from './members.ts';
 
 export interface LeavingMember {
   /** Peer URL of this host's store member. */

@@ -6,8 +6,7 @@ import { type ControlPlane, controlPlaneAt, listControlPlanes } from '../config/
 import { apiserverDataFolder } from '../host/host.ts';
 import { clusterClientConfig } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
-import { EtcdClient } from './etcd-client.ts';
-import { type EtcdMember, isMemberStarted } from './members.ts';
+import { EtcdClient, isMemberStarted, type EtcdMember } from './etcd-client.ts';
 import { requireStore } from './missing-store.ts';
 
 /** An apiserver that is starting has locked its data directory, but does not answer yet. */

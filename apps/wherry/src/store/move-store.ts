@@ -3,8 +3,7 @@ import { dirname, join } from 'node:path';
 import { flushFolderSync } from '@wherry/basics';
 import { containsStore } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
-import { mountPoints, realPathOf } from '../host/files/mounts.ts';
-import { listEntries, removeFolder } from '../host/files/remove-folder.ts';
+import { mountPoints, realPathOf, listEntries, removeFolder } from '../host/files/mounts.ts';
 import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 

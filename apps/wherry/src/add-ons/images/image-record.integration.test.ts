@@ -1,16 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { recordImage, wantedImages } from './image-record.ts';
 
 test.each(damageCases(['images.json']))(
   '%s is written again if it is %s, with one tag for each app',
   (file, damage) => {
-    const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-images-')));
-    onTestFinished(() => rmSync(paths.home, { recursive: true }));
+    const paths = clusterPaths(temporaryFolder());
     const common = wantedImages(paths);
     expect(common).toContain('wherry/cluster-dns:1');
     recordImage(paths, 'wherry/demo:1');

@@ -1,7 +1,11 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { clusterEntryOf, clusterServers, parseKubeconfig } from '@wherry/client';
+import { configMaps } from '@wherry/api';
+import { poll } from '@wherry/basics';
+import { clusterEntryOf, clusterServers, parseKubeconfig, type RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
-import type { BootstrapToken } from './token.ts';
+import { type BootstrapToken, parseBootstrapToken } from './token.ts';
+
+const signatureTimeoutMs = 300_000;
 
 export const clusterInfoNamespace = 'kube-public';
 export const clusterInfoName = 'cluster-info';
@@ -72,4 +76,14 @@ function isValidHeader(header: string, id: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** After a restart, the controller that signs cluster-info waits for its old lease, which is longer than `join` waits. */
+export async function waitForSignature(admin: RestClient, token: string): Promise<void> {
+  const isSigned = async (): Promise<boolean> => {
+    const { data } = await admin.resource(configMaps).get(clusterInfoName, { namespace: clusterInfoNamespace });
+    return data?.[`jws-kubeconfig-${parseBootstrapToken(token).id}`] !== undefined;
+  };
+  if (!(await poll(isSigned, { timeoutMs: signatureTimeoutMs, intervalMs: 100 })))
+    throw new Error('the controller-manager has not signed the ConfigMap cluster-info for a new bootstrap token');
 }

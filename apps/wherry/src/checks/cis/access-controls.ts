@@ -10,9 +10,9 @@ import {
   notApplicable,
   pass,
   type ControlVerdict,
+  flagIsSet,
 } from './control.ts';
 import type { ClusterObjects } from './facts.ts';
-import { flagIsSet } from './flag-check.ts';
 import { ruleAllows, type RbacGrant, rbacGrantsOf, isEverybody, isSystemSubject } from './rbac-grants.ts';
 
 const bootstrapGroup = 'system:bootstrappers';

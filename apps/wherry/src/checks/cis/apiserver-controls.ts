@@ -7,9 +7,13 @@ import {
   neverApplicable,
   notApplicable,
   pass,
+  allChecks,
+  flagCheck,
+  flagIsSet,
+  splitFlagList,
+  daemonNotRunning,
 } from './control.ts';
 import type { DaemonFacts } from './facts.ts';
-import { allChecks, flagCheck, flagIsSet, splitFlagList, daemonNotRunning } from './flag-check.ts';
 import { unneededAnonymousBindings } from './rbac-grants.ts';
 
 const embeddedStore = 'the store is part of the apiserver, without a connection between them';

@@ -1,6 +1,13 @@
 import type { DaemonName } from '../../config/extra-args.ts';
-import { alwaysPass, type ControlCheck, type CisControl, createControls, neverApplicable } from './control.ts';
-import { flagCheck, flagIsSet } from './flag-check.ts';
+import {
+  alwaysPass,
+  type ControlCheck,
+  type CisControl,
+  createControls,
+  neverApplicable,
+  flagCheck,
+  flagIsSet,
+} from './control.ts';
 
 const loopback = ['127.0.0.1', '::1', 'localhost'];
 const sharedIdentity =

@@ -8,9 +8,9 @@ import {
   neverApplicable,
   notApplicable,
   pass,
+  daemonNotRunning,
 } from './control.ts';
 import type { CisFacts, FileFacts, FileGroups } from './facts.ts';
-import { daemonNotRunning } from './flag-check.ts';
 
 type Select = (files: FileGroups) => readonly FileFacts[];
 

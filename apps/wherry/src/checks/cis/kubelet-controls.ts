@@ -1,5 +1,15 @@
-import { alwaysPass, type ControlCheck, type CisControl, createControls, fail, pass } from './control.ts';
-import { allChecks, flagCheck, flagIsSet, daemonNotRunning } from './flag-check.ts';
+import {
+  alwaysPass,
+  type ControlCheck,
+  type CisControl,
+  createControls,
+  fail,
+  pass,
+  allChecks,
+  flagCheck,
+  flagIsSet,
+  daemonNotRunning,
+} from './control.ts';
 
 /** Sections 4.2 and 4.3 of the CIS Kubernetes Benchmark: the kubelet and kube-proxy. */
 export const kubeletControls: readonly CisControl[] = createControls([

@@ -8,8 +8,9 @@ import {
   listNames,
   neverApplicable,
   pass,
+  flagCheck,
+  splitFlagList,
 } from './control.ts';
-import { flagCheck, splitFlagList } from './flag-check.ts';
 
 const organization = 'a decision of your organization';
 /** Capability for listening on ports below 1024. Many images need it, and the Pod Security Standards allow it. */

@@ -1,5 +1,13 @@
-import { alwaysPass, type CisControl, createControls, fail, pass } from './control.ts';
-import { allChecks, flagIsSet, daemonNotRunning } from './flag-check.ts';
+import {
+  alwaysPass,
+  type CisControl,
+  createControls,
+  fail,
+  pass,
+  allChecks,
+  flagIsSet,
+  daemonNotRunning,
+} from './control.ts';
 
 /** Section 2 of the CIS Kubernetes Benchmark: the store, which replaces etcd. */
 export const storeControls: readonly CisControl[] = createControls([

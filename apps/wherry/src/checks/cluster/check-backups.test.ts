@@ -1,19 +1,18 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { backupErrorFileName, backupFileName } from '@wherry/store/backup-files';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import type { DaemonState } from '../../daemons/managers/daemon-manager.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { checkBackups, lateBackupProblem } from './check-backups.ts';
 
 const hour = 3_600_000;
 const now = new Date('2026-03-04T12:00:00Z');
 let home: string;
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'wherry-backups-'));
+  home = temporaryFolder();
 });
-afterEach(() => rmSync(home, { recursive: true }));
 
 function check(...flags: string[]): ReturnType<typeof checkBackups> {
   const command = ['node', 'apiserver', '--etcd-name=a', ...flags];

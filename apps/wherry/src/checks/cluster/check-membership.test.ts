@@ -2,7 +2,7 @@ import type { Node, NodeCondition, NodeStatus } from '@wherry/api';
 import { expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { checkRanges } from '../host/check-ranges.ts';
-import { checkIdentity } from './check-identity.ts';
+import { checkIdentity } from './check-membership.ts';
 
 const ownRoutes = [
   { dst: 'default', dev: 'eth0' },

@@ -5,13 +5,14 @@ import { etcdClientUrls } from '../../config/control-plane.ts';
 import { isSingleHost, knownStoreEndpoints } from '../../config/host.ts';
 import type { DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import type { Finding } from '../../host/finding.ts';
-import { readHost } from '../../host/host.ts';
+import { readHost, hasHadStore } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import { listAddresses } from '../../host/network/node-addresses.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
+import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { checkStore, type MemberHealth } from '../../store/check-store.ts';
+import { lostMajorityProblem } from '../../store/majority.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
 import { checkFirewall } from '../host/check-firewall.ts';
 import { checkLateLink } from '../host/check-link.ts';
@@ -20,7 +21,6 @@ import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';
 import { checkLeaders, checkNodes, type LeaderHealth, type NodeHealth } from './check-leaders-and-nodes.ts';
 import { checkMembership } from './check-membership.ts';
-import { explainOutage } from './explain-outage.ts';
 
 /** Results for one part of the cluster, or the reason why there are none. */
 export type StatusSection<T> = { items: T[]; problem?: undefined } | { items: undefined; problem: string };
@@ -135,4 +135,17 @@ export function statusProblems(status: ClusterStatus): string[] {
     ...(checks.items ?? []).flatMap(({ check, ok, fatal, problem }) => (ok || !fatal ? [] : [`${check}: ${problem}`])),
     ...(outage === undefined ? [] : [outage]),
   ];
+}
+
+/**
+ * Returns the reason why no apiserver is ready, with the ways out.
+ * @param members undefined if no member of the store has answered
+ */
+function explainOutage(paths: ClusterPaths, members: readonly MemberHealth[] | undefined): string {
+  if (!hasHadStore(paths)) return 'no apiserver is ready. Pods keep running. Run "wherry status" on a control plane.';
+  const start = commandFor(paths, readHost(paths) === undefined ? 'up' : 'restart');
+  return (
+    (members && lostMajorityProblem(paths, members)) ??
+    `no apiserver is ready. Pods keep running. This command starts the daemons, or shows why they fail:\n  ${start}`
+  );
 }

@@ -10,8 +10,7 @@ import { certificateAuthorities, knownCertificates, kubeletClientCertificate } f
 import { copyRemedy } from '../../certs/lost-keys.ts';
 import { type Host, isSingleHost } from '../../config/host.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
-import type { Damage } from '../../host/files/damage.ts';
-import { extractionAdvice, writeRecordText } from '../../host/files/record-file.ts';
+import { type Damage, extractionAdvice, writeRecordText } from '../../host/files/record-file.ts';
 import type { IdentityName } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { hasStateFolder } from './damaged-records.ts';

@@ -7,8 +7,8 @@ import { extraArgsOf } from '../../config/settings.ts';
 import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { serviceFileFor, serviceRecord, writeServiceFile, readServiceFiles } from '../../daemons/service-files.ts';
 import { upRuntimePath } from '../../host/choose-runtime.ts';
-import type { Damage } from '../../host/files/damage.ts';
 import {
+  type Damage,
   readJsonFile,
   readRecord,
   type RecordFile,

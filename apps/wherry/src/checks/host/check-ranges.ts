@@ -11,7 +11,7 @@ import {
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type Family, parseRanges } from '../../config/cluster-ranges.ts';
 import type { Finding } from '../../host/finding.ts';
-import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
+import { whyIpv6IsOff } from '../../host/network/host-address.ts';
 import { isOnPath } from '../../host/packages.ts';
 
 /** The fields of `ip -json route`. */

@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { checkResolver } from './check-resolver.ts';
 
 const [nameError, refused] = [3, 5];
@@ -14,8 +14,7 @@ test.each([
   ['nameserver 127.0.0.1\n', nameError, [{ ok: true }]],
   ['nameserver ::1\n', refused, [{ ok: false, fatal: false, problem: expect.stringContaining('EREFUSED'), remedy }]],
 ])("checks the file %j with the response code %d at the node's address", async (text, rcode, findings) => {
-  const folder = mkdtempSync(join(tmpdir(), 'wherry-resolver-'));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const folder = temporaryFolder();
   const value = join(folder, 'resolv.conf');
   writeFileSync(value, text);
   await using server = createSocket('udp4');

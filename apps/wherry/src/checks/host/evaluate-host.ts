@@ -2,7 +2,7 @@ import { familyOf, shellWord } from '@wherry/basics';
 import type { ClockDifference, UnknownClock } from '../../host/clock.ts';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { installHint } from '../../host/packages.ts';
-import { liveRestoreRemedy } from '../../runtimes/live-restore.ts';
+import { liveRestoreRemedy } from '../../runtimes/docker-configuration.ts';
 import { type HostFacts, requiredPrograms } from '../facts/host-facts.ts';
 import { checkCri } from './check-cri.ts';
 

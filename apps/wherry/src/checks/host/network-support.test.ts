@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type NetworkFlags, withNetworkFlags } from '../../config/network-flags.ts';
-import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
+import { whyIpv6IsOff } from '../../host/network/host-address.ts';
 import { proxyPrograms } from '../../host/packages.ts';
 import { blockingProblems, warningTexts } from '../host-checks.ts';
 import { evaluateNetworkSupport, type NetworkSupport } from './network-support.ts';
@@ -46,7 +46,7 @@ test.each([
     'default.disable_ipv6=0',
   ],
   ['the command line of the kernel', () => undefined, 'remove ipv6.disable=1'],
-])('IPv6 that %s switches off matters only to a cluster with IPv6', (_, read, remedy) => {
+])('only IPv6 clusters are refused when %s disables IPv6', (_, read, remedy) => {
   const ipv6Off = whyIpv6IsOff(read);
   expect(refusals(dualStack, { ipv6Off })).toEqual([expect.stringContaining(remedy)]);
   expect(refusals({}, { ipv6Off })).toEqual([]);

@@ -5,7 +5,7 @@ import type { ClusterConfiguration } from '../../config/cluster-configuration.ts
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
-import { whyIpv6IsOff } from '../../host/network/ipv6.ts';
+import { whyIpv6IsOff } from '../../host/network/host-address.ts';
 import {
   findPackageManager,
   type HostProgram,

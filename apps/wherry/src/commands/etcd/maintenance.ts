@@ -9,8 +9,13 @@ import {
   type DecodedMessage,
   type statusResponse,
 } from '@wherry/store/etcd-proto';
-import { EtcdClient } from '../../store/etcd-client.ts';
-import { listEtcdMembers, isMemberStarted, type EtcdMember, formatMemberId } from '../../store/members.ts';
+import {
+  EtcdClient,
+  isMemberStarted,
+  listEtcdMembers,
+  type EtcdMember,
+  formatMemberId,
+} from '../../store/etcd-client.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { outputFlags, formatBytes, parseMemberId, printTable } from '../output.ts';
 

@@ -7,9 +7,15 @@ import {
   list,
   UsageError,
 } from '@wherry/command-line';
-import { clusterService, type member } from '@wherry/store/etcd-proto';
-import { EtcdClient, NoMemberError } from '../../store/etcd-client.ts';
-import { type EtcdMember, listEtcdMembers, isMemberStarted, formatMemberId } from '../../store/members.ts';
+import { clusterService } from '@wherry/store/etcd-proto';
+import {
+  EtcdClient,
+  NoMemberError,
+  isMemberStarted,
+  type EtcdMember,
+  listEtcdMembers,
+  formatMemberId,
+} from '../../store/etcd-client.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { outputFlags, type OutputTable, parseMemberId, printTable } from '../output.ts';
 

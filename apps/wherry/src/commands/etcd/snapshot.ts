@@ -1,13 +1,14 @@
 import { hostname } from 'node:os';
 import { resolve, dirname } from 'node:path';
-import { CliError, type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { type CommandSpec, defineCommand, list, string, UsageError } from '@wherry/command-line';
+import { withPlainErrors } from '../../checks/host-checks.ts';
 import { controlPlaneAt } from '../../config/control-plane.ts';
 import { hostControlPlane } from '../../config/host.ts';
 import { readHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { writePrivateFile } from '../../store/backup-file.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
-import { formatMemberId } from '../../store/members.ts';
+import { formatMemberId } from '../../store/etcd-client.ts';
 import { readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { outputFlags, formatBytes, printTable } from '../output.ts';
@@ -32,8 +33,8 @@ const statusCommand = defineCommand({
   run: async (invocation) => {
     const [file] = requireArguments(invocation, ['snapshot file']);
     const { snapshotStatus } = await import('@wherry/store/backup');
-    const read = await withCliErrors(openSnapshot(resolve(invocation.io.cwd, file)));
-    const found = await withCliErrors(snapshotStatus(read()));
+    const read = await withPlainErrors(() => openSnapshot(resolve(invocation.io.cwd, file)));
+    const found = await withPlainErrors(() => snapshotStatus(read()));
     const hash = found.hash.toString(16);
     printTable(invocation, {
       columns: ['HASH', 'REVISION', 'TOTAL KEYS', 'TOTAL SIZE'],
@@ -74,8 +75,8 @@ same backup file and the same --initial-cluster, and start the apiservers with t
     const initialCluster =
       flags['initial-cluster'].length > 0 ? parseInitialCluster(flags['initial-cluster']) : thisHostAlone(path);
     const options = { path, initialCluster, initialClusterToken: flags['initial-cluster-token'] };
-    const read = await withCliErrors(openSnapshot(resolve(io.cwd, file)));
-    const { revision, totalKeys } = await withCliErrors(restoreStore(read, options));
+    const read = await withPlainErrors(() => openSnapshot(resolve(io.cwd, file)));
+    const { revision, totalKeys } = await withPlainErrors(() => restoreStore(read, options));
     invocation.out(`Restored ${totalKeys} keys at revision ${revision} into ${flags['data-dir']}\n`);
   },
 });
@@ -97,15 +98,6 @@ function parseInitialCluster(texts: readonly string[]): Record<string, string[]>
     (members[name] ??= []).push(new URL(url).origin);
   }
   return members;
-}
-
-/** Converts errors of the store to command-line errors, which are printed without a stack trace. */
-async function withCliErrors<T>(work: Promise<T>): Promise<T> {
-  try {
-    return await work;
-  } catch (error) {
-    throw new CliError((error as Error).message);
-  }
 }
 
 export const snapshotCommand: CommandSpec = {

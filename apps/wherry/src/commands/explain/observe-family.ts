@@ -1,8 +1,29 @@
-import { events, type Resource } from '@wherry/api';
+import {
+  events,
+  type Resource,
+  daemonSets,
+  deployments,
+  endpointSlices,
+  jobs,
+  pods,
+  replicaSets,
+  services,
+  statefulSets,
+} from '@wherry/api';
 import { StatusError, type KubeObject } from '@wherry/apimachinery';
 import { Informer, type InformerOptions, type RestClient } from '@wherry/client';
-import type { OwnerTree } from '@wherry/client/trace';
-import { ownedResourcesOf } from './related-kinds.ts';
+import { type OwnerTree, type OwnedKind, ownedKinds } from '@wherry/client/trace';
+
+const resources: Readonly<Record<OwnedKind, Resource>> = {
+  Deployment: deployments,
+  ReplicaSet: replicaSets,
+  StatefulSet: statefulSets,
+  DaemonSet: daemonSets,
+  Job: jobs,
+  Pod: pods,
+  Service: services,
+  EndpointSlice: endpointSlices,
+} as Record<OwnedKind, Resource>;
 
 export interface ObserveOptions {
   readonly resource: Resource;
@@ -43,4 +64,9 @@ export async function observeFamily(client: RestClient, family: OwnerTree, optio
     start(events, { namespace: namespace ?? 'default' }, (event) => family.report(event, now())),
   ];
   await Promise.race([Promise.all(synced), refused.promise]);
+}
+
+/** Returns the resources whose objects can be owned, directly or indirectly, by an object of this kind. */
+export function ownedResourcesOf(resource: Pick<Resource, 'group' | 'kind' | 'namespaced'>): Resource[] {
+  return ownedKinds(resource).map((kind) => resources[kind]);
 }

@@ -14,9 +14,8 @@ import {
 } from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
 import { CausePrinter } from './cause-printer.ts';
-import { observeFamily } from './observe-family.ts';
+import { observeFamily, ownedResourcesOf } from './observe-family.ts';
 import { readTraces } from './read-trace.ts';
-import { ownedResourcesOf } from './related-kinds.ts';
 import { isSettled } from './settled.ts';
 import { StoryPrinter } from './story-printer.ts';
 

@@ -1,5 +1,12 @@
 import { hostname } from 'node:os';
-import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError } from '@wherry/command-line';
+import { bool, type CommandSpec, defineCommand, SilentExit, string, UsageError, CliError } from '@wherry/command-line';
+import {
+  cisBenchmarkVersion,
+  controlResultRows,
+  runCisBenchmark,
+  formatBenchmarkSummary,
+} from '../../checks/cis/benchmark.ts';
+import { gatherCisFacts } from '../../checks/cis/gather-cis.ts';
 import { checkBackups } from '../../checks/cluster/check-backups.ts';
 import { checkMembership } from '../../checks/cluster/check-membership.ts';
 import { gatherClocks } from '../../checks/cluster/gather-clocks.ts';
@@ -16,6 +23,7 @@ import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { listeningRuntime, readUpRuntime } from '../../host/choose-runtime.ts';
 import { checkKubeletLink } from '../../host/files/kubelet-link.ts';
 import type { Finding } from '../../host/finding.ts';
+import { requireRoot } from '../../host/host-defaults.ts';
 import { countControlPlanes, readHost } from '../../host/host.ts';
 import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { anyOwnAddress, ownAddresses } from '../../host/network/host-address.ts';
@@ -25,7 +33,6 @@ import { findRunningDaemons } from '../../host/processes/running-daemons.ts';
 import { findCompleteHost, readUpSettings } from '../../host/single-host.ts';
 import { givenRuntime, runtimeFlags } from '../flags.ts';
 import { outputFlags, printTable } from '../output.ts';
-import { checkCisBenchmark } from './check-benchmark.ts';
 
 export const doctorCommand: CommandSpec = defineCommand({
   name: 'doctor',
@@ -169,4 +176,21 @@ function tableRows({ check, ok, fatal, found, problem, remedy }: Finding): strin
   if (ok) return [[check, 'ok', found ?? '']];
   const row = [check, fatal ? 'FAIL' : 'warn', problem ?? ''];
   return remedy === undefined ? [row] : [row, ['', '', `-> ${remedy}`]];
+}
+
+/** Prints the result of each control. The exit code is 1 if one fails. */
+async function checkCisBenchmark(
+  invocation: { flags: { output: string }; out(text: string): void },
+  paths: ClusterPaths,
+): Promise<void> {
+  requireRoot('wherry doctor --cis');
+  const facts = await gatherCisFacts(paths);
+  if (facts.daemons.length === 0)
+    throw new CliError('no cluster runs on this host; run "wherry up", "wherry init" or "wherry join" first');
+  const results = runCisBenchmark(facts, paths.home === clusterPaths().home ? undefined : paths.home);
+  const columns = ['CONTROL', 'TITLE', '', 'FOUND'];
+  printTable(invocation, { columns, rows: controlResultRows(results), json: results });
+  if (invocation.flags.output === '')
+    invocation.out(`\nCIS Kubernetes Benchmark ${cisBenchmarkVersion}: ${formatBenchmarkSummary(results)}.\n`);
+  if (results.some(({ status }) => status === 'fail')) throw new SilentExit(1);
 }

@@ -1,6 +1,5 @@
 import { bool, CliError, defineCommand, int, UsageError, type Session } from '@wherry/command-line';
-import { openBrowser } from './open-browser.ts';
-import { startDashboard } from './start-dashboard.ts';
+import { openBrowser, startDashboard } from './start-dashboard.ts';
 
 export const dashboardCommand = defineCommand({
   name: 'dashboard',

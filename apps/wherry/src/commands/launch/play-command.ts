@@ -16,8 +16,7 @@ import {
   type CommandSpec,
   type Invocation,
 } from '@wherry/command-line';
-import { openBrowser } from './open-browser.ts';
-import { startDashboard } from './start-dashboard.ts';
+import { openBrowser, startDashboard } from './start-dashboard.ts';
 
 const maxNodes = 5_000;
 

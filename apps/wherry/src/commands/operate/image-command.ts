@@ -2,8 +2,7 @@ import type { Node } from '@wherry/api';
 import { type CommandSpec, defineCommand, list, SilentExit, string, UsageError } from '@wherry/command-line';
 import { findEngineImages, openImageArchive } from '../../runtimes/images/image-source.ts';
 import type { NodeImages } from '../../runtimes/images/image.ts';
-import { loadImagesOnNode, readNodeImages } from '../../runtimes/images/load-images.ts';
-import { selectNodes } from '../../runtimes/images/select-nodes.ts';
+import { loadImagesOnNode, readNodeImages, selectNodes } from '../../runtimes/images/load-images.ts';
 import { formatBytes, formatImageTable, ImageLoadProgress } from './image-output.ts';
 
 /**

@@ -16,9 +16,8 @@ import {
 } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { findNewAddress } from '../../life-cycle/maintenance/follow-address.ts';
+import { findNewAddress, useSecondaryAddress } from '../../life-cycle/maintenance/follow-address.ts';
 import { completeMove, moveHost } from '../../life-cycle/maintenance/move-host.ts';
-import { useSecondaryAddress } from '../../life-cycle/maintenance/secondary-address.ts';
 import { homeFlag } from '../flags.ts';
 
 export const moveCommand: CommandSpec = defineCommand({

@@ -1,4 +1,4 @@
-import { type CommandSpec, defineCommand, duration, string, CliError } from '@wherry/command-line';
+import { type CommandSpec, defineCommand, duration, CliError } from '@wherry/command-line';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { repairBeforeStart } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';

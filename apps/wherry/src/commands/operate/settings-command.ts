@@ -13,9 +13,14 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { isSameSettings, setSettings, unsetSettings } from '../../config/change-settings.ts';
+import {
+  isSameSettings,
+  setSettings,
+  unsetSettings,
+  parseSettings,
+  formatSettings,
+} from '../../config/change-settings.ts';
 import { daemonNames } from '../../config/extra-args.ts';
-import { parseSettings, formatSettings } from '../../config/settings-text.ts';
 import type { Settings } from '../../config/settings.ts';
 import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';

@@ -1,5 +1,5 @@
 import type { Component } from '../../config/host.ts';
-import type { Damage } from '../../host/files/damage.ts';
+import type { Damage } from '../../host/files/record-file.ts';
 
 export interface DaemonState {
   name: string;

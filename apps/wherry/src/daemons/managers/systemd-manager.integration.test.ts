@@ -1,21 +1,12 @@
 import { spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { deployFilePath } from '@wherry/bundle/program-path';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages, readTree } from '../../../../../test/harness/file-damage.ts';
 import type { Component } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import type { DaemonManager } from './daemon-manager.ts';
 import { systemdManager, unitName, unitText } from './systemd-manager.ts';
 import { renderUnit } from './systemd-unit.ts';
@@ -25,9 +16,8 @@ const hasAnalyze = spawnSync('systemd-analyze', ['--version']).status === 0;
 
 let home: string;
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'wherry-systemd-'));
+  home = temporaryFolder();
 });
-afterEach(() => rmSync(home, { recursive: true }));
 
 const component = (name: string, ...args: string[]): Component => ({
   name,

@@ -3,7 +3,7 @@ import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { runProgram, writeFileAtomicallySync } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
-import type { Damage } from '../../host/files/damage.ts';
+import type { Damage } from '../../host/files/record-file.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { formatLogLine } from '../../host/processes/log-line.ts';
 import { readFileIfExists, startTimeOf } from '../../host/processes/proc.ts';
@@ -53,9 +53,7 @@ export function systemdManager(paths: ClusterPaths, host: SystemdHost = hostSyst
     const text = unitText(paths, service);
     if (readFileIfExists(unitFile(service.name)) === text) return 'same';
     mkdirSync(host.unitFolder, { recursive: true });
-    // systemd shows units to all users, and logs a warning at each reload if the file's mode suggests otherwise.
-    writeFileAtomicallySync(unitFile(service.name), text, { mode: 0o644 });
-    await systemctl('daemon-reload');
+    await writeUnits(host, [daemonUnit(paths, service)]);
     return 'changed';
   };
   return {
@@ -188,6 +186,7 @@ function unitProblem({ unitFolder }: SystemdHost, { name, text }: Unit): string 
 }
 
 async function writeUnits(host: SystemdHost, units: readonly Unit[]): Promise<void> {
+  // systemd shows units to all users, and logs a warning at each reload if the file's mode suggests otherwise.
   for (const { name, text } of units) writeFileAtomicallySync(join(host.unitFolder, name), text, { mode: 0o644 });
   await host.run('systemctl', ['daemon-reload']);
 }

@@ -1,5 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { eventually } from '../../../../../test/harness/wait.ts';
@@ -11,6 +10,7 @@ import { hasEnded } from '../../host/processes/proc.ts';
 import { readLastLines, readPid, startProcess, supervisorCommandLine } from '../../host/processes/processes.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { stopDaemons } from '../../life-cycle/remove/tear-down.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { hostDaemon } from '../host-daemons.ts';
 import { runningSupervisor } from '../supervisor/supervisor-state.ts';
 import type { DaemonManager } from './daemon-manager.ts';
@@ -45,7 +45,7 @@ async function crashAndReturn(name: string): Promise<void> {
 }
 
 beforeEach(async () => {
-  paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-up-')));
+  paths = clusterPaths(temporaryFolder());
   mkdirSync(join(paths.state, 'apiserver'), { recursive: true });
   // The lock keeps the maintenance away from this machine.
   await lockHost(paths);
@@ -57,7 +57,6 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await down();
-  rmSync(paths.home, { recursive: true });
 });
 
 test.each([

@@ -1,6 +1,5 @@
 import { spawn } from 'node:child_process';
-import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
@@ -10,6 +9,7 @@ import { until } from '../../../../../test/harness/wait.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import { supervisorCommandLine } from '../../host/processes/processes.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import type { DaemonManager, DaemonState } from '../managers/daemon-manager.ts';
 import { supervisorManager } from '../managers/supervisor-manager.ts';
 import { removeServiceFile } from '../service-files.ts';
@@ -38,7 +38,7 @@ let paths: ClusterPaths;
 let services: DaemonManager;
 
 beforeEach(() => {
-  home = mkdtempSync(join(tmpdir(), 'wherry-supervisor-'));
+  home = temporaryFolder();
   paths = clusterPaths(home);
   writeFileSync(join(home, 'daemon.mjs'), daemon);
   services = servicesWith();
@@ -54,7 +54,6 @@ function servicesWith(...flags: string[]): DaemonManager {
 
 afterEach(async () => {
   for (const { name } of await services.list()) await services.remove(name);
-  rmSync(home, { recursive: true });
 });
 
 const component = (name: string, ...args: string[]): Parameters<DaemonManager['ensure']>[0] => ({

@@ -1,9 +1,9 @@
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, readlinkSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync, readlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
 import { singleHost } from '../single-host.ts';
 import { checkKubeletLink, createKubeletLink, removeKubeletLink } from './kubelet-link.ts';
@@ -20,10 +20,9 @@ const publicRootFlags = (): string[] => {
 };
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wherry-link-'));
+  folder = temporaryFolder();
   paths = pathsOf('own');
 });
-afterEach(() => rmSync(folder, { recursive: true }));
 
 test.each(['absent', 'empty'])('a path that is %s becomes a relative link, until it is removed', (state) => {
   if (state === 'empty') mkdirSync(paths.kubeletLink);

@@ -70,3 +70,13 @@ export function extractionAdvice(paths: ClusterPaths, files: readonly string[]):
   const words = ['tar', '-xf', 'BACKUP', '-C', isConfig ? paths.config : '/', '--strip-components=1', ...entries];
   return `from a file of "wherry backup" or a scheduled backup with: ${words.map(shellWord).join(' ')}`;
 }
+
+/** Missing or damaged files of a host. Either Wherry can rebuild them, or their owner must apply a remedy. */
+export type Damage = {
+  readonly files: readonly string[];
+  /** A sentence that contains the paths. */
+  readonly problem: string;
+} & (
+  | { rebuild(now: Date): void | Promise<void>; readonly remedy?: undefined }
+  | { readonly remedy: string; readonly rebuild?: undefined }
+);

@@ -4,16 +4,14 @@ import {
   chownSync,
   existsSync,
   mkdirSync,
-  mkdtempSync,
   readFileSync,
-  rmSync,
   statSync,
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
 import { type CallingUser, callingUser } from './calling-user.ts';
 import { mergeIntoUserKubeconfig, removeFromUserKubeconfig } from './user-kubeconfig.ts';
@@ -25,7 +23,7 @@ let caller: CallingUser;
 let homeBefore: string | undefined;
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wherry-user-'));
+  folder = temporaryFolder();
   chmodSync(folder, 0o755);
   paths = clusterPaths(join(folder, 'cluster'));
   caller = { uid: 65_534, gid: 65_534, home: join(folder, 'nobody') };
@@ -36,7 +34,6 @@ beforeEach(() => {
 });
 afterEach(() => {
   process.env['HOME'] = homeBefore;
-  rmSync(folder, { recursive: true });
 });
 
 test('a damaged kubeconfig of the user is named and kept, and does not prevent the removal of a cluster', () => {

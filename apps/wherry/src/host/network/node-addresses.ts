@@ -3,8 +3,7 @@ import { CliError } from '@wherry/command-line/errors';
 import { type ClusterRanges, type Family, familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { Progress } from '../progress.ts';
-import { hasAddress, ownAddresses } from './host-address.ts';
-import { whyIpv6IsOff } from './ipv6.ts';
+import { hasAddress, ownAddresses, whyIpv6IsOff } from './host-address.ts';
 
 /** The addresses of a node: one for each IP family of its cluster. */
 export type NodeAddresses = Pick<Host, 'nodeIp' | 'secondaryNodeIp'>;

@@ -1,4 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
+import { isLoopback } from '@wherry/basics';
 
 const systemdResolvConf = '/run/systemd/resolve/resolv.conf';
 const networkManagerResolvConf = '/run/NetworkManager/no-stub-resolv.conf';
@@ -28,8 +29,4 @@ export function hasOnlyLoopbackServers(file: string): boolean {
 function serversIn(file: string): string[] {
   if (!existsSync(file)) return [];
   return [...readFileSync(file, 'utf8').matchAll(/^nameserver[ \t]+(\S+)/gm)].map(([, server = '']) => server);
-}
-
-function isLoopback(server: string): boolean {
-  return server.startsWith('127.') || server === '::1';
 }

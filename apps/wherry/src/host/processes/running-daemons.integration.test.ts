@@ -1,11 +1,11 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { removeFiles } from '../../life-cycle/remove/remove-files.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
 import { stopRunningDaemons } from './processes.ts';
 
@@ -14,7 +14,7 @@ let paths: ClusterPaths;
 let children: ChildProcess[];
 
 beforeEach(() => {
-  folder = mkdtempSync(join(tmpdir(), 'wherry-home-'));
+  folder = temporaryFolder();
   paths = clusterPaths(join(folder, 'home'));
   children = [];
   // `up` creates these folders for a cluster with one control plane.
@@ -23,7 +23,6 @@ beforeEach(() => {
 
 afterEach(() => {
   for (const child of children) child.kill('SIGKILL');
-  rmSync(folder, { recursive: true });
 });
 
 /** Starts a harmless program whose path looks like that of a daemon in another checkout or version. */

@@ -21,7 +21,7 @@ import { chooseAddresses, type NodeAddresses, waitForAddresses } from '../../hos
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
+import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import {
   hostAdminClient,

@@ -14,7 +14,7 @@ import { addressesToward, anyOwnAddress, hostNetworks } from '../../host/network
 import { chooseAddresses, requireFamilies, waitForAddresses } from '../../host/network/node-addresses.ts';
 import { Progress } from '../../host/progress.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
+import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import { beginSetup } from '../steps/start-daemons.ts';
 import { startNode } from '../steps/start-node.ts';

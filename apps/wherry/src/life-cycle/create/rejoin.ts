@@ -31,7 +31,7 @@ import { chooseAddresses, listAddresses, waitForAddresses } from '../../host/net
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
+import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { openHostClient } from '../settings/host-target.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { startDaemons } from '../steps/start-daemons.ts';

@@ -1,10 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createCa, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
-import { afterEach, beforeEach, expect, test } from 'vitest';
+import { beforeEach, expect, test } from 'vitest';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { checkCertificates } from '../../certs/check-certificates.ts';
 import { findCertificates } from '../../certs/find-certificates.ts';
@@ -16,6 +15,7 @@ import { lockHost } from '../../host/files/host-lock.ts';
 import { writeHost } from '../../host/host.ts';
 import { writeKubeconfigs } from '../../host/kubeconfigs/kubeconfigs.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { firstControlPlane } from '../create/init.ts';
 import { maintainHost } from './maintain.ts';
 import { daemonsWithOldCertificates, hasPendingWork } from './pending-work.ts';
@@ -26,7 +26,7 @@ let paths: ClusterPaths;
 let ca: KeyPair;
 
 beforeEach(async () => {
-  paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-maintain-')));
+  paths = clusterPaths(temporaryFolder());
   const node = { nodeName: 'a', nodeIp: '192.0.2.1', runtimeEndpoint: '', cluster: defaultClusterConfiguration() };
   const host = { ...firstControlPlane(node), complete: true };
   writeHost(paths, host);
@@ -36,7 +36,6 @@ beforeEach(async () => {
   const kubelet = await issue(ca, { commonName: 'system:node:a', usages: ['client'], now: made });
   await saveCertificate(paths, knownCertificates.find(({ name }) => name === 'kubelet-client-current')!, kubelet);
 });
-afterEach(() => rmSync(paths.home, { recursive: true }));
 
 /** Returns the names of the renewed certificates. */
 async function maintain(now: Date): Promise<string[]> {
@@ -109,7 +108,7 @@ test('a daemon that was not restarted after a renewal is restarted a day later',
   expect(daemonsWithOldCertificates(paths, daemons, day(11.5))).toEqual([daemons[1]]);
 });
 
-test('a command waits for the lock of a running one, but not for that of one that has ended', async () => {
+test('lockHost waits for a held lock and takes over a stale one', async () => {
   const first = await lockHost(paths);
   const events: string[] = [];
   const second = lockHost(paths).then(() => events.push('second'));

@@ -1,19 +1,22 @@
 import { CliError, throwCollected } from '@wherry/command-line';
+import { rebuildAppImages } from '../../add-ons/images/app-images.ts';
+import { buildDemoImage, demoImage } from '../../add-ons/images/demo.ts';
+import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
-import { hasLostSecondaryAddress, mustMove } from '../../checks/lost-parts.ts';
+import { hasLostSecondaryAddress, mustMove, findLostImages, hasLostKubeletLink } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
+import { createKubeletLink, hasKubeletLink } from '../../host/files/kubelet-link.ts';
 import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
-import { followAddress, isAddressGone } from './follow-address.ts';
+import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
+import { followAddress, isAddressGone, followSecondaryAddress } from './follow-address.ts';
 import { certificatesToRenew, daemonsWithOldCertificates, runsProgram } from './pending-work.ts';
-import { restoreLostParts } from './restore-parts.ts';
 import { backUpIfDue } from './scheduled-backup.ts';
-import { followSecondaryAddress } from './secondary-address.ts';
 
 type Print = (text: string) => void;
 
@@ -87,4 +90,19 @@ async function renewDueCertificates(
     }
   }
   return { programs, failures };
+}
+
+/** Creates the link /var/lib/kubelet and the images of Wherry again if they are gone. It needs no apiserver. */
+async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
+  if (hasLostKubeletLink(paths)) {
+    createKubeletLink(paths);
+    if (hasKubeletLink(paths)) print(`link ${paths.kubeletLink} restored\n`);
+  }
+  const lost = (await findLostImages(paths, host)) ?? [];
+  if (lost.length === 0) return;
+  const runtime = await requireHostRuntime(host.runtimeEndpoint);
+  await ensureBaseImage(runtime);
+  await rebuildAppImages(runtime, paths, lost);
+  if (lost.includes(demoImage)) await buildDemoImage(runtime);
+  for (const name of lost) print(`image ${name} restored\n`);
 }

@@ -1,5 +1,4 @@
-import { setTimeout as sleep } from 'node:timers/promises';
-import { runProgram } from '@wherry/basics';
+import { runProgram, pause } from '@wherry/basics';
 import { hasLostParts, hasLostSecondaryAddress, mustMove } from '../../checks/lost-parts.ts';
 import { isHostLocked } from '../../host/files/host-lock.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
@@ -52,7 +51,6 @@ export async function keepHostMaintained(
       if (!signal.aborted) log(`maintenance failed: ${(error as Error).message}`);
     }
     const pauseMs = Math.min(maxPauseMs, firstPauseMs * 2 ** Math.max(0, attempts - 1));
-    // The sleep rejects when the signal aborts, which ends the loop.
-    await sleep(pauseMs, undefined, { signal }).catch(() => undefined);
+    await pause(pauseMs, signal);
   }
 }

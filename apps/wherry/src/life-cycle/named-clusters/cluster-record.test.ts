@@ -1,14 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { writeHost } from '../../host/host.ts';
 import { pathsOnDisk } from '../../host/paths.ts';
-import { forgetCluster, readCluster } from './cluster-record.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
+import { forgetCluster, readCluster, evictionFlag } from './cluster-record.ts';
 import { nodePrefixes } from './plan.ts';
-import { evictionFlag } from './record-from-nodes.ts';
 
 const nodes = [
   { number: 1, role: 'control-plane', hasJoined: true },
@@ -17,8 +16,7 @@ const nodes = [
 const settings = { cluster: defaultClusterConfiguration(), kubeletExtraArgs: [{ name: 'v', value: '4' }] };
 
 function createCluster(family: 4 | 6): string {
-  const root = mkdtempSync(join(tmpdir(), 'wherry-named-'));
-  onTestFinished(() => rmSync(root, { recursive: true }));
+  const root = temporaryFolder();
   for (const { number, role, hasJoined } of nodes)
     writeHost(pathsOnDisk(join(root, `dev/dev-${number}`)), {
       role,

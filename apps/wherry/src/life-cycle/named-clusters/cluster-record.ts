@@ -1,13 +1,18 @@
 import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { shellWord, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
+import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
 import type { Host } from '../../config/host.ts';
 import type { Settings } from '../../config/settings.ts';
 import { lockFile } from '../../host/files/host-lock.ts';
 import { readJsonFile } from '../../host/files/record-file.ts';
-import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
-import { recordFromNodes } from './record-from-nodes.ts';
+import { readHost } from '../../host/host.ts';
+import { namedClustersFolder, namedClustersRunFolder, pathsOnDisk } from '../../host/paths.ts';
+
+/** The machine is usually a developer's, with a nearly full disk, so pods are evicted only for lack of memory. */
+export const evictionFlag = { name: 'eviction-hard', value: 'memory.available<100Mi' };
 
 const formatVersion = 1;
 const recordName = 'cluster.json';
@@ -88,4 +93,39 @@ export function unknownCluster(name: string): CliError {
 export async function withMachineLock<T>(work: () => T | Promise<T>): Promise<T> {
   using _lock = await lockFile(`${namedClustersRunFolder}.lock`, 'the clusters of this machine');
   return await work();
+}
+
+interface FoundCluster {
+  number: number;
+  settings: Settings;
+  nodes: { number: number; role: Host['role']; hasJoined: boolean }[];
+}
+
+/** Describes a cluster by the records on the disks of its nodes. Returns undefined if no node was set up. */
+function recordFromNodes(folder: string): FoundCluster | undefined {
+  const prefix = `${basename(folder)}-`;
+  const hosts = (existsSync(folder) ? readdirSync(folder) : [])
+    .filter((name) => name.startsWith(prefix) && /^\d+$/.test(name.slice(prefix.length)))
+    .flatMap((name) => {
+      const host = readHost(pathsOnDisk(join(folder, name)));
+      return host === undefined ? [] : [{ ...host, number: Number(name.slice(prefix.length)) }];
+    })
+    .toSorted((a, b) => a.number - b.number);
+  const first = hosts.find(({ role }) => role === 'control-plane') ?? hosts[0];
+  if (first === undefined) return undefined;
+  // The addresses of nodes are 10.200.CLUSTER.NODE and fd00:10:200:CLUSTER::NODE.
+  const number = Number(/200[.:](\d*)/.exec(first.nodeIp)?.[1]);
+  const nodes = hosts.map((host) => ({ number: host.number, role: host.role, hasJoined: host.complete }));
+  return { number, settings: ownerSettings(first), nodes };
+}
+
+/** Returns the settings of a node without those that Wherry adds for all nodes. */
+function ownerSettings({ cluster: { apiServer, ...cluster }, kubeletExtraArgs = [] }: Host): Settings {
+  const { podNetwork } = defaultClusterConfiguration();
+  const extraArgs = apiServer?.extraArgs;
+  const own = kubeletExtraArgs.filter((flag) => !isDeepStrictEqual(flag, evictionFlag));
+  return {
+    cluster: { ...cluster, podNetwork, ...(extraArgs === undefined ? {} : { apiServer: { extraArgs } }) },
+    ...(own.length === 0 ? {} : { kubeletExtraArgs: own }),
+  };
 }

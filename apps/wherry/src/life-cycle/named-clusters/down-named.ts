@@ -1,8 +1,7 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { failOnProblems } from '../../checks/host-checks.ts';
-import { mountPoints } from '../../host/files/mounts.ts';
-import { removeIfEmpty } from '../../host/files/remove-folder.ts';
+import { mountPoints, removeIfEmpty } from '../../host/files/mounts.ts';
 import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
 import { namedClustersFolder, namedClustersRunFolder } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';

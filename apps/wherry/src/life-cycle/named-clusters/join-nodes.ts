@@ -6,6 +6,7 @@ import { joinHostPort } from '@wherry/basics';
 import { buildDemoImage } from '../../add-ons/images/demo.ts';
 import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
 import { caCertHash } from '../../certs/bootstrap/ca-cert-hash.ts';
+import { waitForSignature } from '../../certs/bootstrap/cluster-info.ts';
 import {
   bootstrapTokenNamespace,
   bootstrapTokenSecretName,
@@ -14,7 +15,6 @@ import {
   defaultBootstrapTokenGroup,
   parseBootstrapToken,
 } from '../../certs/bootstrap/token.ts';
-import { waitForSignature } from '../../certs/bootstrap/wait-for-signature.ts';
 import { apiPort, configurationVersion } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { controlPlaneLabel } from '../../config/host.ts';
@@ -23,11 +23,10 @@ import { allOf, type Progress, runInBackground } from '../../host/progress.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
 import { sharedFiles } from '../create/join-control-plane.ts';
 import { hostAdminClient, readCaCertificate } from '../steps/start-control-plane.ts';
-import { type NodeRecord, writeCluster } from './cluster-record.ts';
+import { type NodeRecord, writeCluster, evictionFlag } from './cluster-record.ts';
 import type { LocalNode } from './local-node.ts';
 import type { NamedCluster } from './named-cluster.ts';
 import { removeTaint } from './node-objects.ts';
-import { evictionFlag } from './record-from-nodes.ts';
 
 const tokenTtlMs = 3_600_000;
 const configurationFile = '/run/wherry-setup.yaml';

@@ -1,8 +1,7 @@
 import { existsSync, lstatSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { cgroupRecordName } from '@wherry/basics';
-import { mountPoints } from '../../host/files/mounts.ts';
-import { removeFolder, removeIfEmpty } from '../../host/files/remove-folder.ts';
+import { mountPoints, removeFolder, removeIfEmpty, isLink } from '../../host/files/mounts.ts';
 import { removeFiles } from '../remove/remove-files.ts';
 import type { Leftovers } from '../remove/volume-data.ts';
 import type { LocalNode } from './local-node.ts';
@@ -40,10 +39,6 @@ export function clearDisk({ disk, paths }: LocalNode, deleteVolumes = false): Le
 function removeEntry(path: string): void {
   if (isLink(path)) rmSync(path);
   else removeFolder(path);
-}
-
-function isLink(path: string): boolean {
-  return lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true;
 }
 
 function hasFiles(path: string): boolean {

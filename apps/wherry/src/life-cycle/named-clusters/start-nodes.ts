@@ -6,7 +6,7 @@ import { recordImage } from '../../add-ons/images/image-record.ts';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
 import { findCertificates } from '../../certs/find-certificates.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
-import type { Damage } from '../../host/files/damage.ts';
+import type { Damage } from '../../host/files/record-file.ts';
 import { readHost } from '../../host/host.ts';
 import { allOf, type Progress } from '../../host/progress.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';

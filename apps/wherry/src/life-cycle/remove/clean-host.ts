@@ -1,16 +1,18 @@
 import { existsSync } from 'node:fs';
-import { runProgram } from '@wherry/basics';
+import { join } from 'node:path';
+import { runProgram, poll, removeRecordedCgroups } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import { AttachmentFiles, deleteAttachment } from '@wherry/cni';
 import { Nftables } from '@wherry/nftables';
 import { diff, Iptables, IptablesError, type ObservedRules } from '@wherry/node-iptables';
 import { routeProtocol } from '../../checks/host/check-ranges.ts';
-import { mountPoints } from '../../host/files/mounts.ts';
-import { removeIfEmpty } from '../../host/files/remove-folder.ts';
+import { mountPoints, removeIfEmpty } from '../../host/files/mounts.ts';
 import { isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import type { HostRuntime } from '../../runtimes/host-runtime.ts';
-import { logFolders } from '../../runtimes/pod-logs.ts';
+import { type HostRuntime, logFolders } from '../../runtimes/host-runtime.ts';
+
+/** Time for which the processes of removed containers can stay in their cgroups. */
+const releaseMs = 3_000;
 
 const bridge = 'wherry0';
 /** Names of the VXLAN interfaces to the pods of other nodes, for IPv4 and IPv6. */
@@ -86,4 +88,15 @@ export async function removePodNetworkInterfaces(): Promise<string> {
 interface Link {
   ifname: string;
   master?: string;
+}
+
+/** Removes the cgroups that the kubelet has created for pods. Their containers must have been removed. */
+export async function removePodCgroups(paths: ClusterPaths): Promise<string | void> {
+  let kept: string[] = [];
+  const remove = async (): Promise<boolean> => {
+    kept = await removeRecordedCgroups(join(paths.state, 'kubelet'));
+    return kept.length === 0;
+  };
+  if (!(await poll(remove, { timeoutMs: releaseMs, intervalMs: 200 })))
+    return `kept, because processes still run in ${kept.join(', ')}`;
 }

@@ -1,4 +1,6 @@
-import { existsSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { shellWord, writeFileAtomically } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
 import { apiPort } from '../../config/cluster-configuration.ts';
@@ -6,13 +8,16 @@ import { hostControlPlane, type Host, knownStoreEndpoints } from '../../config/h
 import { answeringRuntime, findUpRuntime } from '../../host/choose-runtime.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { hasHadStore, readHost, hostRecordPath } from '../../host/host.ts';
-import { type ClusterPaths, defaultDockerEndpoint } from '../../host/paths.ts';
+import { type ClusterPaths, defaultDockerEndpoint, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { upSettingsPath } from '../../host/single-host.ts';
+import { makeBackup } from '../../store/backups/make-backup.ts';
+import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
+import { copyFolder, keptPath, setStoreAside } from '../../store/move-store.ts';
+import { readStoppedStore } from '../../store/read-store.ts';
 import { hasStoreData } from '../steps/start-control-plane.ts';
 import { updateClusterInfo } from '../steps/update-cluster-info.ts';
-import { keepLastCopy } from './keep-last-copy.ts';
 import type { RemovalOptions } from './remove-files.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
 
@@ -115,4 +120,29 @@ export async function removeFromClusterInfo(
   const { config } = loadKubeconfig({ path: paths.adminKubeconfig });
   await using admin = new RestClient({ ...config, servers });
   return (await updateClusterInfo(admin, paths, host, { without: host.nodeIp })).join(', ');
+}
+
+/**
+ * Saves the store and the keys of a stopped control plane, which may have their last copy. If no backup can be made,
+ * for example because the store is damaged, it keeps the files themselves.
+ * @returns a message for the user
+ */
+export async function keepLastCopy(paths: ClusterPaths, warn: (message: string) => void): Promise<string> {
+  const folder = keptPath(paths, 'reset');
+  const file = `${folder}.backup`;
+  const reason = 'No majority of the store has answered, so this host may have had the last copy of the cluster.';
+  mkdirSync(dirname(folder), { recursive: true, mode: 0o700 });
+  try {
+    const source = { store: readStoppedStore(paths), near: file, now: new Date(), warn };
+    await writeFileAtomically(file, makeBackup(paths, source));
+    await verifyRestorable(file, paths);
+    return `${reason}\nA backup is kept at ${file}. To bring the cluster back, run:\n  ${commandFor(paths, `restore ${shellWord(file)}`)}\n`;
+  } catch (error) {
+    rmSync(file, { force: true });
+    warn(`no backup was made: ${(error as Error).message.replace(/ Choose one:[^]*/, '')}`);
+  }
+  // With --home, these folders are inside the configuration folder.
+  if (existsSync(paths.config)) copyFolder(paths.config, join(folder, 'config'), [paths.state, paths.run, paths.log]);
+  const store = setStoreAside(paths, { name: 'apiserver' }, folder);
+  return `${reason}\nIts ${store === undefined ? 'keys' : 'store and keys'} are kept in ${folder}\n`;
 }

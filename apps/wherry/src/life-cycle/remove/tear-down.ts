@@ -10,8 +10,7 @@ import { stopRunningDaemons } from '../../host/processes/processes.ts';
 import { undoRegistries } from '../../runtimes/apply-registries.ts';
 import { openHostRuntime } from '../../runtimes/open-runtime.ts';
 import { restoreSysctls } from '../steps/sysctls.ts';
-import { removeContainers, removeNetworkRules, removePodNetworkInterfaces } from './clean-host.ts';
-import { removePodCgroups } from './remove-cgroups.ts';
+import { removeContainers, removeNetworkRules, removePodNetworkInterfaces, removePodCgroups } from './clean-host.ts';
 import { type RemovalOptions, removeFiles } from './remove-files.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
 

@@ -1,8 +1,7 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
-import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
-import { listEntries, removeIfEmpty } from '../../host/files/remove-folder.ts';
+import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink } from '../../host/files/mounts.ts';
 
 /** Name of a directory that the kubelet creates for a claim of the StorageClass local-path. */
 const claimDirectory = /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
@@ -125,10 +124,6 @@ function keepOrDelete(path: string, options: CleanupOptions): VolumeData[] {
 
 function claimOf(path: string, { recorded }: CleanupOptions): string | undefined {
   return recorded.find((record) => record.path === path)?.claim;
-}
-
-function isLink(path: string): boolean {
-  return lstatSync(path).isSymbolicLink();
 }
 
 /** Describes the remaining files, and how to delete them. The result is empty if nothing remains. */

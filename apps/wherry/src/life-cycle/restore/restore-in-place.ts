@@ -13,9 +13,8 @@ import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
-import { EtcdClient } from '../../store/etcd-client.ts';
+import { EtcdClient, type EtcdMember } from '../../store/etcd-client.ts';
 import { readKnownMembers } from '../../store/local-members.ts';
-import type { EtcdMember } from '../../store/members.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { requireKeysOfBackup } from './keys-of-backup.ts';
 import { replaceStore, startReplacedStore } from './replace-store.ts';

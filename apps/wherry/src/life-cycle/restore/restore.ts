@@ -18,8 +18,8 @@ import {
 import { clusterPaths, type ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { singleHost } from '../../host/single-host.ts';
+import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
-import { enableLiveRestore } from '../../runtimes/live-restore.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';

@@ -1,13 +1,12 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { clusterPaths } from '../../host/paths.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { saveSysctls } from './sysctls.ts';
 
 test('the record of an older version gets the timeouts of conntrack, and keeps its values', () => {
-  const state = mkdtempSync(join(tmpdir(), 'sysctls-'));
-  onTestFinished(() => rmSync(state, { recursive: true }));
+  const state = temporaryFolder();
   const file = join(state, 'sysctls-before.json');
   writeFileSync(file, JSON.stringify({ 'net/ipv4/ip_forward': 'saved' }));
   saveSysctls({ ...clusterPaths(state), state }, [4]);

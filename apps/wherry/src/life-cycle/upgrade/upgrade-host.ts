@@ -24,9 +24,8 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
 import { checkStore } from '../../store/check-store.ts';
-import { lostMajorityProblem } from '../../store/majority.ts';
+import { lostMajorityProblem, quorumProblem } from '../../store/majority.ts';
 import { requireStore } from '../../store/missing-store.ts';
-import { quorumProblem } from '../../store/quorum.ts';
 import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
 import { checkProxyChange } from '../steps/check-host.ts';
 import {

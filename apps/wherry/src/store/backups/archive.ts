@@ -3,7 +3,7 @@ import { createReadStream, statSync } from 'node:fs';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline as pipe } from 'node:stream/promises';
-import { CliError, string } from '@wherry/command-line';
+import { CliError } from '@wherry/command-line';
 import { extract, pack } from 'tar-stream';
 import { manifestEntry, isBackupFile } from './backup-head.ts';
 

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
-import { setSettings, unsetSettings } from '../../config/change-settings.ts';
+import { setSettings, unsetSettings, formatSettings, parseSettings } from '../../config/change-settings.ts';
 import { defaultClusterConfiguration } from '../../config/cluster-configuration.ts';
-import { formatSettings, parseSettings } from '../../config/settings-text.ts';
 import { extraArgsOf, type Settings } from '../../config/settings.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { singleHost } from '../../host/single-host.ts';

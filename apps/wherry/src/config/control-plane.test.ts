@@ -1,14 +1,13 @@
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
-import { controlPlaneAt, desiredControlPlanes } from '../config/control-plane.ts';
 import { hostDaemons } from '../daemons/host-daemons.ts';
-import { apiserverDataFolder, countControlPlanes } from './host.ts';
-import { clusterPaths } from './paths.ts';
-import { daemonCommandLine } from './processes/processes.ts';
-import { singleHost } from './single-host.ts';
+import { apiserverDataFolder, countControlPlanes } from '../host/host.ts';
+import { clusterPaths } from '../host/paths.ts';
+import { daemonCommandLine } from '../host/processes/processes.ts';
+import { singleHost } from '../host/single-host.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
+import { defaultClusterConfiguration } from './cluster-configuration.ts';
+import { controlPlaneAt, desiredControlPlanes } from './control-plane.ts';
 
 const paths = clusterPaths('/nowhere');
 const of = (count: number) =>
@@ -76,12 +75,11 @@ test('keeps the number of control planes by default, and refuses to remove any',
 });
 
 test('counts the control planes by their folders', () => {
-  const home = mkdtempSync(join(tmpdir(), 'wherry-places-'));
+  const home = temporaryFolder();
   const paths = clusterPaths(home);
   expect(countControlPlanes(paths)).toBe(0);
   for (const index of [0, 1]) mkdirSync(apiserverDataFolder(paths, controlPlaneAt(index, '')), { recursive: true });
   expect(countControlPlanes(paths)).toBe(2);
-  rmSync(home, { recursive: true });
 });
 
 test('evicts no pods because of a full disk, because the host is a machine that people work on', () => {

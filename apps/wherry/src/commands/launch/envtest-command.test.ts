@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { launcherFiles } from './launchers.ts';
+import { launcherFiles } from './envtest-command.ts';
 
 test('Windows gets batch files, whose paths may contain spaces and percent signs', () => {
   const installation = {

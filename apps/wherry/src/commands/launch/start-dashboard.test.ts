@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { browserCommand } from './open-browser.ts';
+import { browserCommand } from './start-dashboard.ts';
 
 test('the browser is opened by the program of the platform', () => {
   expect(browserCommand('darwin', {})).toEqual(['open']);

@@ -11,4 +11,4 @@ export { writeKubeconfigs } from './host/kubeconfigs/kubeconfigs.ts';
 export { clusterPaths } from './host/paths.ts';
 export { hasEnded } from './host/processes/proc.ts';
 export { type Service, Supervisor } from './daemons/supervisor/supervisor.ts';
-export { runWherry } from './host/processes/run-wherry.ts';
+export { runWherry } from './host/processes/processes.ts';

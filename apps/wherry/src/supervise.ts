@@ -5,6 +5,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { livenessTimeoutMs } from './daemons/supervisor/liveness-monitor.ts';
 import { Supervisor } from './daemons/supervisor/supervisor.ts';
+import { unlessFailing } from './host/expected-errors.ts';
 import { type ClusterPaths, clusterPaths } from './host/paths.ts';
 import { keepHostMaintained } from './life-cycle/maintenance/maintenance-loop.ts';
 
@@ -47,11 +48,7 @@ async function supervise(paths: ClusterPaths): Promise<void> {
 
 /** Writes a line to the supervisor's log. A full disk must not end the supervisor. */
 function writeLogLine(line: string): void {
-  try {
-    writeSync(1, `${new Date().toISOString()} ${line}\n`);
-  } catch (error) {
-    if (!['ENOSPC', 'EPIPE', 'EDQUOT', 'EAGAIN'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-  }
+  unlessFailing(['ENOSPC', 'EPIPE', 'EDQUOT', 'EAGAIN'], () => writeSync(1, `${new Date().toISOString()} ${line}\n`));
 }
 
 /**

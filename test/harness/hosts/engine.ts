@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { startEngine } from '../../../apps/wherry/src/life-cycle/virtual-hosts/engine.ts';
+import { startEngine } from '../../../apps/wherry/src/life-cycle/virtual-hosts/virtual-host.ts';
 import { eventually } from '../wait.ts';
 
 /** The Docker engine of a host. It creates no network, and its containers survive its death. */

@@ -1,7 +1,11 @@
 import { X509Certificate } from 'node:crypto';
 import type { Finding } from '../host/finding.ts';
-import type { FoundAuthority, FoundCertificate, HostCertificates } from './find-certificates.ts';
-import { isOwnCertificate } from './renewal-plan.ts';
+import {
+  type FoundAuthority,
+  type FoundCertificate,
+  type HostCertificates,
+  isOwnCertificate,
+} from './find-certificates.ts';
 
 const dayMs = 86_400_000;
 /** Wherry and the kubelet renew their certificates long before this. */

@@ -9,9 +9,8 @@ import { requireApi } from '../host/kubeconfigs/api-problem.ts';
 import { certificateUser, editKubeconfig } from '../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../host/paths.ts';
 import { kubeProxyIdentity, requestClientCertificate } from './bootstrap/request-client-certificate.ts';
-import { certificatePath, type FoundCertificate } from './find-certificates.ts';
+import { certificatePath, type FoundCertificate, isValidAt } from './find-certificates.ts';
 import { certificateAuthorities, type KnownCertificate } from './known-certificates.ts';
-import { isValidAt } from './renewal-plan.ts';
 
 export type RenewalResult =
   | { readonly outcome: 'renewed' }

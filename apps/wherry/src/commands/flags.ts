@@ -1,8 +1,8 @@
 import { string, type Invocation, UsageError, duration, list, bool } from '@wherry/command-line';
+import { storeTimeoutMs } from '../config/control-plane.ts';
 import type { NetworkFlags } from '../config/network-flags.ts';
 import { toSocketUrl } from '../host/choose-runtime.ts';
-import { dockerConfigurationPath } from '../runtimes/docker-configuration.ts';
-import { commandTimeoutMs } from '../store/etcd-client.ts';
+import { dockerConfigurationPath } from '../host/paths.ts';
 
 export const homeFlag = {
   home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
@@ -46,7 +46,7 @@ export const etcdConnectionFlags = {
   cert: string('Client certificate for the etcd v3 API (PEM)'),
   key: string('Private key of --cert (PEM)'),
   home: string('Directory of the cluster, if "up", "init" or "join" was run with --home'),
-  'command-timeout': duration('Timeout of each request', commandTimeoutMs),
+  'command-timeout': duration('Timeout of each request', storeTimeoutMs),
 };
 
 export const runtimeFlags = {

@@ -1,4 +1,5 @@
-import { CliError, type Flag, alignColumns, string, tableLayout, UsageError } from '@wherry/command-line';
+import { createInterface } from 'node:readline/promises';
+import { CliError, type Flag, alignColumns, string, tableLayout, UsageError, type Io } from '@wherry/command-line';
 import type { EtcdId } from '@wherry/store/etcd-proto';
 
 export interface OutputTable {
@@ -46,4 +47,20 @@ export function parseMemberId(text: string): EtcdId {
   }
   const id = BigInt(`0x${text}`);
   return id <= BigInt(Number.MAX_SAFE_INTEGER) ? Number(id) : id;
+}
+
+/**
+ * @param remedy how to confirm without a terminal
+ * @throws {CliError} unless the user answers the question with yes
+ */
+export async function confirm(io: Io, command: string, question: string, remedy: string): Promise<void> {
+  if (io.stdin.isTTY !== true)
+    throw new CliError(`cannot prompt for confirmation, because standard input is not a terminal; ${remedy}`);
+  const lines = createInterface({ input: io.stdin, output: io.stderr });
+  try {
+    const answer = await lines.question(`${question} [y/N]: `);
+    if (!/^y(es)?$/i.test(answer.trim())) throw new CliError(`${command} canceled; nothing was changed`);
+  } finally {
+    lines.close();
+  }
 }

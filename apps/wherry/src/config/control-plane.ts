@@ -47,3 +47,5 @@ export function desiredControlPlanes(requested: number | undefined, existing: nu
   }
   return requested;
 }
+
+export const storeTimeoutMs = 10_000;

@@ -1,6 +1,7 @@
 import { mkdirSync, readdirSync, existsSync } from 'node:fs';
 import { join, basename } from 'node:path';
 import type { Component } from '../config/host.ts';
+import { unlessFailing } from '../host/expected-errors.ts';
 import { copiesFolder, readRecord, type RecordFile, removeRecord, writeRecord } from '../host/files/record-file.ts';
 import { hostRecordPath } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -60,12 +61,8 @@ function startRank(name: string): number {
 }
 
 function namesIn(path: string): string[] {
-  try {
-    return readdirSync(path).flatMap((entry) => (entry.endsWith('.json') ? [entry.slice(0, -'.json'.length)] : []));
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return [];
-    throw error;
-  }
+  const entries = unlessFailing(['ENOENT'], () => readdirSync(path)) ?? [];
+  return entries.filter((entry) => entry.endsWith('.json')).map((entry) => basename(entry, '.json'));
 }
 
 /** `wherry up` has a folder of its own, because all versions take `services` as the sign of `init` or `join`. */

@@ -27,8 +27,3 @@ export function readConfigurationFile(path: string, verb: 'init' | 'join'): Part
     throw new CliError(`--config: ${(error as Error).message}`);
   }
 }
-
-export function requireRoot(command: string): void {
-  if (process.getuid?.() !== 0)
-    throw new CliError(`${command} needs root: it starts containers and changes the network; try sudo`);
-}

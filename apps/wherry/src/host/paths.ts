@@ -20,6 +20,7 @@ export interface ClusterPaths {
 }
 
 export const defaultDockerEndpoint = 'unix:///var/run/docker.sock';
+export const dockerConfigurationPath = '/etc/docker/daemon.json';
 export const defaultContainerdEndpoint = 'unix:///run/containerd/containerd.sock';
 /** The clusters of `wherry up --name` are not below the default folders, which `wherry down` and `reset` clean up. */
 export const namedClustersFolder = '/var/lib/wherry-clusters';

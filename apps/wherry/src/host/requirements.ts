@@ -1,5 +1,6 @@
 import process from 'node:process';
 import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
+import { CliError } from '@wherry/command-line';
 
 interface Caller {
   readonly platform: string;
@@ -41,4 +42,9 @@ export function installError(manager: string, packages: readonly string[], error
     `${manager} did not install ${packages.join(', ')}: ${reason}. Install them, and run the command again`,
     { cause: error },
   );
+}
+
+export function requireRoot(command: string): void {
+  if (process.getuid?.() !== 0)
+    throw new CliError(`${command} needs root: it starts containers and changes the network; try sudo`);
 }

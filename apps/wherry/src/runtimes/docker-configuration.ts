@@ -2,13 +2,12 @@ import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { poll, writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
-import { defaultDockerEndpoint } from '../host/paths.ts';
+import { defaultDockerEndpoint, dockerConfigurationPath } from '../host/paths.ts';
 import { commandLineOf, readFileIfExists, signalProcess } from '../host/processes/proc.ts';
 import { gatherDockerEngine } from './engine-facts.ts';
 
 export const liveRestoreRemedy = `add "live-restore": true to ${dockerConfigurationPath}, and run "systemctl reload docker"; init and join do this with --docker-live-restore`;
 
-export const dockerConfigurationPath = '/etc/docker/daemon.json';
 const pidPath = '/var/run/docker.pid';
 const reloadTimeoutMs = 60_000;
 

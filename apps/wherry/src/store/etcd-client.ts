@@ -13,15 +13,13 @@ import {
   type memberListResponse,
   type EtcdId,
 } from '@wherry/store/etcd-proto';
-import { etcdClientUrls } from '../config/control-plane.ts';
+import { etcdClientUrls, storeTimeoutMs } from '../config/control-plane.ts';
 import { knownStoreEndpoints } from '../config/host.ts';
 import { readHost } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
 
 /** Returns whether a member has started. Until then it has no name and no client URLs. */
 export const isMemberStarted = (found: EtcdMember): boolean => found.name !== '';
-
-export const commandTimeoutMs = 10_000;
 
 export interface EtcdConnectionFlagValues {
   readonly endpoints: readonly string[];
@@ -67,7 +65,7 @@ export class EtcdClient implements Disposable {
     const paths = clusterPaths(options.home || undefined);
     const pki = join(options.pki ?? paths.pki, 'etcd');
     this.endpoints = options.endpoints?.length ? options.endpoints.map(parseEndpointUrl) : defaultEndpoints(paths);
-    this.#timeoutMs = options['command-timeout'] ?? commandTimeoutMs;
+    this.#timeoutMs = options['command-timeout'] ?? storeTimeoutMs;
     this.#keepaliveMs = options.keepaliveMs ?? keepaliveMs;
     this.#tls = {
       ca: readFileOrFail(options.cacert || join(pki, 'ca.crt')),

@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { flushFolderSync } from '@wherry/basics';
 import { containsStore } from '@wherry/store/first-start';
 import type { ControlPlane } from '../config/control-plane.ts';
+import { succeeds } from '../host/expected-errors.ts';
 import { mountPoints, realPathOf, listEntries, removeFolder } from '../host/files/mounts.ts';
 import { apiserverDataFolder } from '../host/host.ts';
 import type { ClusterPaths } from '../host/paths.ts';
@@ -47,12 +48,6 @@ export function copyFolder(from: string, to: string, except: readonly string[] =
 }
 
 function tryRename(from: string, to: string): boolean {
-  try {
-    // With the slash, the kernel refuses to rename a link.
-    renameSync(`${from}/`, to);
-    return true;
-  } catch (error) {
-    if (['EBUSY', 'EXDEV', 'ENOTDIR', 'ENOTEMPTY'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
-    throw error;
-  }
+  // With the slash, the kernel refuses to rename a link.
+  return succeeds(['EBUSY', 'EXDEV', 'ENOTDIR', 'ENOTEMPTY'], () => renameSync(`${from}/`, to));
 }

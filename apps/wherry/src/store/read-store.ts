@@ -1,10 +1,15 @@
+import { createHash } from 'node:crypto';
+import { stat } from 'node:fs/promises';
+import { writeFileAtomically } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { maintenanceService } from '@wherry/store/etcd-proto';
 import { apiserverDataFolder } from '../host/host.ts';
 import { type ClusterPaths, clusterPaths } from '../host/paths.ts';
-import { verifiedSnapshot } from './backup-file.ts';
 import { EtcdClient, type EtcdClientOptions, NoMemberError } from './etcd-client.ts';
 import { requireStore } from './missing-store.ts';
+
+/** Length of the SHA-256 checksum at the end of a snapshot file. */
+const hashBytes = 32;
 
 /** Yields a snapshot from a member that answers. If none does, and no endpoint was chosen, it reads this host's disk. */
 export async function* readStore(options: EtcdClientOptions): AsyncGenerator<Uint8Array> {
@@ -29,4 +34,28 @@ export async function* readStoppedStore(paths: ClusterPaths): AsyncGenerator<Uin
 async function* requestSnapshot(options: EtcdClientOptions): AsyncGenerator<Uint8Array> {
   using etcd = new EtcdClient(options);
   for await (const { blob } of etcd.stream(maintenanceService.snapshot, {})) yield blob;
+}
+
+/** Yields the chunks of a snapshot from the etcd v3 API. Throws CliError at the end if its checksum is wrong. */
+export async function* verifiedSnapshot(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const hash = createHash('sha256');
+  let tail: Buffer = Buffer.alloc(0);
+  for await (const chunk of chunks) {
+    yield chunk;
+    const joined = Buffer.concat([tail, chunk]);
+    const hashed = Math.max(0, joined.length - hashBytes);
+    hash.update(joined.subarray(0, hashed));
+    tail = joined.subarray(hashed);
+  }
+  if (!hash.digest().equals(tail))
+    throw new CliError('the received snapshot is incomplete or damaged (checksum mismatch); run the command again');
+}
+
+/**
+ * Replaces a file atomically by one that only its owner can read. Returns its size. If `chunks` throws, the earlier
+ * file stays.
+ */
+export async function writePrivateFile(path: string, chunks: AsyncIterable<Uint8Array>): Promise<number> {
+  await writeFileAtomically(path, chunks);
+  return (await stat(path)).size;
 }

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { joinHostPort, retry } from '@wherry/basics';
 import { deployFilePath } from '@wherry/bundle/program-path';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { runWherry } from '../../host/processes/run-wherry.ts';
+import { runWherry } from '../../host/processes/processes.ts';
 import type { HostRuntime } from '../../runtimes/host-runtime.ts';
 import { ensureNodeImage } from './node-image.ts';
 

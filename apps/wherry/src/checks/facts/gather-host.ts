@@ -3,6 +3,7 @@ import { accessSync, constants, existsSync, readFileSync, statfsSync } from 'nod
 import { cpus, hostname, networkInterfaces, release, totalmem } from 'node:os';
 import { dirname } from 'node:path';
 import { runProgram } from '@wherry/basics';
+import { succeeds } from '../../host/expected-errors.ts';
 import { findPackageManager, isOnPath } from '../../host/packages.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { effectiveCapabilities, readFileIfExists } from '../../host/processes/proc.ts';
@@ -62,13 +63,7 @@ function sysctl(name: string): [string, { value: string; writable: boolean }][] 
 }
 
 function isWritable(path: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return true;
-  } catch (error) {
-    if (['EACCES', 'EROFS', 'EPERM', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return false;
-    throw error;
-  }
+  return succeeds(['EACCES', 'EROFS', 'EPERM', 'ENOENT'], () => accessSync(path, constants.W_OK));
 }
 
 /** Resolves a host name, with a time limit in case the DNS server does not respond. */

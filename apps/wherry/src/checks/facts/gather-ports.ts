@@ -1,5 +1,6 @@
 import { readdirSync, readlinkSync } from 'node:fs';
 import { basename } from 'node:path';
+import { unlessFailing } from '../../host/expected-errors.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { commandLineOf, stdoutPathOf, readFileIfExists } from '../../host/processes/proc.ts';
 import type { PortInUse } from './host-facts.ts';
@@ -49,22 +50,9 @@ function findSocketOwners(inodes: ReadonlySet<string>): Map<string, number> {
 
 /** Returns the open files of a process, or an empty list if it belongs to another user or has ended. */
 function openFiles(pid: string): string[] {
-  try {
-    return readdirSync(`/proc/${pid}/fd`).flatMap((fd) => {
-      try {
-        return readlinkSync(`/proc/${pid}/fd/${fd}`);
-      } catch (error) {
-        return ignoreMissing(error);
-      }
-    });
-  } catch (error) {
-    return ignoreMissing(error);
-  }
-}
-
-function ignoreMissing(error: unknown): never[] {
-  if (['ENOENT', 'ESRCH', 'EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return [];
-  throw error;
+  const hidden = ['ENOENT', 'ESRCH', 'EACCES', 'EPERM'];
+  const descriptors = unlessFailing(hidden, () => readdirSync(`/proc/${pid}/fd`)) ?? [];
+  return descriptors.flatMap((fd) => unlessFailing(hidden, () => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? []);
 }
 
 /** Describes a process, and recognizes daemons of this cluster by their log file or systemd unit. */

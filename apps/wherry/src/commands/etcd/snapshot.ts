@@ -6,10 +6,9 @@ import { controlPlaneAt } from '../../config/control-plane.ts';
 import { hostControlPlane } from '../../config/host.ts';
 import { readHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { writePrivateFile } from '../../store/backup-file.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
 import { formatMemberId } from '../../store/etcd-client.ts';
-import { readStore } from '../../store/read-store.ts';
+import { writePrivateFile, readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { outputFlags, formatBytes, printTable } from '../output.ts';
 

@@ -14,10 +14,10 @@ import {
 } from '@wherry/command-line';
 import { getObjectIfExists, getObject, resolveTargets, type ResourceInfo } from '@wherry/kubectl/resources';
 import { CausePrinter } from './cause-printer.ts';
+import { StoryPrinter } from './format-step.ts';
 import { observeFamily, ownedResourcesOf } from './observe-family.ts';
 import { readTraces } from './read-trace.ts';
 import { isSettled } from './settled.ts';
-import { StoryPrinter } from './story-printer.ts';
 
 const flags = {
   watch: bool('Continue until the object is ready, complete or has failed', true, { short: 'w' }),

@@ -3,9 +3,8 @@ import { dirname, join, resolve } from 'node:path';
 import { CliError, defineCommand } from '@wherry/command-line';
 import { readHost } from '../../host/host.ts';
 import { clusterPaths } from '../../host/paths.ts';
-import { writePrivateFile } from '../../store/backup-file.ts';
 import { makeBackup } from '../../store/backups/make-backup.ts';
-import { readStore } from '../../store/read-store.ts';
+import { writePrivateFile, readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { formatBytes } from '../output.ts';
 

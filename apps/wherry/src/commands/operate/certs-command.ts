@@ -17,11 +17,11 @@ import {
   type FoundCertificate,
   type HostCertificates,
   type FoundAuthority,
+  isValidAt,
 } from '../../certs/find-certificates.ts';
 import { knownCertificates } from '../../certs/known-certificates.ts';
 import { hasHadKeys, requireClusterKeys } from '../../certs/lost-keys.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
-import { isValidAt } from '../../certs/renewal-plan.ts';
 import { checkRestart } from '../../checks/check-restart.ts';
 import { checkFiles, repairFiles } from '../../checks/files/repair-files.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';

@@ -1,7 +1,7 @@
 import { type CommandSpec, defineCommand, UsageError } from '@wherry/command-line';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { hasPendingWork } from '../../life-cycle/maintenance/pending-work.ts';
 import { homeFlag } from '../flags.ts';
 

@@ -4,7 +4,6 @@ import { repairBeforeStart } from '../../checks/files/repair-files.ts';
 import { failOnProblems, newAddressProblems, withPlainErrors } from '../../checks/host-checks.ts';
 import { type Host, isSingleHost } from '../../config/host.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { hasAddress } from '../../host/network/host-address.ts';
 import {
@@ -15,6 +14,7 @@ import {
   waitForAddresses,
 } from '../../host/network/node-addresses.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { findNewAddress, useSecondaryAddress } from '../../life-cycle/maintenance/follow-address.ts';
 import { completeMove, moveHost } from '../../life-cycle/maintenance/move-host.ts';

@@ -1,13 +1,13 @@
 import { bool, CliError, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { recover } from '../../life-cycle/restore/recover.ts';
 import { replaceMember } from '../../life-cycle/restore/replace-member.ts';
-import { confirm } from '../confirm.ts';
 import { homeFlag } from '../flags.ts';
+import { confirm } from '../output.ts';
 
 export const recoverCommand: CommandSpec = defineCommand({
   name: 'recover',

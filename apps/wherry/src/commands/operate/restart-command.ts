@@ -7,8 +7,8 @@ import { selectServices, chooseDaemonManager } from '../../daemons/managers/choo
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths, type ClusterPaths, commandFor } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { prepareRestart } from '../../life-cycle/maintenance/maintain.ts';
 import { requireStore } from '../../store/missing-store.ts';
 import { homeFlag } from '../flags.ts';

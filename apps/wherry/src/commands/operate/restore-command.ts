@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { type CommandSpec, defineCommand, list, string, bool, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { restoreInPlace } from '../../life-cycle/restore/restore-in-place.ts';
 import { restore } from '../../life-cycle/restore/restore.ts';
 import { givenRuntime, liveRestoreFlag, runtimeFlags, requireArguments } from '../flags.ts';

@@ -22,8 +22,8 @@ import {
 } from '../../config/change-settings.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import type { Settings } from '../../config/settings.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { applySettings, hasOutdatedDaemons } from '../../life-cycle/settings/apply-settings.ts';
 import { openSettingsTarget } from '../../life-cycle/settings/host-target.ts';
 

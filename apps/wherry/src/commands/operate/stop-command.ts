@@ -1,7 +1,7 @@
 import { type CommandSpec, defineCommand } from '@wherry/command-line';
 import { selectServices, chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { homeFlag } from '../flags.ts';
 
 export const stopCommand: CommandSpec = defineCommand({

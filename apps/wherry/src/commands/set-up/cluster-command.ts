@@ -1,6 +1,6 @@
 import { alignColumns, type CommandSpec, defineCommand, tableLayout, UsageError } from '@wherry/command-line';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { contextOfCluster } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { type ClusterRecord, listClusters } from '../../life-cycle/named-clusters/cluster-record.ts';
 import { NamedCluster } from '../../life-cycle/named-clusters/named-cluster.ts';
 import { countControlPlanes } from '../../life-cycle/named-clusters/plan.ts';

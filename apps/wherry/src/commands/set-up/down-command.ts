@@ -1,6 +1,6 @@
 import { bool, type CommandSpec, defineCommand, string, UsageError } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { down } from '../../life-cycle/remove/down.ts';
+import { down } from '../../life-cycle/remove/tear-down.ts';
 
 export const downCommand: CommandSpec = defineCommand({
   name: 'down',

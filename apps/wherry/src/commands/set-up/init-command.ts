@@ -3,8 +3,9 @@ import { bool, type CommandSpec, defineCommand, duration, int, list, string, Usa
 import { withPlainErrors, failOnProblems } from '../../checks/host-checks.ts';
 import { networkFlagProblems } from '../../config/network-flags.ts';
 import { defaultRuntime } from '../../host/choose-runtime.ts';
-import { readConfigurationFile, requireRoot } from '../../host/host-defaults.ts';
+import { readConfigurationFile } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { initOptions, initProblems } from '../../life-cycle/create/init-options.ts';
 import { init } from '../../life-cycle/create/init.ts';
 import { givenRuntime, liveRestoreFlag, runtimeFlags, networkFlags, readNetworkFlags } from '../flags.ts';

@@ -11,9 +11,9 @@ import {
   UsageError,
 } from '@wherry/command-line';
 import { failOnProblems, withPlainErrors } from '../../checks/host-checks.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { wherryCommandLine } from '../../host/processes/processes.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import {
   addNode,
   removeNode,

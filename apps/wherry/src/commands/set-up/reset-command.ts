@@ -1,10 +1,10 @@
 import { bool, type CommandSpec, defineCommand, type Io, string } from '@wherry/command-line';
 import { withPlainErrors } from '../../checks/host-checks.ts';
-import { requireRoot } from '../../host/host-defaults.ts';
 import { clusterPaths } from '../../host/paths.ts';
+import { requireRoot } from '../../host/requirements.ts';
 import { reset } from '../../life-cycle/remove/reset.ts';
-import { confirm } from '../confirm.ts';
 import { givenRuntime, runtimeFlags } from '../flags.ts';
+import { confirm } from '../output.ts';
 
 export const resetCommand: CommandSpec = defineCommand({
   name: 'reset',

@@ -2,6 +2,7 @@ import { existsSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '@wherry/command-line/errors';
 import { type Host, isSingleHost } from '../../config/host.ts';
+import { unlessFailing } from '../../host/expected-errors.ts';
 import { readHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { hasUpServices } from '../service-files.ts';
@@ -44,13 +45,7 @@ export function chooseServiceManager(paths: ClusterPaths): DaemonManager {
  */
 function isSystemdUsable(): boolean {
   if (!existsSync('/run/systemd/system')) return false;
-  return ['pid', 'net', 'mnt'].every((kind) => {
-    try {
-      return readlinkSync(`/proc/1/ns/${kind}`) === readlinkSync(`/proc/self/ns/${kind}`);
-    } catch (error) {
-      // The namespaces are hidden from users without root permissions. They can only list services, not start them.
-      if (['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) return true;
-      throw error;
-    }
-  });
+  const isShared = (kind: string) => readlinkSync(`/proc/1/ns/${kind}`) === readlinkSync(`/proc/self/ns/${kind}`);
+  // The namespaces are hidden from users without root permissions. They can only list services, not start them.
+  return unlessFailing(['EACCES', 'EPERM'], () => ['pid', 'net', 'mnt'].every(isShared)) ?? true;
 }

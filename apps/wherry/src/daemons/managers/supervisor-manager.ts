@@ -18,6 +18,7 @@ import {
   type ServiceFile,
   writeServiceFile,
   newGeneration,
+  serviceFileFor,
 } from '../service-files.ts';
 import { findSupervisedDaemon } from '../supervisor/daemon-process.ts';
 import type { ServiceHistory, ServiceProcess } from '../supervisor/supervise-plan.ts';
@@ -60,14 +61,12 @@ export function supervisorManager(
   return {
     kind: 'supervisor',
     ensure: async (component) => {
-      const { name, health } = component;
       const command = programs.of(component);
-      const before = readServiceFile(paths, name);
+      const before = readServiceFile(paths, component.name);
       const found = before && find(before);
       const same = found !== undefined && before?.wanted === true && isDeepStrictEqual(before.command, command);
       const generation = same ? before.generation : newGeneration(before);
-      const app = component.app ?? name;
-      await change({ name, app, command, health, wanted: true, generation });
+      await change({ ...serviceFileFor(component, before), command, generation });
       return same && isDeepStrictEqual(found.command, command) ? alreadyRunning : found ? 'restarted' : 'started';
     },
     restart: async (name) => {

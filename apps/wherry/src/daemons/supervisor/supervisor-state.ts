@@ -1,6 +1,8 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
+import { unlessFailing } from '../../host/expected-errors.ts';
+import { readJsonFile } from '../../host/files/record-file.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { startTimeOf } from '../../host/processes/proc.ts';
 import type { ServiceHistories } from './supervise-plan.ts';
@@ -18,13 +20,7 @@ export interface SupervisorState {
 
 /** Reads the state of the supervisor, which only its user can see. A file that was damaged by a crash is ignored. */
 export function readSupervisorState(paths: ClusterPaths): SupervisorState | undefined {
-  try {
-    return JSON.parse(readFileSync(stateFile(paths), 'utf8')) as SupervisorState;
-  } catch (error) {
-    const { code = '' } = error as NodeJS.ErrnoException;
-    if (error instanceof SyntaxError || ['ENOENT', 'EACCES'].includes(code)) return undefined;
-    throw error;
-  }
+  return unlessFailing(['EACCES'], () => readJsonFile<SupervisorState>(stateFile(paths)).value);
 }
 
 /** Returns the state of the running supervisor of this cluster. */

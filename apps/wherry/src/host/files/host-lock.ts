@@ -2,6 +2,7 @@ import { existsSync, linkSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path';
 import { poll, temporaryPath } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
+import { succeeds } from '../expected-errors.ts';
 import type { ClusterPaths } from '../paths.ts';
 import { commandLineOf, readFileIfExists } from '../processes/proc.ts';
 
@@ -42,11 +43,7 @@ function tryLock(path: string): boolean {
   const temporary = temporaryPath(path);
   writeFileSync(temporary, describeProcess(process.pid), { mode: 0o600 });
   try {
-    linkSync(temporary, path);
-    return true;
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false;
-    throw error;
+    return succeeds(['EEXIST'], () => linkSync(temporary, path));
   } finally {
     rmSync(temporary);
   }

@@ -1,5 +1,6 @@
 import { mkdirSync, readdirSync, readlinkSync, realpathSync, rmdirSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, relative, resolve } from 'node:path';
+import { unlessFailing } from '../expected-errors.ts';
 import type { Finding } from '../finding.ts';
 import type { ClusterPaths } from '../paths.ts';
 
@@ -52,13 +53,4 @@ export function checkKubeletLink(paths: LinkPaths, isExpected: boolean): Finding
 function targetOf(link: string): string | undefined {
   const text = unlessFailing(['ENOENT', 'EINVAL'], () => readlinkSync(link));
   return text && resolve(realpathSync(dirname(link)), text);
-}
-
-function unlessFailing<T>(expectedCodes: readonly string[], work: () => T): T | undefined {
-  try {
-    return work();
-  } catch (error) {
-    if (expectedCodes.includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw error;
-  }
 }

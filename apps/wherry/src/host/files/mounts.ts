@@ -1,6 +1,7 @@
 import { realpathSync, lstatSync, readdirSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { isCovered, isSelfBind, type MountEntry, readMountTable, runProgram, sharedMountDraft } from '@wherry/basics';
+import { unlessFailing } from '../expected-errors.ts';
 import type { ClusterPaths } from '../paths.ts';
 
 /** Folders of the kubelet's root directory below which the kubelet and CSI drivers mount volumes. */
@@ -16,12 +17,7 @@ export function mountPoints(): string[] {
  * path does not exist.
  */
 export function realPathOf(path: string): string | undefined {
-  try {
-    return realpathSync(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw error;
-  }
+  return unlessFailing(['ENOENT'], () => realpathSync(path));
 }
 
 /**

@@ -4,6 +4,7 @@ import { homedir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { decodeText, writeFileAtomicallySync } from '@wherry/basics';
 import { parseDocument, stringify } from 'yaml';
+import { unlessFailing } from '../expected-errors.ts';
 import { readJsonOrWarn } from '../files/record-file.ts';
 import { type ClusterPaths, clusterPaths, namedClustersFolder } from '../paths.ts';
 import { type CallingUser, callingUser, runAsUser } from './calling-user.ts';
@@ -212,10 +213,6 @@ function normalizedContent(file: KubeconfigFile): string {
 
 function removeFileAndEmptyFolder(path: string): void {
   rmSync(path);
-  try {
-    rmdirSync(dirname(path));
-  } catch (error) {
-    // EBUSY: the folder is a mount point.
-    if (!['ENOTEMPTY', 'EEXIST', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
-  }
+  // EBUSY: the folder is a mount point.
+  unlessFailing(['ENOTEMPTY', 'EEXIST', 'EBUSY'], () => rmdirSync(dirname(path)));
 }

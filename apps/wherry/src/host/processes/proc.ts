@@ -1,7 +1,10 @@
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { unlessFailing, succeeds } from '../expected-errors.ts';
 
 /** Number of clock ticks per second on all supported platforms. The times in /proc/PID/stat are in clock ticks. */
 const ticksPerSecond = 100;
+/** ESRCH means that the process ended while its file in /proc was read. */
+const missing = ['ENOENT', 'ESRCH'];
 
 /** Returns the command line of a process; undefined if it has ended. */
 export function commandLineOf(pid: number): string[] | undefined {
@@ -39,12 +42,7 @@ export function isBusy(pid: number): boolean {
 
 /** Returns the file to which a process writes its standard output. */
 export function stdoutPathOf(pid: number): string | undefined {
-  try {
-    return readlinkSync(`/proc/${pid}/fd/1`);
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  }
+  return unlessFailing(missing, () => readlinkSync(`/proc/${pid}/fd/1`));
 }
 
 /** Returns the start time of a process in milliseconds since 1970. */
@@ -65,37 +63,17 @@ export function isStoppedInDebugger(pid: number): boolean {
   const stat = readFileIfExists(`/proc/${pid}/stat`) ?? '';
   const state = stat.charAt(stat.lastIndexOf(')') + 2);
   if (state !== 'S') return state === 't';
-  try {
-    const threads = readdirSync(`/proc/${pid}/task`);
-    return threads.some((thread) => readFileIfExists(`/proc/${pid}/task/${thread}/comm`) === 'InspectorIo\n');
-  } catch (error) {
-    if (isMissing(error)) return false;
-    throw error;
-  }
+  const threads = unlessFailing(missing, () => readdirSync(`/proc/${pid}/task`)) ?? [];
+  return threads.some((thread) => readFileIfExists(`/proc/${pid}/task/${thread}/comm`) === 'InspectorIo\n');
 }
 
 /** @returns false if the process has ended */
 export function signalProcess(pid: number, signal: NodeJS.Signals): boolean {
-  try {
-    return process.kill(pid, signal);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ESRCH') return false;
-    throw error;
-  }
+  return succeeds(['ESRCH'], () => process.kill(pid, signal));
 }
 
 export function readFileIfExists(path: string): string | undefined {
-  try {
-    return readFileSync(path, 'utf8');
-  } catch (error) {
-    if (isMissing(error)) return undefined;
-    throw error;
-  }
-}
-
-/** Returns whether a file does not exist. ESRCH means that the process ended while its /proc file was read. */
-function isMissing(error: unknown): boolean {
-  return ['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '');
+  return unlessFailing(missing, () => readFileSync(path, 'utf8'));
 }
 
 export function effectiveCapabilities(): bigint {

@@ -1,13 +1,15 @@
 import { spawn } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readdirSync, rmSync, writeFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { poll } from '@wherry/basics';
+import { poll, runProgram } from '@wherry/basics';
 import { programPath } from '@wherry/bundle/program-path';
 import type { Component } from '../../config/host.ts';
 import { type ClusterPaths, clusterPaths } from '../paths.ts';
 import { formatLogLine } from './log-line.ts';
 import { commandLineOf, readFileIfExists, signalProcess, startTimeOf, stdoutPathOf, waitUntilLoaded } from './proc.ts';
 import { findRunningDaemons, identifyDaemon, isSameFolder, matchesComponent } from './running-daemons.ts';
+
+const timeoutMs = 180_000;
 
 const stopTimeoutMs = 15_000;
 const maxTailBytes = 256 << 10;
@@ -204,4 +206,10 @@ export function readPid(paths: ClusterPaths, name: string): number | undefined {
 
 function pidFile(paths: ClusterPaths, name: string): string {
   return join(paths.run, `${name}.pid`);
+}
+
+/** Runs a `wherry` command as the administrator of the cluster, and returns its output. */
+export async function runWherry(paths: Pick<ClusterPaths, 'adminKubeconfig'>, args: string[]): Promise<string> {
+  const command = [programPath('wherry'), `--kubeconfig=${paths.adminKubeconfig}`, ...args];
+  return (await runProgram(process.execPath, command, { timeoutMs })).trim();
 }

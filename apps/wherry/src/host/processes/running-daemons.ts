@@ -1,11 +1,14 @@
 import { readdirSync, statSync } from 'node:fs';
 import { basename, dirname, resolve } from 'node:path';
 import type { Component } from '../../config/host.ts';
+import { unlessFailing } from '../expected-errors.ts';
 import type { ClusterPaths } from '../paths.ts';
 import { commandLineOf, startTimeOf } from './proc.ts';
 
 /** Programs that use the files of a cluster, in start order. */
 const programs = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy'];
+/** Without root permissions, the processes of other users and their file systems are not visible. */
+const notPermitted = ['EACCES', 'EPERM'];
 const mainFile = new RegExp(`(?:^|/)(${programs.join('|')})(?:/src/main\\.ts|\\.mjs)$`);
 
 export interface RunningDaemon {
@@ -27,7 +30,7 @@ export function findRunningDaemons(paths: ClusterPaths): RunningDaemon[] {
 }
 
 export function identifyDaemon(paths: ClusterPaths, pid: number): RunningDaemon | undefined {
-  const command = commandLineIfVisible(pid) ?? [];
+  const command = unlessFailing(notPermitted, () => commandLineOf(pid)) ?? [];
   const app = command.map((arg) => mainFile.exec(arg)?.[1]).find((name) => name !== undefined);
   if (app === undefined) return undefined;
   const folders: [flag: string, folder: string][] = [
@@ -64,33 +67,16 @@ function flagValue(args: readonly string[], name: string): string | undefined {
  */
 export function isSameFolder(pid: number, actualPath: string, expectedPath: string): boolean {
   const path = resolve('/', actualPath);
-  try {
+  const isSame = unlessFailing(notPermitted, () => {
     const [actualInode, expectedInode] = [inodeOf(`/proc/${pid}/root${path}`), inodeOf(expectedPath)];
     if (actualInode !== undefined || expectedInode !== undefined) return actualInode === expectedInode;
     // The folder was deleted while the daemon was running.
     return path === expectedPath && inodeOf(`/proc/${pid}/root/`) === inodeOf('/');
-  } catch (error) {
-    // Without root permissions, the file systems of other users' processes are not visible.
-    if (isPermissionError(error)) return path === expectedPath;
-    throw error;
-  }
+  });
+  return isSame ?? path === expectedPath;
 }
 
 function inodeOf(path: string): string | undefined {
   const found = statSync(path, { throwIfNoEntry: false });
   return found && `${found.dev}:${found.ino}`;
-}
-
-/** Returns the command line of a process; undefined if it has ended or belongs to another user. */
-function commandLineIfVisible(pid: number): string[] | undefined {
-  try {
-    return commandLineOf(pid);
-  } catch (error) {
-    if (isPermissionError(error)) return undefined;
-    throw error;
-  }
-}
-
-function isPermissionError(error: unknown): boolean {
-  return ['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '');
 }

@@ -11,10 +11,9 @@ import {
   requestClientCertificate,
 } from '../../certs/bootstrap/request-client-certificate.ts';
 import { rejoinRemedy } from '../../certs/check-certificates.ts';
-import { certificatePath, findCertificates } from '../../certs/find-certificates.ts';
+import { certificatePath, findCertificates, isValidAt } from '../../certs/find-certificates.ts';
 import { kubeletClientCertificate } from '../../certs/known-certificates.ts';
 import { saveCertificate } from '../../certs/renew-certificates.ts';
-import { isValidAt } from '../../certs/renewal-plan.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { findDamagedCredentials } from '../../checks/files/damaged-credentials.ts';
 import { blockingProblems, failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';

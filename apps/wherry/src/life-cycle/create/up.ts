@@ -2,7 +2,7 @@ import { isBundle, userFacingCommand } from '@wherry/bundle/program-path';
 import { addOns } from '../../add-ons/add-on-list.ts';
 import { buildDemoImage, curlDemo, demoImage, deployDemo } from '../../add-ons/images/demo.ts';
 import { recordImage } from '../../add-ons/images/image-record.ts';
-import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
+import { waitForAddOn } from '../../add-ons/workload-status.ts';
 import { allowCertificateRotation } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { blockingProblems, failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';

@@ -1,6 +1,10 @@
 import { statSync } from 'node:fs';
-import { certificatePath, findCertificates, type FoundCertificate } from '../../certs/find-certificates.ts';
-import { dueCertificates } from '../../certs/renewal-plan.ts';
+import {
+  certificatePath,
+  findCertificates,
+  type FoundCertificate,
+  dueCertificates,
+} from '../../certs/find-certificates.ts';
 import { needsRepair } from '../../checks/files/repair-files.ts';
 import { hasLostParts, mustMove, hasLostSecondaryAddress } from '../../checks/lost-parts.ts';
 import type { Host } from '../../config/host.ts';

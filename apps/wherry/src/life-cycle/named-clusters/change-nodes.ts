@@ -6,7 +6,7 @@ import { findNode } from '../../checks/node-state.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { type Host, hostControlPlane } from '../../config/host.ts';
 import { readHost } from '../../host/host.ts';
-import { runWherry } from '../../host/processes/run-wherry.ts';
+import { runWherry } from '../../host/processes/processes.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { leaveStore, leavingMember } from '../../store/leave-store.ts';

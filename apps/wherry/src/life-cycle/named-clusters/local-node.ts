@@ -2,7 +2,13 @@ import { appendFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ProgramError, readTextFileSync, runProgram } from '@wherry/basics';
 import { resolvConfForPods } from '../../host/network/resolv-conf.ts';
-import { clusterPaths, type ClusterPaths, namedClustersRunFolder, pathsOnDisk } from '../../host/paths.ts';
+import {
+  clusterPaths,
+  type ClusterPaths,
+  namedClustersRunFolder,
+  pathsOnDisk,
+  dockerConfigurationPath,
+} from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import {
   daemonEnvironment,
@@ -10,11 +16,10 @@ import {
   wherryCommandLine,
   supervisorCommandLine,
 } from '../../host/processes/processes.ts';
-import { dockerConfigurationPath, readDockerSettings } from '../../runtimes/docker-configuration.ts';
+import { readDockerSettings } from '../../runtimes/docker-configuration.ts';
 import { startInBackground } from '../virtual-hosts/commands.ts';
-import { startEngine } from '../virtual-hosts/engine.ts';
 import type { Fabric } from '../virtual-hosts/fabric.ts';
-import { VirtualHost } from '../virtual-hosts/virtual-host.ts';
+import { startEngine, VirtualHost } from '../virtual-hosts/virtual-host.ts';
 import { clusterFolder } from './cluster-record.ts';
 
 /** The commands of `wherry` have their own time limits. This one only ends a command that hangs. */

@@ -1,5 +1,5 @@
 import { userFacingCommand } from '@wherry/bundle/program-path';
-import { waitForAddOn } from '../../add-ons/wait-for-add-on.ts';
+import { waitForAddOn } from '../../add-ons/workload-status.ts';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { blockingProblems, failOnProblems } from '../../checks/host-checks.ts';
 import { checkProxyModules } from '../../checks/host/network-support.ts';

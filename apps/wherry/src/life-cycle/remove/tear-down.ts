@@ -1,17 +1,25 @@
 import { rmSync } from 'node:fs';
 import { shellWord } from '@wherry/basics';
+import { failOnProblems, multiHostConflict } from '../../checks/host-checks.ts';
 import { daemonNames } from '../../config/extra-args.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { hasUpServices, upServiceFolder } from '../../daemons/service-files.ts';
+import { findUpRuntime } from '../../host/choose-runtime.ts';
+import { lockHost } from '../../host/files/host-lock.ts';
 import { removeKubeletLink } from '../../host/files/kubelet-link.ts';
 import { unmountVolumes } from '../../host/files/mounts.ts';
-import type { ClusterPaths } from '../../host/paths.ts';
+import { readHost } from '../../host/host.ts';
+import { removeFromUserKubeconfig } from '../../host/kubeconfigs/user-kubeconfig.ts';
+import { type ClusterPaths, defaultDockerEndpoint, clusterPaths } from '../../host/paths.ts';
 import { stopRunningDaemons } from '../../host/processes/processes.ts';
+import { Progress } from '../../host/progress.ts';
+import { requireRootOnLinux } from '../../host/requirements.ts';
 import { undoRegistries } from '../../runtimes/apply-registries.ts';
+import { runtimeTitle, stopRuntime } from '../../runtimes/ensure-runtime.ts';
 import { openHostRuntime } from '../../runtimes/open-runtime.ts';
 import { restoreSysctls } from '../steps/sysctls.ts';
 import { removeContainers, removeNetworkRules, removePodNetworkInterfaces, removePodCgroups } from './clean-host.ts';
-import { type RemovalOptions, removeFiles } from './remove-files.ts';
+import { type RemovalOptions, removeFiles, removeRunFiles } from './remove-files.ts';
 import { type Leftovers, formatLeftovers } from './volume-data.ts';
 
 const logindSetting = '/run/systemd/logind.conf.d/zz-wherry-kubelet.conf';
@@ -66,4 +74,28 @@ export async function removeClusterFiles(step: Step, verb: 'down' | 'reset', opt
   });
   const home = options.customHome ? ` --home=${shellWord(options.paths.home)}` : '';
   process.stdout.write(formatLeftovers(left, `wherry ${verb}${home}`));
+}
+
+export interface DownOptions {
+  home: string | undefined;
+  /** Whether to keep the certificates and all API objects for the next `up`. */
+  keepData: boolean;
+  deleteVolumes: boolean;
+}
+
+/** Stops the cluster of `wherry up`, and removes its files except the data of volumes. */
+export async function down(options: DownOptions): Promise<void> {
+  requireRootOnLinux('down');
+  const paths = clusterPaths(options.home);
+  failOnProblems([multiHostConflict(readHost(paths)) ?? []].flat());
+  using _lock = await lockHost(paths);
+  const progress = new Progress();
+  const step = progress.step.bind(progress);
+  await stopDaemons(step, paths);
+  const runtime = (await findUpRuntime(paths)) ?? defaultDockerEndpoint;
+  await undoHostChanges(step, paths, runtime);
+  await step(runtimeTitle(runtime), () => stopRuntime(paths, runtime));
+  await step('kubeconfig', async () => removeFromUserKubeconfig(paths));
+  if (options.keepData) return await step('logs and sockets (data kept)', async () => removeRunFiles(paths));
+  await removeClusterFiles(step, 'down', { ...options, paths, customHome: options.home !== undefined });
 }

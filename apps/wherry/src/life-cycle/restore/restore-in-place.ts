@@ -1,22 +1,27 @@
-import { existsSync } from 'node:fs';
-import { hostOfUrl } from '@wherry/basics';
+import { existsSync, createReadStream, readFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { hostOfUrl, decodeText } from '@wherry/basics';
 import { loadKubeconfig } from '@wherry/client';
 import { CliError } from '@wherry/command-line';
-import { snapshotStatus } from '@wherry/store/backup';
+import { snapshotStatus, readOldestValue } from '@wherry/store/backup';
 import { maintenanceService } from '@wherry/store/etcd-proto';
+import { parse } from 'yaml';
 import { checkHostFlags } from '../../checks/check-flags.ts';
 import { lockAndRepair } from '../../checks/files/repair-files.ts';
 import { type Host, hostControlPlane, isSingleHost, httpsUrl, storeClientPort } from '../../config/host.ts';
+import type { Settings } from '../../config/settings.ts';
 import { kubeconfigPath } from '../../daemons/components.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { type ClusterPaths, clusterPaths, commandFor } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { openSnapshot } from '../../store/backups/archive.ts';
+import { isBackupFile } from '../../store/backups/backup-head.ts';
+import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { EtcdClient, type EtcdMember } from '../../store/etcd-client.ts';
 import { readKnownMembers } from '../../store/local-members.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
-import { requireKeysOfBackup } from './keys-of-backup.ts';
+import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { replaceStore, startReplacedStore } from './replace-store.ts';
 
 /**
@@ -73,4 +78,47 @@ async function requireOthersStopped(paths: ClusterPaths, host: Host, inBackup: E
   throw new CliError(
     `other control planes still run: ${running.join(', ')}. To take the whole cluster back to the backup, first run "wherry stop apiserver controller-manager scheduler" on them. To repair only this host, run "${commandFor(paths, 'recover --from=ADDRESS')}"`,
   );
+}
+
+/**
+ * Checks that a backup or snapshot can be used with the keys of this host.
+ * @throws {CliError} if it has another authority, or a key of encryption that the host lacks
+ */
+export async function requireKeysOfBackup(paths: ClusterPaths, host: Settings, file: string): Promise<void> {
+  const plan = (await isBackupFile(file)) ? (await verifyRestorable(file, paths)).plan : undefined;
+  const caPath = join(paths.pki, 'ca.crt');
+  const authority = plan === undefined ? await authorityInSnapshot(file) : plan.files.get(caPath)?.toString();
+  if (authority?.includes(readCaCertificate(paths).trim()) === false)
+    throw new CliError(
+      `${file} is a backup of another cluster: its authority is not ${caPath}. Restore it on an empty host, without --in-place`,
+    );
+  const [before, now] = [plan && encryptionFileOf(plan.settings), encryptionFileOf(host)];
+  if (plan === undefined || before === undefined) return;
+  const present = secretsIn(now === undefined ? undefined : readFileSync(now));
+  if (secretsIn(plan.files.get(before)).some((secret) => !present.includes(secret)))
+    throw new CliError(
+      `the backup has keys of encryption that this host lacks. It is a tar archive with a copy of ${before}; add those keys to the file of the setting apiserver.encryption-provider-config first`,
+    );
+}
+
+/** Returns undefined if the ConfigMaps are encrypted. */
+async function authorityInSnapshot(file: string): Promise<string | undefined> {
+  const key = '/registry/configmaps/kube-system/kube-root-ca.crt';
+  const text = (await readOldestValue(createReadStream(file), key))?.toString();
+  if (text?.startsWith('{') !== true) return undefined;
+  return (JSON.parse(text) as { data?: Record<string, string> }).data?.['ca.crt'];
+}
+
+function encryptionFileOf({ cluster }: Settings): string | undefined {
+  const path = cluster.apiServer?.extraArgs?.findLast(({ name }) => name === 'encryption-provider-config')?.value;
+  return path ? resolve('/', path) : undefined;
+}
+
+function secretsIn(configuration: Buffer | undefined): unknown[] {
+  const secrets: unknown[] = [];
+  parse(configuration === undefined ? '' : decodeText(configuration), (key, value) => {
+    if (key === 'secret') secrets.push(value);
+    return value;
+  });
+  return secrets;
 }

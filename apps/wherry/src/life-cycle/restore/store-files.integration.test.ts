@@ -30,9 +30,8 @@ import { removeFiles } from '../remove/remove-files.ts';
 import { keepLastCopy } from '../remove/reset.ts';
 import { prepareControlPlane } from '../steps/start-control-plane.ts';
 import type { SetupContext } from '../steps/start-daemons.ts';
-import { requireKeysOfBackup } from './keys-of-backup.ts';
 import { replaceStore, revisionsToSkip, type StoreData } from './replace-store.ts';
-import { restoreInPlace } from './restore-in-place.ts';
+import { requireKeysOfBackup, restoreInPlace } from './restore-in-place.ts';
 
 const node = { nodeName: 'first', nodeIp: '127.9.9.9', runtimeEndpoint: '', cluster: defaultClusterConfiguration() };
 const host: Host = { ...firstControlPlane(node), complete: true };

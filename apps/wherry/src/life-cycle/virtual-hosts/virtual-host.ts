@@ -4,10 +4,13 @@ import { poll, shellWord } from '@wherry/basics';
 import { installationFolder } from '@wherry/bundle/program-path';
 import { mountPoints } from '../../host/files/mounts.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
+import { dockerdFlags, isEngineRunning } from '../../runtimes/docker-engine.ts';
 import { bootScript, diskFolders, etcLayer } from './boot-script.ts';
 import { lastLinesOf, startInBackground } from './commands.ts';
 import type { Fabric } from './fabric.ts';
 import { HostCgroup, listHierarchies } from './host-cgroup.ts';
+
+const readyTimeoutMs = 120_000;
 
 const bootTimeoutMs = 120_000;
 
@@ -113,4 +116,26 @@ function joinCgroups(folders: readonly string[]): string {
 function programFolders(): string[] {
   const folders = [installationFolder(), dirname(process.execPath), process.env['NODE_COMPILE_CACHE'] ?? ''];
   return folders.filter((folder) => existsSync(folder)).map((folder) => realpathSync(folder));
+}
+
+export interface EngineOptions {
+  /** The prefix for commands on the host of the engine. */
+  readonly enter: readonly string[];
+  /** URL of the engine's socket, with the path at which this process finds it. */
+  readonly endpoint: string;
+  readonly logFile: string;
+  readonly flags?: readonly string[];
+  readonly env?: NodeJS.ProcessEnv;
+}
+
+/** Starts the Docker engine of a host unless it runs, and waits until it answers. */
+export async function startEngine({ enter, endpoint, logFile, flags = [], env }: EngineOptions): Promise<void> {
+  if (await isEngineRunning(endpoint)) return;
+  const hasEnded = startInBackground([...enter, 'dockerd', ...dockerdFlags, ...flags], logFile, env);
+  await poll(async () => hasEnded() || (await isEngineRunning(endpoint)), {
+    timeoutMs: readyTimeoutMs,
+    intervalMs: 50,
+  });
+  if (!(await isEngineRunning(endpoint)))
+    throw new Error(`the Docker engine did not start; last lines of ${logFile}:\n${lastLinesOf(logFile)}`);
 }

@@ -18,7 +18,7 @@ import { defaultClusterConfiguration } from '../../config/cluster-configuration.
 import { clusterPaths } from '../../host/paths.ts';
 import { writeUpSettings } from '../../host/single-host.ts';
 import { runCommand } from '../../testing/run-command.ts';
-import { writePrivateFile } from '../backup-file.ts';
+import { writePrivateFile } from '../read-store.ts';
 import { packBackup, verifyBackup } from './archive.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'wherry-backup-'));

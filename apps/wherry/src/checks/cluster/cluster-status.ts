@@ -15,7 +15,7 @@ import { checkStore, type MemberHealth } from '../../store/check-store.ts';
 import { lostMajorityProblem } from '../../store/majority.ts';
 import { missingStoreProblem } from '../../store/missing-store.ts';
 import { checkFirewall } from '../host/check-firewall.ts';
-import { checkLateLink } from '../host/check-link.ts';
+import { checkLateLink } from '../host/network-support.ts';
 import { type ApiserverHealth, checkApiservers } from './check-apiservers.ts';
 import { type BackupHealth, checkBackups } from './check-backups.ts';
 import { checkDaemons, type DaemonHealth } from './check-daemons.ts';

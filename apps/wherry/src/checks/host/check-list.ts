@@ -6,11 +6,10 @@ import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
-import { checkLateLink } from './check-link.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
 import { checkResolver } from './check-resolver.ts';
 import { evaluateHost } from './evaluate-host.ts';
-import { checkNetworkSupport } from './network-support.ts';
+import { checkLateLink, checkNetworkSupport } from './network-support.ts';
 
 // The checks of `doctor`, `up`, `init`, `join` and `restore`. They are in two parts, because `join` learns the
 // configuration of the cluster late.

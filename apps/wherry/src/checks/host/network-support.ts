@@ -1,11 +1,12 @@
 import { existsSync } from 'node:fs';
-import { shellWord } from '@wherry/basics';
+import { shellWord, parseIp, readAddressState } from '@wherry/basics';
 import { Nftables, NftablesError } from '@wherry/nftables';
 import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
 import { finding, onlyRootMessage, type Finding } from '../../host/finding.ts';
 import { whyIpv6IsOff } from '../../host/network/host-address.ts';
+import { linkRemedy } from '../../host/network/node-addresses.ts';
 import {
   findPackageManager,
   type HostProgram,
@@ -121,4 +122,15 @@ function checkIptables({ iptables: found, root: isRoot }: NetworkSupport): Findi
     problem: `iptables uses the backend ${backend}, but another program has added ${otherRules} rules with ${other}: packets pass both sets of rules, in no defined order`,
     remedy: `make all programs use the same backend (update-alternatives --set iptables /usr/sbin/iptables-${backend === 'legacy' ? 'legacy' : 'nft'}), then reboot`,
   });
+}
+
+/**
+ * Reports an address that only seems to be gone, because its interface does not work.
+ * @param address any other text if the host has no known address
+ */
+export async function checkLateLink(address: string): Promise<Finding | undefined> {
+  const { isAssigned, isUsable, delay } = await readAddressState(parseIp(address) === undefined ? 4 : address);
+  return isAssigned && !isUsable
+    ? { check: 'address', ok: false, fatal: true, problem: delay, remedy: linkRemedy }
+    : undefined;
 }

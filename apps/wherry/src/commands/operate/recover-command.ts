@@ -4,8 +4,7 @@ import { withPlainErrors } from '../../checks/host-checks.ts';
 import { clusterPaths } from '../../host/paths.ts';
 import { requireRoot } from '../../host/requirements.ts';
 import { requireHost } from '../../host/single-host.ts';
-import { recover } from '../../life-cycle/restore/recover.ts';
-import { replaceMember } from '../../life-cycle/restore/replace-member.ts';
+import { recover, replaceMember } from '../../life-cycle/restore/recover.ts';
 import { homeFlag } from '../flags.ts';
 import { confirm } from '../output.ts';
 

@@ -5,7 +5,7 @@ import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
-import { until } from '../../../../../test/harness/wait.ts';
+import { until, eventually } from '../../../../../test/harness/wait.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import { supervisorCommandLine } from '../../host/processes/processes.ts';
@@ -167,27 +167,18 @@ describe('the supervisor', { timeout: 60_000 }, () => {
   test('waits for daemons if it was started manually, and exits when the last one is removed', async () => {
     const args = [programPath('wherry'), 'supervise', `--home=${home}`];
     const byHand = spawn(process.execPath, args, { stdio: 'ignore' });
-    await until(
-      () => runningSupervisor(paths)?.pid,
-      (pid) => pid === byHand.pid,
-    );
+    await eventually(() => runningSupervisor(paths)?.pid === byHand.pid);
     await services.ensure(component('kubelet'));
     await running('kubelet');
     expect(runningSupervisor(paths)?.pid).toBe(byHand.pid);
     await services.remove('kubelet');
-    await until(
-      () => byHand.exitCode,
-      (code) => code === 0,
-    );
+    await eventually(() => byHand.exitCode === 0);
   });
 
   test('increases the delay for a daemon that exits at once, and reacts to changes immediately', async () => {
     writeFileSync(join(home, 'kubelet.fail'), '');
     await services.ensure(component('kubelet'));
-    await until(
-      () => runningSupervisor(paths)?.services['kubelet']?.failures ?? 0,
-      (failures) => failures >= 3,
-    );
+    await eventually(() => (runningSupervisor(paths)?.services['kubelet']?.failures ?? 0) >= 3);
     expect(await stateOf('kubelet')).toMatchObject({ state: 'waiting' });
     expect(runningSupervisor(paths)?.lastEnds['kubelet']).toBe('exit code 7');
     rmSync(join(home, 'kubelet.fail'));
@@ -203,10 +194,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     await until(events, (seen) => seen.length === 2);
     const first = runningSupervisor(paths)!.pid;
     process.kill(first, 'SIGKILL');
-    await until(
-      () => runningSupervisor(paths),
-      (state) => state === undefined,
-    );
+    await eventually(() => runningSupervisor(paths) === undefined);
     // Without the PID file, the daemon is recognized by its command line and log file.
     rmSync(join(paths.run, 'kubelet.pid'));
 
@@ -223,10 +211,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     for (const name of ['kube-proxy', 'apiserver', 'kubelet']) await services.ensure(component(name));
     await until(events, (seen) => seen.length === 3);
     process.kill(runningSupervisor(paths)!.pid, 'SIGTERM');
-    await until(
-      () => runningSupervisor(paths),
-      (state) => state === undefined,
-    );
+    await eventually(() => runningSupervisor(paths) === undefined);
     expect(events().slice(3)).toEqual(['stop kube-proxy', 'stop kubelet', 'stop apiserver']);
     expect((await services.list()).map(({ state }) => state)).toEqual(['stopped', 'stopped', 'stopped']);
     expect(await services.ensure(component('apiserver'))).toBe('started');
@@ -261,26 +246,17 @@ describe('the supervisor', { timeout: 60_000 }, () => {
   test('limits the size of the logs', async () => {
     await services.ensure(component('kubelet'));
     const log = join(paths.log, 'kubelet.log');
-    await until(
-      () => readFileSync(log, 'utf8'),
-      (text) => text.includes('hello'),
-    );
+    await eventually(() => readFileSync(log, 'utf8').includes('hello'));
     appendFileSync(log, Buffer.alloc((32 << 20) + 1, 'x'));
     await until(() => existsSync(`${log}.1`), Boolean);
-    await until(
-      () => readFileSync(log).length,
-      (size) => size === 0,
-    );
+    await eventually(() => readFileSync(log).length === 0);
   });
 
   test('stops a daemon without a supervisor too', async () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
     process.kill(runningSupervisor(paths)!.pid, 'SIGKILL');
-    await until(
-      () => runningSupervisor(paths),
-      (state) => state === undefined,
-    );
+    await eventually(() => runningSupervisor(paths) === undefined);
     await services.remove('kubelet');
     expect(commandLineOf(pid)).toBeUndefined();
     removeServiceFile(paths, 'kubelet');

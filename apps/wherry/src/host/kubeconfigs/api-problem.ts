@@ -30,8 +30,15 @@ export async function requireApi(client: RestClient): Promise<void> {
 
 /** Runs one of these checks with the credentials of this host. */
 export async function withHostClient<T>(paths: ClusterPaths, check: (client: RestClient) => Promise<T>): Promise<T> {
+  await using client = openHostClient(paths);
+  return await check(client);
+}
+
+/**
+ * Returns a client with the permissions of this host: those of an administrator on control planes, or of the kubelet.
+ */
+export function openHostClient(paths: ClusterPaths): RestClient {
   const config = clusterClientConfig(paths);
   if (config === undefined) throw new CliError('this host has no kubeconfig');
-  await using client = new RestClient(config);
-  return await check(client);
+  return new RestClient(config);
 }

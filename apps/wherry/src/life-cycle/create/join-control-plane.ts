@@ -14,9 +14,10 @@ import {
   labelControlPlane,
   prepareControlPlane,
   startControllers,
+  updateClusterInfo,
+  apiserverAddresses,
 } from '../steps/start-control-plane.ts';
 import { type SetupContext, runDaemon, startDaemon } from '../steps/start-daemons.ts';
-import { updateClusterInfo, apiserverAddresses } from '../steps/update-cluster-info.ts';
 
 /** Certificates and keys that all control-plane hosts of a cluster share. */
 const sharedAuthorities = ['ca', 'front-proxy-ca', 'etcd/ca'].flatMap((name) => [`${name}.crt`, `${name}.key`]);

@@ -34,8 +34,8 @@ import { readUpSettings, writeUpSettings, singleHost } from '../../host/single-h
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { chooseUpRuntime, ensurePrograms, ensureRuntime, runtimeTitle } from '../../runtimes/ensure-runtime.ts';
 import { describeStoreStatus } from '../../store/join-store.ts';
-import { requireFurtherStores } from '../../store/local-members.ts';
 import { requireStore } from '../../store/missing-store.ts';
+import { requireFurtherStores } from '../../store/read-store.ts';
 import { checkClusterNetwork, warnAboutHost } from '../steps/check-host.ts';
 import { hostAdminClient, prepareControlPlane, startControlPlane, hasStoreData } from '../steps/start-control-plane.ts';
 import {

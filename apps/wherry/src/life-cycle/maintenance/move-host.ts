@@ -6,18 +6,16 @@ import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import { type Host, hostControlPlane, knownStoreEndpoints, storeClientPort } from '../../config/host.ts';
 import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { apiserverDataFolder, writeHost } from '../../host/host.ts';
-import { apiRemedy, requireApi, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
+import { apiRemedy, requireApi, withHostClient, openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import { changeServers } from '../../host/kubeconfigs/kubeconfigs.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { EtcdClient, listEtcdMembers } from '../../store/etcd-client.ts';
 import { leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
-import { openHostClient } from '../settings/host-target.ts';
-import { joinEndpoint } from '../steps/start-control-plane.ts';
+import { joinEndpoint, updateClusterInfo } from '../steps/start-control-plane.ts';
 import { checkPendingRestarts, startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
 
 const storePatience = { timeoutMs: 20_000, intervalMs: 200 };
 /** An apiserver that fails at each start has its data directory open most of the time. */

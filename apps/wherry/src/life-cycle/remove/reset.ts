@@ -16,8 +16,7 @@ import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { leaveStore, leavingMember, removeApiserverRecord } from '../../store/leave-store.ts';
 import { copyFolder, keptPath, setStoreAside } from '../../store/move-store.ts';
 import { readStoppedStore } from '../../store/read-store.ts';
-import { hasStoreData } from '../steps/start-control-plane.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
+import { hasStoreData, updateClusterInfo } from '../steps/start-control-plane.ts';
 import type { RemovalOptions } from './remove-files.ts';
 import { removeClusterFiles, stopDaemons, undoHostChanges } from './tear-down.ts';
 

@@ -19,7 +19,7 @@ import { openSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { verifyRestorable } from '../../store/backups/restore-plan.ts';
 import { EtcdClient, type EtcdMember } from '../../store/etcd-client.ts';
-import { readKnownMembers } from '../../store/local-members.ts';
+import { readKnownMembers } from '../../store/read-store.ts';
 import { saveClusterConfiguration } from '../settings/host-target.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { replaceStore, startReplacedStore } from './replace-store.ts';

@@ -1,5 +1,4 @@
 import { configMaps, nodes } from '@wherry/api';
-import { RestClient } from '@wherry/client';
 import { stringify } from 'yaml';
 import { clusterConfigurationKey, clusterConfigurationMapName } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { isSameSettings } from '../../config/change-settings.ts';
@@ -11,8 +10,7 @@ import { hostDaemons } from '../../daemons/host-daemons.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { writeHost } from '../../host/host.ts';
-import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
-import { clusterClientConfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { findApiProblem, withHostClient, openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost, writeUpSettings } from '../../host/single-host.ts';
@@ -106,13 +104,4 @@ export async function saveClusterConfiguration(paths: ClusterPaths, cluster: Clu
     namespace: namespace,
     fieldManager: 'wherry',
   });
-}
-
-/**
- * Returns a client with the permissions of this host: those of an administrator on control planes, or of the kubelet.
- */
-export function openHostClient(paths: ClusterPaths): RestClient {
-  const config = clusterClientConfig(paths);
-  if (config === undefined) throw new Error('this host does not belong to a cluster');
-  return new RestClient(config);
 }

@@ -1,11 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { nodes } from '@wherry/api';
+import { nodes, endpointSlices } from '@wherry/api';
 import { joinHostPort, requirePemFiles } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { allowFirstStart, containsStore } from '@wherry/store/first-start';
+import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
-import { type ClusterConfiguration, parseEndpoint, apiserverUrls } from '../../config/cluster-configuration.ts';
+import {
+  type ClusterConfiguration,
+  parseEndpoint,
+  apiserverUrls,
+  apiPort,
+} from '../../config/cluster-configuration.ts';
 import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost } from '../../config/host.ts';
 import { hostDaemon } from '../../daemons/host-daemons.ts';
 import { apiserverDataFolder, hasHadStore } from '../../host/host.ts';
@@ -97,4 +103,29 @@ export function hasStoreData(paths: ClusterPaths): boolean {
 export function joinEndpoint(cluster: ClusterConfiguration, nodeIp: string): string {
   const { host, port } = parseEndpoint(cluster.controlPlaneEndpoint ?? nodeIp) ?? { host: nodeIp, port: 6443 };
   return joinHostPort(host, port);
+}
+
+/** Writes the running apiservers to the ConfigMap cluster-info, which new hosts read. Returns their URLs. */
+export async function updateClusterInfo(
+  client: RestClient,
+  paths: ClusterPaths,
+  host: Host,
+  changes: { with?: string; without?: string } = {},
+): Promise<string[]> {
+  const running = (await apiserverAddresses(client)).filter((address) => address !== changes.without);
+  const addresses = [...running, ...(changes.with === undefined ? [] : [changes.with])].sort();
+  const clusterInfoServers = apiserverUrls(
+    host.cluster,
+    addresses.map((address) => joinHostPort(address, apiPort)),
+  );
+  const caPem = readCaCertificate(paths);
+  await ensureBootstrapObjects(client, { clusterInfoServers, caPem });
+  return clusterInfoServers;
+}
+
+/** Returns the addresses of the running apiservers, from the endpoints of the Service default/kubernetes. */
+export async function apiserverAddresses(client: RestClient): Promise<string[]> {
+  const labelSelector = 'kubernetes.io/service-name=kubernetes';
+  const { items } = await client.resource(endpointSlices).list({ namespace: 'default', labelSelector });
+  return [...new Set(items.flatMap(({ endpoints }) => (endpoints ?? []).flatMap(({ addresses }) => addresses)))].sort();
 }

@@ -19,15 +19,16 @@ import {
 } from '../../daemons/managers/versions.ts';
 import { lockHost } from '../../host/files/host-lock.ts';
 import { writeHost } from '../../host/host.ts';
-import { apiRemedy, findApiProblem } from '../../host/kubeconfigs/api-problem.ts';
+import { apiRemedy, findApiProblem, openHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { gatherRuntime } from '../../runtimes/engine-facts.ts';
 import { checkStore } from '../../store/check-store.ts';
 import { lostMajorityProblem, quorumProblem } from '../../store/majority.ts';
 import { requireStore } from '../../store/missing-store.ts';
-import { openHostClient, readClusterConfiguration } from '../settings/host-target.ts';
+import { readClusterConfiguration } from '../settings/host-target.ts';
 import { checkProxyChange } from '../steps/check-host.ts';
+import { updateClusterInfo } from '../steps/start-control-plane.ts';
 import {
   checkPendingRestarts,
   type SetupContext,
@@ -35,7 +36,6 @@ import {
   startDaemons,
   updateAddOns,
 } from '../steps/start-daemons.ts';
-import { updateClusterInfo } from '../steps/update-cluster-info.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
 const versionTimeoutMs = 60_000;

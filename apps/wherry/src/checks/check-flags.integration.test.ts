@@ -1,15 +1,14 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { readdirSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { defaultClusterConfiguration } from '../config/cluster-configuration.ts';
 import { type DaemonName, daemonNames } from '../config/extra-args.ts';
 import { clusterPaths } from '../host/paths.ts';
 import { singleHost } from '../host/single-host.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { checkHostFlags } from './check-flags.ts';
 
-const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-new-host-')));
-afterAll(() => rmSync(paths.home, { recursive: true }));
+const paths = clusterPaths(temporaryFolder(afterAll));
 
 function check(daemons: readonly DaemonName[], name: string, value: string): Promise<void> {
   const of = (daemon: DaemonName) => ({ extraArgs: daemons.includes(daemon) ? [{ name, value }] : [] });

@@ -1,5 +1,4 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { leases, secrets } from '@wherry/api';
 import { kvService } from '@wherry/store/etcd-proto';
@@ -16,11 +15,12 @@ import { clusterPaths } from '../host/paths.ts';
 import { firstControlPlane } from '../life-cycle/create/init.ts';
 import { hostAdminClient } from '../life-cycle/steps/start-control-plane.ts';
 import { EtcdClient } from '../store/etcd-client.ts';
+import { temporaryFolder } from '../testing/temporary-folder.ts';
 import { checkReplacements, checkRestart } from './check-restart.ts';
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 180_000 });
 
-const paths = clusterPaths(mkdtempSync(join(tmpdir(), 'wherry-check-restart-')));
+const paths = clusterPaths(temporaryFolder(afterAll));
 const services = supervisorManager(paths);
 const file = join(paths.home, 'encryption.json');
 let withoutEncryption: Component;
@@ -55,10 +55,7 @@ beforeAll(async () => {
   await client.resource(secrets).create({ metadata });
   await client.resource(leases).create({ metadata, spec: {} });
 });
-afterAll(async () => {
-  await services.remove('apiserver');
-  rmSync(paths.home, { recursive: true });
-});
+afterAll(() => services.remove('apiserver'));
 
 test.each<[string, string[], object[], RegExp]>([
   ['has no provider', both, [], /apiserver: encryption provider configuration file/],

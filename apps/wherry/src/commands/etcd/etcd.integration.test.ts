@@ -1,8 +1,7 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, readdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
-import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { maintenanceService } from '@wherry/store/etcd-proto';
@@ -11,18 +10,15 @@ import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/contro
 import { EtcdClient, formatMemberId } from '../../store/etcd-client.ts';
 import { verifiedSnapshot, writePrivateFile } from '../../store/read-store.ts';
 import { type CommandResult, runCommand } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { formatBytes, parseMemberId } from '../output.ts';
 
 let etcd: TestEtcd;
-let folder: string;
+const folder = temporaryFolder(afterAll);
 beforeAll(async () => {
   etcd = await startTestEtcd();
-  folder = mkdtempSync(join(tmpdir(), 'wherry-etcd-cli-'));
 });
-afterAll(async () => {
-  await etcd[Symbol.asyncDispose]();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => etcd[Symbol.asyncDispose]());
 
 /** @param endpoints endpoints of the store; empty for commands that do not connect to it */
 async function wherry(line: string, endpoints: string = etcd.endpoint): Promise<CommandResult> {

@@ -1,6 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   clusterRoleBindings,
@@ -20,19 +18,16 @@ import type { KubeObject } from '@wherry/apimachinery';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type Cluster, startCluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
 import { runCommand, type CommandResult } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
 let cluster: Cluster;
-let folder = '';
+const folder = temporaryFolder(afterAll);
 let kubeconfig = '';
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'wherry-trace-'));
   cluster = await startCluster();
   kubeconfig = await cluster.writeKubeconfig(join(folder, 'config'));
 });
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => cluster.stop());
 
 const trace = (...args: string[]): Promise<CommandResult> =>
   runCommand(['trace', `--kubeconfig=${kubeconfig}`, ...args], { folder });

@@ -1,11 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster, type Cluster } from '../../../../../test/harness/control-plane/simulated-cluster.ts';
 import { runCommand } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'wherry-why-'));
+const folder = temporaryFolder(afterAll);
 let cluster: Cluster;
 let admin: string;
 const run = (kubeconfig: string, ...args: string[]) => runCommand(args, { folder, env: { KUBECONFIG: kubeconfig } });
@@ -27,10 +25,7 @@ beforeAll(async () => {
   );
   await cluster.clock.advance('1s');
 });
-afterAll(async () => {
-  await cluster.stop();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => cluster.stop());
 
 test('a cause is printed once for all replicas, and a log cannot control the terminal', async () => {
   const { code, out, err } = await run(admin, 'why');

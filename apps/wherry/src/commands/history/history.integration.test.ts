@@ -1,15 +1,15 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { configMaps, namespaces, pods, secrets } from '@wherry/api';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
 import { runCommand, type CommandResult } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
 const minute = 60_000;
 const inDefault = { namespace: 'default' };
 let cluster: TestApiserver;
-let folder = '';
+const folder = temporaryFolder(afterAll);
 let kubeconfig = '';
 /** The clock of the apiserver. */
 let nowMs = Date.parse('2026-12-24T12:00:00Z');
@@ -17,7 +17,6 @@ let nowMs = Date.parse('2026-12-24T12:00:00Z');
 const at = '2026-12-24T12:02:00Z';
 
 beforeAll(async () => {
-  folder = mkdtempSync(join(tmpdir(), 'wherry-history-'));
   cluster = await startTestApiserver({ now: () => nowMs });
   kubeconfig = join(folder, 'config');
   writeFileSync(kubeconfig, kubeconfigOf(cluster));
@@ -40,10 +39,7 @@ beforeAll(async () => {
   await maps.create({ metadata: { name: 'new', namespace: 'shop' }, data: { a: '1' } });
   nowMs += minute;
 });
-afterAll(async () => {
-  await cluster.close();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => cluster.close());
 
 function kubeconfigOf({ config }: TestApiserver): string {
   const base64 = (text = ''): string => Buffer.from(text).toString('base64');

@@ -1,17 +1,16 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterAll, expect, test } from 'vitest';
 import { runCommand } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'wherry-play-'));
+const folder = temporaryFolder(afterAll);
 const timeout = 180_000;
-afterAll(() => rmSync(folder, { recursive: true }));
 
 async function play(...args: string[]) {
   const child = spawn(process.execPath, [programPath('wherry'), 'play', '--json', ...args], {

@@ -1,16 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startTestEtcd, type TestEtcd } from '../../../../../test/harness/control-plane/etcd-fixture.ts';
@@ -18,10 +7,11 @@ import { defaultClusterConfiguration } from '../../config/cluster-configuration.
 import { clusterPaths } from '../../host/paths.ts';
 import { writeUpSettings } from '../../host/single-host.ts';
 import { runCommand } from '../../testing/run-command.ts';
+import { temporaryFolder } from '../../testing/temporary-folder.ts';
 import { writePrivateFile } from '../read-store.ts';
 import { packBackup, verifyBackup } from './archive.ts';
 
-const folder = mkdtempSync(join(tmpdir(), 'wherry-backup-'));
+const folder = temporaryFolder(afterAll);
 const paths = clusterPaths(join(folder, 'home'));
 const encryption = join(folder, 'encryption.yaml');
 const file = join(folder, 'cluster.backup');
@@ -42,10 +32,7 @@ beforeAll(async () => {
   writeFileSync(file, 'an earlier file that everybody can read', { mode: 0o644 });
   expect(await backup(file)).toMatchObject({ code: 0, err: '' });
 });
-afterAll(async () => {
-  await etcd[Symbol.asyncDispose]();
-  rmSync(folder, { recursive: true });
-});
+afterAll(() => etcd[Symbol.asyncDispose]());
 
 test('writes one private tar archive with the store, the keys, the settings and the files that they name', async () => {
   expect(statSync(file).mode & 0o777).toBe(0o600);

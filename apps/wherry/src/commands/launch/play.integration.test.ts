@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { programPath } from '@wherry/bundle/program-path';
 import { afterAll, expect, test } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { runCommand } from '../../testing/run-command.ts';
 import { temporaryFolder } from '../../testing/temporary-folder.ts';
 
@@ -42,7 +43,7 @@ test('a data folder keeps the objects, serves one cluster at a time, and is refu
   expect(await refusal('--data-dir=data')).toContain('another cluster is using the data folder');
   await first.stop();
   // The command waits only a second for its cluster.
-  await expect.poll(() => first.run('version', '-o', 'json'), { timeout }).not.toContain('serverVersion');
+  await eventually(async () => expect(await first.run('version', '-o', 'json')).not.toContain('serverVersion'));
   const key = join(folder, 'data/pki/sa.key');
   renameSync(key, `${key}.saved`);
   expect(await refusal('--data-dir=data')).toContain(`${key} is missing`);
@@ -55,14 +56,16 @@ test('a data folder keeps the objects, serves one cluster at a time, and is refu
   const store = join(folder, 'data/store');
   for (const name of readdirSync(store, { recursive: true, encoding: 'utf8' }))
     if (/MANIFEST/.test(name)) writeFileSync(join(store, name), 'damaged');
-  await expect.poll(() => refusal('--data-dir=data'), { timeout }).toContain('cannot be opened, and may be damaged');
+  await eventually(async () =>
+    expect(await refusal('--data-dir=data')).toContain('cannot be opened, and may be damaged'),
+  );
 });
 
 test('the cluster ends and removes its kubeconfig when the command is killed', { timeout }, async () => {
   await using cluster = await play();
   expect(existsSync(cluster.kubeconfig)).toBe(true);
   await cluster.stop('SIGKILL');
-  await expect.poll(() => existsSync(cluster.kubeconfig), { timeout }).toBe(false);
+  await eventually(() => expect(existsSync(cluster.kubeconfig)).toBe(false));
 });
 
 test('bad input is refused with one line', { timeout }, async () => {

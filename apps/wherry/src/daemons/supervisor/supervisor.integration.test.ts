@@ -5,7 +5,7 @@ import { programPath } from '@wherry/bundle/program-path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { damageCases, damages } from '../../../../../test/harness/file-damage.ts';
 import { freePort } from '../../../../../test/harness/free-port.ts';
-import { until, eventually } from '../../../../../test/harness/wait.ts';
+import { eventually, until } from '../../../../../test/harness/wait.ts';
 import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
 import { commandLineOf } from '../../host/processes/proc.ts';
 import { supervisorCommandLine } from '../../host/processes/processes.ts';
@@ -89,7 +89,7 @@ describe('the supervisor', { timeout: 60_000 }, () => {
   test('keeps a daemon running, and starts no second one, if its files are damaged', async () => {
     await services.ensure(component('kubelet'));
     const { pid } = await running('kubelet');
-    await expect.poll(events, { timeout: 20_000 }).toEqual(['start kubelet']);
+    await eventually(() => expect(events()).toEqual(['start kubelet']));
     for (const [file, damage] of damageCases([
       'run/kubelet.pid',
       'run/supervisor.json',

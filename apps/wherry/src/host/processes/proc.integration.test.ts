@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { commandLineOf, hasEnded, waitUntilLoaded } from './proc.ts';
 
 test('a new process has its command line after the wait, and an ended one is not waited for', async () => {
@@ -23,7 +24,7 @@ test('a zombie process has ended', async () => {
   const [line] = (await once(parent.stdout, 'data')) as [Buffer];
   const pid = Number(String(line));
   try {
-    await expect.poll(() => hasEnded(pid), { timeout: 10_000 }).toBe(true);
+    await eventually(() => expect(hasEnded(pid)).toBe(true));
     expect(commandLineOf(pid)).toBeUndefined();
   } finally {
     parent.kill('SIGKILL');

@@ -1,7 +1,8 @@
 import { endpoints, type Pod, pods } from '@wherry/api';
 import { RestClient } from '@wherry/client';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startTestApiserver, type TestApiserver } from '../../../../../test/harness/control-plane/cluster-fixture.ts';
+import { eventually } from '../../../../../test/harness/wait.ts';
 import { replaceOutdatedPods } from './replace-outdated-pods.ts';
 
 const namespace = 'kube-system';
@@ -72,7 +73,7 @@ describe('an outdated DNS pod', () => {
   async function startReplacement(nodeName: string) {
     await createDnsPod(nodeName, [nodeName]);
     const result = replaceOutdatedPods(cluster.client, { nodeName, role: 'control-plane' }, contentOf);
-    await vi.waitFor(async () => expect(await podsOn(nodeName)).toHaveLength(2), { timeout: 20_000 });
+    await eventually(async () => expect(await podsOn(nodeName)).toHaveLength(2));
     const successor = (await podsOn(nodeName)).find(({ metadata }) => metadata.name !== nodeName)!;
     return { result, successor };
   }

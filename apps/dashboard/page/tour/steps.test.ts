@@ -71,3 +71,7 @@ test('steps without a message are left out', () => {
   const steps = stepsOf(rollout.filter(([, { kind }]) => kind !== 'proxy'));
   expect(steps).toHaveLength(tourSteps.length - 1);
 });
+
+test('no step is lost if a busy apiserver reports the binding after its event', () => {
+  expect(stepsOf(rollout.toSpliced(7, 2, rollout[8]!, rollout[7]!))).toHaveLength(tourSteps.length);
+});

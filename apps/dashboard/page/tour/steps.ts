@@ -1,3 +1,4 @@
+import { parseTimeMs } from '@wherry/client/trace';
 import type { Flight } from '../picture/model/flight.ts';
 
 export interface TourStep {
@@ -99,11 +100,13 @@ export interface ShownStep extends TourStep {
  * @param flights the messages about the objects of the tour
  */
 export function findSteps(flights: readonly Flight[]): ShownStep[] {
+  // The order of the picture differs from the real one if a request is reported later than its events.
+  const sorted = flights.toSorted((a, b) => parseTimeMs(a.message.time) - parseTimeMs(b.message.time));
   let from = 0;
   return tourSteps.flatMap((step) => {
-    const index = flights.findIndex((flight, position) => position >= from && step.isShownBy(flight));
+    const index = sorted.findIndex((flight, position) => position >= from && step.isShownBy(flight));
     if (index < 0) return [];
     from = index + 1;
-    return [{ ...step, flight: flights[index]! }];
+    return [{ ...step, flight: sorted[index]! }];
   });
 }

@@ -32,7 +32,7 @@ export interface KubeletNode {
   readonly image: string;
   /** Address and port of a server outside the node: the apiserver. */
   readonly outside: readonly [host: string, port: number];
-  /** Directory for files of the node. It is removed at the end. */
+  /** Directory for files of the node. Programs in its folder bin/ come first in the kubelet's PATH. */
   readonly rootDir: string;
   /** Path to a kubeconfig file of an administrator. */
   readonly kubeconfig: string;
@@ -258,7 +258,7 @@ function kubeletDaemon(dir: string, runtime: NodeRuntime, more: readonly string[
     ...more,
   ];
   const command = ['nsenter', `--net=/run/netns/${netns}`, ...daemonCommand('kubelet', false), ...flags];
-  return new Daemon(join(dir, 'kubelet.log'), command, { PATH: runtime.path });
+  return new Daemon(join(dir, 'kubelet.log'), command, { PATH: `${dir}/bin:${runtime.path}` });
 }
 
 async function exec(client: RestClient, name: string, command: string[]): ReturnType<KubeletNode['exec']> {

@@ -1,7 +1,7 @@
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { getCondition, nodes, pods, type PodSpec } from '@wherry/api';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 import { FakeLogind } from '../../../apps/kubelet/src/testing/fake-logind.ts';
 import { startKubeletNode, type KubeletNode } from '../../harness/node/kubelet-fixture.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -14,7 +14,6 @@ let logind: FakeLogind;
 beforeAll(async () => {
   node = await startKubeletNode(['--shutdown-grace-period=70s', '--shutdown-grace-period-critical-pods=60s']);
   logind = new FakeLogind(join(node.rootDir, 'bin'), runDir);
-  vi.stubEnv('PATH', `${logind.dir}:${process.env['PATH']}`);
   await mkdir(join(node.rootDir, 'shared'));
   await node.startKubelet([`--pod-manifest-path=${node.rootDir}/static.json`]);
 });

@@ -37,7 +37,10 @@ export async function hostState(): Promise<Record<string, unknown>> {
     networks: engine ? (await docker.listNetworks()).map((network) => network.Name).sort() : 'no engine',
     links: lines(await ok('ip', ['-brief', 'link'])).map((line) => line.split(/\s+/)[0]),
     routes: lines(await ok('ip', ['route'])),
-    mounts: lines(readFileSync('/proc/self/mounts', 'utf8')).map((line) => line.split(' ').slice(0, 3).join(' ')),
+    // In a sandbox, Docker leaves the mount of its own folder behind, also without Wherry.
+    mounts: lines(readFileSync('/proc/self/mounts', 'utf8'))
+      .filter((line) => !line.includes(' /var/lib/docker '))
+      .map((line) => line.split(' ').slice(0, 3).join(' ')),
     rules,
     chains: chains.map((line) => line.split(' ')[0]),
     sysctls: sysctls.map((name) => [

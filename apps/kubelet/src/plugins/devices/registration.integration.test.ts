@@ -68,7 +68,7 @@ test('the kubelet removes the sockets of plugins at its start, and no other file
 test('gRPC is not loaded before a plugin connects', async () => {
   const script = `
     const hasGrpc = () => Object.keys(require.cache).some((path) => path.includes('grpc-js'));
-    const { acceptDevicePlugins } = require('${import.meta.dirname}/../../open-devices.ts');
+    const { acceptDevicePlugins } = require('${import.meta.dirname}/../../start/open-devices.ts');
     const context = { flags: { rootDir: '${dir}' }, log: console, signal: new AbortController().signal };
     acceptDevicePlugins(context).then(() => {
       console.log(hasGrpc());

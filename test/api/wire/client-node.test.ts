@@ -103,7 +103,7 @@ test('an informer receives changes', async () => {
   await core.createNamespacedConfigMap({ namespace, body });
   await core.replaceNamespacedConfigMap({ name: 'watched', namespace, body: { ...body, data: { x: '1' } } });
   await core.deleteNamespacedConfigMap({ name: 'watched', namespace });
-  await eventually('the informer has seen it', () => Promise.resolve(log.length === 3));
+  await eventually('the informer has seen it', () => log.length === 3);
   await informer.stop();
   expect(log).toEqual(['add watched', 'update watched 1', 'delete watched']);
 });
@@ -153,7 +153,7 @@ test('custom objects can be created when their definition is established', async
   })) as { spec: unknown };
   expect(made.spec).toEqual({ size: 3 });
   await custom.deleteNamespacedCustomObject({ ...where, name: 'one' });
-  await eventually('the watch has seen both', () => Promise.resolve(events.length === 2));
+  await eventually('the watch has seen both', () => events.length === 2);
   watching.abort();
   expect(events).toEqual(['ADDED one', 'DELETED one']);
 });

@@ -90,7 +90,7 @@ describe.each(process.env['WHERRY_SOAK'] ? oldAndNew : oldAndNew.slice(1))('$nam
     const replace = async () => kubectl(['replace', '-f', '-'], await kubectl(['get', type, name, '-o', 'json']));
     expect(await eventually('it is replaced', replace)).toBe(`${id3} replaced`);
     const watch = start(path, ['--kubeconfig', plane.kubeconfig, 'get', type, name, '-w', '-o', 'name']);
-    await eventually('the watch shows it', () => Promise.resolve(watch.output().includes(id3)));
+    await eventually('the watch shows it', () => watch.output().includes(id3));
     expect(await kubectl(['delete', type, name, '--dry-run=server', '--wait=false'])).toContain('server dry run');
     expect(await kubectl(['delete', type, name, '--grace-period=0', '--force', '--timeout=60s'])).toContain(
       `${type} "${name}" force deleted`,

@@ -7,7 +7,7 @@ import type { Storage } from '@wherry/store';
 import { openExternalStore } from '@wherry/store/external';
 import { EtcdProcess, findEtcd } from '@wherry/store/etcd-process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { rawRequest } from '../../harness/control-plane/raw-request.ts';
+import { rawRequest } from './raw-request.ts';
 import { oldAndNew, wherry } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 import { startControlPlane, type ControlPlane } from './control-plane.ts';
@@ -96,8 +96,7 @@ function watchNames(resource: string): () => string[] {
   return () => text.split('\n').filter((line) => line !== '');
 }
 
-const raw = (method: string, path: string, body = '') =>
-  rawRequest(method, path, body, 'application/json', plane.kubeconfig);
+const raw = (method: string, path: string, body = '') => rawRequest(plane.kubeconfig, method, path, body);
 const names = async (resource: string): Promise<string[]> => (await ok(['get', resource, '-o', 'name'])).split('\n');
 
 test('objects can be created, listed in pages, changed and deleted', async () => {

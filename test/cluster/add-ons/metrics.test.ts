@@ -1,5 +1,5 @@
-import { afterAll, expect, test } from 'vitest';
-import { get } from '../../harness/hosts/one-host.ts';
+import { beforeAll, expect, test } from 'vitest';
+import { enterNamespace, get } from '../../harness/hosts/one-host.ts';
 import { kubectl, wherry } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
@@ -11,9 +11,7 @@ const timer = setInterval(() => { for (const end = performance.now() + 10; perfo
 process.on('SIGUSR2', () => clearInterval(timer));
 setInterval(() => undefined, 1e6);`;
 
-afterAll(async () => {
-  await ok(kubectl, ['delete', 'deployment,horizontalpodautoscaler', name, '--ignore-not-found', '--wait=false']);
-});
+beforeAll(() => enterNamespace('metrics'));
 
 test('top shows nodes and pods', async () => {
   for (const program of [kubectl, wherry]) {

@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parse } from 'yaml';
 import { Daemon } from '../../harness/daemon.ts';
-import { pidOf, up } from '../../harness/hosts/one-host.ts';
+import { pidOf, setup as startCluster } from '../../harness/hosts/one-host.ts';
 import { ok, run } from '../../harness/run.ts';
 
 /**
@@ -18,7 +18,7 @@ const inside = (...command: string[]): [string, string[]] => ['nsenter', [`--net
 
 /** Starts the cluster, stops the two daemons, and starts the same programs in the namespace. */
 export async function setup(): Promise<() => Promise<unknown>> {
-  await up();
+  await startCluster();
   await createNamespace();
   const daemons = (['scheduler', 'controller-manager'] as const).map((name) => {
     const command = readFileSync(`/proc/${pidOf(name)}/cmdline`, 'utf8')

@@ -356,6 +356,9 @@ describe('how a pod ends', () => {
         statusOf(p)?.state.waiting?.reason === reason;
     await scene.until('bad-image', 'ErrImageNeverPull', waiting('ErrImageNeverPull'));
     await scene.until('bad-name', 'InvalidImageName', waiting('InvalidImageName'));
+    expect((await scene.event('bad-image', 'ErrImageNeverPull')).message).toBe(
+      'Container image "wherry/none:1" is not present with pull policy of Never',
+    );
   });
 });
 

@@ -1,18 +1,19 @@
+import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { get } from '../../harness/hosts/one-host.ts';
-import { kubectl } from '../../harness/programs.ts';
+import { beforeAll, describe, expect, test } from 'vitest';
+import { enterNamespace, get } from '../../harness/hosts/one-host.ts';
+import { checkoutRoot, kubectl } from '../../harness/programs.ts';
 import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
 
 const clientCount = 4;
 
+beforeAll(() => enterNamespace('rolling-update'));
 beforeAll(async () => {
-  await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=60s']);
-});
-afterAll(async () => {
-  await ok(kubectl, ['set', 'env', 'deployment/demo', 'MESSAGE=Hello from Wherry']);
-  await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=90s']);
+  const input = readFileSync(`${checkoutRoot}deploy/demo/demo.yaml`, 'utf8').replace(', nodePort: 30080', '');
+  await ok(kubectl, ['apply', '-f-'], { input });
+  await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=110s']);
 });
 
 interface Load {
@@ -69,6 +70,9 @@ describe('a rolling update under constant load on the cluster IP', () => {
   test('loses no request, and neither does the rollback, which restores the old template', async () => {
     const before = await get<Deployment>('deployment', 'demo');
     const clusterIp = await ok(kubectl, ['get', 'svc', 'demo', '-o', 'jsonpath={.spec.clusterIP}']);
+    await eventually('the Service answers', () =>
+      fetch(`http://${clusterIp}`, { method: 'HEAD', signal: AbortSignal.timeout(2_000) }),
+    );
     const traffic = load(clusterIp);
     await ok(kubectl, ['set', 'env', 'deployment/demo', 'MESSAGE=second']);
     await ok(kubectl, ['rollout', 'status', 'deployment/demo', '--timeout=120s']);

@@ -13,7 +13,7 @@ let pod: string;
 
 beforeAll(async () => {
   const { items } = await get<{ items: Pod[] }>('pods', '-l', 'app=demo');
-  pod = items.find(({ metadata }) => metadata.deletionTimestamp === undefined)!.metadata.name;
+  pod = items[0]!.metadata.name;
 });
 
 async function fetchText(url: string): Promise<string> {
@@ -36,10 +36,7 @@ describe.each(kubectls)('$name', ({ path }) => {
   test('forwards a port to a pod of a service', async () => {
     const forward = start(path, ['port-forward', 'service/demo', ':80']);
     try {
-      const port = await eventually(
-        'a port',
-        async () => (await Promise.resolve(forward.output().match(/127\.0\.0\.1:(\d+)/)?.[1])) ?? false,
-      );
+      const port = await eventually('a port', () => forward.output().match(/127\.0\.0\.1:(\d+)/)?.[1] ?? false);
       const said = await Promise.all([1, 2, 3].map(() => fetchText(`http://127.0.0.1:${port}/`)));
       for (const text of said) expect(text).toMatch(hello);
     } finally {
@@ -54,10 +51,7 @@ describe.each(kubectls)('$name', ({ path }) => {
     expect(await ok(path, ['get', '--raw', `/api/v1/namespaces/default/pods/${pod}:8080/proxy/`])).toMatch(hello);
     const proxy = start(path, ['proxy', '--port=0']);
     try {
-      const at = await eventually(
-        'an address',
-        async () => (await Promise.resolve(proxy.output().match(/127\.0\.0\.1:\d+/)?.[0])) ?? false,
-      );
+      const at = await eventually('an address', () => proxy.output().match(/127\.0\.0\.1:\d+/)?.[0] ?? false);
       expect(await fetchText(`http://${at}${service}`)).toMatch(hello);
       expect(await fetchText(`http://${at}/api/v1/namespaces/default/pods/${pod}`)).toMatch(/"kind": ?"Pod"/);
     } finally {

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs';
+import { copyFileSync, readFileSync } from 'node:fs';
 import { checkoutRoot, kubectl, programPath } from '../programs.ts';
 import { ok, run } from '../run.ts';
 
@@ -11,6 +11,7 @@ const timeoutMs = 280_000;
 /** vitest calls this once for a suite whose files share the cluster. The cluster ends with the sandbox. */
 export async function setup(): Promise<void> {
   await up(shortPeriods);
+  await ok(kubectl, ['wait', 'deployments', '--all', '-A', '--for=condition=Available', '--timeout=110s']);
 }
 
 /** Starts the cluster of this host, unless it runs already. $WHERRY_RUNTIME can name a containerd. */
@@ -26,6 +27,15 @@ export async function up(...flags: string[]): Promise<string> {
 /** Removes the cluster with the data of its volumes. */
 export async function down(): Promise<void> {
   await ok(`${checkoutRoot}scripts/down`, ['--delete-volumes'], { timeoutMs });
+}
+
+/** Creates a namespace, and makes it the default for the commands of this file. Returns a function that deletes it. */
+export async function enterNamespace(name: string): Promise<() => Promise<string>> {
+  process.env['KUBECONFIG'] = `/tmp/${name}.kubeconfig`;
+  copyFileSync('/etc/wherry/admin.kubeconfig', process.env['KUBECONFIG']);
+  await ok(kubectl, ['create', 'namespace', name]);
+  await ok(kubectl, ['config', 'set-context', '--current', `--namespace=${name}`]);
+  return () => ok(kubectl, ['delete', 'namespace', name, '--wait=false']);
 }
 
 /** Returns the parsed JSON of `kubectl get`. */

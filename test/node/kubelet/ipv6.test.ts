@@ -50,7 +50,7 @@ const expectHostPort = (): Promise<void> =>
 test('a host without IPv6 is refused with a remedy before anything changes', async () => {
   const refusal = async (text: string): Promise<void> => {
     node.spawnKubelet();
-    await eventually('the kubelet refuses', () => Promise.resolve(expect(node.kubeletLog()).toContain(text)));
+    await eventually('the kubelet refuses', () => expect(node.kubeletLog()).toContain(text));
     await node.killKubelet();
   };
   await node.run('sysctl', '-qw', 'net.ipv6.conf.all.disable_ipv6=1');

@@ -1,9 +1,21 @@
-import { describe, expect, test } from 'vitest';
-import { rawRequest } from '../../harness/control-plane/raw-request.ts';
-import { get } from '../../harness/hosts/one-host.ts';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { type ControlPlane, startControlPlane } from './control-plane.ts';
+import { rawRequest } from './raw-request.ts';
 import { kubectl } from '../../harness/programs.ts';
-import { ok, run } from '../../harness/run.ts';
-import { eventually } from '../../harness/wait.ts';
+
+let plane: ControlPlane;
+beforeAll(async () => {
+  // Other controllers would change the stored objects.
+  plane = await startControlPlane([], ['--controllers=serviceaccount-controller']);
+  expect(await plane.kubectl(kubectl, ['create', 'service', 'clusterip', 'demo', '--tcp=80'])).toMatchObject({
+    code: 0,
+  });
+});
+afterAll(() => plane?.stop());
+
+async function get<T>(...args: string[]): Promise<T> {
+  return JSON.parse((await plane.kubectl(kubectl, ['get', '-o', 'json', ...args])).stdout) as T;
+}
 
 const configMaps = '/api/v1/namespaces/default/configmaps';
 const pods = '/api/v1/namespaces/default/pods';
@@ -28,7 +40,7 @@ async function stored(): Promise<string[]> {
 
 interface Case {
   title: string;
-  request: Parameters<typeof rawRequest>;
+  request: [method: string, path: string, body?: string | Buffer, contentType?: string];
   code: number;
   reason: string;
   message: string | RegExp;
@@ -183,7 +195,7 @@ describe('bad input is rejected with a clear Status, and nothing is stored', () 
       request[2] = JSON.stringify(service);
     }
     const before = await stored();
-    const answer = await rawRequest(...request);
+    const answer = await rawRequest(plane.kubeconfig, ...request);
     expect(answer.body).toMatchObject({ kind: 'Status', apiVersion: 'v1', status: 'Failure', reason, code });
     expect(answer.status).toBe(code);
     if (typeof message === 'string') expect(answer.body['message']).toBe(message);
@@ -195,32 +207,8 @@ describe('bad input is rejected with a clear Status, and nothing is stored', () 
     expect(await stored()).toEqual(before);
   });
 
-  test('an invalid image causes Events and a reason in the status of the container', async () => {
-    await ok(kubectl, [
-      'run',
-      'no-such-image',
-      '--image=wherry/no-such-image:1',
-      '--image-pull-policy=Never',
-      '--restart=Never',
-    ]);
-    // kubectl run would reject the name itself.
-    await ok(kubectl, ['apply', '-f', '-'], {
-      input: pod({ containers: [{ name: 'c', image: 'Not A Name' }] }, { name: 'bad-image-name' }),
-    });
-    const waiting = async (name: string): Promise<string> =>
-      ok(kubectl, ['get', 'pod', name, '-o', 'jsonpath={.status.containerStatuses[0].state.waiting.reason}']);
-    await eventually('ErrImageNeverPull', async () => (await waiting('no-such-image')) === 'ErrImageNeverPull');
-    await eventually('InvalidImageName', async () => (await waiting('bad-image-name')) === 'InvalidImageName');
-    await eventually('an Event', async () =>
-      (await ok(kubectl, ['events', '--for', 'pod/no-such-image'])).includes(
-        'Container image "wherry/no-such-image:1" is not present with pull policy of Never',
-      ),
-    );
-    await ok(kubectl, ['delete', 'pod', 'no-such-image', 'bad-image-name']);
-  });
-
-  test('both command lines print one line and end with exit code 1', async () => {
-    const result = await run(kubectl, ['create', '-f', '-'], { input: configMap({ name: 'Bad_Name' }) });
+  test('kubectl prints one line and ends with exit code 1', async () => {
+    const result = await plane.kubectl(kubectl, ['create', '-f', '-'], configMap({ name: 'Bad_Name' }));
     expect(result).toMatchObject({ code: 1, stdout: '' });
     expect(result.stderr).toMatch(
       /^The ConfigMap "Bad_Name" is invalid: metadata\.name: Invalid value: "Bad_Name": a lowercase RFC 1123 subdomain must consist of/,

@@ -9,11 +9,11 @@ interface Kubeconfig {
 
 /** Sends a request as the administrator exactly as given, and without the retries of a client library. */
 export function rawRequest(
+  kubeconfig: string,
   method: string,
   path: string,
   body: string | Buffer = '',
   contentType = 'application/json',
-  kubeconfig = '/etc/wherry/admin.kubeconfig',
 ): Promise<{ status: number; body: Record<string, unknown> }> {
   const config = parse(readFileSync(kubeconfig, 'utf8')) as Kubeconfig;
   const [cluster, user] = [config.clusters[0]!.cluster, config.users[0]!.user];

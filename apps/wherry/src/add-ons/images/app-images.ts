@@ -136,6 +136,6 @@ async function loadPrograms(): Promise<ReadonlyMap<string, BundledProgram>> {
 
 /** Returns Wherry's license file: in the repository, beside the folders of a bundle, or in the npm package. */
 function ownLicense(): string | undefined {
-  const places = isBundle ? ['../LICENSE', '../../LICENSE'] : ['../../../../LICENSE'];
+  const places = isBundle ? ['../LICENSE', '../../LICENSE'] : ['../../../../../LICENSE'];
   return places.map((place) => fileURLToPath(new URL(place, import.meta.url))).find((path) => existsSync(path));
 }

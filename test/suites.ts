@@ -110,7 +110,7 @@ export const suites: readonly Suite[] = [
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
   row('named', 'all', 7, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
   row('named-faults', 'all', 9, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', [virtualHosts, wherry('checks')], { programs: ['faketime'] }),
-  row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', ['apps/compose', wherry('daemons/supervisor'), 'deploy/docker', 'docker-compose.yml'], { programs: compose }),
+  row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', ['apps/compose', wherry('daemons/supervisor'), 'deploy/docker', 'docker-compose.yml', '.dockerignore'], { programs: compose }),
   row('upgrade', 'core', 1, 'test/hosts/upgrade/one-host.test.ts', upgrade, from(releasedCommits.at(-1)!)),
   row('upgrade-hosts', 'all', 4, 'test/hosts/upgrade/several-hosts.test.ts', upgrade, from(releasedCommits.at(-1)!)),
   ...releasedCommits.slice(0, -1).map((commit) => row(`upgrade-${commit}`, 'all', 5, 'test/hosts/upgrade/*.test.ts', upgrade, from(commit))),

@@ -1,5 +1,7 @@
+import { globSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ComposeHost } from '../../harness/hosts/compose-host.ts';
+import { checkoutRoot } from '../../harness/programs.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const demoPort = 30080;
@@ -27,6 +29,17 @@ async function answering(ask: () => Promise<string>, wanted: number): Promise<st
   });
   return [...heard];
 }
+
+test('the files that .dockerignore admits are enough to build the programs', async () => {
+  const stage = ['--target=programs', '--build-arg=BASE', '--build-arg=PROGRAMS', '--file=deploy/docker/Dockerfile'];
+  await host.docker('build', '--tag=sources', ...stage, '.');
+  // The sandbox reaches no registry of npm.
+  const mounts = globSync('{.,apps/*,packages/*}/node_modules', { cwd: checkoutRoot }).map(
+    (path) => `--volume=${checkoutRoot}${path}:/src/${path}:ro`,
+  );
+  const build = ['--entrypoint=node', 'sources', 'packages/bundle/src/write-bundle.ts', '/out'];
+  expect(await host.docker('run', '--rm', ...mounts, ...build)).toContain('MB of programs');
+});
 
 describe('docker-compose.yml', () => {
   test(

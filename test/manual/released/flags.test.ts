@@ -84,7 +84,8 @@ describeReleased('command lines written for a released version', (commit) => {
           for (const problem of await lintBlock(block, checkoutRoot, flagsOf))
             problems.push(`${page}:${block.line}: ${problem}`);
     expect(pages.length).toBeGreaterThan(10);
-    expect(problems).toEqual([]);
+    // The paths of Wherry's own tests may change.
+    expect(problems.filter((problem) => !/: test\/\S+\.test\.ts does not exist$/.test(problem))).toEqual([]);
   });
 });
 

@@ -87,6 +87,8 @@ export async function startKubeletNode(
   begun.defer(() => removeAllButLogs(dir));
   begun.defer(() => run('ip', ['netns', 'del', netns]).then(() => undefined));
   await makeNamespace();
+  // A deleted namespace keeps its links until its last socket has timed out.
+  begun.defer(() => run('ip', ['link', 'del', 'kubelettest0']).then(() => undefined));
   const runtime = nodeRuntime(runtimeName, dir, ['nsenter', `--net=/run/netns/${netns}`]);
   begun.defer(() => runtime.kill());
   await runtime.start();

@@ -58,6 +58,9 @@ const scenarios: Readonly<Record<string, Scenario>> = {
   },
 };
 
+/** The broken set-ups are in the same cluster, and some have the same names. */
+const namespaceOf = (name: string): string => `both-${name}`;
+
 let cluster: Cluster;
 let [real, simulated] = [] as unknown as [Commands, Commands];
 
@@ -68,11 +71,11 @@ beforeAll(async () => {
   real = new Commands(realTarget());
   for (const commands of [real, simulated]) {
     for (const [name, scenario] of Object.entries(scenarios))
-      await commands.apply(name, [...(scenario.others ?? []), pod('p', scenario)]);
+      await commands.apply(namespaceOf(name), [...(scenario.others ?? []), pod('p', scenario)]);
     for (const [name, { change }] of Object.entries(scenarios)) {
       if (change === undefined) continue;
-      await commands.ok(name, ['wait', 'pod/p', '--for=condition=Ready', '--timeout=200s']);
-      await commands.ok(name, change);
+      await commands.ok(namespaceOf(name), ['wait', 'pod/p', '--for=condition=Ready', '--timeout=200s']);
+      await commands.ok(namespaceOf(name), change);
     }
   }
   await cluster.clock.advance('25s');
@@ -86,8 +89,8 @@ afterAll(async () => {
 test.for(Object.keys(scenarios))(
   'the pod "%s" has the same status, events and log on both sorts of nodes',
   async (name) => {
-    const expected = await summarize(simulated, name);
-    await real.eventually(async () => expect(await summarize(real, name)).toEqual(expected));
+    const expected = await summarize(simulated, namespaceOf(name));
+    await real.eventually(async () => expect(await summarize(real, namespaceOf(name))).toEqual(expected));
   },
 );
 

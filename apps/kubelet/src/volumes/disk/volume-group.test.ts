@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { setVolumeGroup } from './volume-group.ts';
 
+const asRoot = test.runIf(process.getuid?.() === 0);
 let root: string;
 
 beforeEach(async () => {
@@ -20,7 +21,7 @@ const permissionsOf = async (path: string) => {
   return `${gid} ${(mode & 0o7777).toString(8)}`;
 };
 
-test('everything in a volume gets the group of the pod', async () => {
+asRoot('everything in a volume gets the group of the pod', async () => {
   const ofHost = await lstat('/etc/hostname');
   await setVolumeGroup(root, 4321, undefined);
   expect(await permissionsOf('.')).toBe('4321 2770');
@@ -30,7 +31,7 @@ test('everything in a volume gets the group of the pod', async () => {
   expect((await lstat('/etc/hostname')).gid).toBe(ofHost.gid);
 });
 
-test('a volume whose root directory has the group is left as it is with OnRootMismatch', async () => {
+asRoot('a volume whose root directory has the group is left as it is with OnRootMismatch', async () => {
   await chown(root, 0, 4321);
   await chmod(root, 0o2770);
   await setVolumeGroup(root, 4321, 'OnRootMismatch');

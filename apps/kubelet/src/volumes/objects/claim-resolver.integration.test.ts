@@ -114,19 +114,22 @@ test('a volume beside the directory of the kubelet is recorded with its claim, a
   await rm(elsewhere, { recursive: true });
 });
 
-test('the directory of a local volume must exist, and gets the group of the pod', async () => {
-  const path = join(dir, 'disk');
-  await createBoundClaim('data', { local: { path }, nodeAffinity: anywhere });
-  const pod = await podWith('data', { securityContext: { fsGroup: 4321 } });
-  await expect(mountWhenAllowed(pod)).rejects.toThrow(
-    `MountVolume.SetUp failed for volume "data" : path "${path}" does not exist`,
-  );
-  await mkdir(path);
-  await chmod(path, 0o755);
-  expect(await mount(pod)).toMatchObject({ source: path, readOnly: false });
-  const { gid, mode } = await stat(path);
-  expect([gid, mode & 0o7777]).toEqual([4321, 0o2775]);
-});
+test.runIf(process.getuid?.() === 0)(
+  'the directory of a local volume must exist, and gets the group of the pod',
+  async () => {
+    const path = join(dir, 'disk');
+    await createBoundClaim('data', { local: { path }, nodeAffinity: anywhere });
+    const pod = await podWith('data', { securityContext: { fsGroup: 4321 } });
+    await expect(mountWhenAllowed(pod)).rejects.toThrow(
+      `MountVolume.SetUp failed for volume "data" : path "${path}" does not exist`,
+    );
+    await mkdir(path);
+    await chmod(path, 0o755);
+    expect(await mount(pod)).toMatchObject({ source: path, readOnly: false });
+    const { gid, mode } = await stat(path);
+    expect([gid, mode & 0o7777]).toEqual([4321, 0o2775]);
+  },
+);
 
 test('the error names the type of an unsupported volume, or an unbound claim', async () => {
   await createBoundClaim('share', { iscsi: { targetPortal: 'files', iqn: 'iqn.2026-01.example:disk', lun: 0 } });

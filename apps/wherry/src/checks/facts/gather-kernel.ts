@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { release } from 'node:os';
 import { ProgramError, runProgram } from '@wherry/basics';
+import { unlessFailing } from '../../host/expected-errors.ts';
 import { isOnPath } from '../../host/packages.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 import type { HostFacts, IptablesFacts } from './host-facts.ts';
@@ -47,8 +48,8 @@ export async function gatherIptables(): Promise<IptablesFacts | undefined> {
   const saved = await tryProgram('iptables-save', []);
   const nft = await countRules('iptables-nft-save');
   // Running the legacy program would load its kernel modules, so it is skipped if they are not in use.
-  const legacy =
-    (readFileIfExists('/proc/net/ip_tables_names') ?? '') === '' ? 0 : await countRules('iptables-legacy-save');
+  const tables = unlessFailing(['EACCES'], () => readFileIfExists('/proc/net/ip_tables_names'));
+  const legacy = tables ? await countRules('iptables-legacy-save') : 0;
   const found = { version, backend: backend as IptablesFacts['backend'], rules: { nf_tables: nft, legacy } };
   return saved.problem === undefined ? found : { ...found, problem: saved.problem };
 }

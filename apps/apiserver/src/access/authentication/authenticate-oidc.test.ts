@@ -1,10 +1,7 @@
 import { constants, generateKeyPairSync, sign } from 'node:crypto';
-import { createServer } from 'node:https';
-import type { AddressInfo } from 'node:net';
-import { createCa, issue } from '@wherry/pki';
 import { toJwk, signJwt, verificationKey } from '@wherry/pki/jwt';
 import { expect, test } from 'vitest';
-import { fetchJson, OidcAuthenticator } from './authenticate-oidc.ts';
+import { OidcAuthenticator } from './authenticate-oidc.ts';
 import { issuerOfFlags, type OidcOptions } from './jwt-issuer.ts';
 
 const now = Date.parse('2026-06-01T12:00:00Z');
@@ -149,22 +146,6 @@ test.each(['RS384', 'RS512', 'PS256', 'PS384', 'PS512'])('%s is accepted when it
   await oidc.refresh(now);
   expect(await oidc.authenticate(token, now)).toHaveProperty('user');
   expect(await issuer().oidc.authenticate(token, now)).toHaveProperty('error');
-});
-
-test('documents are fetched only over TLS with a trusted certificate, up to a maximum size', async () => {
-  const ca = await createCa('issuer');
-  const pair = await issue(ca, { commonName: 'login', ipAddresses: ['127.0.0.1'], usages: ['server'] });
-  const server = createServer(pair, (request, response) => {
-    if (request.url === '/moved') response.writeHead(302, { location: '/good' }).end();
-    else response.end(request.url === '/large' ? '"'.padEnd(2 * 1024 * 1024, 'x') : '{"a":1}');
-  });
-  await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
-  const url = `https://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  expect(await fetchJson(`${url}/good`, ca.cert)).toEqual({ a: 1 });
-  await expect(fetchJson(`${url}/good`, undefined)).rejects.toThrow();
-  await expect(fetchJson(`${url}/moved`, ca.cert)).rejects.toThrow('302');
-  await expect(fetchJson(`${url}/large`, ca.cert)).rejects.toThrow('too large');
-  server.close();
 });
 
 test('invalid options are rejected at the start', () => {

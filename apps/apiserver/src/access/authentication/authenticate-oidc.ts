@@ -1,8 +1,7 @@
 import { createPublicKey } from 'node:crypto';
-import { get } from 'node:https';
 import { getOwn, isMap, type JsonMap } from '@wherry/apimachinery';
-import { trustAnchors } from '@wherry/basics';
 import { isSignedBy, parseJwt, verificationKey, type UnverifiedJwt, type VerificationKey } from '@wherry/pki/jwt';
+import { fetchJson } from './fetch-json.ts';
 import { userOfClaims, type JwtIssuer } from './jwt-issuer.ts';
 import type { TokenAuthenticatorResult } from './token-authenticator.ts';
 
@@ -170,37 +169,4 @@ function problemOf({ header, claims }: UnverifiedJwt, issuer: JwtIssuer, now: nu
   if (typeof algorithm === 'string' && signingAlgs.includes(algorithm)) return undefined;
   const expected = signingAlgs.map((one) => JSON.stringify(one)).join(' ');
   return `id token signed with unsupported algorithm, expected [${expected}] got ${JSON.stringify(algorithm ?? '')}`;
-}
-
-const timeoutMs = 10_000;
-const maxBytes = 1024 * 1024;
-
-/**
- * Downloads a JSON document of at most 1 MiB. Redirects are not followed.
- * @param ca CA bundle for verifying the server (PEM). If absent, the root CAs of the host are used.
- * @throws {Error} for a failed request, a status other than 200 and invalid JSON
- */
-export function fetchJson(url: string, ca: string | undefined): Promise<unknown> {
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(timeoutMs);
-    const request = get(url, { ...trustAnchors(ca), agent: false, signal }, (response) => {
-      const chunks: Buffer[] = [];
-      let size = 0;
-      response.on('data', (chunk: Buffer) => {
-        size += chunk.length;
-        if (size > maxBytes) request.destroy(new Error(`${url}: the response is too large`));
-        else chunks.push(chunk);
-      });
-      response.on('error', reject);
-      response.on('end', () => {
-        if (response.statusCode !== 200) return reject(new Error(`${url}: ${response.statusCode ?? 0}`));
-        try {
-          resolve(JSON.parse(Buffer.concat(chunks).toString()));
-        } catch (error) {
-          reject(error as Error);
-        }
-      });
-    });
-    request.on('error', reject);
-  });
 }

@@ -1,4 +1,4 @@
-import { fieldInvalid, type FieldError } from '@wherry/apimachinery';
+import { type FieldError, fieldInvalid, isMap } from '@wherry/apimachinery';
 import {
   anyType,
   CompilationError,
@@ -13,6 +13,7 @@ import {
   type Expression,
 } from '@wherry/cel';
 import { maxExpressionCost } from '../../schemas/cel/cost-budget.ts';
+import { celIdentifiersOf } from '../../schemas/cel/schema-type.ts';
 
 /** A CEL expression of a configuration file. */
 export interface ConfiguredExpression extends Pick<Expression, 'selects'> {
@@ -78,9 +79,20 @@ export function compileConfigured(
     text,
     selects: compiled.selects,
     evaluate(variables) {
-      const { value, error } = compiled.run(variables, maxExpressionCost);
+      const input = variable !== 'request' && text.includes('__') ? withEscapedNames(variables) : variables;
+      const { value, error } = compiled.run(input, maxExpressionCost);
       if (error === undefined) return value;
       throw new Error(`expression '${text}' resulted in error: ${error.message}`, { cause: error });
     },
   };
+}
+
+/** Returns a copy in which `a__dash__b` finds the key `a-b`. Loops and `size` do not see the additional keys. */
+function withEscapedNames<T>(value: T): T {
+  if (Array.isArray(value)) return value.map(withEscapedNames) as T;
+  if (!isMap(value)) return value;
+  const copy = Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withEscapedNames(inner)]));
+  for (const [key, inner] of Object.entries(copy))
+    for (const name of celIdentifiersOf(key)) if (name !== key) Object.defineProperty(copy, name, { value: inner });
+  return copy as T;
 }

@@ -129,7 +129,7 @@ export const suites: readonly Suite[] = [
 ];
 
 /** Tests of `integration` use these programs, and are skipped on a host that cannot get them. */
-export const optionalPrograms: readonly string[] = ['kubectl-1.36', 'etcd-3.4', 'dash', 'zsh', 'docker'];
+export const optionalPrograms: readonly string[] = ['kubectl-1.36', 'etcd-3.4', 'dash', 'zsh', 'openssl', 'docker'];
 
 function row(
   name: string,

@@ -1,4 +1,4 @@
-import { createSecureContext, type PeerCertificate, type SecureContext } from 'node:tls';
+import { createSecureContext, type PeerCertificate, type SecureContext, type TLSSocket } from 'node:tls';
 import { checkServerIdentity, trustAnchors } from '@wherry/basics';
 
 /** Addresses and credentials for connecting to an apiserver. Certificates and keys are PEM texts, never paths. */
@@ -20,6 +20,8 @@ export interface ClientConfig {
   readonly exec?: ExecPlugin | undefined;
   /** Expiration time of `token`, if `exec` provided it. */
   readonly tokenExpiresAtMs?: number | undefined;
+  /** Replaces `tls.connect` for requests without an upgrade, to verify the server by other rules. */
+  readonly connectTls?: ((options: object) => TLSSocket) | undefined;
   readonly userAgent?: string | undefined;
   readonly impersonate?: Impersonation | undefined;
 }
@@ -48,6 +50,7 @@ export interface TlsIdentity {
   readonly rejectUnauthorized: boolean;
   readonly checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined;
   readonly servername?: string;
+  readonly connectTls?: (options: object) => TLSSocket;
 }
 
 /**
@@ -55,9 +58,11 @@ export interface TlsIdentity {
  * match
  */
 export function tlsIdentity(config: ClientConfig): TlsIdentity {
+  const { connectTls, ca } = config;
   return {
+    ...(connectTls && { connectTls: (options) => connectTls({ ...options, ca }) }),
     secureContext: createSecureContext({
-      ...trustAnchors(config.ca),
+      ...trustAnchors(ca),
       ...(config.cert === undefined ? {} : { cert: config.cert }),
       ...(config.key === undefined ? {} : { key: config.key }),
       minVersion: 'TLSv1.2',

@@ -1,6 +1,5 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { APIService, Service } from '@wherry/api';
-import { trustAnchors } from '@wherry/basics';
 import type { ServerRegistry } from '../admission/plugin.ts';
 import { findCachedObject } from '../registry/registry.ts';
 import { checkNotSimulated, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
@@ -40,7 +39,7 @@ export class AggregatedServer {
     this.#reference = reference;
     this.#trust = {
       ...options.identity,
-      ...trustAnchors(caBundle ? Buffer.from(caBundle, 'base64').toString() : undefined),
+      ...(caBundle && { ca: Buffer.from(caBundle, 'base64').toString() }),
       rejectUnauthorized: insecureSkipTLSVerify !== true,
     };
   }
@@ -75,6 +74,8 @@ export class AggregatedServer {
   async #endpoint({ address, port }: HostAndPort): Promise<BackendEndpoint> {
     const { namespace, name } = this.#reference;
     checkNotSimulated(this.#options.registry, address);
+    if (this.#trust.rejectUnauthorized)
+      this.#trust.createConnection ??= (await import('@wherry/pki/verify')).connectVerified;
     return {
       scheme: 'https',
       address: await resolveProxyableAddress(address, this.#options),

@@ -8,9 +8,10 @@ export type SendAuditEvents = (lines: Buffer, timeoutMs: number) => Promise<void
  */
 export async function openAuditWebhook(path: string): Promise<SendAuditEvents> {
   const { loadKubeconfig, RestClient } = await import('@wherry/client');
+  const { connectVerified: connectTls } = await import('@wherry/pki/verify');
   let client: InstanceType<typeof RestClient>;
   try {
-    client = new RestClient({ ...loadKubeconfig({ path }).config, userAgent: 'kube-apiserver-audit' });
+    client = new RestClient({ ...loadKubeconfig({ path }).config, connectTls, userAgent: 'kube-apiserver-audit' });
   } catch (error) {
     throw new Error(`initializing audit webhook: ${(error as Error).message}`, { cause: error });
   }

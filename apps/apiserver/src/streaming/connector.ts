@@ -1,7 +1,8 @@
 import http, { type ClientRequest, type OutgoingHttpHeaders } from 'node:http';
 import { Agent, request } from 'node:https';
 import { isIP } from 'node:net';
-import { checkServerIdentity, joinHostPort, trustAnchors, type TrustAnchors } from '@wherry/basics';
+import { connect, type TLSSocket } from 'node:tls';
+import { joinHostPort, trustAnchors, type TrustAnchors } from '@wherry/basics';
 
 export interface KubeletIdentity {
   cert: string;
@@ -30,6 +31,8 @@ export interface BackendTls extends TrustAnchors {
   cert?: string;
   key?: string;
   rejectUnauthorized: boolean;
+  /** Replaces `tls.connect`. */
+  createConnection?: (options: object) => TLSSocket;
 }
 
 export interface BackendRequest {
@@ -47,6 +50,8 @@ export interface BackendRequest {
 
 const answerTimeoutMs = 30_000;
 const maxIdleSockets = 16;
+/** The `path` of a request would be taken for a Unix socket. */
+const connectTls = (options: object): TLSSocket => connect({ ...options, path: undefined });
 
 /** The apiserver's connections to kubelets, pods and services. Redirects are never followed. */
 export class BackendConnector {
@@ -70,7 +75,8 @@ export class BackendConnector {
     };
     const kept = { keepAlive: true, maxFreeSockets: maxIdleSockets, timeout: 60_000 };
     this.#kubelets = new Agent({ ...kept, ...this.#tls });
-    this.#trusting = new Agent({ ...kept, checkServerIdentity });
+    this.#trusting = new Agent(kept);
+    this.#trusting.createConnection = (options) => (options as BackendTls).createConnection!(options);
     this.#insecureKubelets = new Agent({ ...this.#tls, rejectUnauthorized: false });
   }
 
@@ -101,7 +107,7 @@ export class BackendConnector {
   }
 
   #security({ kubelet, trust }: BackendEndpoint, upgrade: boolean, insecure: boolean) {
-    if (trust) return { agent: upgrade ? (false as const) : this.#trusting, ...trust };
+    if (trust) return { ...(!upgrade && { agent: this.#trusting }), createConnection: connectTls, ...trust };
     if (!kubelet) return upgrade ? { agent: false as const, rejectUnauthorized: false } : { agent: this.#secure };
     if (!upgrade) return { agent: insecure ? this.#insecureKubelets : this.#kubelets };
     return { agent: false as const, ...this.#tls };

@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { RestClient } from '@wherry/client';
 import { createCa, issue, type IssueOptions, type KeyPair } from '@wherry/pki';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { fetchJson } from '../access/authentication/authenticate-oidc.ts';
+import { fetchJson } from '../access/authentication/fetch-json.ts';
 import { callWebhook } from '../admission/dynamic/webhooks/webhook-client.ts';
 import type { Registry } from '../registry/registry.ts';
 import { BackendConnector } from '../streaming/connector.ts';
@@ -61,7 +61,7 @@ describe.for(Object.entries(clients))('the bundle for %s', ([, send]) => {
     await send(await serve(await certificate({ dnsNames: ['localhost'] })), ca.cert, 'localhost');
     for (const ipAddresses of [[], ['127.0.0.1']]) {
       const port = await serve(await certificate({ commonName: 'localhost', ipAddresses }));
-      await expect(send(port, ca.cert, 'localhost')).rejects.toThrow('does not match');
+      await expect(send(port, ca.cert, 'localhost')).rejects.toThrow(/does not match|legacy Common Name|is valid for/);
     }
   });
 
@@ -70,7 +70,9 @@ describe.for(Object.entries(clients))('the bundle for %s', ([, send]) => {
       await certificate({ ipAddresses: ['192.0.2.1'] }),
       await certificate({ now: new Date(0) }),
     ];
-    await expect(send(await serve(misnamed), misnamed.cert)).rejects.toThrow('does not match');
+    await expect(send(await serve(misnamed), misnamed.cert)).rejects.toThrow(
+      /does not match|legacy Common Name|is valid for/,
+    );
     await expect(send(await serve(expired), expired.cert)).rejects.toThrow('expired');
   });
 });

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { Agent as HttpAgent, request as httpRequest, type IncomingMessage } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
-import { trustAnchors } from '@wherry/basics';
+import { readStream } from '@wherry/basics';
 import type { ExtenderSettings } from '../configuration/configuration.ts';
 
 /** Maximum size of a response. The nodes of a large cluster take about 50 MB. */
@@ -25,13 +25,14 @@ export async function connectExtender(settings: ExtenderSettings): Promise<PostJ
     return file ? readFile(file, 'utf8') : undefined;
   };
   const tls = {
-    ...trustAnchors(await pem(tlsConfig.caData, tlsConfig.caFile)),
+    ca: await pem(tlsConfig.caData, tlsConfig.caFile),
     cert: await pem(tlsConfig.certData, tlsConfig.certFile),
     key: await pem(tlsConfig.keyData, tlsConfig.keyFile),
     ...(tlsConfig.serverName ? { servername: tlsConfig.serverName } : {}),
     rejectUnauthorized: tlsConfig.insecure !== true,
   };
   const agent = isHttps ? new HttpsAgent({ keepAlive: true, ...tls }) : new HttpAgent({ keepAlive: true });
+  if (isHttps) agent.createConnection = (await import('@wherry/pki/verify')).connectVerified;
   const send = isHttps ? httpsRequest : httpRequest;
   return async (verb, body, signal) => {
     const url = `${urlPrefix.replace(/\/+$/, '')}/${verb}`;
@@ -46,7 +47,8 @@ export async function connectExtender(settings: ExtenderSettings): Promise<PostJ
         response.resume();
         throw new Error(`failed ${verb} with extender at URL ${url}, code ${response.statusCode ?? 0}`);
       }
-      return JSON.parse(await readText(response));
+      const tooLarge = `the response of the extender is larger than ${maxResponseBytes} bytes`;
+      return JSON.parse(String(await readStream(response, maxResponseBytes, tooLarge)));
     } catch (error) {
       if (limit.aborted && !signal.aborted) throw new Error(`Post "${url}": no response after ${timeoutMs / 1_000}s`);
       if (error instanceof SyntaxError)
@@ -54,16 +56,4 @@ export async function connectExtender(settings: ExtenderSettings): Promise<PostJ
       throw error;
     }
   };
-}
-
-async function readText(response: IncomingMessage): Promise<string> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response as AsyncIterable<Buffer>) {
-    bytes += chunk.length;
-    if (bytes > maxResponseBytes)
-      throw new Error(`the response of the extender is larger than ${maxResponseBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks).toString();
 }

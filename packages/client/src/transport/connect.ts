@@ -37,7 +37,7 @@ function handshake(server: URL, tls: TlsIdentity, timeoutMs: number): Promise<TL
   return new Promise((resolve, reject) => {
     const host = server.hostname.replace(/^\[(.*)\]$/, '$1');
     const servername = tls.servername ?? (isIP(host) === 0 ? host : undefined);
-    const socket = connectTls({
+    const socket = (tls.connectTls ?? connectTls)({
       host,
       port: server.port === '' ? 443 : Number(server.port),
       ...tls,
@@ -54,6 +54,7 @@ function handshake(server: URL, tls: TlsIdentity, timeoutMs: number): Promise<TL
     };
     socket.once('error', fail);
     socket.once('secureConnect', () => {
+      if (socket.destroyed) return;
       clearTimeout(timer);
       socket.removeListener('error', fail);
       socket.setNoDelay(true);

@@ -29,6 +29,7 @@ export class Http1Transport implements Transport {
     this.#server = server;
     const options = { keepAlive: true, keepAliveMsecs: keepAliveMs, maxSockets, scheduling: 'lifo' as const };
     this.#agent = server.protocol === 'https:' ? new HttpsAgent({ ...tls, ...options }) : new HttpAgent(options);
+    if (server.protocol === 'https:' && tls.connectTls) this.#agent.createConnection = tls.connectTls;
   }
 
   get usable(): boolean {

@@ -3,6 +3,7 @@ import { decode, isMap, type ObjectSchema, type Typed } from '@wherry/apimachine
 import { formatDuration } from '@wherry/basics';
 import { ConnectionError, deadline, loadKubeconfig, RestClient, type ClientConfig } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
+import { connectVerified } from '@wherry/pki/verify';
 
 interface ReviewClientOptions<Status> {
   readonly kubeconfig: string;
@@ -50,7 +51,11 @@ export class ReviewClient<Status> {
   constructor(options: ReviewClientOptions<Status>) {
     this.#options = options;
     this.#timeoutMs = options.timeoutMs ?? defaultTimeoutMs;
-    this.#config = { ...loadKubeconfig({ path: options.kubeconfig }).config, userAgent: 'kube-apiserver' };
+    this.#config = {
+      ...loadKubeconfig({ path: options.kubeconfig }).config,
+      connectTls: connectVerified,
+      userAgent: 'kube-apiserver',
+    };
     this.#client = new RestClient(this.#config);
     const { origin, pathname } = new URL(this.#client.servers[0]!);
     const query = `?timeout=${formatDuration(this.#timeoutMs)}`;

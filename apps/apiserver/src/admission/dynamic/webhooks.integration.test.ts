@@ -452,5 +452,5 @@ test('a webhook behind an ExternalName Service is called at that name, and its c
     return message;
   };
   expect(await through('outside')).toContain('denied the request: reached');
-  expect(await through('renamed')).toContain("Host: renamed.default.svc. is not in the cert's altnames");
+  expect(await through('renamed')).toContain(', not renamed.default.svc');
 });

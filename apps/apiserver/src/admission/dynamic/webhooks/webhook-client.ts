@@ -1,26 +1,14 @@
 import type { IncomingMessage } from 'node:http';
-import { Agent, request } from 'node:https';
+import { request } from 'node:https';
 import type { Service, WebhookClientConfig } from '@wherry/api';
 import { parseExactJson, type JsonMap } from '@wherry/apimachinery';
-import {
-  checkServerIdentity,
-  hostOfUrl,
-  tracing,
-  trustAnchors,
-  type TraceHeaders,
-  type TrustAnchors,
-} from '@wherry/basics';
+import { hostOfUrl, tracing, type TraceHeaders } from '@wherry/basics';
 import { findCachedObject, type Registry } from '../../../registry/registry.ts';
 import { pickReadyEndpoint } from '../../../registry/services/endpoints.ts';
 import { checkNotSimulated } from '../../../registry/services/proxyable-addresses.ts';
 
 const maxAnswerBytes = 3 * 1024 * 1024;
 const maxShownLetters = 2_048;
-
-/**
- * Every request uses a new connection, because the server may have just closed an idle one. TLS sessions are resumed.
- */
-const agent = new Agent({ keepAlive: false, checkServerIdentity });
 
 interface Call {
   readonly body: string;
@@ -42,7 +30,7 @@ export async function callWebhook(registry: Registry, config: WebhookClientConfi
   try {
     const address = config.service && endpointOf(registry, config.service);
     checkNotSimulated(registry, address?.hostname ?? hostOfUrl(url));
-    return await post(url, { ...address, ...trustAnchors(authorities(config)) }, call, late);
+    return await post(url, { ...address, ca: authorities(config) }, call, late);
   } catch (error) {
     const why = late.aborted ? 'context deadline exceeded' : (error as Error).message;
     if (error instanceof BadAnswer) throw error;
@@ -78,7 +66,8 @@ function authorities({ caBundle = '' }: WebhookClientConfig): string | undefined
   return caBundle === '' ? undefined : Buffer.from(caBundle, 'base64').toString();
 }
 
-interface Connection extends TrustAnchors {
+interface Connection {
+  readonly ca: string | undefined;
   readonly hostname?: string;
   readonly port?: number;
   readonly servername?: string;
@@ -92,7 +81,15 @@ async function post(url: URL, connection: Connection, { body, signal }: Call, la
     'content-length': Buffer.byteLength(body),
     'user-agent': 'kube-apiserver-admission',
   };
-  const options = { ...connection, agent, method: 'POST', signal: signal ? AbortSignal.any([signal, late]) : late };
+  // Every request uses a new connection, because the server may have just closed an idle one.
+  const { connectVerified: createConnection } = await import('@wherry/pki/verify');
+  const options = {
+    ...connection,
+    createConnection,
+    defaultPort: 443,
+    method: 'POST',
+    signal: signal ? AbortSignal.any([signal, late]) : late,
+  };
   const send = (trace?: TraceHeaders): Promise<IncomingMessage> =>
     new Promise((resolve, reject) => {
       const sent = request(url, { ...options, headers: { ...headers, ...trace } });

@@ -1,0 +1,77 @@
+import type { KeyObject } from 'node:crypto';
+import { anyExtendedKeyUsage, id_kp_serverAuth } from '@peculiar/asn1-x509';
+import { constraintProblem, hostProblem } from './names.ts';
+import type { ParsedCertificate } from './parse.ts';
+import { hasValidPolicies } from './policies.ts';
+
+type Certificates = readonly ParsedCertificate[];
+
+const maxSignatureChecks = 100;
+const unknownAuthority = 'certificate signed by unknown authority';
+
+/**
+ * Searches for a chain from the certificate of a server to one of the bundle. Returns Go's message if there is none.
+ * @param presented the certificate of the server, and then those of intermediate authorities in any order
+ */
+export function chainProblem(
+  presented: Certificates,
+  bundle: Certificates,
+  host: string,
+  now: Date,
+): string | undefined {
+  const [server, ...intermediates] = presented;
+  if (server === undefined) return 'the server has sent no certificate';
+  const own = certificateProblem(server, now) ?? hostProblem(server, host);
+  if (own !== undefined || bundle.some(({ native }) => native.raw.equals(server.native.raw))) return own;
+  const authorities = [...bundle, ...intermediates.filter(({ basicConstraints }) => basicConstraints?.cA)];
+  let checks = 0;
+  let firstProblem: string | undefined;
+  const reachesBundle = (chain: Certificates): boolean =>
+    authorities.some((parent, index) => {
+      const child = chain.at(-1)!;
+      if (parent.subject !== child.issuer || ++checks > maxSignatureChecks) return false;
+      if (chain.some((one) => isSameEntity(one, parent)) || !child.native.verify(parent.native.publicKey)) return false;
+      const isInBundle = index < bundle.length;
+      const problem =
+        authorityProblem(parent, chain) ??
+        certificateProblem(parent, now) ??
+        (isInBundle && !hasValidPolicies(chain) ? 'no valid chains built: invalid policies' : undefined);
+      firstProblem ??= problem;
+      return problem === undefined && (isInBundle || reachesBundle([...chain, parent]));
+    });
+  return reachesBundle([server]) ? undefined : (firstProblem ?? unknownAuthority);
+}
+
+/** As in Go, the extended usages of authorities count too, and the plain key usage of the server does not. */
+function certificateProblem(certificate: ParsedCertificate, now: Date): string | undefined {
+  const { native, hasUnhandledExtension, extendedUsages: usages } = certificate;
+  if (hasUnhandledExtension) return 'unhandled critical extension';
+  const outdated = `certificate has expired or is not yet valid: current time ${timeOf(now)} is`;
+  if (!(now >= native.validFromDate)) return `${outdated} before ${timeOf(native.validFromDate)}`;
+  if (!(now <= native.validToDate)) return `${outdated} after ${timeOf(native.validToDate)}`;
+  if (usages.length > 0 && !usages.includes(id_kp_serverAuth) && !usages.includes(anyExtendedKeyUsage))
+    return 'certificate specifies an incompatible key usage';
+  return isSupportedKey(native.publicKey) ? undefined : 'certificate has an insecure or unsupported key';
+}
+
+function authorityProblem(authority: ParsedCertificate, below: Certificates): string | undefined {
+  if (!authority.canSign) return `${unknownAuthority} (parent certificate cannot sign this kind of certificate)`;
+  if (!below.at(-1)!.hasStrongSignature) return `${unknownAuthority} (cannot verify signature: insecure algorithm)`;
+  if (below.length - 1 > (authority.basicConstraints?.pathLenConstraint ?? Infinity))
+    return 'too many intermediates for path length constraint';
+  const names = below.flatMap((certificate) => certificate.names);
+  const problem = constraintProblem(authority, names);
+  return problem && `a root or intermediate certificate is not authorized to sign for this name: ${problem}`;
+}
+
+function isSupportedKey({ asymmetricKeyType: type, asymmetricKeyDetails: details }: KeyObject): boolean {
+  if (type === 'rsa') return (details?.modulusLength ?? 0) >= 1024;
+  return type === 'ed25519' || /^(prime256v1|secp(224|384|521)r1)$/.test(details?.namedCurve ?? '');
+}
+
+function isSameEntity({ subject, native }: ParsedCertificate, other: ParsedCertificate): boolean {
+  const { publicKey, subjectAltName } = other.native;
+  return subject === other.subject && native.subjectAltName === subjectAltName && native.publicKey.equals(publicKey);
+}
+
+const timeOf = (date: Date): string => date.toISOString().replace(/\.\d+/, '');

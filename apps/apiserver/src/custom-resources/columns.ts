@@ -1,7 +1,7 @@
 import type { CustomResourceColumnDefinition } from '@wherry/api';
 import { ageSince, type Column } from '@wherry/api';
 import { isNumeric, type KubeObject } from '@wherry/apimachinery';
-import { parseJsonPath } from '../schemas/json-path.ts';
+import { evaluateJsonPath, JsonPathError, parseJsonPath } from '@wherry/apimachinery/json-path';
 
 const name: Column<KubeObject> = {
   name: 'Name',
@@ -46,7 +46,7 @@ interface RowBudget {
 }
 
 function columnOf(definition: CustomResourceColumnDefinition, budget: RowBudget, index: number): Column<KubeObject> {
-  const path = parseJsonPath(definition.jsonPath);
+  const path = unlessInvalid(() => parseJsonPath(definition.jsonPath.trim()));
   const { type } = definition;
   return {
     name: definition.name,
@@ -59,13 +59,25 @@ function columnOf(definition: CustomResourceColumnDefinition, budget: RowBudget,
       if (index <= budget.index || object.metadata.uid !== budget.uid) budget.left = maxRowWork;
       budget.uid = object.metadata.uid;
       budget.index = index;
-      const [found] = path(object, budget);
+      if (path === undefined) return '<invalid jsonPath>';
+      if (budget.left <= 0) return null;
+      const found = unlessInvalid(() => evaluateJsonPath(path, object, object, { allowMissingKeys: true, budget })[0]);
       const cell = cellOf(type, found, now);
       const text = typeof found === 'string' ? found : cell;
       if (typeof text === 'string') budget.left -= text.length / charactersPerValue;
       return cell;
     },
   };
+}
+
+/** As in upstream, a path that is invalid or does not fit an object fails neither the definition nor the table. */
+function unlessInvalid<T>(work: () => T): T | undefined {
+  try {
+    return work();
+  } catch (error) {
+    if (!(error instanceof JsonPathError)) throw error;
+    return undefined;
+  }
 }
 
 function cellOf(type: string, value: unknown, now: Date): string | number | bigint | boolean | null {

@@ -7,7 +7,7 @@ import {
 } from '@wherry/api';
 import { decode, type KubeObject } from '@wherry/apimachinery';
 import { compareApiVersions } from '../discovery/group-versions.ts';
-import { parseJsonPath } from '../schemas/json-path.ts';
+import { parseFieldPath, readFieldPath } from '../schemas/field-path.ts';
 import { customResourceRules } from '../schemas/rules.ts';
 import { toObjectSchema } from '../schemas/structural-schema.ts';
 import { printerColumnsOf } from './columns.ts';
@@ -62,9 +62,9 @@ function withDefinition(facts: Omit<Resource, 'definition'>, loadSchema: LoadSch
 }
 
 function fieldReader(path: string): (object: KubeObject) => string {
-  const read = parseJsonPath(path);
+  const fields = parseFieldPath(path);
   return (object) => {
-    const [value] = read(object);
+    const value = readFieldPath(object, fields);
     return value === undefined || value === null ? '' : String(value as string | number | boolean);
   };
 }

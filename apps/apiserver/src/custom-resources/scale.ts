@@ -1,7 +1,7 @@
 import type { CustomResourceSubresourceScale, Scale } from '@wherry/api';
 import { isMap, setOwn, statusError, type JsonMap, type KubeObject } from '@wherry/apimachinery';
 import type { ScaleMapping } from '../registry/served.ts';
-import { readFieldPath, parseFieldPath } from '../schemas/json-path.ts';
+import { readFieldPath, parseFieldPath } from '../schemas/field-path.ts';
 
 interface Paths {
   spec: readonly string[];

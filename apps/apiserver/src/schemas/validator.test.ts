@@ -5,7 +5,6 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { cases } from '../../../../test/harness/cases.ts';
 import { compileDefaults } from './defaulting.ts';
-import { parseJsonPath } from './json-path.ts';
 import { customResourceRules } from './rules.ts';
 import { toObjectSchema } from './structural-schema.ts';
 import { absent, compileValidator } from './validator.ts';
@@ -254,31 +253,6 @@ test('defaulting is idempotent and copies the values from the schema', () => {
   first!.a!.l.push(1);
   fill(second);
   expect(second).toEqual({ a: { l: [] } });
-});
-
-test.each<[string, unknown[]]>([
-  ['.spec.a', [1]],
-  ["['spec']['x.y']", [2]],
-  ['.spec.x\\.y', [2]],
-  ['.list[0].n', ['one']],
-  ['.list[-1].n', ['two']],
-  ['.list[*].n', ['one', 'two']],
-  ['.list[?(@.n=="two")].v', [20]],
-  ['.list[?(@.v>10)].n', ['two']],
-  ['.none.at.all', []],
-])('the path %s selects %j', (path, expected) => {
-  const root = {
-    spec: { a: 1, 'x.y': 2 },
-    list: [
-      { n: 'one', v: 10 },
-      { n: 'two', v: 20 },
-    ],
-  };
-  expect(parseJsonPath(path)(root)).toEqual(expected);
-});
-
-test.each(['.a[', '.a[x]', 'a.b', '.a[?(b)]'])('the path %s is invalid', (path) => {
-  expect(() => parseJsonPath(path)).toThrow();
 });
 
 const anySchema: fc.Arbitrary<JSONSchemaProps> = fc.letrec<{ schema: JSONSchemaProps }>((tie) => ({

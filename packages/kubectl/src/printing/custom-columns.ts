@@ -1,6 +1,6 @@
+import { type JsonPathNode, parseRelaxedJsonPath } from '@wherry/apimachinery/json-path';
 import { CliError, alignColumns, tableLayout } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
-import { type JsonPathNode, parseRelaxedJsonPath } from '../templates/jsonpath-parser.ts';
 import { findJsonPathValues } from '../templates/jsonpath.ts';
 
 export interface CustomColumn {

@@ -89,7 +89,7 @@ function yamlPrinter(strip: (object: Unstructured) => Unstructured): Printer {
 
 async function jsonPathPrinter(text: string, asJson: boolean, allowMissingKeys: boolean): Promise<Printer> {
   const [{ parseJsonPathTemplate, JsonPathError }, { evaluateJsonPathTemplate, formatJsonPathTemplate }] =
-    await Promise.all([import('../templates/jsonpath-parser.ts'), import('../templates/jsonpath.ts')]);
+    await Promise.all([import('@wherry/apimachinery/json-path'), import('../templates/jsonpath.ts')]);
   const explain = <T>(what: string, act: () => T): T => {
     try {
       return act();

@@ -1,7 +1,7 @@
 import { isNumeric } from '@wherry/apimachinery';
+import { parseRelaxedJsonPath } from '@wherry/apimachinery/json-path';
 import { CliError } from '@wherry/command-line';
 import { formatGoValue } from '../templates/go-text.ts';
-import { parseRelaxedJsonPath } from '../templates/jsonpath-parser.ts';
 import { findJsonPathValues } from '../templates/jsonpath.ts';
 
 /** Sorts by the field at a JSONPath: numbers and quantities by value, other text in natural order. */

@@ -1,5 +1,5 @@
+import { parseRelaxedJsonPath, parseJsonPathTemplate } from '@wherry/apimachinery/json-path';
 import { describe, expect, test } from 'vitest';
-import { parseRelaxedJsonPath, parseJsonPathTemplate } from './jsonpath-parser.ts';
 import { formatJsonPathTemplate } from './jsonpath.ts';
 
 /** Example document of the page "JSONPath Support" on kubernetes.io. */

@@ -15,7 +15,7 @@ import {
   maxFieldErrors,
   type FieldError,
 } from '@wherry/apimachinery';
-import { parseJsonPath, parseFieldPath } from '../json-path.ts';
+import { parseFieldPath } from '../field-path.ts';
 
 const columnTypes = ['boolean', 'date', 'integer', 'number', 'string'];
 const columnFormats = ['byte', 'date', 'date-time', 'double', 'float', 'int32', 'int64', 'password'];
@@ -41,13 +41,7 @@ function columnError(column: CustomResourceColumnDefinition, path: string): Fiel
 
 function jsonPathErrors(text: string, path: string): FieldError[] {
   if (!text.startsWith('.')) return [fieldInvalid(path, text, 'must be a simple json path starting with .')];
-  if (text.length > maxPathLength) return [fieldTooLong(path, maxPathLength)];
-  try {
-    parseJsonPath(text);
-    return [];
-  } catch (error) {
-    return [fieldInvalid(path, text, `must be a valid json path: ${(error as Error).message}`)];
-  }
+  return text.length > maxPathLength ? [fieldTooLong(path, maxPathLength)] : [];
 }
 
 export function scaleSubresourceErrors(scale: CustomResourceSubresourceScale | undefined, path: string): FieldError[] {

@@ -29,7 +29,7 @@ export const intendedDifferences: readonly IntendedDifference[] = [
   {
     why: 'mistakes that upstream overlooks are refused: see the manual',
     pattern:
-      /200 (400|422) .*(flexVolume: Forbidden|validRange\.step|valid json path|openAPIV3Schema\S*\.items|JSONSchemaProps|generateName)/,
+      /200 (400|422) .*(flexVolume: Forbidden|validRange\.step|openAPIV3Schema\S*\.items|JSONSchemaProps|generateName)/,
   },
   {
     why: 'a dry run also refuses a node port outside the range',

@@ -1,3 +1,4 @@
+import { JsonPathError, parseJsonPathTemplate } from '@wherry/apimachinery/json-path';
 import { array, CliError, defineCommand, duration, isStatusReason, throwCollected } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
@@ -6,7 +7,6 @@ import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts'
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
 import { watchObjectUntil, maxWaitMs } from '../../resources/watch.ts';
 import { formatGoValue } from '../../templates/go-text.ts';
-import { JsonPathError, parseJsonPathTemplate } from '../../templates/jsonpath-parser.ts';
 import { findJsonPathValues } from '../../templates/jsonpath.ts';
 
 type ObjectCondition = (object: Unstructured | undefined) => boolean;

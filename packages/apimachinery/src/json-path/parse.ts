@@ -1,6 +1,7 @@
 /** One step of a path, such as `.name`, `[0]` or `[?(@.x==1)]`. */
 export type JsonPathStep =
-  | { readonly kind: 'field'; readonly name: string }
+  // For `['a.b']`, upstream reads `.a.b`. These are the `parts`, which apply if no key has the whole name.
+  | { readonly kind: 'field'; readonly name: string; readonly parts?: readonly string[] }
   | { readonly kind: 'wildcard' }
   | { readonly kind: 'recursive' }
   | {
@@ -16,7 +17,7 @@ export type JsonPathStep =
       readonly operator: FilterOperator;
       readonly right?: FilterOperand;
     }
-  | { readonly kind: 'union'; readonly parts: readonly (readonly JsonPathStep[])[] };
+  | { readonly kind: 'union'; readonly parts: readonly JsonPathStep[] };
 
 export type FilterOperator = 'exists' | '==' | '!=' | '<' | '<=' | '>' | '>=';
 export type FilterOperand = { readonly literal: string | number | boolean } | JsonPath;
@@ -188,7 +189,7 @@ class PathReader {
     for (; this.at < this.text.length; this.at++) {
       const c = this.text[this.at] ?? '';
       if (c === '\\') name += this.text[++this.at] ?? '';
-      else if (/[\s.[\]$@{}()=!<>,'"*&|]/.test(c)) break;
+      else if (/[\s.[\]$@{},'"]/.test(c)) break;
       else name += c;
     }
     return name;
@@ -202,7 +203,7 @@ class PathReader {
     if (filter) return parseFilter(filter[1] ?? '');
     const parts = splitOutsideQuotes(inner, ',');
     if (parts.length === 1) return parseSubscript(parts[0] ?? '');
-    return { kind: 'union', parts: parts.map((part) => [parseSubscript(part)]) };
+    return { kind: 'union', parts: parts.map(parseSubscript) };
   }
 
   #bracketEnd(): number {
@@ -223,9 +224,12 @@ class PathReader {
 function parseSubscript(raw: string): JsonPathStep {
   const text = raw.trim();
   if (text === '*') return { kind: 'wildcard' };
-  if (/^'.*'$/s.test(text)) return { kind: 'field', name: unquote(text) };
+  if (/^(['"]).*\1$/s.test(text)) {
+    const parts = text.slice(1, -1).split(/(?<!\\)\./);
+    return { kind: 'field', name: unquote(text), parts: parts.map((part) => part.replaceAll('\\', '')) };
+  }
   const slice = /^(-?\d*)(?:(:)(-?\d*)(?::(-?\d*))?)?$/.exec(text);
-  if (!slice || text === '') throw new JsonPathError(`invalid array index ${text}`);
+  if (!slice) throw new JsonPathError(`invalid array index ${text}`);
   const number = (digits: string | undefined): number | undefined => (digits ? Number(digits) : undefined);
   const [from, to, step] = [number(slice[1]), number(slice[3]), number(slice[4])];
   return {

@@ -1,0 +1,2 @@
+export * from './evaluate.ts';
+export * from './parse.ts';

@@ -27,7 +27,10 @@ export const proxyFlags = {
     '0.0.0.0:10256',
   ),
   metricsBindAddress: stringFlag('The IP address and port to serve /metrics on; empty to disable', '127.0.0.1:10249'),
-  proxyMode: stringFlag('The proxy mode to use: iptables, nftables or ipvs', 'iptables'),
+  proxyMode: stringFlag(
+    'The proxy mode to use: iptables, nftables, ipvs, or none if an add-on implements Services and NetworkPolicies',
+    'iptables',
+  ),
   ipvsScheduler: stringFlag(
     'How the ipvs mode chooses an endpoint: rr (in turn), lc (fewest connections) or sh (by the address of the client)',
     'rr',

@@ -25,8 +25,12 @@ const interfaceName = 'eth0';
 const maxOutputBytes = 1 << 20;
 
 /** Connects a sandbox. Each plugin gets the result of the one before. After an error, the attachment must be deleted. */
-export async function addAttachment(attachment: Attachment, timeoutMs: number): Promise<PluginResult> {
-  let result: PluginResult | undefined;
+export async function addAttachment(
+  attachment: Attachment,
+  timeoutMs: number,
+  before?: PluginResult,
+): Promise<PluginResult> {
+  let result = before;
   for (const plugin of attachment.network.plugins) {
     const output = await callFor('ADD', plugin, { ...attachment, result }, timeoutMs);
     try {

@@ -200,3 +200,50 @@ case $CNI_COMMAND in ADD) echo "$input" | ${process.execPath} -p 'JSON.stringify
     await node.readiness('False', 'NetworkPluginNotReady');
   });
 });
+
+describe.each(['docker', 'containerd-2.1'] as const)('the built-in network with %s', (name) => {
+  let node: KubeletNode;
+  const file = (): string => join(node.runtime.cniFolder, '00-wherry.conflist');
+  const read = () => JSON.parse(readFileSync(file(), 'utf8')) as { plugins: { mtu?: number }[] };
+  const chain = (...plugins: object[]): void =>
+    writeFileAtomicallySync(file(), JSON.stringify({ ...read(), plugins: [read().plugins[0], ...plugins] }));
+
+  beforeAll(async () => {
+    node = await startKubeletNode([], name);
+    mkdirSync(node.runtime.cniFolder, { recursive: true });
+    if (name === 'docker') writeFileSync(file(), '');
+    await node.startKubelet();
+  });
+  afterAll(() => node?.close());
+
+  test('add-ons find the backend of iptables', async () => {
+    expect(await node.run('iptables-save', '-t', 'mangle')).toContain(':KUBE-IPTABLES-HINT');
+  });
+
+  test('chained plugins stay when the kubelet changes the file, and are called', async () => {
+    chain(
+      { type: 'tuning', sysctl: { 'net.core.somaxconn': '777' } },
+      { type: 'bandwidth', capabilities: { bandwidth: true } },
+    );
+    await node.killKubelet();
+    await node.startKubelet(['--network-mtu=1300']);
+    await eventually('the file has the new MTU', () => expect(read().plugins[0]?.mtu).toBe(1300));
+    await node.create('tuned', {}, { annotations: { 'kubernetes.io/egress-bandwidth': '10M' } });
+    await node.pod('tuned', isRunning);
+    expect((await node.exec('tuned', ['cat', '/proc/sys/net/core/somaxconn'])).output).toBe('777\n');
+    expect((await node.traces()).join()).toContain('bwp');
+  });
+
+  test.runIf(name === 'docker')('a pod waits while a chained plugin fails', async () => {
+    chain({ type: 'absent' });
+    await node.create('waiting', {});
+    await node.event('waiting', 'FailedCreatePodSandBox', 'failed to find plugin "absent"');
+    chain();
+    await node.pod('waiting', isRunning);
+  });
+
+  test('deleted pods leave nothing of the plugins', async () => {
+    await deletePods(node);
+    await eventually('nothing is left', async () => expect(await node.traces()).toEqual([]));
+  });
+});

@@ -61,7 +61,8 @@ export class FamilyProxy implements AsyncDisposable {
       healthChecks: this.#healthChecks,
       hostPorts: this.hostPorts,
       removeLeftovers: createLeftoverRemover(options.mode, family, log),
-      views: () => cluster.serviceViews(),
+      // Another proxy needs the ports for health checks, and its entries in the connection tracking.
+      views: () => (flags.proxyMode === 'none' ? [] : cluster.serviceViews()),
       modelContext: () => cluster.modelContext(family),
       node: () => cluster.node,
       config: () => createProxyConfig(family, flags, cluster.node),

@@ -15,6 +15,8 @@ export interface ProxyMode {
   cleanup(options: CleanupOptions): Promise<number | undefined>;
 }
 
+const nothing = async (): Promise<undefined> => undefined;
+
 const modes: readonly ProxyMode[] = [
   {
     name: 'iptables',
@@ -34,6 +36,12 @@ const modes: readonly ProxyMode[] = [
     open: async (family, registry, log, flags) =>
       (await import('../ipvs/backend.ts')).openIpvsBackend(family, registry, log, ipvsSchedulerOf(flags)),
     cleanup: async (options) => (await import('../ipvs/cleanup.ts')).removeVirtualServers(options),
+  },
+  // For an add-on with its own proxy. The rules of the other modes are removed, and addresses of pools are announced.
+  {
+    name: 'none',
+    open: async () => ({ sync: async () => ({}), checkPortSharing: nothing, setFreePorts: nothing }),
+    cleanup: nothing,
   },
 ];
 

@@ -42,7 +42,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   const metrics = new ProxyMetrics(context.metrics);
   const cluster = new ClusterView(client, {
     nodeName: nodeNameOf(flags),
-    networkPolicies: flags.networkPolicies,
+    networkPolicies: flags.networkPolicies && mode.name !== 'none',
     onOtherChange: () => proxies.notify(),
     onServiceChange: () => {
       metrics.serviceChanges.inc();

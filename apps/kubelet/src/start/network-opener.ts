@@ -1,5 +1,6 @@
 import type { Node, Pod } from '@wherry/api';
 import type { EventRecorder, Informer, RestClient } from '@wherry/client';
+import type { ChainOptions } from '../network/bridge/chained-plugins.ts';
 import type { Logger } from '../logger.ts';
 import type { NetworkSettings } from '../network/bridge/network-settings.ts';
 import type { NodeObserver, LocalNode } from '../node/node-observer.ts';
@@ -58,4 +59,10 @@ export async function waitForPodCidrs(
   informer.addHandler({ onAdd: resolveIfAssigned, onUpdate: (_, node) => resolveIfAssigned(node) });
   signal.addEventListener('abort', () => found.reject(signal.reason as Error), { once: true });
   return found.promise;
+}
+
+/** Returns the settings with which the kubelet itself calls CNI plugins. */
+export function pluginOptions({ options, log }: PodNetworkOptions): ChainOptions {
+  const { rootDir, cniConfDir: configFolder, cniBinDir: pluginFolders, runtimeRequestTimeout: timeoutMs } = options;
+  return { rootDir, configFolder, pluginFolders, timeoutMs, log };
 }

@@ -12,8 +12,9 @@ import { findExistingSandboxes } from '../network/existing-sandboxes.ts';
 import {
   cniConfigFolder,
   type NetworkOpener,
-  type PodNetworkOptions,
+  pluginOptions,
   podCidrsOf,
+  type PodNetworkOptions,
   waitForPodCidrs,
 } from './network-opener.ts';
 
@@ -42,18 +43,10 @@ export async function openAddOnNetwork(input: PodNetworkOptions): Promise<Networ
 }
 
 async function openForDocker(input: PodNetworkOptions): Promise<NetworkOpener> {
-  const { options, observer, log, changed } = input;
+  const { observer, log, changed } = input;
   // The sandboxes of the built-in network are replaced after a change to an add-on.
   const sandboxes = (await findExistingSandboxes(input.local.runtime)).filter(({ key }) => !isOnBridge(key));
-  const cniOptions = {
-    rootDir: options.rootDir,
-    configFolder: options.cniConfDir,
-    pluginFolders: options.cniBinDir,
-    timeoutMs: options.runtimeRequestTimeout,
-    podCidrs: () => podCidrsOf(input.settings, observer.node),
-    log,
-    changed,
-  };
+  const cniOptions = { ...pluginOptions(input), podCidrs: () => podCidrsOf(input.settings, observer.node), changed };
   const network = await CniNetwork.open(cniOptions, sandboxes);
   observer.network = network;
   const checkFailed = (uid: string, message: string): void => {

@@ -4,13 +4,20 @@ import { familyOf } from '@wherry/basics';
 import { nodeReference } from '../events.ts';
 import { followNodes } from '../network/bridge/between-nodes/follow-nodes.ts';
 import { BridgeNetwork, type BridgeOptions } from '../network/bridge/bridge.ts';
+import { ChainedPlugins } from '../network/bridge/chained-plugins.ts';
 import { readRecordedRange, recordRange, type RecordedRange } from '../network/bridge/recorded-range.ts';
 import { matchPodRanges } from '../network/bridge/pod-range.ts';
 import type { RuleWriter } from '../network/bridge/rules/pod-rules.ts';
 import { openRuleWriter } from '../network/bridge/rules/rule-writer.ts';
 import { NetworkReadiness } from '../network/cni/network-readiness.ts';
 import { findExistingSandboxes } from '../network/existing-sandboxes.ts';
-import { cniConfigFolder, type NetworkOpener, type PodNetworkOptions, waitForPodCidrs } from './network-opener.ts';
+import {
+  cniConfigFolder,
+  type NetworkOpener,
+  pluginOptions,
+  type PodNetworkOptions,
+  waitForPodCidrs,
+} from './network-opener.ts';
 import { runPeriodically } from '../timers.ts';
 
 /** Opens the built-in pod network: with the recorded range if static pods need it early, and then completely. */
@@ -18,15 +25,17 @@ export class BridgeOpener implements NetworkOpener {
   readonly #input: PodNetworkOptions;
   readonly #dir: string;
   readonly #rules: RuleWriter;
+  readonly #chain: ChainedPlugins | undefined;
   /** Defined if the runtime connects the sandboxes, which it can do after it has read the kubelet's configuration. */
   readonly #readiness: NetworkReadiness | undefined;
   /** The last attempt to open the bridge. Only one bridge may assign addresses, so attempts follow each other. */
   #bridge: Promise<BridgeNetwork | undefined> | undefined;
 
-  private constructor(input: PodNetworkOptions, dir: string, rules: RuleWriter) {
+  private constructor(input: PodNetworkOptions, dir: string, rules: RuleWriter, chain?: ChainedPlugins) {
     this.#input = input;
     this.#dir = dir;
     this.#rules = rules;
+    this.#chain = chain;
     const { cni } = input.local.runtime;
     this.#readiness = cni && new NetworkReadiness(() => cni.findProblem(), input.changed, input.log);
   }
@@ -35,7 +44,8 @@ export class BridgeOpener implements NetworkOpener {
   static async create(input: PodNetworkOptions): Promise<BridgeOpener> {
     const { rules, clusterCidrs } = input.settings;
     const dir = `${input.options.rootDir}/network`;
-    return new BridgeOpener(input, dir, await openRuleWriter(rules, clusterCidrs.map(familyOf), dir));
+    const chain = input.local.runtime.cni ? undefined : await ChainedPlugins.open(pluginOptions(input));
+    return new BridgeOpener(input, dir, await openRuleWriter(rules, clusterCidrs.map(familyOf), dir), chain);
   }
 
   async run(signal: AbortSignal): Promise<void> {
@@ -122,6 +132,7 @@ export class BridgeOpener implements NetworkOpener {
     const readiness = this.#readiness;
     return {
       runtimeCni: readiness && { configFolder: () => cniConfigFolder(this.#input), problem: () => readiness.problem },
+      chain: this.#chain,
       rules: this.#rules,
       dir: this.#dir,
       ranges: matchPodRanges(podCidr.split(','), settings.clusterCidrs),

@@ -1,12 +1,13 @@
 import { nodes, pods, services, type Node, type Pod, type Service } from '@wherry/api';
 import { deepEqual } from '@wherry/apimachinery';
-import { retry } from '@wherry/basics';
+import { familyOf, retry } from '@wherry/basics';
 import { EventRecorder, followServers, Informer, RestClient } from '@wherry/client';
 import { requestMetrics } from '@wherry/daemon/metrics';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
 import { registerCertificateMetrics } from '../bootstrap/certificate-metrics.ts';
 import { openClientCredentials, type ClientCredentials } from '../bootstrap/client-credentials.ts';
 import { keepServingCertificateRenewed, mayRenewServingCertificate } from '../bootstrap/serving-renewal.ts';
+import { writeIptablesHint } from '../network/bridge/rules/rule-writer.ts';
 import { configurationWarnings, type ConfigurationFile } from './configuration-file.ts';
 import { createPodManager, type NodePods } from './create-pod-manager.ts';
 import { nodeReference } from '../events.ts';
@@ -100,6 +101,9 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
 }
 
 async function openNetwork(input: PodNetworkOptions): Promise<NetworkOpener> {
+  const { rules, clusterCidrs } = input.settings;
+  for (const family of rules === 'iptables' ? clusterCidrs.map(familyOf) : [])
+    await writeIptablesHint(family).catch((err: unknown) => input.log.warn({ err }, 'iptables hint not written'));
   if (input.options.podNetworkBackend !== 'cni') return BridgeOpener.create(input);
   const { openAddOnNetwork } = await import('./open-add-on-network.ts');
   return openAddOnNetwork(input);

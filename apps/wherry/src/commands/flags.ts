@@ -26,7 +26,9 @@ export const networkFlags = {
   'service-cidr': string(
     'CIDR range for the cluster IPs of Services, with the IP families of --pod-network-cidr (default 10.96.0.0/16)',
   ),
-  'proxy-mode': string('How kube-proxy programs the kernel: iptables, nftables or ipvs (default iptables)'),
+  'proxy-mode': string(
+    'How kube-proxy programs the kernel: iptables, nftables, ipvs, or none to leave Services and NetworkPolicies to an add-on (default iptables)',
+  ),
   'ipvs-scheduler': string('How the proxy mode ipvs chooses an endpoint: rr, lc or sh (default rr)'),
 };
 

@@ -1,6 +1,6 @@
 import type { ExtraArg } from './extra-args.ts';
 
-const proxyModes = ['iptables', 'nftables', 'ipvs'] as const;
+const proxyModes = ['iptables', 'nftables', 'ipvs', 'none'] as const;
 const ipvsSchedulers = ['rr', 'lc', 'sh'];
 
 export type ProxyMode = (typeof proxyModes)[number];

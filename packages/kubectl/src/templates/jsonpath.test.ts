@@ -41,7 +41,7 @@ describe('the documented examples', () => {
     ['{..name}', '127.0.0.1 127.0.0.2 myself e2e'],
     ['{.items[*].metadata.name}', '127.0.0.1 127.0.0.2'],
     ['{.users[0].name}', 'myself'],
-    ["{.items[*]['metadata.name', 'status.capacity']}", ''],
+    ["{.items[*]['metadata.name', 'status.capacity']}", '127.0.0.1 127.0.0.2 {"cpu":"4"} {"cpu":"8"}'],
     [
       "{.items[*]['metadata','kind']}",
       '{"labels":{"kubernetes.io/hostname":"127.0.0.1"},"name":"127.0.0.1"} {"name":"127.0.0.2"} None None',

@@ -35,6 +35,10 @@ export function cidrAddresses(text: string, family: IpFamily): AddressSet | unde
   return [{ first, last: first + cidrSize(cidr) - 1n }];
 }
 
+export function hasAddress(set: AddressSet, address: bigint): boolean {
+  return set.some(({ first, last }) => first <= address && address <= last);
+}
+
 export function union(sets: readonly AddressSet[]): AddressSet {
   return mergeRanges(sets.flat().toSorted((a, b) => compareAddresses(a.first, b.first)));
 }

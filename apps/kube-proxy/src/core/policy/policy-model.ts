@@ -1,7 +1,7 @@
 import type { NetworkPolicy } from '@wherry/api';
 import type { ProxyConfig } from '../config.ts';
 import type { IpFamily } from '../family.ts';
-import { type AddressSet, allAddresses, cidrAddresses, compareAddresses, toCidrs } from './address-set.ts';
+import { type AddressSet, allAddresses, cidrAddresses, compareAddresses, hasAddress, toCidrs } from './address-set.ts';
 import { compileSelector, PeerResolver } from './peer-resolver.ts';
 import { mergePortRanges, parsePolicyPorts, type PolicyPorts, type PortRange } from './policy-ports.ts';
 import type { PolicyPod, PolicyView } from './policy-view.ts';
@@ -75,12 +75,18 @@ export function policyModel(
     family,
     hasPolicies: true,
     podBridge,
-    podRange: cidrAddresses(view.podCidr ?? '', family) ?? [],
+    podRange: ownPodRange(view, nodeName, family),
     pods: view.pods
       .filter((pod) => pod.node === nodeName)
       .toSorted((a, b) => compareAddresses(a.address, b.address) || (a.name < b.name ? -1 : 1))
       .map((pod) => ({ address: pod.address, ingress: setOf(pod, 'Ingress'), egress: setOf(pod, 'Egress') })),
   };
+}
+
+/** Returns no range if the addresses of pods show that an add-on, such as Calico, ignores the podCIDRs of nodes. */
+function ownPodRange({ podCidr = '', pods }: PolicyView, nodeName: string, family: IpFamily): AddressSet {
+  const range = cidrAddresses(podCidr, family) ?? [];
+  return pods.every(({ node, address }) => (node === nodeName) === hasAddress(range, address)) ? range : [];
 }
 
 function allowedTraffic(

@@ -2,12 +2,14 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Cidr, cidrContains, familyOf, mustParseIp, runProgram } from '@wherry/basics';
+import type { PluginResult } from '@wherry/cni';
 import type { Logger } from '../../logger.ts';
 import type { HostPort } from '../../pod/settings/host-ports.ts';
 import { type ExistingSandbox, readSandboxAddresses } from '../existing-sandboxes.ts';
 import { type PodNetwork, type RunningSandbox, type SandboxKey, sandboxKeyText } from '../network.ts';
 import { AddressAllocator } from './address-allocator.ts';
-import { restoreHostLocal, writeCniConfiguration } from './cni-configuration.ts';
+import type { ChainedPlugins } from './chained-plugins.ts';
+import { builtInNetwork, restoreHostLocal, writeCniConfiguration } from './cni-configuration.ts';
 import { addressArguments, runIpBatch, runIpBatchInside } from './ip-commands.ts';
 import type { NodeNetworkBackend } from './network-settings.ts';
 import { podNetworkNames } from './pod-network-names.ts';
@@ -38,6 +40,8 @@ export interface BridgeOptions {
   readonly nodeNetwork: NodeNetworkBackend;
   /** Defined if the runtime connects the sandboxes. The network then writes a CNI configuration for the bridge. */
   readonly runtimeCni?: { configFolder(): string; problem(): string | undefined } | undefined;
+  /** Defined if the kubelet connects the sandboxes. */
+  readonly chain?: ChainedPlugins | undefined;
   readonly rules: RuleWriter;
   readonly log: Logger;
   existingSandboxes(): Promise<readonly ExistingSandbox[]>;
@@ -65,7 +69,8 @@ export class BridgeNetwork implements PodNetwork {
     this.#options = options;
     this.#cidrs = this.podCidrs.map(mustParsePodRange).toSorted((a, b) => a.family - b.family);
     this.#addresses = addresses;
-    for (const key of addresses.holders()) if (isOnBridge(key)) this.#connected.add(sandboxKeyText(key));
+    for (const key of addresses.holders())
+      if (isOnBridge(key) && !options.chain?.isIncomplete(key)) this.#connected.add(sandboxKeyText(key));
   }
 
   /** Reads the recorded addresses, and creates missing parts of the network. */
@@ -98,7 +103,7 @@ export class BridgeNetwork implements PodNetwork {
 
   /** Creates the bridge, and sets its sysctls and rules, if anything is missing. */
   async ensure(): Promise<void> {
-    const { mtu, log, runtimeCni, dir } = this.#options;
+    const { mtu, log, runtimeCni, chain, dir } = this.#options;
     const families = this.#cidrs.map(({ family }) => family);
     // The bridge gets a fixed MAC address. Otherwise it would use the address of one of its interfaces, and change it
     // when that pod ends.
@@ -112,8 +117,8 @@ export class BridgeNetwork implements PodNetwork {
     await enableForwarding(families, log);
     // route_localnet makes host ports available on 127.0.0.1.
     if (families.includes(4)) await setSysctl(`net/ipv4/conf/${bridgeName}/route_localnet`, '1', log);
-    if (runtimeCni)
-      await writeCniConfiguration(runtimeCni.configFolder(), { podCidrs: this.podCidrs, mtu: mtu(), dir });
+    const folder = (runtimeCni ?? chain)?.configFolder();
+    if (folder !== undefined) await writeCniConfiguration(folder, { podCidrs: this.podCidrs, mtu: mtu(), dir }, log);
     this.#hasInheritedRules = false;
     await this.#syncRules('write');
     await this.#syncRules('adaptHost');
@@ -143,13 +148,18 @@ export class BridgeNetwork implements PodNetwork {
     return this.#options.runtimeCni ? undefined : this.#addresses.reserve(sandbox, this.#cidrs);
   }
 
-  async setUp(sandbox: SandboxKey, { pid }: Pick<RunningSandbox, 'pid'>): Promise<void> {
+  async setUp(sandbox: SandboxKey, running: RunningSandbox): Promise<void> {
     const addresses = await this.reserve(sandbox);
-    if (addresses !== undefined) await this.#connect(sandbox, addresses, pid);
+    if (addresses !== undefined) {
+      const connect = (): Promise<PluginResult> => this.#connect(sandbox, addresses, running.pid);
+      await (this.#options.chain?.add(sandbox, running, connect) ?? connect());
+      this.#connected.add(sandboxKeyText(sandbox));
+    }
     this.#hasInheritedRules = false;
   }
 
-  async #connect(sandbox: SandboxKey, addresses: readonly string[], pid: number): Promise<void> {
+  /** Returns the result that the plugin `bridge` would return. */
+  async #connect(sandbox: SandboxKey, addresses: readonly string[], pid: number) {
     const link = hostInterfaceName(sandbox);
     const mtu = this.#options.mtu();
     const addressIn = ({ family }: Cidr): string => addresses.find((address) => familyOf(address) === family)!;
@@ -167,12 +177,22 @@ export class BridgeNetwork implements PodNetwork {
       'link set eth0 up',
       ...this.#cidrs.map((cidr) => `route add default via ${gatewayOf(cidr)}`),
     ]);
-    this.#connected.add(sandboxKeyText(sandbox));
+    return {
+      cniVersion: builtInNetwork.cniVersion,
+      interfaces: [{ name: bridgeName }, { name: link }, { name: 'eth0', mac, sandbox: `/proc/${pid}/ns/net` }],
+      ips: this.#cidrs.map((cidr) => ({
+        version: String(cidr.family),
+        interface: 2,
+        address: `${addressIn(cidr)}/${cidr.prefix}`,
+        gateway: gatewayOf(cidr),
+      })),
+    };
   }
 
   async tearDown(sandbox: SandboxKey): Promise<void> {
     const link = hostInterfaceName(sandbox);
     this.#connected.delete(sandboxKeyText(sandbox));
+    await this.#options.chain?.delete(sandbox);
     // The kernel deletes the interface together with the pod's network namespace, possibly at the same time.
     if (linkExists(link)) {
       await runProgram('ip', ['link', 'del', link]).catch((error: unknown) => {

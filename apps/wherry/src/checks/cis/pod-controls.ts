@@ -113,6 +113,8 @@ function policiesEnforced(): ControlCheck {
     byDefault: 'true',
     accepts: (value) => value === 'true',
     wanted: '',
+    exempt: ({ flags }) =>
+      flags.get('proxy-mode') === 'none' ? 'the proxy mode none leaves them to an add-on' : undefined,
   });
 }
 

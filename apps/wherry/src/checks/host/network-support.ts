@@ -82,7 +82,7 @@ function evaluateModules(cluster: ClusterConfiguration, modules: NetworkSupport[
 
 async function gatherModules(cluster: ClusterConfiguration): Promise<NetworkSupport['modules']> {
   const mode = proxyModeOf(cluster);
-  if (mode === 'iptables') return {};
+  if (mode === 'iptables' || mode === 'none') return {};
   if (mode === 'nftables') return { nf_tables: await hasNftables() };
   const scheduler = `ip_vs_${ipvsSchedulerOf(cluster)}`;
   return {

@@ -53,7 +53,7 @@ each host.`,
     'node-name': string("Name of the node (default: the host's name)"),
     'node-ip': string('IP address of the node (default: the address of the interface with the default route)'),
     'proxy-mode': string(
-      'Check the requirements of this proxy mode: iptables, nftables or ipvs (default: that of the cluster)',
+      'Check the requirements of this proxy mode: iptables, nftables, ipvs or none (default: that of the cluster)',
     ),
     ...runtimeFlags,
   },

@@ -54,7 +54,7 @@ export async function removeNetworkRules(): Promise<string | void> {
 /** With nftables, the kubelet opens the firewalls of other programs in both backends of iptables. */
 async function removeKubeletChains(family: 4 | 6, backend: 'nft' | 'legacy'): Promise<void> {
   const found = await readIptables(family, backend);
-  await found?.iptables.restore(diff({}, found.rules, { names: [], prefixes: ['WHERRY-'] }).input);
+  await found?.iptables.restore(diff({}, found.rules, { names: ['KUBE-IPTABLES-HINT'], prefixes: ['WHERRY-'] }).input);
 }
 
 /** Returns undefined if the programs of the backend are not installed, or if the kernel does not support it. */

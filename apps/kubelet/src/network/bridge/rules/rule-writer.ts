@@ -38,3 +38,8 @@ async function openIptablesWriter(families: readonly (4 | 6)[], nftablesRecord: 
     },
   };
 }
+
+/** Creates the empty chain by which add-ons with their own iptables find out whether the host uses nft or legacy. */
+export async function writeIptablesHint(family: 4 | 6): Promise<void> {
+  await (await Iptables.open({ family })).restore('*mangle\n:KUBE-IPTABLES-HINT - [0:0]\nCOMMIT\n');
+}

@@ -124,3 +124,14 @@ test('--cleanup removes the rules of all modes, and no others', async () => {
   expect(installed()).toBe('');
   expect(on('node1').run('nft', 'list', 'tables')).toContain('table ip other');
 });
+
+test('the mode none removes the rules of another mode, closes the loopback addresses, and is healthy', async () => {
+  const before = start();
+  await untilOnly('iptables');
+  await exitCodeOf(before, 'SIGTERM');
+  const proxy = start('--proxy-mode=none');
+  await until(installed, (text) => text === '');
+  expect(on('node1').run('cat', '/proc/sys/net/ipv4/conf/all/route_localnet')).toBe('0\n');
+  expect(on('node1').run('curl', '-sf', 'http://127.0.0.1:10256/healthz')).toContain('lastUpdated');
+  expect(await exitCodeOf(proxy, 'SIGTERM')).toBe(0);
+});

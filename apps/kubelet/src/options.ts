@@ -132,6 +132,11 @@ export const kubeletFlags = {
     'Image for the pod sandbox with Docker; the kubelet builds the default image itself. A CRI runtime has its own setting',
     defaultPauseImage,
   ),
+  imageCredentialProviderConfig: stringFlag(
+    'Path to a CredentialProviderConfig, or to a directory of such files, with programs that provide logins for registries',
+    '',
+  ),
+  imageCredentialProviderBinDir: stringFlag('Directory with the programs of --image-credential-provider-config', ''),
   imageGCHighThresholdPercent: integerFlag(
     'The percent of disk usage at which the kubelet starts to remove unused images; it removes only images that it pulled itself',
     85,
@@ -214,6 +219,16 @@ export const kubeletFlags = {
   cgroupRoot: stringFlag(
     'The cgroup in which the cgroup "kubepods" is created, which must be unique if several kubelets run on one machine',
     '/',
+  ),
+  swapBehavior: stringFlag(
+    'Which containers may use swap space, with cgroup v2: none ("NoSwap"), or those of Burstable pods in proportion to their requests ("LimitedSwap"); by default, those without a memory limit',
+    '',
+    { choices: ['', 'NoSwap', 'LimitedSwap'] },
+  ),
+  maxContainerRestartPeriod: durationFlag(
+    'Maximum delay before a container that keeps exiting is restarted, from 1s to 5m',
+    300_000,
+    { min: 1_000, max: 300_000 },
   ),
   maxPods: integerFlag('Maximum number of pods on this node', 110, { min: 1, max: 10_000 }),
   podPidsLimit: integerFlag('Maximum number of processes and threads in each pod; -1 for no limit', -1, {

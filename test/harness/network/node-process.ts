@@ -75,7 +75,7 @@ async function follow({ op, uid: podUid = '', pid = 0, ports = [] }: NodeOrder):
   const sandbox = { podUid, attempt: 0 };
   switch (op) {
     case 'setUp':
-      await bridge.setUp(sandbox, { pid });
+      await bridge.setUp(sandbox, { pid } as never);
       return bridge.addresses(sandbox);
     case 'expose':
       return bridge.expose(sandbox, bridge.addresses(sandbox), ports);

@@ -104,6 +104,39 @@ test('a pod without Secrets uses the login of its node', async () => {
   await remove('of-node');
 });
 
+test('a credential provider gives a login, and one that hangs or prints nonsense affects no other pod', async () => {
+  const apiVersion = 'credentialprovider.kubelet.k8s.io/v1';
+  const auth = { [privateHost]: { username: 'owner', password: 'hunter2' } };
+  const response = { kind: 'CredentialProviderResponse', apiVersion, cacheKeyType: 'Image', auth };
+  const script = `case $(cat) in
+    *hangs*) while [ -e "$0" ]; do sleep 0.2; done ;; *nonsense*) echo hunter2 ;; *) echo '${JSON.stringify(response)}' ;;
+  esac`;
+  const [program, file] = [join(node.rootDir, 'login'), join(node.rootDir, 'providers.json')];
+  const providers = [{ name: 'login', apiVersion, matchImages: [privateHost], defaultCacheDuration: '1h' }];
+  await writeFile(program, `#!/bin/sh\n${script}`, { mode: 0o755 });
+  await writeFile(
+    file,
+    JSON.stringify({ apiVersion: 'kubelet.config.k8s.io/v1', kind: 'CredentialProviderConfig', providers }),
+  );
+  await node.killKubelet();
+  await node.startKubelet([
+    `--image-credential-provider-config=${file}`,
+    `--image-credential-provider-bin-dir=${node.rootDir}`,
+  ]);
+  const names = ['hangs', 'nonsense', 'provided'];
+  for (const name of names)
+    await node.create(name, { containers: [{ name, image: `${privateHost}/${name}:1`, command: ['sleep', '1000'] }] });
+  await node.pod('provided', (pod) => pod.status?.phase === 'Running');
+  await node.event(
+    'nonsense',
+    'FailedToRetrieveImagePullSecret',
+    'credential provider login failed: it printed no JSON',
+  );
+  expect(node.kubeletLog()).not.toContain('hunter2');
+  await Promise.all(names.map(remove));
+  await rm(program);
+});
+
 test('a full disk costs the unused images that the kubelet pulled, and none that somebody else has', async () => {
   await eventually('the registry answers', () => node.runtime.pull(`${host}/before:1`));
   await Promise.all(['before', 'after', 'tagged', 'unused', 'used'].map(run));

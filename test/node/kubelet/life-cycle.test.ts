@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -172,4 +173,15 @@ test('pods that are too large for a kubelet show the reason and can be deleted',
     await node.client.resource(pods).delete(name, { namespace });
     await node.gone(name);
   }
+});
+
+test('the configuration file limits the back-off of restarts', async () => {
+  const file = join(node.rootDir, 'config.yaml');
+  const type = { apiVersion: 'kubelet.config.k8s.io/v1beta1', kind: 'KubeletConfiguration' };
+  await writeFile(file, JSON.stringify({ ...type, crashLoopBackOff: { maxContainerRestartPeriod: '1s' } }));
+  await node.killKubelet();
+  await node.startKubelet([`--config=${file}`]);
+  await node.create('eager', { containers: [{ name: 'app', image: node.image, command: ['sh', '-c', 'exit 1'] }] });
+  // With the default, the delays before six restarts add up to five minutes.
+  await node.pod('eager', ({ status }) => (status?.containerStatuses?.[0]?.restartCount ?? 0) >= 6);
 });

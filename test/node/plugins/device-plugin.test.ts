@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type Container, type DaemonSet, daemonSets, nodes, type Pod, pods as allPods } from '@wherry/api';
-import { GrpcError } from '@wherry/grpc';
+import { GrpcClient, GrpcError } from '@wherry/grpc';
+import { podResourcesService } from '@wherry/kubelet-plugins/pod-resources';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { testImage } from '../../harness/node/test-images.ts';
@@ -42,6 +43,20 @@ test('a container gets the variable, the mount and the device node of its device
   const script = 'cat /etc/dice/*; echo; ls /dev/die-*; od -An -N1 -tx1 /dev/die-$DICE';
   expect(await pods.exec('one', script)).toMatch(new RegExp(`^a ${id} die\n/dev/die-${id}\n [0-9a-f]{2}$`));
   await expect(pods.exec('one', 'echo x > /etc/dice/$DICE')).rejects.toThrow('Read-only');
+});
+
+test('the pod resources API reports the devices of the node and of each container', async () => {
+  const socket = cluster().nodes[0].path(`${rootDir}/pod-resources/kubelet.sock`);
+  using api = new GrpcClient(`unix://${socket}`, podResourcesService, 60_000);
+  const { namespace: podNamespace } = (await cluster().pods.get('one')).metadata;
+  const { podResources } = await api.call('Get', { podName: 'one', podNamespace });
+  expect(podResources?.containers).toMatchObject([
+    { devices: [{ resourceName: dice, deviceIds: [await diceOf('one')] }] },
+  ]);
+  expect((await api.call('List', {})).podResources).toContainEqual(podResources);
+  const { devices } = await api.call('GetAllocatableResources', {});
+  expect(devices.map(({ deviceIds }) => deviceIds).sort()).toEqual([['blue'], ['green'], ['red']]);
+  await expect(api.call('Get', { podName: 'a', podNamespace: 'b' })).rejects.toThrow('pod a in namespace b not found');
 });
 
 test('a pod that bypasses the scheduler is rejected if too few devices are free', async () => {

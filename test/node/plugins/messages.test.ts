@@ -3,6 +3,7 @@ import { field, method, string } from '@wherry/grpc';
 import { differencesToProgram } from '@wherry/grpc/testing';
 import { nodeService } from '@wherry/kubelet-plugins/csi';
 import { devicePluginService, deviceRegistrationService } from '@wherry/kubelet-plugins/devices';
+import { podResourcesService } from '@wherry/kubelet-plugins/pod-resources';
 import { registrationService } from '@wherry/kubelet-plugins/registration';
 import { describe, expect, test } from 'vitest';
 import { controllerService, identityService } from '../../../examples/csi-loop/protocol.ts';
@@ -18,6 +19,7 @@ describe("the descriptors in upstream's kubelet", () => {
     controllerService,
     deviceRegistrationService,
     devicePluginService,
+    podResourcesService,
   ])('have the calls and fields of $name', (service) => {
     expect(differencesToProgram(service, kubelet())).toEqual([]);
   });

@@ -20,7 +20,14 @@ import { ProxyMetrics } from './metrics.ts';
 import { findMode } from './modes.ts';
 import { requireSameCluster } from './same-cluster.ts';
 import { serveMetrics, serveProxyHealth } from './servers.ts';
-import { checkIpv6IsOn, conntrackSysctls, ensureSysctl, requiredSysctls, type Sysctl } from './sysctls.ts';
+import {
+  checkIpv6IsOn,
+  closedLoopback,
+  conntrackSysctls,
+  ensureSysctl,
+  requiredSysctls,
+  type Sysctl,
+} from './sysctls.ts';
 
 /**
  * Runs kube-proxy until the signal is aborted. The rules stay when it ends, so that connections continue during a
@@ -85,6 +92,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
       ]));
     },
   });
+  if (mode.name === 'none') await setSysctls(new Set([closedLoopback]), log);
   await servers.use(proxies).open();
 
   const health = () => ({ ...proxies.health(), nodeEligible: isNodeEligible(cluster.node) });

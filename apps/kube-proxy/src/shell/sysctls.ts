@@ -17,6 +17,9 @@ export type SysctlOutcome =
   | { readonly kind: 'set'; readonly before: string }
   | { readonly kind: 'failed'; readonly reason: string };
 
+/** The iptables mode opens 127.0.0.0/8 to other hosts, and guards it with a rule (CVE-2020-8558). */
+export const closedLoopback: Sysctl = { path: 'net/ipv4/conf/all/route_localnet', value: '0', needed: 'the mode none' };
+
 /**
  * Returns the sysctls that must be set for the rules of a family to work. Forwarding of IPv6 is left to the kubelet: it
  * makes a host ignore router advertisements, and thus lose its default route, unless its interfaces are prepared.

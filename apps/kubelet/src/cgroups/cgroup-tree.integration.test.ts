@@ -32,11 +32,12 @@ function write(path: string, text: string): void {
 const read = (path: string): string => readFileSync(join(root, 'sys/fs/cgroup', path), 'utf8');
 const calls = (): string[] => readFileSync(join(root, 'calls'), 'utf8').trim().split('\n');
 
-async function openTree(driver: CgroupDriver, cgroupRoot = '/'): Promise<CgroupTree> {
+async function openTree(driver: CgroupDriver, cgroupRoot = '/', swapPerMemory?: number): Promise<CgroupTree> {
   const tree = new CgroupTree({
     cgroupRoot: parseCgroupRoot(cgroupRoot),
     forPods: { cpuMilli: 2000, memoryBytes: 2 ** 30, pids: 30_000 },
     podPids: 500,
+    swapPerMemory,
     log: { warn: (fields: object) => failures.push(JSON.stringify(fields)) },
     root,
     driver: () => driver,
@@ -112,7 +113,10 @@ describe('with the driver cgroupfs', () => {
     write('proc/7/cgroup', '0::/kubepods/poda/docker-c1.scope/init.scope\n');
     write('proc/8/cgroup', '0::/other\n');
     for (const path of ['kubepods/poda/docker-c1.scope', 'other']) write(`sys/fs/cgroup/${path}/memory.oom.group`, '0');
-    tree.killAsGroups([7, 8, 9].map((pid) => ({ id: 'c1', pid }) as ObservedContainer));
+    await tree.adjustContainers(
+      '',
+      [7, 8, 9].map((pid) => ({ id: 'c1', pid }) as ObservedContainer),
+    );
     expect([read('kubepods/poda/docker-c1.scope/memory.oom.group'), read('other/memory.oom.group')]).toEqual([
       '1',
       '0',
@@ -168,4 +172,34 @@ describe('with the driver systemd', () => {
 
 test.each(['one', '/a/../b', '/a.slice', '/-a', '//'])('the cgroup root %s is refused', (text) => {
   expect(() => parseCgroupRoot(text)).toThrow('cgroupRoot (--cgroup-root) must be a path such as /cluster1');
+});
+
+describe('limited swap', () => {
+  const requests = { memory: '64Mi' };
+  async function adjust(cgroup: string, pod: Pod, swapPerMemory: number | undefined): Promise<string> {
+    const tree = await openTree('cgroupfs', '/', swapPerMemory);
+    pods = [pod];
+    write('proc/7/cgroup', `0::/${cgroup}\n`);
+    write(`sys/fs/cgroup/${cgroup}/memory.swap.max`, 'max');
+    await tree.adjustContainers('a', [{ id: 'c1', pid: 7, name: 'app' } as ObservedContainer]);
+    return read(`${cgroup}/memory.swap.max`);
+  }
+
+  test.for([
+    [{ requests }, 0.5, String(32 << 20)],
+    [{ requests, limits: { memory: '1Gi' } }, 2, String(128 << 20)],
+    [{ requests, limits: requests }, 0.5, '0'],
+    [{}, 0.5, '0'],
+    [{ requests }, 0, '0'],
+    [{ requests }, undefined, 'max'],
+  ] as const)('%j with %s bytes of swap for each byte of memory gives %s', async ([resources, ratio, limit]) => {
+    expect(await adjust('c1', podOf('a', resources), ratio)).toBe(limit);
+  });
+
+  test('a critical pod gets none, and the limit of a scope is set through systemd', async () => {
+    const pod = podOf('a', { requests });
+    expect(await adjust('c1.scope/container', { ...pod, spec: { ...pod.spec, priority: 2e9 } }, 1)).toBe('0');
+    await adjust('c1.scope', pod, 1);
+    expect(calls()).toEqual([`set-property --runtime c1.scope MemorySwapMax=${64 << 20}`]);
+  });
 });

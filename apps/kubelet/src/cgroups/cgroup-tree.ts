@@ -7,11 +7,13 @@ import { ignoreMissing } from '../files.ts';
 import type { Logger } from '../logger.ts';
 import { cpuShares } from '../pod/settings/resource-settings.ts';
 import type { ObservedContainer } from '../pod/state/observed-pod.ts';
+import { allContainers } from '../pod/state/pod-properties.ts';
 import { type CgroupDriver, cgroupPath, fromCgroupParent, isSlice, toCgroupParent } from './cgroup-paths.ts';
 import { type CgroupSettings, podCgroupSettings } from './cgroup-settings.ts';
-import { readWorkingSet } from './cgroup-usage.ts';
-import { cgroupFolder, createCgroup, writeCgroupFiles } from './cgroupfs.ts';
+import { cgroupPathsOf, isProcessGone, readWorkingSet } from './cgroup-usage.ts';
+import { cgroupFolder, createCgroup, isCgroupV2, writeCgroupFiles } from './cgroupfs.ts';
 import { enableGroupKill } from './group-kill.ts';
+import { limitSwap, swapLimitBytes } from './swap.ts';
 import { keepSlicesDuringShutdown, setSliceProperties, startSlices } from './systemd-slices.ts';
 
 export interface CgroupTreeOptions {
@@ -21,6 +23,8 @@ export interface CgroupTreeOptions {
   readonly forPods: { readonly cpuMilli: number; readonly memoryBytes: number; readonly pids: number };
   /** Maximum number of processes and threads in a pod; -1 for no limit. */
   readonly podPids: number;
+  /** The swap space for pods, divided by the memory of the node. If undefined, only the runtime limits swap. */
+  readonly swapPerMemory?: number | undefined;
   readonly log: Pick<Logger, 'warn'>;
   /** The folder that contains /sys, /proc and /run; '' except in tests. */
   readonly root: string;
@@ -127,14 +131,20 @@ export class CgroupTree {
     await this.#weighBurstable();
   }
 
-  /** Enables the group kill of running containers. A failure is logged, because the containers work without it. */
-  killAsGroups(containers: readonly ObservedContainer[]): void {
-    if (!this.#exists) return;
+  /** Applies the settings of running containers that Docker lacks. A failure is logged, because they work without. */
+  async adjustContainers(podUid: string, containers: readonly ObservedContainer[]): Promise<void> {
+    const { root, log, swapPerMemory } = this.#options;
+    if (!this.#exists || !isCgroupV2(root)) return;
+    const pod = this.#options.pods().find(({ metadata }) => metadata.uid === podUid);
     for (const container of containers) {
       try {
-        enableGroupKill(container, this.#options.root);
+        const folder = folderOfContainer(container, root);
+        if (folder === undefined) continue;
+        const spec = pod && allContainers(pod).find(({ name }) => name === container.name);
+        if (spec && swapPerMemory !== undefined) await limitSwap(folder, swapLimitBytes(pod, spec, swapPerMemory));
+        enableGroupKill(folder);
       } catch (error) {
-        this.#options.log.warn({ id: container.id, err: error }, 'group kill not enabled');
+        if (!isProcessGone(error)) log.warn({ id: container.id, err: error }, 'cgroup of container not adjusted');
       }
     }
   }
@@ -214,4 +224,11 @@ export class CgroupTree {
 
 function nameOf(pod: Pod): string {
   return `pod${pod.metadata.uid ?? ''}`;
+}
+
+/** The process may have moved to a cgroup below that of its container, or its id may belong to another one by now. */
+function folderOfContainer(container: ObservedContainer, root: string): string | undefined {
+  const names = (cgroupPathsOf(container, root).get('') ?? '').split('/');
+  const own = names.findIndex((name) => name.includes(container.id));
+  return own === -1 ? undefined : `${root}/sys/fs/cgroup${names.slice(0, own + 1).join('/')}`;
 }

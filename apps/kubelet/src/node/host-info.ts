@@ -27,6 +27,7 @@ export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promi
     readNodeMemory(),
     wherryVersion(),
   ]);
+  const swapBytes = 1024 * Number(/^SwapTotal:\s+(\d+)/m.exec(await firstOf(['/proc/meminfo']))?.[1]);
   const info: NodeSystemInfo = {
     machineID: machineId,
     systemUUID: systemUuid,
@@ -38,6 +39,7 @@ export async function readHostInfo(runtime: RuntimeInfo, rootDir: string): Promi
     kubeProxyVersion: '',
     operatingSystem: 'linux',
     architecture: goArchitecture(),
+    ...(swapBytes > 0 && { swap: { capacity: swapBytes } }),
   };
   const hugePages = { 'hugepages-1Gi': '0', 'hugepages-2Mi': '0' };
   return {

@@ -53,6 +53,8 @@ export interface ContainerMount {
   readonly imageSubPath?: string | undefined;
   readonly target: string;
   readonly readOnly: boolean;
+  /** Whether the files belong only to this pod, so that they may get its SELinux label. */
+  readonly relabel?: boolean | undefined;
   readonly propagation?: 'rslave' | 'rshared' | undefined;
 }
 

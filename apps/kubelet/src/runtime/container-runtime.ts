@@ -83,6 +83,8 @@ export interface RuntimeInfo extends HandlerFeatures {
   /** The possible handlers of a RuntimeClass. */
   readonly handlers: readonly (HandlerFeatures & { readonly name: string })[];
   readonly appArmor: boolean;
+  /** Whether Docker confines containers with SELinux. */
+  readonly seLinux?: boolean | undefined;
   /** Whether supplementalGroupsPolicy Strict is supported. */
   readonly strictGroups: boolean;
   /** Whether the runtime itself applies the specs of the Container Device Interface. */

@@ -8,8 +8,9 @@ test.each([
   { kernel: 2 ** 30, own: 524_288, canRaise: true, limit: 1_048_576 },
   { kernel: 2 ** 30, own: 2 ** 30, canRaise: false, limit: 1_048_576 },
   { kernel: 2 ** 30, own: 20_000, canRaise: false, limit: undefined },
-  { kernel: 65_536, own: 4096, canRaise: true, limit: undefined },
-])('containers get a limit of open files only if theirs may be huge and this one can be set: %j', async (host) => {
+  { kernel: 65_536, own: 4096, canRaise: true, limit: 65_536 },
+  { kernel: 1_048_576, own: 524_288, canRaise: true, limit: 1_048_576 },
+])('containers get the usual limit of open files if it can be set: %j', async (host) => {
   const root = mkdtempSync(join(tmpdir(), 'open-files-'));
   onTestFinished(() => rmSync(root, { recursive: true }));
   for (const folder of ['proc/sys/fs', 'proc/self']) mkdirSync(join(root, folder), { recursive: true });

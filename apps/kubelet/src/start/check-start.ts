@@ -4,6 +4,8 @@ import { isLabelValue, isQualifiedName } from '@wherry/apimachinery';
 import { type CheckContext, checkFlag, checkListenAddress } from '@wherry/daemon';
 import { CertificateFiles } from '../bootstrap/certificate-files.ts';
 import { checkClientCredentials } from '../bootstrap/client-credentials.ts';
+import { isCgroupV2 } from '../cgroups/cgroupfs.ts';
+import { openCredentialProviders } from '../images/credential-provider.ts';
 import { parseNetworkSettings } from '../network/bridge/network-settings.ts';
 import { nodeNameOf } from '../node/host-info.ts';
 import { parseNodeIp } from '../node/node-addresses.ts';
@@ -21,6 +23,11 @@ export async function checkStart({ flags, given, log }: Context): Promise<void> 
   checkRegistration(flags);
   await checkFlag('--address', flags.address, checkListenAddress);
   if (flags.healthzPort !== 0) await checkFlag('--healthz-bind-address', flags.healthzBindAddress, checkListenAddress);
+  await checkFlag('--image-credential-provider-config', flags.imageCredentialProviderConfig, () =>
+    openCredentialProviders(flags),
+  );
+  if (flags.swapBehavior === 'LimitedSwap' && !isCgroupV2(''))
+    throw new Error('--swap-behavior: LimitedSwap needs cgroup v2, and this host has cgroup v1');
   // No pod would start without this file.
   if (given.has('resolvConf')) await checkFlag('--resolv-conf', flags.resolvConf, readFile);
   if (!given.has('kubeconfig')) return;

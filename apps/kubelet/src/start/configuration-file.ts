@@ -58,7 +58,9 @@ const flagsByField = new Map<string, FlagKey>([
   ...plainFields.map((key) => [key, key] as const),
   ['authentication.x509.clientCAFile', 'clientCaFile'],
   ['clusterDNS', 'clusterDns'],
+  ['crashLoopBackOff.maxContainerRestartPeriod', 'maxContainerRestartPeriod'],
   ['logging.verbosity', 'v'],
+  ['memorySwap.swapBehavior', 'swapBehavior'],
   ['podCIDR', 'podCidr'],
   ['serverTLSBootstrap', 'rotateServerCertificates'],
 ]);
@@ -81,7 +83,8 @@ const fixedFields: JsonMap = {
 
 const taintEffects = ['NoSchedule', 'PreferNoSchedule', 'NoExecute'];
 /** Objects whose fields are separate settings. */
-const sections = /^(authentication(\.(anonymous|webhook|x509))?|authorization(\.webhook)?|logging)$/;
+const sections =
+  /^(authentication(\.(anonymous|webhook|x509))?|authorization(\.webhook)?|crashLoopBackOff|logging|memorySwap)$/;
 /** As in upstream, relative paths in these settings start at the folder of the file. */
 const paths: readonly FlagKey[] = [
   'clientCaFile',

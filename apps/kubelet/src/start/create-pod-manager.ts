@@ -3,6 +3,7 @@ import type { Service } from '@wherry/api';
 import type { EventRecorder, Informer, RestClient } from '@wherry/client';
 import { recordContainerEvent } from '../events.ts';
 import { PulledImages } from '../garbage-collection/pulled-images.ts';
+import { openCredentialProviders } from '../images/credential-provider.ts';
 import { ImageManager } from '../images/image-manager.ts';
 import { PullRecords } from '../images/pull-records.ts';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
@@ -89,7 +90,9 @@ export async function createPodManager(
     containerCache,
     cgroups: await openCgroupTree({ flags: options, log }, local, recorder, () => manager.activePods),
     images: new ImageManager(imageService, now, (image, pull) => pulled.record(image, now(), pull), pullRecords),
-    volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi]),
+    credentialProviders: await openCredentialProviders(options),
+    maxRestartDelayMs: options.maxContainerRestartPeriod,
+    volumes: new VolumeManager(options.rootDir, (...result) => metrics.volumeMounted(...result), [csi], log),
     metrics,
     objects: new ConfigObjectManager(client, log, (uid) => manager.refreshVolumes(uid)),
     tokens: new ServiceAccountTokens(client, log, (uid) => manager.refreshVolumes(uid), now),
@@ -102,11 +105,7 @@ export async function createPodManager(
     recorder,
     log,
     rootDir: options.rootDir,
-    dns: {
-      clusterDns: options.clusterDns,
-      clusterDomain: options.clusterDomain,
-      resolvConf: options.resolvConf,
-    },
+    dns: options,
     nodeName,
     hostIPs: local.addresses,
     allocatable: computeNodeStatus(await observer.observe(), undefined, '').allocatable ?? {},

@@ -30,6 +30,7 @@ export async function openCgroupTree(
       pids: capacity.pids - reserved.pids,
     },
     podPids: flags.podPidsLimit,
+    swapPerMemory: { NoSwap: 0, LimitedSwap: (host.info.swap?.capacity ?? 0) / memoryBytes }[flags.swapBehavior],
     log,
     root: '',
     driver: () => runtime.info.cgroupDriver,

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { KubeletContext } from '../options.ts';
 import { DeviceManager } from '../plugins/devices/device-manager.ts';
-import { listenForDevicePlugins } from '../plugins/devices/registration-socket.ts';
+import { listenForDevicePlugins, listenOnKubeletSocket } from '../plugins/devices/kubelet-socket.ts';
 import type { PluginHandler } from '../plugins/plugin-handler.ts';
 import type { PodManager } from '../worker/pod-manager.ts';
 
@@ -33,6 +33,19 @@ export function openDevices(
 export function acceptDevicePlugins({ flags, log, signal }: KubeletContext, devices: DeviceManager): Promise<void> {
   const dir = join(flags.rootDir, 'device-plugins');
   return listenForDevicePlugins(dir, (plugin) => devices.register(plugin), log, signal);
+}
+
+/** Serves the pod resources API. All pods of the node must be known. */
+export function acceptMonitoringAgents(
+  { flags, log, signal }: KubeletContext,
+  devices: DeviceManager,
+  manager: PodManager,
+): Promise<void> {
+  const serve = async () => {
+    const { servePodResources } = await import('../plugins/devices/pod-resources-server.ts');
+    return servePodResources(devices, () => manager.activePods, signal);
+  };
+  return listenOnKubeletSocket(join(flags.rootDir, 'pod-resources'), serve, log, signal);
 }
 
 /** Returns the handlers for the plugins of devices in plugins_registry, by type. */

@@ -62,7 +62,7 @@ export function reclaimNodeResources(
     ),
     parts.cgroups.collect().catch((error: unknown) => log.warn({ err: error }, 'cgroups not collected')),
     every(containerCollectionPeriodMs, () => parts.cgroups.collect(), 'cgroups not collected'),
-    every(groupKillPeriodMs, async () => keepGroupKill(parts), 'group kill not enabled'),
+    every(groupKillPeriodMs, () => adjustCgroups(parts), 'cgroups of containers not adjusted'),
     every(imageCollectionPeriodMs, () => images.collect(), 'images not collected'),
     pulled.follow(signal, (id) => parts.images.noteLoaded(id)),
     every(evictionPeriodMs, () => evictions.check(), 'eviction thresholds not checked'),
@@ -85,8 +85,9 @@ async function collectContainers(
   for (const id of deadContainersToRemove(pods, policy, now(), removeEnded)) await containerCache.remove(id);
 }
 
-function keepGroupKill({ cgroups, containerCache }: KubeletComponents): void {
-  cgroups.killAsGroups(containerCache.podUids().flatMap((uid) => runningContainers(containerCache.pod(uid))));
+async function adjustCgroups({ cgroups, containerCache }: KubeletComponents): Promise<void> {
+  for (const uid of containerCache.podUids())
+    await cgroups.adjustContainers(uid, runningContainers(containerCache.pod(uid)));
 }
 
 function createImageCollector(flags: KubeletOptions, parts: KubeletComponents, pulled: PulledImages): ImageCollector {

@@ -23,7 +23,7 @@ import { keepNodeLeaseRenewed } from '../node/node-lease.ts';
 import { parseTaint } from '../node/node-object.ts';
 import { NodeObserver, type LocalNode } from '../node/node-observer.ts';
 import { BridgeOpener } from './open-bridge-network.ts';
-import { acceptDevicePlugins, devicePluginHandlers } from './open-devices.ts';
+import { acceptDevicePlugins, acceptMonitoringAgents, devicePluginHandlers } from './open-devices.ts';
 import { openLocalNode } from './open-local-node.ts';
 import type { KubeletContext } from '../options.ts';
 import type { PluginHandler } from '../plugins/plugin-handler.ts';
@@ -155,6 +155,7 @@ async function runInCluster(context: KubeletContext, cluster: ClusterParts): Pro
   await manager.synced();
   running.push(maintainNetwork(), mirrors.run(signal), reclaimNodeResources(context, { ...cluster, changed }));
   running.push(keepVolumesExpanded(parts, () => manager.activePods, signal));
+  running.push(acceptMonitoringAgents(context, parts.devices, manager));
   await Promise.all(running);
 }
 

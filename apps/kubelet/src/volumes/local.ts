@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { stat, mkdir, realpath } from 'node:fs/promises';
 import type { PersistentVolume, Volume } from '@wherry/api';
 import { ignoreMissing } from '../files.ts';
+import type { Logger } from '../logger.ts';
 import { growFilesystem, mountDevice } from './disk/device-filesystem.ts';
 import { isMounted } from './disk/mounts.ts';
 import { VolumeError } from './disk/volume-error.ts';
@@ -24,6 +25,11 @@ export class LocalPlugin implements VolumePlugin<LocalSource> {
   readonly #running = new Map<Promise<string>, string | undefined>();
   /** The last mount of each device, by its number. Two pods must not both find it blank. */
   readonly #mounts = new Map<number, Promise<void>>();
+  readonly #log: Logger | undefined;
+
+  constructor(log?: Logger) {
+    this.#log = log;
+  }
 
   sourceOf(_: Volume, claimed?: PersistentVolume): LocalSource | undefined {
     return claimed?.spec.local && { path: claimed.spec.local.path, claimed };
@@ -63,7 +69,7 @@ export class LocalPlugin implements VolumePlugin<LocalSource> {
       return dir;
     }
     if (!found.isDirectory()) throw new VolumeError(`path "${path}" is not a directory or a block device`);
-    await setGroupOnce(path, dir, request);
+    await setGroupOnce(path, dir, request, this.#log);
     await records.write(claimed, path);
     return path;
   }
@@ -83,10 +89,10 @@ async function mountOnce({ path, claimed }: LocalSource, request: VolumeRequest)
 }
 
 /** The group is set only before the first container of the pod starts. The empty folder `marker` records that. */
-async function setGroupOnce(path: string, marker: string, request: VolumeRequest): Promise<void> {
+async function setGroupOnce(path: string, marker: string, request: VolumeRequest, log?: Logger): Promise<void> {
   const { fsGroup, fsGroupChangePolicy } = request.pod.spec.securityContext ?? {};
   if (fsGroup === undefined || isReadOnly(request) || existsSync(marker)) return;
-  await setVolumeGroup(path, fsGroup, fsGroupChangePolicy);
+  await setVolumeGroup(path, fsGroup, fsGroupChangePolicy, log);
   await mkdir(marker, { recursive: true });
 }
 

@@ -164,6 +164,11 @@ async function setUp(source: Omit<Volume, 'name'>, found?: PersistentVolume): Pr
   return () => manager.mounts(withVolume, container, paths, new Map(), new Map());
 }
 
+test('an emptyDir may get the SELinux label of its pod, and a hostPath may not', async () => {
+  expect(await (await setUp({ emptyDir: {} }))()).toMatchObject([{ relabel: true }]);
+  expect(await (await setUp({ hostPath: { path: dir } }))()).toMatchObject([{ relabel: false }]);
+});
+
 test('a missing hostPath without a type is created when a container mounts it', async () => {
   const path = join(dir, 'not/there');
   const mount = await setUp({ hostPath: { path, type: '' } });

@@ -10,6 +10,7 @@ import {
   type Volume,
   type VolumeMount,
 } from '@wherry/api';
+import type { Logger } from '../logger.ts';
 import { allContainers } from '../pod/state/pod-properties.ts';
 import { expandVariables, findMissingVariables, processBudget } from '../env/expand.ts';
 import type { FieldContext } from '../env/field-ref.ts';
@@ -32,11 +33,9 @@ import { secretPlugin } from './secret.ts';
 import { volumeFilesBudget } from './volume-files.ts';
 import type { VolumePlugin, VolumeObjects, VolumeInputs } from './volume-plugin.ts';
 
-/** The plugins without state. */
-const simplePlugins: readonly VolumePlugin[] = [
+/** The plugins whose files belong to one pod. */
+const privatePlugins: readonly VolumePlugin[] = [
   emptyDirPlugin,
-  hostPathPlugin,
-  nfsPlugin,
   configMapPlugin,
   secretPlugin,
   downwardApiPlugin,
@@ -79,14 +78,20 @@ export class VolumeManager {
   readonly #rootDir: string;
   readonly #records: VolumeRecords;
   readonly #mounted: VolumeObserver;
-  readonly #local = new LocalPlugin();
+  readonly #local: LocalPlugin;
   readonly #plugins: readonly VolumePlugin[];
   /** The volumes of each pod, by uid and by name of the volume. */
   readonly #pods = new Map<string, Map<string, ReadyVolume>>();
 
   /** @param mounted called after each attempt to set up a volume */
-  constructor(rootDir: string, mounted: VolumeObserver = () => undefined, otherPlugins: readonly VolumePlugin[] = []) {
-    this.#plugins = [...simplePlugins, this.#local, ...otherPlugins];
+  constructor(
+    rootDir: string,
+    mounted: VolumeObserver = () => undefined,
+    otherPlugins: readonly VolumePlugin[] = [],
+    log?: Logger,
+  ) {
+    this.#local = new LocalPlugin(log);
+    this.#plugins = [...privatePlugins, hostPathPlugin, nfsPlugin, this.#local, ...otherPlugins];
     this.#rootDir = rootDir;
     this.#mounted = mounted;
     this.#records = new VolumeRecords(rootDir);
@@ -232,6 +237,7 @@ export class VolumeManager {
         target: mount.mountPath,
         readOnly: mount.readOnly === true || this.#isReadOnly(pod, mount.name),
         propagation: propagationOf(mount.mountPropagation),
+        relabel: ready && privatePlugins.includes(ready.plugin),
       });
     }
     return mounts;

@@ -1,7 +1,7 @@
 import type { Pod, Secret } from '@wherry/api';
 import { inSpan } from '@wherry/basics';
 import { readNodeCredentials } from '../images/node-credentials.ts';
-import { findRegistryCredentials } from '../images/registry-credentials.ts';
+import { findRegistryCredentials, type RegistryCredentials } from '../images/registry-credentials.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 const retryMs = 10_000;
@@ -67,7 +67,7 @@ async function pull(worker: PodHandle, pod: Pod, wanted: WantedImage, beganMs: n
   try {
     const ofPod = findRegistryCredentials(image, await pullSecrets(worker, pod));
     const ofNode = await readNodeCredentials(image, parts.rootDir, parts.log);
-    const failure = await parts.images.pull(image, [...ofPod, ...ofNode]);
+    const failure = await parts.images.pull(image, [...ofPod, ...ofNode, ...(await askProviders(worker, wanted))]);
     const now = parts.now();
     const found = failure === undefined ? await parts.images.inspect(image) : undefined;
     if (found === undefined) {
@@ -99,4 +99,16 @@ async function pullSecrets({ parts }: PodHandle, pod: Pod): Promise<Secret[]> {
   const references = { configMaps: new Set<string>(), secrets: new Set(names) };
   const found = await parts.objects.fetch(pod.metadata.namespace ?? '', references);
   return names.map((name) => found.secret(name)).filter((secret) => secret !== undefined);
+}
+
+/** As in upstream, the pull goes on without the logins of a provider that has failed. */
+async function askProviders({ parts }: PodHandle, wanted: WantedImage): Promise<RegistryCredentials[]> {
+  const { image } = wanted;
+  const failed = ({ message, cause }: Error): [] => {
+    parts.log.warn({ image, reason: message, output: cause }, 'registry logins not provided');
+    wanted.record('Warning', 'FailedToRetrieveImagePullSecret', `No login for image "${image}": ${message}`);
+    return [];
+  };
+  const asked = parts.credentialProviders.map((provider) => provider.credentialsFor(image, parts.now()).catch(failed));
+  return (await Promise.all(asked)).flat();
 }

@@ -1,6 +1,7 @@
 import type { Node, Service } from '@wherry/api';
 import type { EventRecorder, RestClient } from '@wherry/client';
 import type { CgroupTree } from '../cgroups/cgroup-tree.ts';
+import type { CredentialProvider } from '../images/credential-provider.ts';
 import type { ImageManager } from '../images/image-manager.ts';
 import type { Logger } from '../logger.ts';
 import type { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
@@ -22,6 +23,8 @@ export interface KubeletComponents extends StatsSources {
   readonly cgroups: CgroupTree;
   readonly imageService: ImageService;
   readonly images: ImageManager;
+  readonly credentialProviders: readonly CredentialProvider[];
+  readonly maxRestartDelayMs: number;
   readonly objects: ConfigObjectManager;
   readonly tokens: ServiceAccountTokens;
   readonly claims: ClaimResolver;

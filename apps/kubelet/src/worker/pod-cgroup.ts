@@ -13,7 +13,8 @@ export async function setPodCgroup(worker: PodHandle, pod: Pod, cgroupParent: st
   worker.history.hasCgroupSettings = true;
 }
 
-/** Makes the kernel kill all processes of a container together if it runs out of memory. */
-export function killAsGroup({ parts, uid }: PodHandle, id: string): void {
-  parts.cgroups.killAsGroups(runningContainers(parts.containerCache.pod(uid)).filter((one) => one.id === id));
+/** Sets the group kill and the swap space of a container that has started or was resized. */
+export function adjustCgroup({ parts, uid }: PodHandle, id: string): Promise<void> {
+  const containers = runningContainers(parts.containerCache.pod(uid)).filter((one) => one.id === id);
+  return parts.cgroups.adjustContainers(uid, containers);
 }

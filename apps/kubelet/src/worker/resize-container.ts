@@ -5,7 +5,7 @@ import type { PodAction } from '../pod/plan/action.ts';
 import { hasContainersToResize, resizeEventMessage } from '../pod/plan/resize.ts';
 import { withAllocation } from '../pod/state/allocation.ts';
 import { readySandbox } from '../pod/state/pod-properties.ts';
-import { killAsGroup, setPodCgroup } from './pod-cgroup.ts';
+import { adjustCgroup, setPodCgroup } from './pod-cgroup.ts';
 import type { PodHandle } from './pod-handle.ts';
 
 type Resize = Extract<PodAction, { type: 'resizeContainer' }>;
@@ -24,7 +24,7 @@ export async function resizeContainer(worker: PodHandle, pod: Pod, action: Resiz
     worker.history.resize.error = undefined;
   });
   await containerCache.refresh(action.id);
-  killAsGroup(worker, action.id);
+  await adjustCgroup(worker, action.id);
   worker.wake();
 }
 

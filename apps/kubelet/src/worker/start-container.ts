@@ -24,7 +24,7 @@ import { VolumeSetupError } from '../volumes/volume-manager.ts';
 import { findImage } from './find-image.ts';
 import { runPostStart } from './hooks.ts';
 import { findImageVolumes, hasImageVolumes, type ImageVolumes } from './image-volumes.ts';
-import { killAsGroup, setPodCgroup } from './pod-cgroup.ts';
+import { adjustCgroup, setPodCgroup } from './pod-cgroup.ts';
 import { withPluginDevices } from './pod-devices.ts';
 import type { PodHandle } from './pod-handle.ts';
 import { runtimeHandlerOf } from './sandbox-support.ts';
@@ -36,6 +36,7 @@ export type VolumePaths = ReadonlyMap<string, string>;
 
 /** Reason in the status of a container that was created but could not be started. */
 const startFailed = 'RunContainerError';
+const ownFile = { readOnly: false, relabel: true };
 const retryMs = 10_000;
 const volumeRetryMs = 2_000;
 /** The plugin of a pending volume wakes the pod, so this delay is only a safety net. */
@@ -111,7 +112,8 @@ async function startOne(
 }
 
 function delayNextStart({ history, parts }: PodHandle, { name }: Container, afterExitMs: number): void {
-  history.restarts[name] = nextBackOff(history.restarts[name], afterExitMs, parts.now());
+  const next = nextBackOff(history.restarts[name], afterExitMs, parts.now());
+  history.restarts[name] = { ...next, delayMs: Math.min(next.delayMs, parts.maxRestartDelayMs) };
 }
 
 /** Fetches the objects in a pod's volumes, watches them, and creates or updates the volumes. */
@@ -170,13 +172,13 @@ async function createAndStart(
   await chmod(messageFile, 0o666);
   const mounts = [
     ...(await volumes.mounts(pod, container, paths, env, images)),
-    { source: messageFile, target: container.terminationMessagePath ?? '/dev/termination-log', readOnly: false },
+    { source: messageFile, target: container.terminationMessagePath ?? '/dev/termination-log', ...ownFile },
   ];
   for (const [source, target] of [
     [dirs.hosts, '/etc/hosts'],
     [dirs.resolvConf, '/etc/resolv.conf'],
   ] as const) {
-    if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, readOnly: false });
+    if (!mounts.some((mount) => mount.target === target)) mounts.push({ source, target, ...ownFile });
   }
   const sandboxId = await sandbox.id;
   await restorePodFiles(worker, pod, await sandbox.ips);
@@ -235,7 +237,7 @@ async function startCreated(
   }
   recordContainerEvent(worker.parts, pod, container.name, 'Normal', 'Started', 'Container started');
   await containerCache.refresh(id);
-  killAsGroup(worker, id);
+  await adjustCgroup(worker, id);
   // The container can vanish before the next sync, which waits for the start of the other containers.
   history.lastRuns = findLastRuns(pod, containerCache.pod(worker.uid), history, parts.now());
 }

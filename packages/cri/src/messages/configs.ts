@@ -99,6 +99,7 @@ const mount = message('Mount', {
   containerPath: field(1, string),
   hostPath: field(2, string),
   readonly: field(3, bool),
+  selinuxRelabel: field(4, bool),
   propagation: field(5, enumeration('MountPropagation', propagations)),
   uidMappings: repeated(6, idMapping),
   gidMappings: repeated(7, idMapping),

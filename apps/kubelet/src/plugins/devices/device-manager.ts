@@ -74,9 +74,18 @@ export class DeviceManager {
   }
 
   /** Returns the ids of a container's devices as a text that is stored with the container. */
-  recordOf(pod: Pod, { name }: Container): string {
+  recordOf(pod: Pod, container: Container): string {
+    return JSON.stringify(this.idsOf(pod, container));
+  }
+
+  /** Returns the ids of a container's devices by resource. */
+  idsOf(pod: Pod, { name }: Container): Record<string, readonly string[]> {
     const own = this.#allocationsOf(pod).filter(({ container }) => container === name);
-    return JSON.stringify(Object.fromEntries(own.map(({ resource, ids }) => [resource, ids])));
+    return Object.fromEntries(own.map(({ resource, ids }) => [resource, ids]));
+  }
+
+  healthyIds(): Record<string, readonly string[]> {
+    return Object.fromEntries(this.#inventory.names.map((name) => [name, healthyDevices(this.#inventory.get(name)!)]));
   }
 
   /**

@@ -12,7 +12,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { eventually } from '../../../../../test/harness/wait.ts';
 import { connectPlugin } from './connect-plugin.ts';
 import { DeviceManager } from './device-manager.ts';
-import { listenForDevicePlugins } from './registration-socket.ts';
+import { listenForDevicePlugins } from './kubelet-socket.ts';
 
 const gpu = 'example.com/gpu';
 const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
@@ -80,7 +80,7 @@ test('gRPC is not loaded before a plugin connects', async () => {
 test('a path that is too long for a socket gives a warning', async () => {
   await listenForDevicePlugins(join(dir, 'x'.repeat(100)), vi.fn(), log, stop.signal);
   const err = expect.objectContaining({ message: expect.stringContaining('use a shorter --root-dir') });
-  expect(log.warn).toHaveBeenCalledWith(expect.objectContaining({ err }), 'device plugins cannot register');
+  expect(log.warn).toHaveBeenCalledWith(expect.objectContaining({ err }), 'socket for plugins not served');
 });
 
 test("a plugin registers although it sends the socket's path as the authority, as older Go programs do", async () => {

@@ -13,7 +13,7 @@ import { blockFolder, capabilityOf, needsGroup, type PodVolume } from './pod-vol
 import type { StateFile } from './state-file.ts';
 
 /** A volume and its driver. Each function of this file makes one call, and keeps the state on disk in step with it. */
-export interface CallScope extends Pick<CsiOptions, 'client' | 'rootDir' | 'publicRootDir'> {
+export interface CallScope extends Pick<CsiOptions, 'client' | 'log' | 'rootDir' | 'publicRootDir'> {
   readonly driver: Driver;
   readonly file: StateFile;
 }
@@ -94,7 +94,7 @@ export async function publish(scope: CallScope, publication: Publication, tokens
   }
   const { fsGroup, fsGroupChangePolicy } = volume.pod.spec.securityContext ?? {};
   if (isNewMount && fsGroup !== undefined && needsGroup(volume, driverSpec, driver.capabilities))
-    await setVolumeGroup(path, fsGroup, fsGroupChangePolicy);
+    await setVolumeGroup(path, fsGroup, fsGroupChangePolicy, scope.log);
   await file.setTarget(volume.targetPath, { podUid, hasSucceeded: true });
 }
 

@@ -251,8 +251,8 @@ export class VolumeWorker {
 
   /** @param caller upstream's text for a missing driver */
   #scope(caller: string): CallScope {
-    const { client, rootDir, publicRootDir, drivers } = this.#parts;
-    return { client, rootDir, publicRootDir, file: this.#file, driver: drivers.get(this.driver, caller) };
+    const { client, log, rootDir, publicRootDir, drivers } = this.#parts;
+    return { client, log, rootDir, publicRootDir, file: this.#file, driver: drivers.get(this.driver, caller) };
   }
 
   #report(pod: Pod | undefined, reason: string, step: string, err: unknown): void {

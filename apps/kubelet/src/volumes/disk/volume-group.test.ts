@@ -40,3 +40,11 @@ asRoot('a volume whose root directory has the group is left as it is with OnRoot
   await setVolumeGroup(root, 4321, 'OnRootMismatch');
   expect(await permissionsOf('folder/file')).toBe('4321 660');
 });
+
+test('files that refuse the change, as those of /proc do, are logged once', async () => {
+  const messages: unknown[] = [];
+  await setVolumeGroup('/proc/self/fdinfo', 4321, undefined, {
+    warn: (_: unknown, text?: string) => messages.push(text),
+  });
+  expect(messages).toEqual(['fsGroup not applied to all files']);
+});

@@ -45,6 +45,7 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     packageManager: findPackageManager(),
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },
+    enforcesSeLinux: readFileIfExists('/sys/fs/selinux/enforce')?.trim() === '1',
     cpus: cpus().length,
     disks: gatherDisks(paths, engine),
     evictsForDisk: question.evictsForDisk,

@@ -19,6 +19,7 @@ export interface HostFacts {
   /** Required ports that are already in use. */
   portsTaken: readonly PortInUse[];
   memory: { totalBytes: number; swapBytes: number };
+  enforcesSeLinux?: boolean;
   cpus: number;
   disks: readonly DiskFacts[];
   /** Whether the kubelet evicts pods if a disk is nearly full. In clusters of `up`, it does not. */

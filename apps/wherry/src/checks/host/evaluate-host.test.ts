@@ -106,7 +106,17 @@ describe('evaluating the facts of a host', () => {
     ],
     ['a port taken by nobody knows whom', { portsTaken: [{ port: 6443 }] }, 'port 6443', true, /by another process/],
     ['little memory', { memory: { totalBytes: 0.5 * gib, swapBytes: 0 } }, 'memory', false, /only 0\.5 GiB/],
-    ['swap', { memory: { ...healthyHost.memory, swapBytes: gib } }, 'swap', false, /1\.0 GiB of swap/],
+    [
+      'swap without a limit',
+      {
+        memory: { ...healthyHost.memory, swapBytes: gib },
+        engine: { ...healthyHost.engine, swapLimit: false } as never,
+      },
+      'swap',
+      false,
+      /1\.0 GiB of swap/,
+    ],
+    ['SELinux', { enforcesSeLinux: true }, 'SELinux', false, /persistent volumes get no labels/],
     [
       'a full disk',
       { disks: [{ path: '/d', freeBytes: 0.1 * gib, totalBytes: gib, hasImages: false }] },

@@ -41,6 +41,7 @@ export function evaluateHost(facts: HostFacts, role: 'control-plane' | 'worker')
     ...checkPorts(facts),
     checkMemory(facts, minMemoryBytes[role]),
     checkSwap(facts),
+    ...checkSeLinux(facts),
     ...checkDisks(facts),
     checkNodeName(facts),
     checkHostname(facts),
@@ -204,12 +205,19 @@ function checkMemory({ memory: { totalBytes }, cpus }: HostFacts, wantedBytes: n
   });
 }
 
-function checkSwap({ memory: { swapBytes } }: HostFacts): Finding {
-  return finding('swap', swapBytes === 0, {
-    found: 'off',
-    problem: `${formatGib(swapBytes)} of swap is enabled: pods that reach their memory limit may become slow instead of being restarted`,
+function checkSwap({ memory: { swapBytes }, engine }: HostFacts): Finding {
+  const isLimited = !('swapLimit' in engine) || engine.swapLimit;
+  return finding('swap', swapBytes === 0 || isLimited, {
+    found: swapBytes === 0 ? 'off' : `${formatGib(swapBytes)}; kubelet.swap-behavior decides which pods use it`,
+    problem: `${formatGib(swapBytes)} of swap is enabled, and the kernel cannot limit it: pods that reach their memory limit may become slow instead of being restarted`,
     remedy: 'disable swap with "swapoff -a", and remove it from /etc/fstab',
   });
+}
+
+function checkSeLinux({ enforcesSeLinux }: HostFacts): Finding[] {
+  const problem = 'SELinux is enforcing, and persistent volumes get no labels: pods may be denied access to them';
+  const remedy = 'label their folders with "chcon -R -t container_file_t", or run "setenforce 0"';
+  return enforcesSeLinux ? [{ check: 'SELinux', ok: false, fatal: false, problem, remedy }] : [];
 }
 
 function checkDisks({ disks: all, evictsForDisk }: HostFacts): Finding[] {

@@ -66,6 +66,7 @@ export function removeRunFiles(paths: ClusterPaths): void {
     'static-pods.json',
     'plugins_registry',
     'device-plugins',
+    'pod-resources',
     'device-allocations.json',
   ];
   const kubelet = [...names.map((name) => join(paths.kubeletRoot, name)), ...driverSockets(paths)];

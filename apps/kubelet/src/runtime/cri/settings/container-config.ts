@@ -98,6 +98,7 @@ function createMount(mount: ContainerMount, input: ContainerInput): CriMount {
     containerPath,
     hostPath: source,
     readonly: readOnly,
+    selinuxRelabel: mount.relabel,
     recursiveReadOnly: inSpec !== undefined && isRecursiveReadOnly(inSpec, features),
     propagation: propagation && propagations[propagation],
     uidMappings: uids,

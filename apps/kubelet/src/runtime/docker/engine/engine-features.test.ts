@@ -15,6 +15,7 @@ test('the features of an engine are read from its description', () => {
     version: '20.10.24+dfsg1',
     sandboxImage: 'pause',
     handlers: ['io.containerd.runc.v2', 'runc'].map((name) => ({ name, mapsUsers: false, recursiveReadOnly: false })),
+    seLinux: false,
     strictGroups: true,
     cdi: false,
     mapsUsers: false,

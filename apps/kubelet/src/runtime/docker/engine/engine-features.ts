@@ -29,6 +29,7 @@ export function parseEngineFeatures(info: EngineInfo, sandboxImage: string): Run
       .map((name) => ({ name, ...features })),
     ...features,
     appArmor: options.has('apparmor'),
+    seLinux: options.has('selinux'),
     strictGroups: true,
     cdi: (info.CDISpecDirs ?? []).length > 0,
     cgroupDriver: info.CgroupDriver === 'systemd' ? 'systemd' : 'cgroupfs',

@@ -268,3 +268,27 @@ test('an engine with CDI receives the CDI devices, also those in annotations', (
   expect(Labels).toMatchObject({ 'annotation.other': 'x' });
   expect(configOf({}, {}, more).HostConfig?.DeviceRequests).toBeUndefined();
 });
+
+test('with SELinux, only the files of the pod get its label, and a colon in a path is no option', () => {
+  const own = { source: '/s', readOnly: true, relabel: true };
+  const mounts = [
+    { ...own, target: '/token' },
+    { ...own, target: '/a:rw' },
+    { ...own, target: '/host', relabel: false },
+  ];
+  expect(hostOf({}, {}, { mounts })?.Binds).toBeUndefined();
+  expect(hostOf({}, {}, { mounts, engine: { ...engine, seLinux: true } })).toMatchObject({
+    Binds: ['/s:/token:ro,rprivate,Z'],
+    Mounts: [{ Target: '/a:rw' }, { Target: '/host' }],
+  });
+});
+
+test.for([
+  ['29.1.3', 12],
+  ['29.1.4', 64],
+] as const)('Docker %s mounts an image by an id with %i digits', ([version, digits]) => {
+  const mounts = [{ source: `sha256:${'a'.repeat(64)}`, imageSubPath: '', target: '/v', readOnly: true }];
+  expect(hostOf({}, {}, { mounts, engine: { ...engine, version } })?.Mounts?.[0]?.Source).toBe(
+    `sha256:${'a'.repeat(digits)}`,
+  );
+});

@@ -18,7 +18,7 @@ import type {
 import { expandProcess, stateLabels } from '../../container-process.ts';
 import type { RuntimeInfo } from '../../container-runtime.ts';
 import { containerLabels, podLabels } from '../../labels.ts';
-import { createMountSettings } from './mount-settings.ts';
+import { mountConfig } from './mount-settings.ts';
 import { dockerName } from './names.ts';
 import { securityOptions } from './security-options.ts';
 
@@ -122,7 +122,7 @@ function hostConfig(input: ContainerInput): HostConfig {
     IpcMode: pod.spec.hostIPC ? 'host' : shared,
     PidMode: pidMode(pod, shared, targetId),
     UTSMode: pod.spec.hostNetwork ? 'host' : '',
-    Mounts: mounts.map((mount) => createMountSettings(mount, container, engine)),
+    ...mountConfig(mounts, container, engine),
     LogConfig: {
       Type: 'json-file',
       Config: { 'max-size': String(limits.logFileBytes), 'max-file': String(limits.logFiles) },

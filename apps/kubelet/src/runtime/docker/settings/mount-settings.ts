@@ -1,13 +1,31 @@
 import type { Container, VolumeMount } from '@wherry/api';
-import type { MountSettings } from 'dockerode';
+import type { HostConfig, MountSettings } from 'dockerode';
 import type { ContainerMount } from '../../container-config.ts';
 import type { RuntimeInfo } from '../../container-runtime.ts';
 import { isRecursiveReadOnly } from '../../recursive-read-only.ts';
 
-/** Creates Docker's settings for a mount of a container. */
-export function createMountSettings(mount: ContainerMount, container: Container, engine: RuntimeInfo): MountSettings {
+/** These versions make a file name from the source and the target of an image mount, which a whole id makes too long. */
+const needsShortIds = /^(28\.|29\.0\.|29\.1\.[0-3](?!\d))/;
+
+/** Creates Docker's settings for the mounts of a container. Only the older form, a text, can ask for SELinux labels. */
+export function mountConfig(mounts: readonly ContainerMount[], container: Container, engine: RuntimeInfo): HostConfig {
+  const { labelled = [], others = [] } = Object.groupBy(mounts, ({ relabel, source, target }) =>
+    engine.seLinux && relabel && !`${source}${target}`.includes(':') ? 'labelled' : 'others',
+  );
+  const Binds = labelled.map(
+    ({ source, target, readOnly, propagation = 'rprivate' }) =>
+      `${source}:${target}:${readOnly ? 'ro' : 'rw'},${propagation},Z`,
+  );
+  return {
+    Mounts: others.map((mount) => createMountSettings(mount, container, engine)),
+    ...(Binds.length > 0 && { Binds }),
+  };
+}
+
+function createMountSettings(mount: ContainerMount, container: Container, engine: RuntimeInfo): MountSettings {
   if (mount.imageSubPath !== undefined) {
-    const { source: Source, target: Target, imageSubPath: Subpath } = mount;
+    const { source, target: Target, imageSubPath: Subpath } = mount;
+    const Source = needsShortIds.test(engine.version) ? source.slice(0, 'sha256:'.length + 12) : source;
     return { Type: 'image', Source, Target, ReadOnly: true, ImageOptions: { Subpath } } as unknown as MountSettings;
   }
   const volumeMount = container.volumeMounts?.find(({ mountPath }) => mountPath === mount.target);

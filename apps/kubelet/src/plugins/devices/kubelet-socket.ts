@@ -9,22 +9,33 @@ import type { Plugin } from '../plugin-handler.ts';
 const maxPathBytes = 107;
 const maxConnections = 256;
 
-/**
- * Listens on kubelet.sock in a directory until the signal is aborted. gRPC is loaded for the first connection. If the
- * socket cannot be created, the kubelet runs without it.
- */
-export async function listenForDevicePlugins(
+export function listenForDevicePlugins(
   dir: string,
   register: (plugin: Plugin) => Promise<void>,
   log: Logger,
   signal: AbortSignal,
 ): Promise<void> {
+  const serve = async () => (await import('./registration-server.ts')).serveRegistration(dir, register, log, signal);
+  return listenOnKubeletSocket(dir, serve, log, signal);
+}
+
+/**
+ * Listens on kubelet.sock in a directory until the signal is aborted. If the socket cannot be created, the kubelet runs
+ * without it.
+ * @param serve loads gRPC. It is called for the first connection.
+ */
+export async function listenOnKubeletSocket(
+  dir: string,
+  serve: () => Promise<(socket: Socket) => void>,
+  log: Logger,
+  signal: AbortSignal,
+): Promise<void> {
   const path = join(dir, 'kubelet.sock');
-  const failed = (err: unknown): void => log.warn({ err, path }, 'device plugins cannot register');
+  const failed = (err: unknown): void => log.warn({ err, path }, 'socket for plugins not served');
   let server: Promise<(socket: Socket) => void> | undefined;
   const listener = createServer({ pauseOnConnect: true }, (socket) => {
-    socket.on('error', (err) => log.debug({ err }, 'device plugin closed its connection'));
-    server ??= import('./registration-server.ts').then((it) => it.serveRegistration(dir, register, log, signal));
+    socket.on('error', (err) => log.debug({ err }, 'plugin closed its connection'));
+    server ??= serve();
     server.then((accept) => socket.destroyed || accept(socket)).catch(failed);
   });
   listener.maxConnections = maxConnections;

@@ -1,4 +1,5 @@
 import { type CallObserver, GrpcClient, GrpcError } from '@wherry/grpc';
+import { readCrioSettings, type RuntimeSettings } from './crio-settings.ts';
 import { imageService } from './messages/image-service.ts';
 import { runtimeService } from './messages/runtime-service.ts';
 
@@ -35,14 +36,12 @@ export interface CriProperties {
   readonly imageFsPath: string;
   /** Settings that only containerd reports. */
   readonly containerd?: ContainerdSettings | undefined;
+  readonly crio?: RuntimeSettings | undefined;
 }
 
-export interface ContainerdSettings {
-  readonly cniConfigFolder: string;
-  readonly cniPluginFolders: readonly string[];
+export interface ContainerdSettings extends RuntimeSettings {
   /** The folders with the settings of registries. Only containerd 1 reports them. */
   readonly registryFolders: readonly string[] | undefined;
-  readonly sandboxImage: string | undefined;
   readonly appArmor: boolean;
   readonly restrictsOomScores: boolean;
   /** The setting enable_cdi. Version 1.6 does not have it. */
@@ -93,6 +92,7 @@ export async function readCriProperties({ endpoint, runtime, images }: Cri): Pro
     supplementalGroupsPolicy: status.features?.supplementalGroupsPolicy === true,
     imageFsPath: imageFilesystems[0]?.fsId?.mountpoint ?? '',
     containerd: config && containerdSettings(config),
+    crio: version.runtimeName === 'cri-o' ? await readCrioSettings(endpoint) : undefined,
   };
 }
 

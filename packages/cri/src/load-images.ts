@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { poll, ProgramError, runProgram } from '@wherry/basics';
 import { extract } from 'tar-stream';
 import type { Cri } from './connect.ts';
-import { inspectImage } from './images.ts';
+import { inspectImage, qualifiedName } from './images.ts';
 
 const maxManifestBytes = 16 << 20;
 const loadTimeoutMs = 3_600_000;
@@ -33,6 +33,8 @@ export async function loadImages(cri: Cri, archive: Readable, signal?: AbortSign
   const manifest: ManifestEntry[] = [];
   const sending = pipeline(archive, readManifestInto(manifest), child.stdin);
   const [ended, sent] = await Promise.allSettled([once(child, 'close'), sending]);
+  if (ended.status === 'rejected' && (ended.reason as NodeJS.ErrnoException).code === 'ENOENT')
+    throw new Error(`loading images into this runtime needs the program ${program}, which is not on PATH`);
   if (ended.status === 'rejected') throw new Error(`${program}: ${(ended.reason as Error).message}`);
   // If the program has succeeded, it can have left the padding at the end of the archive unread.
   if (child.exitCode !== 0) {
@@ -43,6 +45,7 @@ export async function loadImages(cri: Cri, archive: Readable, signal?: AbortSign
   const ids = new Set<string>();
   for (const { hash, names } of loaded) {
     for (const name of names) {
+      if (program === 'podman' && qualifiedName(name) !== name) await renameInPodman(hash, name);
       const find = async (): Promise<string | false> => {
         const id = (await inspectImage(cri, name))?.id ?? '';
         return id.endsWith(hash) && id;
@@ -53,6 +56,12 @@ export async function loadImages(cri: Cri, archive: Readable, signal?: AbortSign
     }
   }
   return [...ids];
+}
+
+/** podman puts `localhost/` before a short name. */
+async function renameInPodman(id: string, name: string): Promise<void> {
+  await runProgram('podman', ['tag', '--', id, qualifiedName(name), `localhost/${name}`]);
+  await runProgram('podman', ['untag', '--', id, `localhost/${name}`]);
 }
 
 async function loadCommand({ endpoint, runtime }: Cri): Promise<[string, ...string[]]> {

@@ -2,7 +2,7 @@ import { uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
 import { readCgroupStats, type CgroupStats } from '../cgroups/cgroup-stats.ts';
 import { newestInstance, type ObservedContainer } from '../pod/state/observed-pod.ts';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { allContainers, isHostNetwork, networkProcess, readySandbox } from '../pod/state/pod-properties.ts';
 import { CpuRates } from './cpu-rates.ts';
 import { readFilesystem, type FilesystemUsage } from './filesystem.ts';
 import { readNetworkStats, type InterfaceStats } from './network-stats.ts';
@@ -96,7 +96,7 @@ export class SummaryReader {
       startTime: pod.status?.startTime,
       containers,
       ...(containers.length === 0 ? {} : totalUsage([{ containers }], time)),
-      network: sandbox && networkUsage(readNetworkStats(sandbox.pid), time),
+      network: sandbox && networkUsage(readNetworkStats(networkProcess(observed)), time),
       volume,
       'ephemeral-storage': fsUsage(measured.nodeFs, time, ephemeralBytes(pod, containers, volume)),
       process_stats: { process_count: processes },

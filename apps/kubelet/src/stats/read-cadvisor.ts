@@ -3,7 +3,7 @@ import { cpus, uptime } from 'node:os';
 import type { Pod } from '@wherry/api';
 import { readCgroupStats } from '../cgroups/cgroup-stats.ts';
 import { newestInstance, type ObservedContainer, type ObservedPod } from '../pod/state/observed-pod.ts';
-import { allContainers, isHostNetwork, readySandbox } from '../pod/state/pod-properties.ts';
+import { allContainers, isHostNetwork, networkProcess, readySandbox } from '../pod/state/pod-properties.ts';
 import type { RuntimeInfo } from '../runtime/container-runtime.ts';
 import {
   cadvisorMetrics,
@@ -68,7 +68,7 @@ function networkOf(pod: Pod, observed: ObservedPod, runtime: RuntimeInfo): Measu
   const sandbox = readySandbox(observed);
   if (sandbox === undefined || isHostNetwork(pod)) return [];
   const labels = labelsOf(pod, 'POD', `/${runtime.name}/${sandbox.id}`, runtime.sandboxImage, sandbox.runtimeName);
-  return [{ labels, interfaces: readNetworkStats(sandbox.pid) }];
+  return [{ labels, interfaces: readNetworkStats(networkProcess(observed)) }];
 }
 
 function labelsOf(pod: Pod, container: string, id: string, image: string, runtimeName = ''): ContainerLabels {

@@ -53,7 +53,7 @@ export const etcdConnectionFlags = {
 
 export const runtimeFlags = {
   'container-runtime': string(
-    'Container runtime: docker, containerd, or the socket of Docker or of a CRI runtime (default: Docker if it answers, otherwise containerd)',
+    'Container runtime: docker, containerd, cri-o, or the socket of Docker or of a CRI runtime (default: the first of these three that answers)',
   ),
   'container-runtime-endpoint': string('Alias of --container-runtime'),
   'cri-socket': string('Alias of --container-runtime', '', { hidden: true }),

@@ -3,11 +3,18 @@ import { findRuntimeProtocol, type RuntimeProtocol } from '@wherry/basics';
 import { CliError } from '@wherry/command-line/errors';
 import { readRecord, recordFile, writeRecord } from './files/record-file.ts';
 import { countControlPlanes, readHost } from './host.ts';
-import { type ClusterPaths, commandFor, defaultContainerdEndpoint, defaultDockerEndpoint } from './paths.ts';
+import {
+  type ClusterPaths,
+  commandFor,
+  defaultContainerdEndpoint,
+  defaultCrioEndpoint,
+  defaultDockerEndpoint,
+} from './paths.ts';
 
 const named = new Map([
   ['docker', defaultDockerEndpoint],
   ['containerd', defaultContainerdEndpoint],
+  ['cri-o', defaultCrioEndpoint],
 ]);
 
 /** Converts the name of a runtime or a path to the URL of a socket. Upstream's tools accept paths too. */
@@ -16,7 +23,7 @@ export function toSocketUrl(text: string): string {
 }
 
 export function runtimeProblems(endpoint: string): string[] {
-  const forms = 'docker, containerd, or a socket of the form unix:///path/to/runtime.sock';
+  const forms = 'docker, containerd, cri-o, or a socket of the form unix:///path/to/runtime.sock';
   return endpoint.startsWith('unix:///') ? [] : [`--container-runtime: ${JSON.stringify(endpoint)} must be ${forms}`];
 }
 

@@ -7,6 +7,7 @@ import { proxyModeOf } from '../config/proxy-mode.ts';
 const packageNames = {
   dockerd: { 'apt-get': 'docker.io', dnf: 'moby-engine', pacman: 'docker' },
   containerd: { 'apt-get': 'containerd', dnf: 'containerd', pacman: 'containerd' },
+  podman: { 'apt-get': 'podman', dnf: 'podman', pacman: 'podman' },
   'CNI plugins': {
     'apt-get': 'containernetworking-plugins',
     dnf: 'containernetworking-plugins',

@@ -22,6 +22,7 @@ export interface ClusterPaths {
 export const defaultDockerEndpoint = 'unix:///var/run/docker.sock';
 export const dockerConfigurationPath = '/etc/docker/daemon.json';
 export const defaultContainerdEndpoint = 'unix:///run/containerd/containerd.sock';
+export const defaultCrioEndpoint = 'unix:///var/run/crio/crio.sock';
 /** The clusters of `wherry up --name` are not below the default folders, which `wherry down` and `reset` clean up. */
 export const namedClustersFolder = '/var/lib/wherry-clusters';
 export const namedClustersRunFolder = '/run/wherry-clusters';

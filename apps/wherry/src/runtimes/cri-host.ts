@@ -10,6 +10,7 @@ import {
   type Layer,
   loadImages,
   type NewImage,
+  qualifiedName,
   readCriProperties,
   toLayer,
   writeImageArchive,
@@ -54,7 +55,7 @@ function imageBuilder(cri: Cri): (image: ImageRecipe) => Promise<void> {
     return layer;
   };
   const describe = async (image: ImageRecipe): Promise<NewImage> => ({
-    names: image.names.map((name) => `docker.io/${name.includes('/') ? '' : 'library/'}${name}`),
+    names: image.names.map(qualifiedName),
     configuration: image.configuration,
     layers: await Promise.all([image.base ?? [], image].flat().map(layerOf)),
   });
@@ -73,13 +74,19 @@ async function removeContainers(cri: Cri, paths: ClusterPaths): Promise<number> 
   const filter = { labelSelector: clusterLabels(paths) };
   const { containers } = await cri.runtime.call('ListContainers', { filter });
   const { items: sandboxes } = await cri.runtime.call('ListPodSandbox', { filter });
+  // CRI-O would give each container the whole time limit of StopPodSandbox to end.
+  await Promise.all(
+    containers.map(({ id }) =>
+      cri.runtime.call('StopContainer', { containerId: id, timeout: 0 }).catch(ignoreNotFound),
+    ),
+  );
   for (const { id: podSandboxId } of sandboxes) {
     await cri.runtime.call('StopPodSandbox', { podSandboxId }).catch(ignoreNotFound);
     await cri.runtime.call('RemovePodSandbox', { podSandboxId }).catch(ignoreNotFound);
   }
   for (const { id, labels } of [...containers, ...sandboxes]) removePodLogs(paths, id, labels);
-  const { containerd } = await readCriProperties(cri);
-  const file = join(containerd?.cniConfigFolder ?? usualConfigurationFolder, builtInConfigurationFile);
+  const { containerd, crio } = await readCriProperties(cri);
+  const file = join((containerd ?? crio)?.cniConfigFolder ?? usualConfigurationFolder, builtInConfigurationFile);
   // The file names the folder of the kubelet that has written it.
   if (readFileIfExists(file)?.includes(join(paths.state, 'kubelet', 'network'))) rmSync(file);
   return containers.length + sandboxes.length;

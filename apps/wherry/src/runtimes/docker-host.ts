@@ -108,8 +108,7 @@ async function removeAbandonedBuilds(engine: Docker): Promise<void> {
 /** Removes a container, or waits until it is gone if a kubelet that was stopped has already begun to remove it. */
 async function removeContainer(container: Docker.Container): Promise<void> {
   const statusOf = (error: unknown): number | undefined => (error as { statusCode?: number }).statusCode;
-  const isTemporary = (error: unknown): boolean =>
-    statusOf(error) === 409 && (error as Error).message.includes('already in progress');
+  const isTemporary = (error: unknown): boolean => statusOf(error) === 409;
   try {
     await retry(() => container.remove({ force: true, v: true }), { timeoutMs: removalTimeoutMs, isTemporary });
   } catch (error) {

@@ -9,7 +9,12 @@ import {
   isOnPath,
   packagesOf,
 } from '../host/packages.ts';
-import { type ClusterPaths, defaultContainerdEndpoint, defaultDockerEndpoint } from '../host/paths.ts';
+import {
+  type ClusterPaths,
+  defaultContainerdEndpoint,
+  defaultCrioEndpoint,
+  defaultDockerEndpoint,
+} from '../host/paths.ts';
 import { installError } from '../host/requirements.ts';
 import { ensureContainerd, findCniPlugins, stopContainerd } from './containerd.ts';
 import { ensureEngine, stopEngine } from './docker-engine.ts';
@@ -25,6 +30,7 @@ export async function chooseUpRuntime(): Promise<string> {
 /** Returns the title of the steps that start and stop a runtime. */
 export function runtimeTitle(endpoint: string): string {
   if (endpoint === defaultDockerEndpoint) return 'Docker engine';
+  if (endpoint === defaultCrioEndpoint) return 'CRI-O';
   return endpoint === defaultContainerdEndpoint ? 'containerd' : 'container runtime';
 }
 
@@ -55,7 +61,8 @@ export async function installPrograms(programs: readonly HostProgram[]): Promise
 export async function ensureRuntime(paths: ClusterPaths, endpoint: string): Promise<string> {
   if (endpoint === defaultDockerEndpoint) return ensureEngine(paths);
   if (endpoint === defaultContainerdEndpoint) return ensureContainerd(paths);
-  if ((await protocolAt(endpoint)) === undefined) throw new Error(`no container runtime answers on ${endpoint}`);
+  if ((await protocolAt(endpoint)) === undefined)
+    throw new Error(`no container runtime answers on ${endpoint}; start it first`);
   return `answers on ${endpoint}`;
 }
 
@@ -72,6 +79,7 @@ async function missingRuntimePrograms(endpoint: string): Promise<HostProgram[]> 
   const isMissing = async (program: string): Promise<boolean> =>
     !isOnPath(program) && (await protocolAt(endpoint)) === undefined;
   if (endpoint === defaultDockerEndpoint) return (await isMissing('dockerd')) ? ['dockerd'] : [];
+  if (endpoint === defaultCrioEndpoint && !isOnPath('podman') && (await protocolAt(endpoint))) return ['podman'];
   if (endpoint !== defaultContainerdEndpoint) return [];
   const plugins: HostProgram[] = findCniPlugins() === undefined ? ['CNI plugins'] : [];
   return (await isMissing('containerd')) ? ['containerd', ...plugins] : plugins;

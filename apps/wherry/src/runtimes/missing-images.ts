@@ -20,7 +20,7 @@ export async function findMissingImages(endpoint: string, names: readonly string
 async function askCri(endpoint: string, names: readonly string[]): Promise<boolean[]> {
   const { connectCri, inspectImage } = await import('@wherry/cri');
   using cri = connectCri(endpoint, timeoutMs);
-  return await Promise.all(names.map(async (name) => (await inspectImage(cri, `docker.io/${name}`)) !== undefined));
+  return await Promise.all(names.map(async (name) => (await inspectImage(cri, name)) !== undefined));
 }
 
 async function askDocker(endpoint: string, name: string): Promise<boolean> {

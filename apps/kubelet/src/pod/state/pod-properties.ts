@@ -169,3 +169,8 @@ export function podGracePeriodSeconds(pod: Pod): number {
 export function specHash(container: Container): string {
   return createHash('sha256').update(`${container.name}\0${container.image}`).digest('hex').slice(0, 16);
 }
+
+/** Returns a process in the network namespace of a pod, or 0. Most sandboxes of CRI-O have no process of their own. */
+export function networkProcess(observed: ObservedPod): number {
+  return readySandbox(observed)?.pid || (runningContainers(observed)[0]?.pid ?? 0);
+}

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
-import { type Cri, type CriImage, ignoreNotFound, inspectImage, loadImages } from '@wherry/cri';
+import { type Cri, type CriImage, ignoreNotFound, inspectImage, loadImages, qualifiedName } from '@wherry/cri';
 import { withDefaultTag } from '../image-name.ts';
 import type { Image, ImageEventHandler, ImageService, ImageStatus, RegistryLogin } from '../image-service.ts';
 import { containerLabels } from '../labels.ts';
@@ -41,7 +41,11 @@ export class CriImages implements ImageService {
   async verifyLogin(name: string, login: RegistryLogin | undefined): Promise<void> {
     const auth = login && { username: login.username, password: login.password, serverAddress: registryUrl(login) };
     await converted(
-      this.#cri.images.call('PullImage', { image: { image: withDefaultTag(name) }, auth }, pullTimeoutMs),
+      this.#cri.images.call(
+        'PullImage',
+        { image: { image: qualifiedName(withDefaultTag(name)) }, auth },
+        pullTimeoutMs,
+      ),
     );
   }
 

@@ -99,7 +99,7 @@ export class CriRuntime implements ContainerRuntime {
   }
 
   createSandbox(config: SandboxConfig): Promise<string> {
-    return converted(this.#sandboxes.run(config));
+    return converted(this.#sandboxes.run(config, this.info.sandboxImage));
   }
 
   /** CRI creates and starts a sandbox in one call. */
@@ -161,8 +161,8 @@ export class CriRuntime implements ContainerRuntime {
     try {
       const call = this.#cri.runtime.call('ExecSync', request, timerDelayMs(timeoutMs + execStartMs));
       const { stdout, stderr, exitCode } = await converted(call);
-      // CRI-O reports a timeout as a result.
-      if (exitCode === -1 && stderr.toString() === 'command timed out') return 'timeout';
+      // CRI-O reports a timeout as a result, with a code that no process can have.
+      if (exitCode === -1) return 'timeout';
       return { exitCode, output: Buffer.concat([stdout, stderr]).toString('utf8', 0, maxOutputBytes) };
     } catch (error) {
       if (error instanceof GrpcError && error.status === 'DeadlineExceeded') return 'timeout';

@@ -26,14 +26,6 @@ interface SandboxOptions {
 }
 
 /**
- * The error of containerd for a sandbox image that it cannot pull. Versions 2.0 to 2.2 begin with the id of the sandbox,
- * and 2.3 reports only the pull. The pattern must match from the first character, because other errors quote text of the
- * pod. containerd 2 does not report the name of the image in its status.
- */
-const missingImageError =
-  /^(?:rpc error: code = \w+ desc = )?(?:(?:failed to start sandbox "\w+": )?failed to get sandbox|failed to pull) image "([^"@]+)": /;
-
-/**
  * The sandboxes of a CRI runtime. CRI removes a sandbox together with its containers, but the kubelet needs their logs
  * and exit codes for longer. So a removed sandbox is only stopped and hidden until its last container is removed. A
  * restarted kubelet sees it again, and removes it again.
@@ -57,8 +49,11 @@ export class CriSandboxes {
     return this.#known.has(id);
   }
 
-  /** Creates and starts a sandbox. The runtime also connects it to the pod network. */
-  async run(given: SandboxConfig): Promise<string> {
+  /**
+   * Creates and starts a sandbox. The runtime also connects it to the pod network.
+   * @param image the runtime's image for sandboxes, if it reports one
+   */
+  async run(given: SandboxConfig, image?: string): Promise<string> {
     const { pod, attempt, placement } = given;
     const uid = pod.metadata.uid ?? '';
     const earlier = await this.#list({ ...ownerLabels(this.#options.owner), [containerLabels.podUid]: uid });
@@ -77,7 +72,7 @@ export class CriSandboxes {
     await mkdir(folder, { recursive: true, mode: 0o755 });
     try {
       const { podSandboxId } = await this.#cri.runtime.call('RunPodSandbox', request).catch(async (error: Error) => {
-        await this.#replaceMissingImage(error);
+        await this.#replaceMissingImage(error, sandboxImageIn(error.message, image, request));
         return this.#cri.runtime.call('RunPodSandbox', request);
       });
       this.#known.add(podSandboxId);
@@ -149,11 +144,10 @@ export class CriSandboxes {
   }
 
   /**
-   * Loads the kubelet's own image for sandboxes under the name of the one that containerd could not pull, so that a node
+   * Loads the kubelet's own image for sandboxes under the name of the one that the runtime could not pull, so that a node
    * needs no registry. Throws the error again if it has another cause.
    */
-  async #replaceMissingImage(error: Error): Promise<void> {
-    const name = missingImageError.exec(error.message)?.[1];
+  async #replaceMissingImage(error: Error, name: string | undefined): Promise<void> {
     if (name === undefined) throw error;
     const load = async (): Promise<void> => {
       this.#options.log.warn(
@@ -172,4 +166,16 @@ export class CriSandboxes {
       throw new Error(`${error.message}; ${failure.message}`, { cause: failure });
     });
   }
+}
+
+/**
+ * Returns the image for sandboxes if an error names it. containerd 2 does not report its image, so a name like that of a
+ * pause image counts too, unless it comes from the pod: errors can quote its annotations.
+ */
+function sandboxImageIn(message: string, reported: string | undefined, request: object): string | undefined {
+  const names = message.match(/[\w.:/@-]+/g)?.map((word) => word.replaceAll(/^docker:\/\/|:$/g, '')) ?? [];
+  const ofPod = JSON.stringify(request);
+  const isPause = (name: string): boolean => /^\w[\w.:/-]*(pause|sandbox)[\w.-]*:[\w.-]+$/.test(name.slice(0, 256));
+  const found = names.find((name) => !name.includes('@') && (name === reported || isPause(name)));
+  return found === undefined || ofPod.includes(found) ? undefined : found;
 }

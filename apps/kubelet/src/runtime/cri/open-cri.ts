@@ -32,6 +32,7 @@ export async function openCri(
 async function featuresOf(cri: Cri, { sandboxImage }: RuntimeOptions): Promise<CriFeatures> {
   const properties = await readCriProperties(cri);
   const { name, version, containerd } = properties;
+  const settings = containerd ?? properties.crio;
   const handlers = properties.handlers
     .map(({ name: handler, userNamespaces, recursiveReadOnly }) => ({
       name: handler,
@@ -53,10 +54,10 @@ async function featuresOf(cri: Cri, { sandboxImage }: RuntimeOptions): Promise<C
     cdi: containerd === undefined || (containerd.enablesCdi ?? !version.startsWith('1.')),
     // CRI-O reports its driver since 1.28. Its default is systemd.
     cgroupDriver: properties.cgroupDriver ?? (existsSync('/run/systemd/system') ? 'systemd' : 'cgroupfs'),
-    sandboxImage: containerd?.sandboxImage ?? sandboxImage,
+    sandboxImage: settings?.sandboxImage ?? sandboxImage,
     imageFsPath: properties.imageFsPath,
   };
-  return { info, cniConfigFolder: containerd?.cniConfigFolder, imageVolumes: imageVolumesOf(properties) };
+  return { info, cniConfigFolder: settings?.cniConfigFolder, imageVolumes: imageVolumesOf(properties) };
 }
 
 /** CRI has no flag for this feature, and older versions ignore its fields. */

@@ -101,7 +101,11 @@ class DockerRuntime implements ContainerRuntime {
       return await this.#create(settings);
     } catch (error) {
       const { handler } = config.placement;
-      if (handler !== undefined && /unknown.*runtime/i.test((error as Error).message))
+      if (
+        handler !== undefined &&
+        engineStatusCode(error) === 400 &&
+        !this.info.handlers.some(({ name }) => name === handler)
+      )
         throw new RuntimeError(`failed to get sandbox runtime: no runtime for "${handler}" is configured`, {
           cause: error,
         });

@@ -41,7 +41,9 @@ export async function gatherHost(question: HostQuery): Promise<HostFacts> {
     sysctls: Object.fromEntries(sysctls.flatMap(sysctl)),
     modules,
     engine,
-    programs: Object.fromEntries([...requiredPrograms, { name: 'ctr' }].map(({ name }) => [name, isOnPath(name)])),
+    programs: Object.fromEntries(
+      [...requiredPrograms, { name: 'ctr' }, { name: 'podman' }].map(({ name }) => [name, isOnPath(name)]),
+    ),
     packageManager: findPackageManager(),
     portsTaken: findPortsInUse(ports, paths),
     memory: { totalBytes: totalmem(), swapBytes: swapBytes() },

@@ -13,7 +13,7 @@ const addOnFolder = '/opt/cni/bin';
 
 /** Checks a runtime that implements the Container Runtime Interface. */
 export function checkCri(
-  { name, version, cgroupDriver, containerd }: CriProperties,
+  { name, version, cgroupDriver, containerd, crio }: CriProperties,
   { programs, packageManager }: HostFacts,
   canLowerOomScores: boolean,
 ): Finding {
@@ -28,6 +28,11 @@ export function checkCri(
     return failure(
       'ctr is not on PATH: the images of add-ons cannot be loaded',
       installHint('containerd', packageManager),
+    );
+  if (crio !== undefined && programs['podman'] !== true)
+    return failure(
+      'podman is not on PATH: the images of add-ons cannot be loaded',
+      installHint('podman', packageManager),
     );
   if (containerd?.restrictsOomScores === false && !canLowerOomScores)
     return failure(
@@ -51,15 +56,18 @@ export function checkCniPlugins(
   const isCri = 'cri' in runtime;
   if (!runtime.answers || (!isCri && backend !== 'none')) return [];
   const check = 'CNI plugins';
-  const folders = (isCri && runtime.cri.containerd?.cniPluginFolders) || usualPluginFolders;
+  const { containerd, crio } = isCri ? runtime.cri : {};
+  const folders = (containerd ?? crio)?.cniPluginFolders ?? usualPluginFolders;
   const setFolder = (folder: string): string =>
-    `set bin_dir = "${folder}" for CNI in ${configuration}, and restart containerd`;
+    crio
+      ? `add "${folder}" to plugin_dirs of [crio.network] in /etc/crio/crio.conf.d, and restart CRI-O`
+      : `set bin_dir = "${folder}" for CNI in ${configuration}, and restart containerd`;
   const hasPlugin = (folder: string, name = 'bridge'): boolean => exists(join(folder, name));
   const missing = ['bridge', 'host-local', 'loopback'].filter(
     (name) => !folders.some((folder) => hasPlugin(folder, name)),
   );
   if (backend === 'none' && !folders.includes(addOnFolder)) {
-    const problem = `containerd looks for plugins in ${folders.join(', ')}, but Flannel and Calico install theirs in ${addOnFolder}`;
+    const problem = `${crio ? 'CRI-O' : 'containerd'} looks for plugins in ${folders.join(', ')}, but Flannel and Calico install theirs in ${addOnFolder}`;
     const remedy = `copy the plugins to ${addOnFolder}, ${setFolder(addOnFolder)}`;
     return [{ check, ok: false, fatal: false, problem, remedy }];
   }

@@ -100,12 +100,13 @@ function checkEngine(facts: HostFacts): Finding {
   if ('cri' in found) return checkCri(found.cri, facts, ((capabilities >> capability.SYS_RESOURCE) & 1n) === 1n);
   const install = installHint('dockerd', packageManager);
   if (!found.answers && /containerd|crio|Container Runtime Interface/.test(`${found.endpoint} ${found.problem}`)) {
+    const remedy = found.endpoint.includes('crio')
+      ? 'install CRI-O (docs/runtimes.md) or start it (systemctl start crio)'
+      : `install containerd (${installHint('containerd', packageManager)}) or start it (systemctl start containerd)`;
     return finding('container runtime', false, {
       fatal: true,
       problem: `no CRI runtime answers on ${found.endpoint}: ${found.problem}`,
-      remedy: isRoot
-        ? `install containerd (${installHint('containerd', packageManager)}) or start it (systemctl start containerd)`
-        : 'run it as root',
+      remedy: isRoot ? remedy : 'run it as root',
     });
   }
   if (!found.answers) {

@@ -12,6 +12,9 @@ export interface UnitFacts {
 const homeFolders = /^\/(home|root|run\/user|var\/home|var\/roothome)(\/|$)/;
 /** Folders that PrivateTmp hides. */
 const temporaryFolders = /^(\/var)?\/tmp(\/|$)/;
+/** With CRI-O, the kubelet runs podman, which unpacks images in a mount namespace. These lines add to earlier ones. */
+const podmanPermissions =
+  'CapabilityBoundingSet=CAP_SYS_CHROOT CAP_MKNOD CAP_SETFCAP CAP_SYS_RESOURCE\nRestrictNamespaces=mnt';
 
 /** Creates a unit from a template. Throws an error if the template has an unknown placeholder. */
 export function renderUnit(template: string, facts: UnitFacts): string {
@@ -24,6 +27,7 @@ export function renderUnit(template: string, facts: UnitFacts): string {
   const runtime = /\/(containerd|crio)\.sock$/.exec(endpoint)?.[1] ?? 'docker';
   const values: Readonly<Record<string, string>> = {
     RUNTIME_UNIT: `${runtime}.service`,
+    FOR_PODMAN: runtime === 'crio' ? podmanPermissions : '',
     HOME: escapeSpecifiers(home),
     FOLDERS: commandLine([state, ...outputFolders]),
     WRITABLE: [state, ...outputFolders.map((folder) => `-${folder}`)].map(quote).join(' '),

@@ -35,7 +35,7 @@ export interface RestoreOptions {
   home: string | undefined;
   /** The address of this host, or one of each IP family. The default is the address of the interface with the default route. */
   nodeIp: string | undefined;
-  /** The socket of the container runtime. The default is Docker if Docker answers, otherwise containerd. */
+  /** The socket of the container runtime. The default is the first runtime that answers. */
   runtimeEndpoint: string | undefined;
   ignorePreflightErrors: readonly string[];
   liveRestore: boolean;

@@ -35,7 +35,9 @@ function commonStart(a: readonly string[], b: readonly string[]): number {
 
 /** Whether the node has the images under all their names. */
 export function nodeHasImages(images: readonly Image[], node: NodeImages): boolean {
-  return images.every(({ id, names }) => names.every((name) => findNamed(name, node)?.id === id));
+  // CRI-O's ids lack the name of the hash function.
+  const hashOf = (id = ''): string => id.replace('sha256:', '');
+  return images.every(({ id, names }) => names.every((name) => hashOf(findNamed(name, node)?.id) === hashOf(id)));
 }
 
 /**

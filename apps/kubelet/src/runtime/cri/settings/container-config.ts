@@ -1,4 +1,10 @@
-import type { CriContainerConfig, CriMount, CriResources, CriSandboxConfig } from '@wherry/cri';
+import {
+  type CriContainerConfig,
+  type CriMount,
+  type CriResources,
+  type CriSandboxConfig,
+  qualifiedName,
+} from '@wherry/cri';
 import { cpuPeriodUs, createResourceSettings, oomScore } from '../../../pod/settings/resource-settings.ts';
 import type { ResourceSettings } from '../../../pod/state/observed-pod.ts';
 import type { ContainerConfig, ContainerMount, ContainerOwner, NodeContainerSettings } from '../../container-config.ts';
@@ -38,7 +44,7 @@ export function createContainerConfig(input: ContainerInput): CriContainerConfig
   }
   return {
     metadata: { name, attempt },
-    image: { image: input.imageId, userSpecifiedImage: container.image },
+    image: { image: input.imageId, userSpecifiedImage: qualifiedName(container.image ?? '') },
     ...expandProcess(container, env),
     workingDir,
     envs: [...env].map(([key, value]) => ({ key, value: Buffer.from(value) })),

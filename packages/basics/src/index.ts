@@ -4,6 +4,7 @@ export * from './atomic-write.ts';
 export * from './cgroup-record.ts';
 export * from './concurrency-limit.ts';
 export * from './docker-image-store.ts';
+export * from './download.ts';
 export * from './duration.ts';
 export * from './ip.ts';
 export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';

@@ -92,6 +92,7 @@ export function explainError(error: unknown, usageOf: string): { text: string; e
  */
 function explainListedError(error: unknown, usageOf: string): string {
   const status = statusOf(error);
+  if (error instanceof CliError && !(error instanceof UsageError)) return `${error.message}\n`;
   if (status?.reason !== 'Invalid') return explainError(error, usageOf).text;
   return `Error from server (Invalid): ${status.message ?? ''}\n`;
 }

@@ -99,8 +99,8 @@ export function firstOperand(argv: readonly string[], flags: Flags): number {
 
 function parseLongFlag(arg: string, next: string | undefined, flags: Flags, given: [string, string][]): 0 | 1 {
   const equals = arg.indexOf('=');
-  const name = equals < 0 ? arg.slice(2) : arg.slice(2, equals);
-  const flag = flags[name];
+  const name = (equals < 0 ? arg.slice(2) : arg.slice(2, equals)).replaceAll('_', '-');
+  const flag = Object.hasOwn(flags, name) ? flags[name] : undefined;
   if (!flag) throw new FlagError(`unknown flag: --${name}`);
   if (equals >= 0) {
     given.push([name, arg.slice(equals + 1)]);

@@ -38,7 +38,11 @@ export async function runProgram(argv: readonly string[], entries: readonly Comm
     const flags: Flags = { ...globalFlags, ...found.spec.flags };
     const split = splitArguments(found.rest, flags);
     session = new Session(parseGlobalFlags(split, flags), io);
-    await dispatch(found.spec, found.path, flags, split, { io, session, path, commands: entries });
+    const { deferredErrors } = session;
+    await dispatch(found.spec, found.path, flags, split, { io, session, path, commands: entries }).catch(
+      (error: unknown) => deferredErrors.push(error),
+    );
+    session.finish();
     return 0;
   } catch (error) {
     const { text, exitCode } = explainError(error instanceof FlagError ? new UsageError(error.message) : error, path);

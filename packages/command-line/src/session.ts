@@ -2,8 +2,10 @@ import { readFile } from 'node:fs/promises';
 import { parseExactJson } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
-import { CliError, UnprefixedError } from './errors.ts';
+import { CliError, throwCollected, UnprefixedError } from './errors.ts';
 import type { Io } from './io.ts';
+
+const kubernetesVersion = 'v1.36';
 
 /** Global flags of the command line. Flags that were not given are undefined. */
 export interface ConnectionFlags {
@@ -17,6 +19,12 @@ export interface ConnectionFlags {
   readonly as?: string;
   readonly 'as-group'?: readonly string[];
   readonly 'as-uid'?: string;
+  readonly 'as-user-extra'?: readonly string[];
+  readonly username?: string;
+  readonly password?: string;
+  readonly v?: number;
+  readonly 'match-server-version'?: boolean;
+  readonly 'warnings-as-errors'?: boolean;
   readonly 'insecure-skip-tls-verify'?: boolean;
   readonly 'certificate-authority'?: string;
   readonly 'client-certificate'?: string;
@@ -31,6 +39,9 @@ export interface ConnectionFlags {
  */
 export class Session implements AsyncDisposable {
   readonly flags: ConnectionFlags;
+  /** Errors after which the command goes on. They are reported at its end. */
+  readonly deferredErrors: unknown[] = [];
+  readonly #warnings = new Set<string>();
   readonly #io: Io;
   #settings: Promise<{ config: ClientConfig; namespace: string }> | undefined;
   #client: Promise<RestClient> | undefined;
@@ -69,7 +80,12 @@ export class Session implements AsyncDisposable {
   async client(): Promise<RestClient> {
     this.#client ??= (async () => {
       const [{ RestClient }, { config }] = await Promise.all([import('@wherry/client'), this.settings()]);
-      return new RestClient(config);
+      return new RestClient(config, {
+        observe: (method, code, seconds, host, { path }) => {
+          if ((this.flags.v ?? 0) >= 6)
+            this.#io.stderr.write(`${method} ${host}${path} ${code} in ${Math.round(seconds * 1000)} ms\n`);
+        },
+      });
     })();
     return await this.#client;
   }
@@ -82,9 +98,36 @@ export class Session implements AsyncDisposable {
       timeoutMs: this.timeoutMs ?? Number.POSITIVE_INFINITY,
       ...request,
     });
-    for (const text of readWarnings(headers['warning'])) this.#io.stderr.write(`Warning: ${text}\n`);
+    for (const text of readWarnings(headers['warning'])) {
+      if (!this.#warnings.has(text)) this.#io.stderr.write(`Warning: ${text}\n`);
+      this.#warnings.add(text);
+    }
     const text = body.toString('utf8');
     return (headers['content-type']?.includes('json') ? parseExactJson(text) : text) as T;
+  }
+
+  /** Returns a signal for a stream. As in kubectl, --request-timeout also ends a watch or a log that is followed. */
+  streamSignal(): AbortSignal {
+    const { timeoutMs, signal } = this;
+    if (timeoutMs === undefined) return signal;
+    const limit = new AbortController();
+    setTimeout(() => limit.abort(), Math.min(timeoutMs, 2 ** 31 - 1)).unref();
+    return AbortSignal.any([signal, limit.signal]);
+  }
+
+  /** @throws {CliError} if --match-server-version is set, and the server has another minor version */
+  async checkServerVersion(): Promise<void> {
+    if (!this.flags['match-server-version']) return;
+    const { gitVersion } = await this.request<{ gitVersion: string }>({ method: 'GET', path: '/version' });
+    if (!gitVersion.startsWith(`${kubernetesVersion}.`))
+      throw new CliError(`server version (${gitVersion}) differs from client version (${kubernetesVersion})`);
+  }
+
+  /** Throws the deferred errors, and one for the warnings with --warnings-as-errors. */
+  finish(): void {
+    throwCollected(this.deferredErrors);
+    const count = this.flags['warnings-as-errors'] ? this.#warnings.size : 0;
+    if (count > 0) throw new CliError(`${count} warning${count === 1 ? '' : 's'} received`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -141,8 +184,14 @@ export class Session implements AsyncDisposable {
 }
 
 async function overrideConfig(config: ClientConfig, flags: ConnectionFlags): Promise<ClientConfig> {
-  if (flags['as-group']?.length && !flags.as) {
+  if ((flags['as-group']?.length || flags['as-uid'] || flags['as-user-extra']) && !flags.as) {
     throw new CliError('requesting uid, groups or user-extra for impersonation without impersonating a user');
+  }
+  const extra = new Map<string, string[]>();
+  for (const pair of flags['as-user-extra'] ?? []) {
+    const [name = '', value] = pair.split(/=(.*)/s);
+    if (value === undefined) throw new CliError(`invalid --as-user-extra ${JSON.stringify(pair)}: expected key=value`);
+    extra.set(name, [...(extra.get(name) ?? []), value]);
   }
   const insecure = flags['insecure-skip-tls-verify'];
   const [ca, cert, key] = await Promise.all([
@@ -159,9 +208,17 @@ async function overrideConfig(config: ClientConfig, flags: ConnectionFlags): Pro
     tlsServerName: flags['tls-server-name'] || config.tlsServerName,
     ...(flags.token ? { token: flags.token, tokenFile: undefined } : {}),
     ...(flags.as
-      ? { impersonate: { user: flags.as, groups: flags['as-group'] ?? [], uid: flags['as-uid'] || undefined } }
+      ? {
+          impersonate: {
+            user: flags.as,
+            groups: flags['as-group'] ?? [],
+            uid: flags['as-uid'] || undefined,
+            extra: Object.fromEntries(extra),
+          },
+        }
       : {}),
-    userAgent: 'wherry/v1.36',
+    ...(flags.username && { username: flags.username, password: flags.password }),
+    userAgent: `wherry/${kubernetesVersion}`,
   };
 }
 

@@ -1,4 +1,5 @@
 import type { CommandEntry, CommandSpec } from '@wherry/command-line';
+import { withSharedFlagRules } from './commands/shared-flags.ts';
 
 const beginner = 'Basic Commands (Beginner)';
 const intermediate = 'Basic Commands (Intermediate)';
@@ -16,7 +17,7 @@ function entry(group: string, name: string, summary: string, load: () => Promise
     summary,
     async load() {
       const [{ withKustomize }, command] = await Promise.all([import('./commands/kustomize.ts'), load()]);
-      return withKustomize(command);
+      return withSharedFlagRules(withKustomize(command));
     },
   };
 }

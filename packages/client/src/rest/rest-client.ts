@@ -32,7 +32,9 @@ import type { Upgraded } from '../transport/upgrade.ts';
 
 export interface RestClientOptions {
   /** Called for each response. `code` is 0 for a request without a response, `host` is that of the server. */
-  readonly observe?: ((method: string, code: number, seconds: number, host: string) => void) | undefined;
+  readonly observe?:
+    | ((method: string, code: number, seconds: number, host: string, request: RestRequest) => void)
+    | undefined;
   /**
    * Called for each new connection, before any other request uses it. If it rejects, the server counts as unreachable.
    * @param get reads a path through the new connection
@@ -257,7 +259,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
       const { transport, server } = await this.#pool.acquire(signal);
       const startMs = performance.now();
       const observe = (code: number): void =>
-        this.#observe(request.method, code, (performance.now() - startMs) / 1000, server.host);
+        this.#observe(request.method, code, (performance.now() - startMs) / 1000, server.host, request);
       try {
         const path = pathOnServer(server, request.path, request.query);
         const response = await sendInSpan(transport, server, { method: request.method, path, headers, body, signal });

@@ -3,6 +3,7 @@ import { CliError } from '@wherry/command-line';
 import { singularName } from '../resources/api-resource.ts';
 import { fieldAt, type Unstructured } from '../resources/unstructured.ts';
 import { escapeJson, toJson } from '../json.ts';
+import { toKyaml } from './kyaml.ts';
 import { toYaml } from './yaml.ts';
 
 export interface Printer {
@@ -22,6 +23,7 @@ export interface PrinterOptions {
 export const outputFormats = [
   'json',
   'yaml',
+  'kyaml',
   'name',
   'go-template',
   'go-template-file',
@@ -51,6 +53,8 @@ export async function createPrinter(options: PrinterOptions): Promise<Printer> {
       return { print: (object) => toJson(strip(object)) };
     case 'yaml':
       return yamlPrinter(strip);
+    case 'kyaml':
+      return { print: (object) => toKyaml(strip(object)) };
     case 'name':
       return {
         print: (object) =>
@@ -76,7 +80,7 @@ export async function createPrinter(options: PrinterOptions): Promise<Printer> {
     default: {
       const allowed = [...outputFormats, ...(options.alsoAllowed ?? [])].toSorted().join(',');
       throw new CliError(
-        `unable to match a printer suitable for the output format ${JSON.stringify(format)}, allowed formats are: ${allowed}`,
+        `unable to match a printer suitable for the output format ${JSON.stringify(options.output)}, allowed formats are: ${allowed}`,
       );
     }
   }

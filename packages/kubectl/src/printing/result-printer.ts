@@ -2,7 +2,7 @@ import { bool, string } from '@wherry/command-line';
 import { type ApiResource, singularName } from '../resources/api-resource.ts';
 import type { Unstructured } from '../resources/unstructured.ts';
 import type { DryRun } from '../resources/write-options.ts';
-import { createPrinter, type Printer } from './printer.ts';
+import { createPrinter, type Printer, type PrinterOptions } from './printer.ts';
 
 export const outputFlags = {
   'allow-missing-template-keys': bool(
@@ -10,7 +10,7 @@ export const outputFlags = {
     true,
   ),
   output: string(
-    'Output format. One of: (json, yaml, name, go-template, go-template-file, template, templatefile, jsonpath, jsonpath-as-json, jsonpath-file).',
+    'Output format. One of: (json, yaml, kyaml, name, go-template, go-template-file, template, templatefile, jsonpath, jsonpath-as-json, jsonpath-file).',
     '',
     { short: 'o' },
   ),
@@ -23,6 +23,11 @@ interface ResultFlags {
   readonly template: string;
   readonly 'allow-missing-template-keys': boolean;
   readonly 'show-managed-fields': boolean;
+}
+
+export function printerOptions(flags: ResultFlags): PrinterOptions {
+  const { output, template, 'allow-missing-template-keys': allowMissingKeys } = flags;
+  return { output, template, allowMissingKeys, showManagedFields: flags['show-managed-fields'] };
 }
 
 /** Prints the result of an operation, either as a message or in the format of --output. */
@@ -42,14 +47,7 @@ export class ResultPrinter {
     dryRun: DryRun = 'none',
   ): Promise<ResultPrinter> {
     const { flags, out } = invocation;
-    const printer = flags.output
-      ? await createPrinter({
-          output: flags.output,
-          template: flags.template,
-          allowMissingKeys: flags['allow-missing-template-keys'],
-          showManagedFields: flags['show-managed-fields'],
-        })
-      : undefined;
+    const printer = flags.output ? await createPrinter(printerOptions(flags)) : undefined;
     return new ResultPrinter(printer, out, dryRun);
   }
 

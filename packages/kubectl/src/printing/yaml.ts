@@ -135,7 +135,7 @@ const reservedWords = new Set(
 );
 
 /** Returns whether YAML 1.1 would read the unquoted text as a number, boolean, null, timestamp or merge key. */
-function readsAsOtherType(value: string): boolean {
+export function readsAsOtherType(value: string): boolean {
   if (value === '' || value === '~' || value === '<<' || reservedWords.has(value)) return true;
   if (/^[-+]?\.(?:inf|Inf|INF)$|^\.(?:nan|NaN|NAN)$/.test(value)) return true;
   const digits = value.replaceAll('_', '');
@@ -163,7 +163,7 @@ const escapeNames: Record<string, string> = {
   '\ufeff': '\\uFEFF',
 };
 
-function doubleQuoted(value: string): string {
+export function doubleQuoted(value: string): string {
   const escaped = value.replace(/["\\\x00-\x1f\x7f-\x9f\ufeff\ufffe\uffff]|[\u{10000}-\u{10ffff}]/gu, (c) => {
     const code = c.codePointAt(0) ?? 0;
     if (escapeNames[c]) return escapeNames[c];

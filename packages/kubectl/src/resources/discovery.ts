@@ -14,6 +14,7 @@ export async function serverResources(session: Session): Promise<readonly ApiRes
 }
 
 async function discover(session: Session): Promise<readonly ApiResource[]> {
+  await session.checkServerVersion();
   const client = await session.client();
   const options = { signal: session.signal, timeoutMs: session.timeoutMs };
   const get = async <T>(path: string, accept?: string): Promise<T> =>

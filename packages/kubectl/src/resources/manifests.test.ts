@@ -66,7 +66,7 @@ test('directories are read in alphabetical order, and subdirectories only on req
   writeFileSync(join(directory, 'a.yml'), map('a'));
   writeFileSync(join(directory, 'ignored.txt'), 'x');
   writeFileSync(join(directory, 'sub', 'c.json'), '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"c"}}');
-  const io = { cwd: directory, stdin: Readable.from([map('in')]) };
+  const io = { cwd: directory, env: {}, signal: new AbortController().signal, stdin: Readable.from([map('in')]) };
   const read = async (files: string[], recursive: boolean): Promise<(string | undefined)[]> =>
     (await readManifests(files, { recursive, verb: 'apply' }, io)).map((m) => m.object.metadata.name);
   expect(await read(['.'], false)).toEqual(['a', 'b']);

@@ -1,7 +1,6 @@
-import { readdir, stat } from 'node:fs/promises';
-import { extname, join, resolve } from 'node:path';
 import { manifestDocuments } from '@wherry/client/manifests';
-import { CliError, type Io, readInput } from '@wherry/command-line';
+import { CliError, type Io } from '@wherry/command-line';
+import { findSources, readSource } from './manifest-sources.ts';
 import { fieldAt, isUnstructured, type Unstructured } from './unstructured.ts';
 
 export interface Manifest {
@@ -11,60 +10,46 @@ export interface Manifest {
 }
 
 /** The input of a command. With -k it includes the output of kustomize, which replaces the files. */
-export interface ManifestInput extends Pick<Io, 'stdin' | 'cwd'> {
+export interface ManifestInput extends Pick<Io, 'stdin' | 'cwd' | 'env' | 'signal'> {
   readonly kustomized?: string;
 }
 
-const extensions = ['.json', '.yaml', '.yml'];
+interface ReadOptions {
+  readonly recursive: boolean;
+  readonly verb: string;
+  /** Receives the errors of single files, whose objects count up to the error. Without it, the first error is thrown. */
+  readonly errors?: unknown[] | undefined;
+}
 
-/** Reads all objects from files, folders (in alphabetical order) and standard input (`-`). */
+/** Reads all objects from files, folders, URLs and standard input (`-`). */
 export async function readManifests(
   names: readonly string[],
-  options: { recursive: boolean; verb: string },
+  { recursive, verb, errors }: ReadOptions,
   io: ManifestInput,
 ): Promise<Manifest[]> {
   const manifests: Manifest[] = [];
-  for (const name of names) {
-    if (io.kustomized !== undefined) {
-      manifests.push(...parseManifests(io.kustomized, name));
-      continue;
-    }
-    if (name === '-') {
-      manifests.push(...parseManifests(await readInput(name, io), 'STDIN'));
-      continue;
-    }
-    for (const file of await filesOf(name, io.cwd, options.recursive)) {
-      manifests.push(...parseManifests(await readInput(file, io), file));
+  for (const name of io.kustomized === undefined ? await findSources(names, io.cwd, recursive) : names) {
+    try {
+      const text = io.kustomized ?? (await readSource(name, io));
+      for (const manifest of manifestsIn(text, name === '-' ? 'STDIN' : name)) manifests.push(manifest);
+    } catch (error) {
+      if (errors === undefined || io.signal.aborted) throw error;
+      errors.push(error);
     }
   }
-  if (manifests.length === 0) throw new CliError(`no objects passed to ${options.verb}`);
+  if (manifests.length === 0 && !errors?.length) throw new CliError(`no objects passed to ${verb}`);
   return manifests;
-}
-
-async function filesOf(name: string, cwd: string, recursive: boolean): Promise<string[]> {
-  const info = await stat(resolve(cwd, name)).catch(({ code, message }: NodeJS.ErrnoException) => {
-    const reason = code === 'ENOENT' ? 'does not exist' : `cannot be accessed: ${message}`;
-    throw new CliError(`the path ${JSON.stringify(name)} ${reason}`);
-  });
-  if (!info.isDirectory()) return [name];
-  const files: string[] = [];
-  const entries = await readdir(resolve(cwd, name), { withFileTypes: true });
-  for (const entry of entries.toSorted((a, b) => (a.name < b.name ? -1 : 1))) {
-    const path = join(name, entry.name);
-    if (entry.isDirectory()) {
-      if (recursive) files.push(...(await filesOf(path, cwd, true)));
-    } else if (extensions.includes(extname(entry.name))) {
-      files.push(path);
-    }
-  }
-  return files;
 }
 
 /** Parses the objects in YAML or JSON. A List is replaced with its items. */
 export function parseManifests(text: string, source: string): Manifest[] {
+  return [...manifestsIn(text, source)];
+}
+
+function* manifestsIn(text: string, source: string): Generator<Manifest> {
   const invalid = (reason: string) =>
     new CliError(`error parsing ${source}: error converting YAML to JSON: yaml: ${reason}`);
-  return [...manifestDocuments(text, invalid)].flatMap((value) => expand(value, source));
+  for (const value of manifestDocuments(text, invalid)) yield* expand(value, source);
 }
 
 function expand(value: unknown, source: string): Manifest[] {

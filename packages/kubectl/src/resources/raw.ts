@@ -3,7 +3,7 @@ import { CliError, type Invocation, readInput } from '@wherry/command-line';
 
 /** Sends a file unchanged for `create --raw` and `replace --raw`, and prints the response unchanged. */
 export async function sendRaw(
-  { session, io, out }: Pick<Invocation, 'session' | 'io' | 'out'>,
+  { session, io, out, flags }: Pick<Invocation, 'session' | 'io' | 'out' | 'flags'>,
   method: 'POST' | 'PUT',
   raw: string,
   filenames: readonly string[],
@@ -12,6 +12,7 @@ export async function sendRaw(
   if (file === undefined || filenames.length !== 1) {
     throw new CliError('--raw can only use a single local file or stdin');
   }
+  if (flags['edit'] || flags['dry-run'] !== 'none') throw new CliError('--raw cannot be used with --edit or --dry-run');
   checkRawPath(raw);
   const text = await readInput(file, io);
   const [path = '', query = ''] = raw.split('?');

@@ -1,4 +1,4 @@
-import { isStatusReason, type Session, statusOf } from '@wherry/command-line';
+import { isStatusReason, type Session, statusOf, throwCollected } from '@wherry/command-line';
 import { type ApiResource, apiVersionOf, resourcePath } from './api-resource.ts';
 import type { Unstructured } from './unstructured.ts';
 
@@ -19,6 +19,23 @@ export async function getObject(session: Session, info: ResourceInfo, subresourc
     method: 'GET',
     path: resourcePath(info.resource, info.namespace, info.name, subresource),
   });
+}
+
+/** Reads all objects, or throws the errors of those that cannot be read. */
+export async function getObjects(
+  session: Session,
+  infos: readonly ResourceInfo[],
+  subresource?: string,
+): Promise<{ info: ResourceInfo; object: Unstructured }[]> {
+  const found: { info: ResourceInfo; object: Unstructured }[] = [];
+  const errors: unknown[] = [];
+  for (const info of infos)
+    await getObject(session, info, subresource).then(
+      (object) => found.push({ info, object }),
+      (error: unknown) => errors.push(error),
+    );
+  throwCollected(errors);
+  return found;
 }
 
 export async function getObjectIfExists(session: Session, info: ResourceInfo): Promise<Unstructured | undefined> {

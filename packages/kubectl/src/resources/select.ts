@@ -1,4 +1,13 @@
-import { bool, CliError, type Invocation, type Io, list, type Session, string } from '@wherry/command-line';
+import {
+  bool,
+  CliError,
+  type Invocation,
+  type Io,
+  list,
+  type Session,
+  string,
+  throwCollected,
+} from '@wherry/command-line';
 import { parseResourceArguments } from './arguments.ts';
 import { serverResources } from './discovery.ts';
 import { type Manifest, readManifests } from './manifests.ts';
@@ -41,11 +50,7 @@ export async function resolveTargets(session: Session, io: Io, options: TargetOp
         `when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well`,
       );
     }
-    const { recursive = false, verb } = options;
-    const manifests = await readManifests(options.filenames, { recursive, verb }, io);
-    const infos: ResourceInfo[] = [];
-    for (const manifest of manifests) infos.push(await manifestInfo(session, manifest));
-    return { kind: 'objects', infos };
+    return { kind: 'objects', infos: await readFiles(session, io, options) };
   }
   const args = options.defaultType ? withDefaultType(options.args, options.defaultType) : options.args;
   const selection = parseResourceArguments(args);
@@ -91,6 +96,26 @@ Example resource specifications include:
     for (const name of selection.names) infos.push({ resource, namespace, name, source: '' });
   }
   return { kind: 'objects', infos };
+}
+
+/** As in kubectl, these commands do nothing if one file or object is invalid. The others go on with the rest. */
+const allOrNothing = /^(set|edit|diff|reconcile|apply .*)$/;
+
+async function readFiles(session: Session, io: Io, options: TargetOptions): Promise<ResourceInfo[]> {
+  const { filenames = [], recursive = false, verb } = options;
+  const errors: unknown[] = [];
+  const infos: ResourceInfo[] = [];
+  for (const manifest of await readManifests(filenames, { recursive, verb, errors }, io)) {
+    // An unreachable server is one error, and not one for each object.
+    await serverResources(session);
+    await manifestInfo(session, manifest).then(
+      (info) => infos.push(info),
+      (error: unknown) => errors.push(error),
+    );
+  }
+  if (infos.length === 0 || allOrNothing.test(verb)) throwCollected(errors);
+  session.deferredErrors.push(...errors);
+  return [...(await filterBySelector(infos, options.selector ?? ''))];
 }
 
 /** Returns the selected objects. For a selector or --all, they are listed from the server. */
@@ -168,7 +193,7 @@ export const selectionFlags = {
   all: bool('Select all resources in the namespace of the specified resource types.'),
   'all-namespaces': bool('If present, select the requested object(s) across all namespaces.', false, { short: 'A' }),
   'field-selector': string("Selector (field query) to filter on, supports '=', '==', and '!='."),
-  filename: list('Filename, directory, or - identifying the resource.', { short: 'f' }),
+  filename: list('Filename, directory, URL, or - identifying the resource.', { short: 'f' }),
   recursive: bool('Process the directory used in -f, --filename recursively.', false, { short: 'R' }),
   selector: string("Selector (label query) to filter on, supports '=', '==', '!=', 'in', 'notin'.", '', { short: 'l' }),
 };

@@ -21,12 +21,12 @@ const origin = `https://127.0.0.1:${port}`;
 test('documents are fetched only with a trusted certificate, up to a maximum size', async () => {
   expect(await fetchJson(`${origin}/good`, ca.cert)).toEqual({ a: 1 });
   await expect(fetchJson(`${origin}/good`, undefined)).rejects.toThrow('certificate');
-  await expect(fetchJson(`${origin}/large`, ca.cert)).rejects.toThrow('too large');
+  await expect(fetchJson(`${origin}/large`, ca.cert)).rejects.toThrow('larger than');
 });
 
 test('up to ten redirects are followed, and only to HTTPS', async () => {
   expect(await fetchJson(`${origin}/moved`, ca.cert)).toEqual({ a: 1 });
-  await expect(fetchJson(`${origin}/loop`, ca.cert)).rejects.toThrow('stopped after 10 redirects');
+  await expect(fetchJson(`${origin}/loop`, ca.cert)).rejects.toThrow('more than 10 times');
   await expect(fetchJson(`${origin}/plain`, ca.cert)).rejects.toThrow('does not use https');
 });
 

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { download, type DownloadOptions } from '@wherry/basics';
 import { expect, onTestFinished, test } from 'vitest';
-import { download, type DownloadOptions } from './download.ts';
 
 const content = 'kind: Example\n';
 const sha256 = createHash('sha256').update(content).digest('hex');
@@ -27,7 +27,7 @@ test('a download follows redirects, but not forever', async () => {
     else response.writeHead(302, { location: url === '/release' ? '/file' : url }).end();
   });
   expect(await get(`http://${host}/release`)).toBe(content);
-  await expect(get(`http://${host}/loop`)).rejects.toThrow('the server redirected more than 5 times');
+  await expect(get(`http://${host}/loop`)).rejects.toThrow('the server redirected more than 10 times');
 });
 
 test('other content, an error page and an endless response are rejected', async () => {

@@ -1,6 +1,6 @@
 import { customResourceDefinitions } from '@wherry/api';
 import type { KubeObject } from '@wherry/apimachinery';
-import { poll } from '@wherry/basics';
+import { download, poll } from '@wherry/basics';
 import type { RestClient } from '@wherry/client';
 import { manifestDocuments } from '@wherry/client/manifests';
 import { CliError, type Io, readInput } from '@wherry/command-line';
@@ -17,7 +17,6 @@ import {
   planDefinitions,
   releaseOf,
 } from './definition-plan.ts';
-import { download } from './download.ts';
 
 /** The release that is downloaded. Traefik 3.7 needs v1.5 or newer. */
 export const pinnedRelease = {

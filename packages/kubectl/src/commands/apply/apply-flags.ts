@@ -29,6 +29,7 @@ export const applyFlags = {
   prune: bool('Automatically delete resource objects that do not appear in the configs and were applied before.'),
   'prune-allowlist': list('Overwrite the default allowlist with <group/version/kind> for --prune'),
   'server-side': bool('If true, apply runs in the server instead of the client.'),
+  subresource: string('If specified, apply to this subresource of the object. It requires --server-side.'),
   timeout: duration('The length of time to wait before giving up on a delete', 0),
   wait: bool('If true, wait for pruned resources to be gone before returning. This waits for finalizers.'),
 };

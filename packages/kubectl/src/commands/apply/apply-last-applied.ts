@@ -3,7 +3,7 @@ import { toCompactJson, toJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
-import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
+import { getObject, getObjects, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { type DryRun, dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
@@ -34,8 +34,9 @@ export const viewLastApplied = defineCommand({
         `Unexpected -o output mode: ${flags.output}, the flag 'output' must be one of yaml|json\nSee 'wherry apply view-last-applied -h' for help and examples`,
       );
     }
-    for (const info of await listTargetsFromFlags(invocation, args, 'apply view-last-applied')) {
-      const lastApplied = lastAppliedOf(await getObject(session, info));
+    const infos = await listTargetsFromFlags(invocation, args, 'apply view-last-applied');
+    for (const { object } of await getObjects(session, infos)) {
+      const lastApplied = lastAppliedOf(object);
       if (lastApplied) invocation.out(flags.output === 'yaml' ? toYaml(lastApplied) : toJson(lastApplied, 2));
     }
   },
@@ -88,7 +89,7 @@ export const setLastApplied = defineCommand({
         const stored =
           dryRun === 'client'
             ? live
-            : await patchLastApplied(session, info, info.object, { dryRun, manager: 'kubectl-client-side-apply' });
+            : await patchLastApplied(session, info, info.object, { dryRun, manager: 'kubectl' });
         resultPrinter.print(info.resource, stored, 'configured');
       } catch (error) {
         errors.push(error);
@@ -121,7 +122,7 @@ export const editLastApplied = defineCommand({
         flags.output === 'json' ? toJson(lastApplied) : toYaml(lastApplied),
       );
       if (!edited) {
-        invocation.out('Edit cancelled, no changes made.\n');
+        invocation.err('Edit cancelled, no changes made.\n');
         continue;
       }
       const manager = flags['field-manager'];

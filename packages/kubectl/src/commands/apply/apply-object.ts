@@ -11,6 +11,7 @@ import {
   lastAppliedOf,
   serverSideApplyManager,
   withLastApplied,
+  withoutLastApplied,
 } from '../../resources/last-applied.ts';
 
 interface Applied {
@@ -33,6 +34,7 @@ export async function applyObjectServerSide(
     dryRun,
     fieldManager: flags['field-manager'] === clientSideApplyManager ? serverSideApplyManager : flags['field-manager'],
     force: flags['force-conflicts'],
+    subresource: flags.subresource,
     validate: flags.validate,
     warn: invocation.err,
   });
@@ -114,9 +116,14 @@ async function patchObject(
   dryRun: DryRun,
 ): Promise<Applied> {
   const { session, flags } = invocation;
-  const { createApplyPatch } = await import('./apply-patch.ts');
+  const { createApplyPatch, overwrittenFields } = await import('./apply-patch.ts');
   const { patch, contentType } = createApplyPatch(info.resource, lastAppliedOf(current), modified, current);
   if (Object.keys(patch).length === 0) return { object: current, operation: 'unchanged' };
+  const lost = flags.overwrite ? [] : overwrittenFields(lastAppliedOf(current), withoutLastApplied(modified), current);
+  if (lost.length > 0)
+    throw new CliError(
+      `${info.resource.plural}/${info.name} has changed since the last apply, and --overwrite is false: ${lost.join(', ')}`,
+    );
   if (dryRun === 'client') return { object: modified, operation: 'configured' };
   try {
     const object = await session.request<Unstructured>({

@@ -45,3 +45,19 @@ function mergeThreeWay(original: object, modified: object, current: object): Jso
   }
   return patch;
 }
+
+/** Returns the fields that somebody else has changed since the last apply, and that this one would change again. */
+export function overwrittenFields(last: unknown, wanted: unknown, live: unknown, path = ''): string[] {
+  if (live === undefined || deepEqual(live, last) || deepEqual(live, wanted)) return [];
+  if (typeof live !== 'object') return [path];
+  const [before, after, now] = [fieldsOf(last), fieldsOf(wanted), fieldsOf(live)];
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((key) =>
+    overwrittenFields(before.get(key), after.get(key), now.get(key), `${path}.${key}`),
+  );
+}
+
+/** Items of a list are identified by their names, if they have names. */
+function fieldsOf(value: unknown): Map<string, unknown> {
+  if (!Array.isArray(value)) return new Map(isMap(value) ? Object.entries(value) : []);
+  return new Map(value.map((item: { name?: string } | null, index) => [item?.name ?? String(index), item]));
+}

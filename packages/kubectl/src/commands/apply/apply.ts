@@ -1,5 +1,5 @@
 import { CliError, type CommandSpec, defineCommand, throwCollected, addSourceToError } from '@wherry/command-line';
-import { ResultPrinter } from '../../printing/result-printer.ts';
+import { printerOptions, ResultPrinter } from '../../printing/result-printer.ts';
 import { createPrinter } from '../../printing/printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
 import type { ApiResource } from '../../resources/api-resource.ts';
@@ -48,7 +48,8 @@ async function runApply(invocation: ApplyInvocation): Promise<void> {
   const infos = await filterBySelector(chosen.kind === 'objects' ? chosen.infos : [], flags.selector);
   if (infos.length === 0) throw new CliError('no objects passed to apply');
   if (flags.prune) await readPruneKinds(invocation);
-  const errors: unknown[] = [];
+  // After an error in a file, its objects must not be pruned.
+  const errors = session.deferredErrors.splice(0);
   const uids = new Set<string>();
   const namespaces = new Set<string>();
   for (const info of infos) {
@@ -80,6 +81,8 @@ function checkFlags({ flags }: ApplyInvocation, dryRun: DryRun): void {
   if (flags.filename.length === 0) throw new CliError('must specify one of -f and -k');
   if (flags.force && flags['server-side']) throw new CliError('--force cannot be used with --server-side');
   if (flags.force && dryRun === 'server') throw new CliError('--dry-run=server cannot be used with --force');
+  if (flags.subresource && !flags['server-side'])
+    throw new CliError('--subresource can only be specified for --server-side');
   if (flags.all && flags.selector) throw new CliError('cannot set --all and --selector at the same time');
   if (flags.prune && !flags.all && !flags.selector) {
     throw new CliError(
@@ -103,12 +106,7 @@ class ApplyResultPrinter {
     const { flags, out } = invocation;
     const resultPrinter = await ResultPrinter.create(invocation, dryRun);
     if (flags.output === '' || flags.output === 'name') return new ApplyResultPrinter(resultPrinter, undefined);
-    const printer = await createPrinter({
-      output: flags.output,
-      template: flags.template,
-      allowMissingKeys: flags['allow-missing-template-keys'],
-      showManagedFields: flags['show-managed-fields'],
-    });
+    const printer = await createPrinter(printerOptions(flags));
     return new ApplyResultPrinter(resultPrinter, (objects) => {
       const [first] = objects;
       if (!first) return;

@@ -1,4 +1,5 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { writeFileSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { spawn } from 'node:child_process';
@@ -19,10 +20,12 @@ import { sortKeys } from '../../json.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
+import { serverResources } from '../../resources/discovery.ts';
 import { getObjectIfExists, type ResourceInfo } from '../../resources/read-objects.ts';
 import { filterBySelector, resolveTargets, selectionFlags } from '../../resources/select.ts';
 import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { writeQuery } from '../../resources/write-options.ts';
+import { applyFlags } from './apply-flags.ts';
 import { createApplyPatch } from './apply-patch.ts';
 import {
   clientSideApplyManager,
@@ -30,6 +33,7 @@ import {
   serverSideApplyManager,
   withoutLastApplied,
 } from '../../resources/last-applied.ts';
+import { prune, resolvePruneAllowlist } from './prune.ts';
 
 const { filename, recursive, selector } = selectionFlags;
 
@@ -39,8 +43,11 @@ const diffFlags = {
   selector,
   'field-manager': string('Name of the manager used to track field ownership.', 'kubectl-client-side-apply'),
   'force-conflicts': bool('If true, server-side apply will force the changes against conflicts.'),
+  prune: bool('Include resources that would be deleted by pruning.'),
+  'prune-allowlist': applyFlags['prune-allowlist'],
   'server-side': bool('If true, apply runs in the server instead of the client.'),
   'show-managed-fields': bool('If true, include managed fields in the diff.'),
+  'show-secrets': bool('If true, do not mask the values of Secrets in the diff.'),
 };
 
 export const diff = defineCommand({
@@ -82,6 +89,7 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
   const chosen = await resolveTargets(session, io, { args, filenames, recursive: flags.recursive, verb: 'diff' });
   const infos = chosen.kind === 'objects' ? chosen.infos : [];
   const errors: unknown[] = [];
+  const applied = { uids: new Set<string>(), namespaces: new Set<string>() };
   const [from, to] = [await mkdtemp(join(tmpdir(), 'LIVE-')), await mkdtemp(join(tmpdir(), 'MERGED-'))];
   try {
     for (const info of await filterBySelector(infos, flags.selector)) {
@@ -92,15 +100,24 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
           force: flags['force-conflicts'],
           fieldManager: flags['field-manager'],
         });
-        const [before, after] = maskSecret(bare(live), bare(merged));
-        const name = fileNameOf(info);
-        if (before) await writeFile(join(from, name), toYaml(before));
-        if (after) await writeFile(join(to, name), toYaml(after));
+        applied.uids.add(live?.metadata.uid ?? '');
+        if (info.namespace) applied.namespaces.add(info.namespace);
+        write(info, live, merged);
       } catch (error) {
         errors.push(addSourceToError(error, 'diffing', info.source));
       }
     }
     throwCollected(errors);
+    if (flags.prune) {
+      const kinds = resolvePruneAllowlist(await serverResources(session), flags['prune-allowlist']);
+      const options = {
+        selector: flags.selector,
+        dryRun: 'client',
+        propagationPolicy: '',
+        gracePeriodSeconds: -1,
+      } as const;
+      await prune(session, kinds, applied, options, ({ info, object }) => write(info, object, undefined));
+    }
     const code = await runDiffProgram(from, to, io);
     if (code === 1) throw new SilentExit(1);
     if (code !== 0) throw new CliError(`exit status ${code}`, code);
@@ -109,8 +126,17 @@ async function diffObjects(invocation: Invocation<typeof diffFlags>): Promise<vo
     await rm(to, { recursive: true, force: true });
   }
 
-  function bare(object: Unstructured | undefined): Unstructured | undefined {
-    return object && !flags['show-managed-fields'] ? withoutManagedFields(object) : object;
+  function write(info: ResourceInfo, live: Unstructured | undefined, merged: Unstructured | undefined): void {
+    const [before, after] = flags['show-secrets'] ? [live, merged] : maskSecret(live, merged);
+    for (const [folder, object] of [
+      [from, before],
+      [to, after],
+    ] as const)
+      if (object)
+        writeFileSync(
+          join(folder, fileNameOf(info)),
+          toYaml(flags['show-managed-fields'] ? object : withoutManagedFields(object)),
+        );
   }
 }
 

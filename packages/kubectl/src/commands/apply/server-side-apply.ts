@@ -9,6 +9,7 @@ import { lastAppliedAnnotation, serverSideApplyManager } from '../../resources/l
 export interface ServerSideApplyOptions {
   readonly dryRun: DryRun;
   readonly fieldManager: string;
+  readonly subresource?: string;
   readonly force: boolean;
   readonly validate: string;
   readonly warn: (text: string) => void;
@@ -25,7 +26,7 @@ export async function serverSideApply(
   info: ResourceInfo,
   options: ServerSideApplyOptions,
 ): Promise<Unstructured> {
-  const path = resourcePath(info.resource, info.namespace, info.name);
+  const path = resourcePath(info.resource, info.namespace, info.name, options.subresource || undefined);
   const patch = async (manager: string, body: unknown): Promise<Unstructured> =>
     await session.request<Unstructured>({
       method: 'PATCH',

@@ -6,7 +6,7 @@ import {
   alignColumns,
   tableLayout,
 } from '@wherry/command-line';
-import { outputFlags } from '../../printing/result-printer.ts';
+import { outputFlags, printerOptions } from '../../printing/result-printer.ts';
 import { createTypedPrinter } from '../../printing/printer.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { canI } from './can-i.ts';
@@ -32,12 +32,7 @@ const whoAmI = defineCommand({
         throw new CliError('the selfsubjectreviews API is not enabled in the cluster');
       });
     if (flags.output) {
-      const printer = await createTypedPrinter({
-        output: flags.output,
-        template: flags.template,
-        allowMissingKeys: flags['allow-missing-template-keys'],
-        showManagedFields: flags['show-managed-fields'],
-      });
+      const printer = await createTypedPrinter(printerOptions(flags));
       out(printer.print(review));
       return;
     }

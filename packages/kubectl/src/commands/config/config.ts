@@ -11,6 +11,7 @@ import {
   throwCollected,
 } from '@wherry/command-line';
 import { createTypedPrinter } from '../../printing/printer.ts';
+import { outputFlags, printerOptions } from '../../printing/result-printer.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { setCredentials } from './set-credentials.ts';
 import { setCluster, setContext } from './set-entries.ts';
@@ -37,15 +38,17 @@ const viewCommand = defineCommand({
   summary: 'Display merged kubeconfig settings or a specified kubeconfig file',
   usage: '[flags]',
   flags: {
+    ...outputFlags,
     flatten: bool('Flatten the resulting kubeconfig file into self-contained output'),
     merge: bool('Merge the full hierarchy of kubeconfig files', true),
     minify: bool('Remove all information not used by current-context from the output'),
     output: string('Output format. One of: (json, yaml, jsonpath, go-template, ...).', 'yaml', { short: 'o' }),
     raw: bool('Display raw byte data'),
-    template: string('Template string for go-template and jsonpath.'),
   },
   run: async (invocation) => {
     const { flags, session, out } = invocation;
+    if (!flags.merge && !session.flags.kubeconfig)
+      throw new CliError('if merge==false a precise file must be specified');
     const all = await readMergedKubeconfig(invocation);
     const context = session.flags.context || all['current-context'] || '';
     const chosen = flags.minify ? minifyKubeconfig(all, context) : all;
@@ -53,7 +56,7 @@ const viewCommand = defineCommand({
     const shown = orderKubeconfigFields(
       flags.raw || flags.flatten ? flattened : (redactKubeconfig(flattened) as KubeconfigFile),
     );
-    const printer = await createTypedPrinter({ output: flags.output, template: flags.template });
+    const printer = await createTypedPrinter(printerOptions(flags));
     out(printer.print(shown as unknown as Unstructured));
   },
 });

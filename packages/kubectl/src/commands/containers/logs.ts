@@ -111,11 +111,13 @@ async function findLogSources(invocation: LogsInvocation): Promise<LogSource[]> 
   // The container can also be the second argument, as in `logs POD CONTAINER`.
   const [first = '', second] = args;
   const container = flags.container || (first.includes('/') || args.length === 2 ? (second ?? '') : '');
-  const pods = await findPods(session, args.slice(0, 1), 0, true).catch(async (error: unknown) => {
-    if (!isStatusReason(error, 'NotFound')) throw error;
-    const namespace = JSON.stringify(await session.namespace());
-    throw new CliError(`error from server (NotFound): ${(error as Error).message} in namespace ${namespace}`);
-  });
+  const pods = await findPods(session, args.slice(0, 1), flags['pod-running-timeout'], true).catch(
+    async (error: unknown) => {
+      if (!isStatusReason(error, 'NotFound')) throw error;
+      const namespace = JSON.stringify(await session.namespace());
+      throw new CliError(`error from server (NotFound): ${(error as Error).message} in namespace ${namespace}`);
+    },
+  );
   const [pod] = pods;
   if (!pod) throw new CliError('pod not found');
   if (flags['all-pods']) return pods.flatMap((p) => sourcesOfPod(invocation, p, every, container));
@@ -143,12 +145,13 @@ async function printLog(invocation: LogsInvocation, { pod, container }: LogSourc
       previous: flags.previous ? 'true' : undefined,
       timestamps: flags.timestamps ? 'true' : undefined,
       sinceSeconds: flags.since > 0 ? String(Math.ceil(flags.since / 1000)) : undefined,
+      insecureSkipTLSVerifyBackend: flags['insecure-skip-tls-verify-backend'] ? 'true' : undefined,
       sinceTime: flags['since-time'] || undefined,
       tailLines: tail >= 0 ? String(tail) : undefined,
       limitBytes: flags['limit-bytes'] > 0 ? String(flags['limit-bytes']) : undefined,
     },
     accept: '*/*',
-    signal: io.signal,
+    signal: session.streamSignal(),
     timeoutMs: session.timeoutMs ?? Number.POSITIVE_INFINITY,
   });
   if (flags.prefix || flags['all-pods']) {

@@ -1,10 +1,14 @@
-import { mergePatch, parseExactJson } from '@wherry/apimachinery';
-import { array, bool, CliError, defineCommand, duration, string } from '@wherry/command-line';
+import { array, bool, CliError, defineCommand, duration, type FlagValues, string } from '@wherry/command-line';
+import { ResultPrinter } from '../../printing/result-printer.ts';
+import { overrideFlags } from '../../resources/local-patch.ts';
+import { parseDryRun } from '../../resources/write-options.ts';
 import { builtInResource, createFromFlags, createFlags } from '../create/create-from-flags.ts';
 import { parseLabelPairs } from '../../resources/labels.ts';
 
 const flags = {
   ...createFlags,
+  ...overrideFlags,
+  'field-manager': { ...createFlags['field-manager'], initial: 'kubectl-run' },
   annotations: array('Annotations to apply to the pod.'),
   attach: bool('If true, wait for the Pod to start running, and then attach to the Pod as if attach were called.'),
   command: bool('If true and extra arguments are present, use them as the command field rather than the args field.'),
@@ -13,8 +17,8 @@ const flags = {
   image: string('The image for the container to run.'),
   'image-pull-policy': string('The image pull policy for the container.'),
   labels: string('Comma separated labels to apply to the pod.', '', { short: 'l' }),
+  'leave-stdin-open': bool('If true, leave stdin open after the first attach completes.'),
   'pod-running-timeout': duration('The length of time to wait until at least one pod is running', 60_000),
-  overrides: string('An inline JSON override for the generated object.'),
   port: string('The port that this container exposes.'),
   privileged: bool('If true, run the container in privileged mode.'),
   quiet: bool('If true, suppress prompt messages.', false, { short: 'q' }),
@@ -46,21 +50,24 @@ wherry run -it --rm try --image=busybox --restart=Never -- sh`,
     if (!['Always', 'OnFailure', 'Never'].includes(given.restart)) {
       throw new CliError(`invalid restart policy: ${given.restart}${help}`);
     }
-    const attached = given.attach || given.stdin;
+    const attached = invocation.changed('attach') ? given.attach : given.stdin;
     if (given.tty && !given.stdin) throw new CliError('-i/--stdin is required for containers with -t/--tty=true');
     if (given.rm && !attached) throw new CliError('--rm should only be used for attached containers');
-    const pod = applyOverrides(buildPod(name, command, given), given.overrides);
-    if (given.expose) await exposePod(invocation, name, given.port, pod);
-    const pods = builtInResource('', 'Pod', 'pods');
-    const quiet = attached && !given.output;
-    const announce = quiet ? { ...invocation, out: () => undefined } : invocation;
-    const created = await createFromFlags(
-      { ...announce, flags: { ...given, 'field-manager': 'kubectl-run' } },
-      pods,
-      name,
-      pod,
-      { failureSubject: '' },
-    );
+    const dryRun = parseDryRun(given['dry-run']);
+    const pod = buildPod(name, command, given);
+    const out = attached && !given.output ? () => undefined : invocation.out;
+    const options = { failureSubject: '', printer: await ResultPrinter.create({ flags: given, out }, dryRun) };
+    if (given.expose) {
+      const services = builtInResource('', 'Service', 'services');
+      await createFromFlags(
+        { ...invocation, flags: { ...given, overrides: '' } },
+        services,
+        name,
+        buildService(name, given),
+        options,
+      );
+    }
+    const created = await createFromFlags(invocation, builtInResource('', 'Pod', 'pods'), name, pod, options);
     if (!attached || given['dry-run'] !== 'none') return;
     const { runAttached } = await import('./run-attached.ts');
     await runAttached(invocation, created, {
@@ -73,48 +80,16 @@ wherry run -it --rm try --image=busybox --restart=Never -- sh`,
   },
 });
 
-/** Merges the JSON of --overrides into the pod. */
-function applyOverrides(pod: Record<string, unknown>, overrides: string): Record<string, unknown> {
-  if (overrides === '') return pod;
-  let patch: unknown;
-  try {
-    patch = parseExactJson(overrides);
-  } catch (error) {
-    throw new CliError(`invalid --overrides: ${(error as Error).message}`);
-  }
-  const { apiVersion: _, kind: __, ...merged } = mergePatch(pod, patch) as Record<string, unknown>;
-  return merged;
-}
+type PodFlags = FlagValues<typeof flags>;
 
-async function exposePod(
-  invocation: Parameters<typeof createFromFlags>[0] & { readonly flags: { readonly port: string } },
-  name: string,
-  port: string,
-  pod: Record<string, unknown>,
-): Promise<void> {
-  const selector = (pod['metadata'] as { labels?: Record<string, string> }).labels;
-  const ports = [{ port: Number(port), protocol: 'TCP', targetPort: Number(port) }];
-  await createFromFlags(
-    { ...invocation, flags: { ...invocation.flags, 'field-manager': 'kubectl-run' } },
-    builtInResource('', 'Service', 'services'),
-    name,
-    { spec: { ports, selector }, status: { loadBalancer: {} } },
-    { failureSubject: '' },
-  );
-}
-
-interface PodFlags {
-  readonly annotations: readonly string[];
-  readonly command: boolean;
-  readonly env: readonly string[];
-  readonly image: string;
-  readonly 'image-pull-policy': string;
-  readonly labels: string;
-  readonly port: string;
-  readonly privileged: boolean;
-  readonly restart: string;
-  readonly stdin: boolean;
-  readonly tty: boolean;
+function buildService(name: string, given: PodFlags): Record<string, unknown> {
+  const labels = given.labels ? parseLabelPairs(given.labels.split(',')).set : undefined;
+  const ports = [{ port: Number(given.port), protocol: 'TCP', targetPort: Number(given.port) }];
+  return {
+    metadata: labels && { labels },
+    spec: { ports, selector: labels ?? { run: name } },
+    status: { loadBalancer: {} },
+  };
 }
 
 function buildPod(name: string, command: readonly string[], given: PodFlags): Record<string, unknown> {
@@ -141,7 +116,7 @@ function buildPod(name: string, command: readonly string[], given: PodFlags): Re
           ...(given.port ? { ports: [{ containerPort: port }] } : {}),
           resources: {},
           ...(given.privileged ? { securityContext: { privileged: true } } : {}),
-          ...(given.stdin ? { stdin: true, stdinOnce: true } : {}),
+          ...(given.stdin ? { stdin: true, ...(!given['leave-stdin-open'] && { stdinOnce: true }) } : {}),
           ...(given.tty ? { tty: true } : {}),
         },
       ],

@@ -4,6 +4,7 @@ import { withLastApplied } from '../../resources/last-applied.ts';
 import { sortKeys, toCompactJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { type ApiResource, apiVersionOf, resourcePath } from '../../resources/api-resource.ts';
+import { applyOverrides, type overrideFlags } from '../../resources/local-patch.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, validateFlag, writeQuery } from '../../resources/write-options.ts';
 
@@ -57,7 +58,7 @@ export function requireName({ args, path }: Pick<Invocation, 'args' | 'path'>): 
 }
 
 export type CreateInvocation = Pick<Invocation, 'session' | 'out' | 'args' | 'path'> & {
-  readonly flags: FlagValues<typeof createFlags>;
+  readonly flags: FlagValues<typeof createFlags> & Partial<FlagValues<typeof overrideFlags>>;
 };
 
 /**
@@ -69,12 +70,12 @@ export async function createFromFlags(
   resource: ApiResource,
   name: string,
   rest: Record<string, unknown>,
-  options: { readonly operation?: string; readonly failureSubject?: string } = {},
+  options: { readonly operation?: string; readonly failureSubject?: string; readonly printer?: ResultPrinter } = {},
 ): Promise<Unstructured> {
   const { session, flags } = invocation;
   const { operation = 'created' } = options;
   const dryRun = parseDryRun(flags['dry-run']);
-  const resultPrinter = await ResultPrinter.create(invocation, dryRun);
+  const resultPrinter = options.printer ?? (await ResultPrinter.create(invocation, dryRun));
   const { metadata, ...fields } = rest as { metadata?: Unstructured['metadata'] };
   const requested = session.flags.namespace;
   // A dry run shows the namespace only if --namespace is given, so that it works without a kubeconfig.
@@ -83,12 +84,13 @@ export async function createFromFlags(
     : dryRun === 'client'
       ? requested || undefined
       : await session.namespace();
-  const object: Unstructured = {
+  const generated: Unstructured = {
     apiVersion: apiVersionOf(resource),
     kind: resource.kind,
     metadata: { ...metadata, name, ...(namespace ? { namespace } : {}) },
     ...fields,
   };
+  const object = await applyOverrides(resource, generated, flags);
   const body = flags['save-config'] ? withLastApplied(object) : object;
   if (dryRun === 'client') {
     resultPrinter.print(resource, body, operation);

@@ -1,19 +1,23 @@
 import {
+  addSourceToError,
   bool,
   CliError,
   type CommandSpec,
   defineCommand,
+  type Invocation,
   list,
   string,
   throwCollected,
-  addSourceToError,
 } from '@wherry/command-line';
+import { toYaml } from '../../printing/yaml.ts';
 import { withLastApplied } from '../../resources/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
-import { resolveTargets } from '../../resources/select.ts';
+import type { ResourceInfo } from '../../resources/read-objects.ts';
+import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { withoutResourceVersion, type Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, validateFlag, writeQuery } from '../../resources/write-options.ts';
+import { createFlags } from './create-from-flags.ts';
 import { createClusterRoleBinding, createRoleBinding } from './role-bindings.ts';
 import { createConfigMap } from './config-map.ts';
 import { createDeployment } from './deployment.ts';
@@ -31,7 +35,10 @@ const flags = {
   ...outputFlags,
   ...dryRunFlag,
   ...validateFlag,
-  filename: list('Filename, directory, or - to use to create the resource', { short: 'f' }),
+  edit: bool('Edit the API resource before creating'),
+  'field-manager': createFlags['field-manager'],
+  selector: selectionFlags.selector,
+  filename: list('Filename, directory, URL, or - to use to create the resource', { short: 'f' }),
   recursive: bool('Process the directory used in -f, --filename recursively.', false, { short: 'R' }),
   raw: string('Raw URI to POST to the server. Uses the transport specified by the kubeconfig file.'),
   'save-config': bool('If true, the configuration of current object will be saved in its annotation.'),
@@ -43,32 +50,31 @@ const fromFiles = defineCommand({
   usage: '-f FILENAME',
   flags,
   run: async (invocation) => {
-    const { session, io, args } = invocation;
-    if (invocation.flags.filename.length === 0) {
-      if (args.length > 0)
-        throw new CliError(`Unexpected args: [${args.join(' ')}]\nSee 'wherry create -h' for help and examples`);
-      throw new CliError('must specify one of -f and -k');
-    }
+    const { session, args } = invocation;
+    if (args.length > 0)
+      throw new CliError(`Unexpected args: [${args.join(' ')}]\nSee 'wherry create -h' for help and examples`);
+    if (invocation.flags.filename.length === 0) throw new CliError('must specify one of -f and -k');
     if (invocation.flags.raw) {
       const { sendRaw } = await import('../../resources/raw.ts');
       return await sendRaw(invocation, 'POST', invocation.flags.raw, invocation.flags.filename);
     }
     const dryRun = parseDryRun(invocation.flags['dry-run']);
     const resultPrinter = await ResultPrinter.create(invocation, dryRun);
-    const { filename, recursive } = invocation.flags;
-    const chosen = await resolveTargets(session, io, { args, filenames: filename, recursive, verb: 'create' });
+    const infos = await listTargetsFromFlags(invocation, [], 'create');
+    if (infos.length === 0) throw new CliError('no objects passed to create');
     const errors: unknown[] = [];
-    for (const info of chosen.kind === 'objects' ? chosen.infos : []) {
-      if (!info.object) continue;
-      const body = invocation.flags['save-config'] ? withLastApplied(info.object) : info.object;
+    for (const info of infos) {
       try {
+        const object = invocation.flags.edit ? await editFirst(invocation, info) : info.object;
+        if (!object) continue;
+        const body = invocation.flags['save-config'] ? withLastApplied(object) : object;
         const created =
           dryRun === 'client'
             ? body
             : await session.request<Unstructured>({
                 method: 'POST',
                 path: resourcePath(info.resource, info.namespace),
-                query: writeQuery(dryRun, 'kubectl-create', invocation.flags.validate),
+                query: writeQuery(dryRun, invocation.flags['field-manager'], invocation.flags.validate),
                 body: withoutResourceVersion(body),
               });
         resultPrinter.print(info.resource, created, 'created');
@@ -79,6 +85,16 @@ const fromFiles = defineCommand({
     throwCollected(errors);
   },
 });
+
+async function editFirst(
+  invocation: Pick<Invocation, 'io' | 'err'>,
+  info: ResourceInfo,
+): Promise<Unstructured | undefined> {
+  const { editObjectText } = await import('../modify/edit.ts');
+  const edited = await editObjectText(invocation, info, toYaml(info.object));
+  if (edited === undefined) invocation.err('Edit cancelled, no changes made.\n');
+  return edited;
+}
 
 export const create: CommandSpec = {
   ...fromFiles,

@@ -1,13 +1,18 @@
 import { CliError, defineCommand, string, throwCollected } from '@wherry/command-line';
+import { ResultPrinter } from '../../printing/result-printer.ts';
 import { parseLabelPairs } from '../../resources/labels.ts';
+import { overrideFlags } from '../../resources/local-patch.ts';
 import { getObject } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
+import { parseDryRun } from '../../resources/write-options.ts';
 import { builtInResource, createFromFlags, createFlags } from './create-from-flags.ts';
 
 const { filename, recursive } = selectionFlags;
 const exposeFlags = {
   ...createFlags,
+  ...overrideFlags,
+  'field-manager': { ...createFlags['field-manager'], initial: 'kubectl-expose' },
   filename,
   recursive,
   'cluster-ip': string(
@@ -15,6 +20,7 @@ const exposeFlags = {
   ),
   'external-ip': string('Additional external IP address (not managed by the cluster) to accept for the service.'),
   labels: string('Labels to apply to the service created by this call.', '', { short: 'l' }),
+  'load-balancer-ip': string('IP to assign to the LoadBalancer.'),
   name: string('The name for the newly created object.'),
   port: string('The port that the service should serve on.'),
   protocol: string('The network protocol for the service to be created.'),
@@ -36,16 +42,20 @@ wherry expose deployment web --port=80 --target-port=8080`,
   run: async (invocation) => {
     const { flags, session, args } = invocation;
     const withoutSelector = { ...invocation, flags: { filename: flags.filename, recursive: flags.recursive } };
+    const printer = await ResultPrinter.create(invocation, parseDryRun(flags['dry-run']));
     const errors: unknown[] = [];
     for (const info of await listTargetsFromFlags(withoutSelector, args, 'expose')) {
       try {
-        const object = await getObject(session, info);
+        const object = info.object ?? (await getObject(session, info));
         const type = flags.type || '';
         const spec: Record<string, unknown> = {
           ...(flags['cluster-ip'] ? { clusterIP: flags['cluster-ip'] } : {}),
           ...(flags['external-ip'] ? { externalIPs: [flags['external-ip']] } : {}),
-          ports: portsOf(object, flags),
+          ...(type === 'LoadBalancer' && flags['load-balancer-ip']
+            ? { loadBalancerIP: flags['load-balancer-ip'] }
+            : {}),
           selector: selectorFor(object, flags.selector, info.resource.kind),
+          ports: portsOf(object, flags),
           ...(flags['session-affinity'] ? { sessionAffinity: flags['session-affinity'] } : {}),
           ...(type ? { type } : {}),
         };
@@ -55,7 +65,7 @@ wherry expose deployment web --port=80 --target-port=8080`,
           builtInResource('', 'Service', 'services'),
           flags.name || info.name,
           { ...(labels ? { metadata: { labels } } : {}), spec, status: { loadBalancer: {} } },
-          { operation: 'exposed', failureSubject: '' },
+          { operation: 'exposed', failureSubject: '', printer },
         );
       } catch (error) {
         errors.push(error);
@@ -77,7 +87,7 @@ function selectorFor(object: Unstructured, given: string, kind: string): Record<
     return labels;
   }
   const selector = fieldAt(object, 'spec', 'selector') as Record<string, unknown> | undefined;
-  if (kind === 'Service' && selector) return selector as Record<string, string>;
+  if ((kind === 'Service' || kind === 'ReplicationController') && selector) return selector as Record<string, string>;
   if ((selector?.['matchExpressions'] as unknown[] | undefined)?.length) {
     throw new CliError(
       "couldn't retrieve selectors via --selector flag or introspection: couldn't convert expressions to map-based selector format",

@@ -1,5 +1,5 @@
 import { array, CliError, defineCommand, duration, statusOf, string } from '@wherry/command-line';
-import { outputFlags } from '../../printing/result-printer.ts';
+import { outputFlags, printerOptions } from '../../printing/result-printer.ts';
 import { createTypedPrinter } from '../../printing/printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
@@ -51,12 +51,7 @@ export const createToken = defineCommand({
       });
     if (!granted.status.token) throw new CliError('failed to create token: no token in server response');
     if (!flags.output) return out(`${granted.status.token}\n`);
-    const printer = await createTypedPrinter({
-      output: flags.output,
-      template: flags.template,
-      allowMissingKeys: flags['allow-missing-template-keys'],
-      showManagedFields: flags['show-managed-fields'],
-    });
+    const printer = await createTypedPrinter(printerOptions(flags));
     // The fields have the order of kubectl's type, which prints the object reference even if it is null.
     const { audiences, expirationSeconds, boundObjectRef = null } = granted.spec;
     out(printer.print({ ...granted, spec: { audiences, expirationSeconds, boundObjectRef } }));

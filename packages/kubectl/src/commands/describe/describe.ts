@@ -91,7 +91,11 @@ async function findSubjects(invocation: DescribeInvocation): Promise<Subjects> {
   if (chosen.kind === 'lists') {
     for (const resource of chosen.resources) {
       const namespace = resource.namespaced ? chosen.namespace : undefined;
-      for (const object of await listObjects(session, resource, { namespace, selector: flags.selector })) {
+      for (const object of await listObjects(session, resource, {
+        namespace,
+        selector: flags.selector,
+        chunkSize: flags['chunk-size'],
+      })) {
         found.push({ info: infoOf(resource, object), object });
       }
     }

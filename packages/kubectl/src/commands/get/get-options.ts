@@ -17,7 +17,7 @@ export const getFlags = {
   ),
   'chunk-size': int('Return large lists in chunks rather than all at once. Pass 0 to disable.', 500),
   'field-selector': string("Selector (field query) to filter on, supports '=', '==', and '!='."),
-  filename: list('Filename, directory, or - identifying the resource to get from a server.', { short: 'f' }),
+  filename: list('Filename, directory, URL, or - identifying the resource to get from a server.', { short: 'f' }),
   'ignore-not-found': bool('If the requested object does not exist the command will return exit code 0.'),
   'label-columns': list(
     'Accepts a comma separated list of labels that are going to be presented as columns. Names are case-sensitive.',
@@ -27,7 +27,7 @@ export const getFlags = {
     "When using the default or custom-column output format, don't print headers (default print headers).",
   ),
   output: string(
-    'Output format. One of: (json, yaml, name, go-template, go-template-file, template, templatefile, jsonpath, jsonpath-as-json, jsonpath-file, custom-columns, custom-columns-file, wide).',
+    'Output format. One of: (json, yaml, kyaml, name, go-template, go-template-file, template, templatefile, jsonpath, jsonpath-as-json, jsonpath-file, custom-columns, custom-columns-file, wide).',
     '',
     { short: 'o' },
   ),

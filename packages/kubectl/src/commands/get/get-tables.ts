@@ -1,5 +1,5 @@
 import { withItemTypes } from '@wherry/apimachinery';
-import type { Session } from '@wherry/command-line';
+import { ageOf, type Session } from '@wherry/command-line';
 import { sortByPath } from '../../printing/sort.ts';
 import { formatTable, type ServerTable, type TableOptions } from '../../printing/table.ts';
 import { type ApiResource, resourcePath, isSameApiResource, singularName } from '../../resources/api-resource.ts';
@@ -14,12 +14,13 @@ export async function fetchTable(
   session: Session,
   path: string,
   query: Record<string, string | undefined>,
+  serverPrint = true,
 ): Promise<ServerTable> {
   const answer = await session.request<ServerTable | Unstructured>({
     method: 'GET',
     path,
     query,
-    accept: tableAcceptHeader,
+    ...(serverPrint && { accept: tableAcceptHeader }),
   });
   return answer.kind === 'Table' ? (answer as ServerTable) : plainTable(answer as Unstructured);
 }
@@ -27,15 +28,15 @@ export async function fetchTable(
 export async function fetchListTable(
   session: Session,
   resource: ApiResource,
-  options: ListOptions & { withObjects: boolean },
+  options: ListOptions & { withObjects: boolean; serverPrint: boolean },
 ): Promise<ServerTable> {
   const path = resourcePath(resource, options.namespace);
   const query = { ...listQuery(options), ...(options.withObjects ? { includeObject: 'Object' } : {}) };
-  const first = await addListContext(resource, options, fetchTable(session, path, query));
+  const first = await addListContext(resource, options, fetchTable(session, path, query, options.serverPrint));
   const rows = [...(first.rows ?? [])];
   let next = first.metadata?.continue;
   while (next) {
-    const page = await fetchTable(session, path, { ...query, continue: next });
+    const page = await fetchTable(session, path, { ...query, continue: next }, options.serverPrint);
     rows.push(...(page.rows ?? []));
     next = page.metadata?.continue;
   }
@@ -46,13 +47,13 @@ function plainTable(answer: Unstructured): ServerTable {
   const items = Array.isArray(answer['items']) ? (withItemTypes(answer)['items'] as Unstructured[]) : [answer];
   return {
     kind: 'Table',
-    metadata: { resourceVersion: answer.metadata.resourceVersion ?? '' },
+    metadata: answer.metadata,
     columnDefinitions: [
       { name: 'Name', type: 'string', format: 'name', priority: 0 },
-      { name: 'Created At', type: 'date', priority: 0 },
+      { name: 'Age', type: 'string', priority: 0 },
     ],
     rows: items.map((item) => ({
-      cells: [item.metadata.name, item.metadata.creationTimestamp],
+      cells: [item.metadata.name, ageOf(item.metadata.creationTimestamp, new Date())],
       object: item as Unstructured & { metadata: { name?: string } },
     })),
   };

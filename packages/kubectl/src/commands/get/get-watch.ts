@@ -39,12 +39,13 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
   if (name !== undefined) await fetchTable(session, resourcePath(resource, scope, name), {});
   const first = await session.request<ServerTable | Unstructured>({ method: 'GET', path, query, ...show.accept });
   if (!flags['watch-only']) show.first(first);
+  const signal = session.streamSignal();
   const answer = await client.stream({
     method: 'GET',
     path,
     query: { ...query, watch: 'true', resourceVersion: first.metadata?.resourceVersion },
     ...show.accept,
-    signal: invocation.io.signal,
+    signal,
   });
   try {
     for await (const line of readLines(answer.body)) {
@@ -54,7 +55,7 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
       show.next(frame);
     }
   } catch (error) {
-    if (!invocation.io.signal.aborted || statusOf(error)) throwCollected([error]);
+    if (!signal.aborted || statusOf(error)) throwCollected([error]);
   }
 }
 
@@ -97,9 +98,10 @@ async function objectWatchPrinter(invocation: GetInvocation, customColumns: bool
     print = (object) => printer.print(object);
   }
   const show = (object: Unstructured, event: string): void => {
-    const shown = invocation.flags['output-watch-events']
-      ? ({ type: event, object, apiVersion: '', kind: '', metadata: {} } as unknown as Unstructured)
-      : object;
+    const shown =
+      invocation.flags['output-watch-events'] && invocation.flags.output !== 'name'
+        ? ({ type: event, object } as unknown as Unstructured)
+        : object;
     invocation.out(print(shown));
   };
   return {

@@ -56,7 +56,7 @@ async function runGet(invocation: GetInvocation): Promise<void> {
   await printObjects(invocation);
 }
 
-async function getRaw({ flags, session, io, out }: GetInvocation): Promise<void> {
+async function getRaw({ flags, session, out }: GetInvocation): Promise<void> {
   checkRawPath(flags.raw);
   const client = await session.client();
   const [path = '', query = ''] = flags.raw.split('?');
@@ -67,7 +67,7 @@ async function getRaw({ flags, session, io, out }: GetInvocation): Promise<void>
     path,
     query: parameters,
     accept: 'application/json, */*',
-    signal: io.signal,
+    signal: session.streamSignal(),
     timeoutMs: session.timeoutMs,
   });
   // A chunk can end in the middle of a character.
@@ -96,6 +96,7 @@ async function printTables(invocation: GetInvocation): Promise<void> {
       fieldSelector: flags['field-selector'],
       chunkSize: flags['chunk-size'],
       withObjects,
+      serverPrint: flags['server-print'],
     };
     await gather(resource, async () => await fetchListTable(session, resource, options));
   }
@@ -103,7 +104,8 @@ async function printTables(invocation: GetInvocation): Promise<void> {
     const path = resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined);
     await gather(
       info.resource,
-      async () => await fetchTable(session, path, withObjects ? { includeObject: 'Object' } : {}),
+      async () =>
+        await fetchTable(session, path, withObjects ? { includeObject: 'Object' } : {}, flags['server-print']),
     );
   }
   const text = new GetTablePrinter(flags, pages).print();

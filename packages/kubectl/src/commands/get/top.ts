@@ -25,6 +25,7 @@ async function readMetrics(
   invocation: Common,
   path: (base: string) => string,
   selector: string,
+  fieldSelector = '',
 ): Promise<ResourceMetrics[]> {
   const { session, args } = invocation;
   checkSelector(selector);
@@ -35,7 +36,7 @@ async function readMetrics(
   if (name !== undefined && selector) throw new CliError('only one of NAME or --selector can be provided');
   const base = path(`/apis/metrics.k8s.io/${known.version}`);
   if (name !== undefined) return [await session.request<ResourceMetrics>({ method: 'GET', path: `${base}/${name}` })];
-  const query = listQuery({ namespace: undefined, selector });
+  const query = listQuery({ namespace: undefined, selector, fieldSelector });
   return (await session.request<{ items?: ResourceMetrics[] }>({ method: 'GET', path: base, query })).items ?? [];
 }
 
@@ -110,8 +111,25 @@ const pod = defineCommand({
     const allNamespaces = flags['all-namespaces'];
     const namespace = await session.namespace();
     const scope = allNamespaces ? '' : `/namespaces/${encodeURIComponent(namespace)}`;
-    const metrics = await readMetrics(invocation, (base) => `${base}${scope}/pods`, flags.selector);
+    const metrics = await readMetrics(
+      invocation,
+      (base) => `${base}${scope}/pods`,
+      flags.selector,
+      flags['field-selector'],
+    );
     if (metrics.length === 0) {
+      const query = listQuery({
+        namespace,
+        selector: flags.selector,
+        fieldSelector: flags['field-selector'],
+        chunkSize: 1,
+      });
+      const { items } = await session.request<{ items: unknown[] }>({
+        method: 'GET',
+        path: `/api/v1${scope}/pods`,
+        query,
+      });
+      if (items.length > 0) throw new CliError('metrics not available yet');
       invocation.err(allNamespaces ? 'No resources found\n' : `No resources found in ${namespace} namespace.\n`);
       return;
     }

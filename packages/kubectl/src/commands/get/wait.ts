@@ -1,5 +1,14 @@
 import { JsonPathError, parseJsonPathTemplate } from '@wherry/apimachinery/json-path';
-import { array, CliError, defineCommand, duration, isStatusReason, throwCollected } from '@wherry/command-line';
+import { poll } from '@wherry/basics';
+import {
+  array,
+  CliError,
+  defineCommand,
+  duration,
+  isStatusReason,
+  type Session,
+  throwCollected,
+} from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
 import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
@@ -34,56 +43,75 @@ wherry wait --for=jsonpath='{.status.phase}'=Running pod/web`,
     ),
   },
   run: async (invocation) => {
-    const { flags, session, io, args } = invocation;
-    const condition = flags.for.at(-1) ?? '';
-    const { isMet, onMissing } = parseWaitCondition(condition);
+    const { flags, args } = invocation;
+    const conditions = (flags.for.length > 0 ? flags.for : ['']).map(parseWaitCondition);
+    // As in kubectl, the creation comes before all other conditions.
+    conditions.sort((a, b) => Number(b.onMissing === 'wait') - Number(a.onMissing === 'wait'));
     const resultPrinter = await ResultPrinter.create(invocation);
-    const limit = flags.timeout < 0 ? maxWaitMs : flags.timeout;
-    const deadline = Date.now() + limit;
-    const infos = await listTargetsFromFlags(invocation, args, 'wait');
-    if (infos.length === 0) {
-      if (onMissing === 'met') return;
+    const limitMs = flags.timeout < 0 ? maxWaitMs : flags.timeout;
+    const deadline = Date.now() + limitMs;
+    let infos: readonly ResourceInfo[] = [];
+    const find = async (): Promise<boolean> =>
+      (infos = await listTargetsFromFlags(invocation, args, 'wait')).length > 0;
+    if (conditions[0]?.onMissing !== 'wait') await find();
+    else if (!(await poll(find, { timeoutMs: limitMs, intervalMs: 500, signal: invocation.io.signal })))
+      throw new CliError('timed out waiting for the condition');
+    if (infos.length === 0 && conditions.every(({ onMissing }) => onMissing !== 'met'))
       throw new CliError('no matching resources found');
-    }
     const errors: unknown[] = [];
     for (const info of infos) {
       try {
-        const seen = await waitFor(info, Math.max(deadline - Date.now(), 0));
-        if (seen) resultPrinter.print(info.resource, seen, 'condition met');
+        for (const condition of conditions) {
+          const seen = await waitFor(
+            invocation.session,
+            info,
+            condition,
+            limitMs && Math.max(deadline - Date.now(), 1),
+          );
+          if (seen) resultPrinter.print(info.resource, seen, 'condition met');
+        }
       } catch (error) {
         errors.push(error);
       }
     }
     throwCollected(errors);
-
-    async function waitFor(info: ResourceInfo, timeoutMs: number): Promise<Unstructured | undefined> {
-      let last: Unstructured | undefined;
-      try {
-        last = await getObject(session, info);
-      } catch (error) {
-        if (!isStatusReason(error, 'NotFound') || onMissing === 'fail') throw error;
-        if (onMissing === 'met') return undefined;
-      }
-      // A new object with the same name has another UID and does not count.
-      const uid = last?.metadata.uid;
-      const done: ObjectCondition = (object) => {
-        if (onMissing === 'met' && (!object || object.metadata.uid !== uid)) return true;
-        if (!object && onMissing === 'fail')
-          throw new CliError(`${info.resource.plural} ${JSON.stringify(info.name)} was deleted`);
-        last = object ?? last;
-        return isMet(object);
-      };
-      if (last && done(last)) return last;
-      const listPath = resourcePath(info.resource, info.namespace);
-      if (timeoutMs > 0 && (await watchObjectUntil(session, { listPath, name: info.name }, done, timeoutMs, io.signal)))
-        return last;
-      const subject = `${info.resource.plural}/${info.name}`;
-      // With `--timeout=0`, the condition is checked once.
-      if (limit === 0 && onMissing === 'fail') throw new CliError(`condition not met for ${subject}`);
-      throw new CliError(`timed out waiting for the condition${last ? ` on ${subject}` : ''}`);
-    }
   },
 });
+
+async function waitFor(
+  session: Session,
+  info: ResourceInfo,
+  { isMet, onMissing }: ReturnType<typeof parseWaitCondition>,
+  timeoutMs: number,
+): Promise<Unstructured | undefined> {
+  let last: Unstructured | undefined;
+  try {
+    last = await getObject(session, info);
+  } catch (error) {
+    if (!isStatusReason(error, 'NotFound') || onMissing === 'fail') throw error;
+    if (onMissing === 'met') return undefined;
+  }
+  // A new object with the same name has another UID and does not count.
+  const uid = last?.metadata.uid;
+  const done: ObjectCondition = (object) => {
+    if (onMissing === 'met' && (!object || object.metadata.uid !== uid)) return true;
+    if (!object && onMissing === 'fail')
+      throw new CliError(`${info.resource.plural} ${JSON.stringify(info.name)} was deleted`);
+    last = object ?? last;
+    return isMet(object);
+  };
+  if (last && done(last)) return last;
+  const listPath = resourcePath(info.resource, info.namespace);
+  if (
+    timeoutMs > 0 &&
+    (await watchObjectUntil(session, { listPath, name: info.name }, done, timeoutMs, session.signal))
+  )
+    return last;
+  const subject = `${info.resource.plural}/${info.name}`;
+  // With `--timeout=0`, the condition is checked once.
+  if (timeoutMs === 0 && onMissing === 'fail') throw new CliError(`condition not met for ${subject}`);
+  throw new CliError(`timed out waiting for the condition${last ? ` on ${subject}` : ''}`);
+}
 
 /** Parses the value of --for. Returns a condition, and the result for an object that does not exist. */
 export function parseWaitCondition(text: string): { isMet: ObjectCondition; onMissing: 'met' | 'wait' | 'fail' } {

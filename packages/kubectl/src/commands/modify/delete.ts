@@ -1,3 +1,4 @@
+import { addAbortSignal } from 'node:stream';
 import {
   bool,
   CliError,
@@ -14,7 +15,7 @@ import { resourcePath, singularName } from '../../resources/api-resource.ts';
 import type { ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
-import { watchObjectUntil, maxWaitMs } from '../../resources/watch.ts';
+import { maxWaitMs, readLines, watchObjectUntil } from '../../resources/watch.ts';
 import { type DryRun, dryRunFlag, parseCascade, parseDryRun } from '../../resources/write-options.ts';
 
 const deleteFlags = {
@@ -31,6 +32,7 @@ const deleteFlags = {
     -1,
   ),
   'ignore-not-found': bool('Treat "resource not found" as a successful delete.'),
+  interactive: bool('If true, delete only after the user has confirmed the list of resources.', false, { short: 'i' }),
   now: bool('If true, resources are signaled for immediate shutdown (same as --grace-period=1).'),
   output: string('Output mode. Use "-o name" for shorter output (resource/name).', '', { short: 'o' }),
   raw: string('Raw URI to DELETE to the server.'),
@@ -59,6 +61,8 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
   const { flags, session, args } = invocation;
   const dryRun = parseDryRun(flags['dry-run']);
   if (flags.raw) {
+    if (flags.interactive || dryRun !== 'none')
+      throw new CliError('--raw cannot be used with --interactive or --dry-run');
     invocation.out(String(JSON.stringify(await session.request({ method: 'DELETE', path: flags.raw }))));
     return;
   }
@@ -73,6 +77,7 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
     invocation.out('No resources found\n');
     return;
   }
+  if (flags.interactive && !(await confirm(invocation, infos))) return invocation.out('deletion is cancelled\n');
   const ignoreNotFound = flags['ignore-not-found'] || flags.all || flags.selector !== '';
   const errors: unknown[] = [];
   const deleted: { info: ResourceInfo; uid: string | undefined }[] = [];
@@ -98,6 +103,13 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
     }
   }
   throwCollected(errors);
+}
+
+async function confirm({ io, out }: Pick<Invocation, 'io' | 'out'>, infos: readonly ResourceInfo[]): Promise<boolean> {
+  const names = infos.map(({ resource, name }) => `${singularName(resource)}/${name}\n`).join('');
+  out(`You are about to delete the following ${infos.length} resource(s):\n${names}Do you want to continue? (y/N): `);
+  for await (const line of readLines(addAbortSignal(io.signal, io.stdin))) return line.trim().toLowerCase() === 'y';
+  return false;
 }
 
 interface DeleteOptions {

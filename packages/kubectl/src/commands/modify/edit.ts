@@ -17,9 +17,10 @@ import { toJson } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
+import { withLastApplied } from '../../resources/last-applied.ts';
 import { parseManifests } from '../../resources/manifests.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
-import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
+import { getObjects, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { validateFlag, writeQuery } from '../../resources/write-options.ts';
@@ -33,6 +34,7 @@ const editFlags = {
   selector,
   'field-manager': string('Name of the manager used to track field ownership.', 'kubectl-edit'),
   'output-patch': bool('Output the patch if the resource is edited.'),
+  'save-config': bool('If true, the configuration of current object will be saved in its annotation.'),
   subresource: string('If specified, edit the subresource of the requested object.'),
 };
 
@@ -44,8 +46,13 @@ export const edit = defineCommand({
   flags: editFlags,
   run: async (invocation) => {
     const resultPrinter = await ResultPrinter.create({ ...invocation, flags: { ...invocation.flags, output: '' } });
-    for (const info of await listTargetsFromFlags(invocation, invocation.args, 'edit')) {
-      const after = await editObject(invocation, info);
+    const { flags, args, session } = invocation;
+    if (!['', 'yaml', 'json'].includes(flags.output))
+      throw new CliError(`invalid output format ${flags.output}, only yaml|json supported`);
+    const infos = await listTargetsFromFlags({ ...invocation, flags: { ...flags, all: true } }, args, 'edit');
+    if (infos.length === 0) throw new CliError('edit cancelled, no objects found');
+    for (const { info, object } of await getObjects(session, infos, flags.subresource || undefined)) {
+      const after = await editObject(invocation, info, withoutManagedFields(object));
       if (after) resultPrinter.print(info.resource, after, 'edited');
     }
   },
@@ -60,10 +67,10 @@ const header = `# Please edit the object below. Lines beginning with a '#' will 
 async function editObject(
   invocation: Invocation<typeof editFlags>,
   info: ResourceInfo,
+  original: Unstructured,
 ): Promise<Unstructured | undefined> {
-  const { session, flags } = invocation;
+  const { flags } = invocation;
   const asJson = flags.output === 'json';
-  const original = withoutManagedFields(await getObject(session, info, flags.subresource || undefined));
   const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
   const file = join(directory, `${info.resource.plural}-${info.name}.${asJson ? 'json' : 'yaml'}`);
   let body = asJson ? toJson(original) : toYaml(original);
@@ -97,7 +104,7 @@ async function editObject(
           );
           throw new CliError('Edit cancelled, no valid changes were saved.');
         }
-        invocation.out(
+        invocation.err(
           edited.trim() === '' ? 'Edit cancelled, saved file was empty.\n' : 'Edit cancelled, no changes made.\n',
         );
         return undefined;
@@ -106,7 +113,12 @@ async function editObject(
       try {
         const object = parseManifests(edited, file)[0]?.object;
         if (!object) throw new CliError('the edited file does not contain an object');
-        return await patchEditedObject(invocation, info, original, object);
+        return await patchEditedObject(
+          invocation,
+          info,
+          original,
+          flags['save-config'] ? withLastApplied(object) : object,
+        );
       } catch (error) {
         if (!(error instanceof CliError) && !statusOf(error)) throw error;
         const { text: reason } = explainError(error, invocation.path);
@@ -139,7 +151,7 @@ export async function editObjectText(
 }
 
 async function patchEditedObject(
-  { session, flags, out }: Invocation<typeof editFlags>,
+  { session, flags, out, err }: Invocation<typeof editFlags>,
   info: ResourceInfo,
   original: Unstructured,
   edited: Unstructured,
@@ -156,7 +168,7 @@ async function patchEditedObject(
     known ? createStrategicPatch(known.schema, original, edited) : createMergePatch(original, edited)
   ) as object;
   if (Object.keys(patch).length === 0) {
-    out('Edit cancelled, no changes made.\n');
+    err('Edit cancelled, no changes made.\n');
     return undefined;
   }
   if (flags['output-patch']) out(`Patch: ${JSON.stringify(patch)}\n`);

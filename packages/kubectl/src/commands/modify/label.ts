@@ -7,6 +7,7 @@ import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
+import { readLocalObjects, setFlags } from '../set/object-changes.ts';
 
 const flags = {
   ...outputFlags,
@@ -14,6 +15,7 @@ const flags = {
   ...selectionFlags,
   'field-manager': string('Name of the manager used to track field ownership.'),
   list: bool('If true, display the labels or annotations of the given resources.'),
+  local: setFlags.local,
   overwrite: bool('If true, allow labels or annotations to be overwritten, otherwise reject updates of existing ones.'),
   'resource-version': string('If non-empty, the update only succeeds if this is the current resource-version.'),
 };
@@ -38,14 +40,17 @@ wherry ${name} pods web status-`,
       const subjects = at < 0 ? invocation.args : invocation.args.slice(0, at);
       const { set, remove } = parseLabelPairs(at < 0 ? [] : invocation.args.slice(at), property);
       if (name === 'label') checkValues(set);
-      const { list } = invocation.flags;
+      const { list, local } = invocation.flags;
       if (at < 0 && !list) throw new CliError(`at least one ${property} update is required`);
       const dryRun = parseDryRun(invocation.flags['dry-run']);
       const resultPrinter = await ResultPrinter.create(invocation, dryRun);
       const errors: unknown[] = [];
-      for (const info of await listTargetsFromFlags(invocation, subjects, name)) {
+      const infos = local
+        ? (await readLocalObjects(invocation.flags, invocation.io)).map(({ info }) => info)
+        : await listTargetsFromFlags(invocation, subjects, name);
+      for (const info of infos) {
         try {
-          const before = await getObject(session, info);
+          const before = (local && info.object) || (await getObject(session, info));
           const old: Values = before.metadata[field] ?? {};
           if (list && (name === 'label' || at < 0)) {
             for (const key of Object.keys(old).toSorted()) invocation.out(`${key}=${old[key]}\n`);
@@ -61,7 +66,8 @@ wherry ${name} pods web status-`,
           const patch = {
             metadata: { [field]: difference(old, next), ...(resourceVersion ? { resourceVersion } : {}) },
           };
-          const answer = same && name === 'label' ? before : dryRun === 'client' ? after : await send(info, patch);
+          const answer =
+            same && name === 'label' ? before : local || dryRun === 'client' ? after : await send(info, patch);
           // With --list, `annotate` prints the annotations after the change, whereas `label` prints the labels before
           // it.
           if (list && name === 'annotate') for (const [key, value] of sorted(next)) invocation.out(`${key}=${value}\n`);

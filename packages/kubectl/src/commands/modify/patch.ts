@@ -1,5 +1,5 @@
 import { resolve } from 'node:path';
-import { deepEqual, jsonPatch, mergePatch, strategicMergePatch } from '@wherry/apimachinery';
+import { deepEqual } from '@wherry/apimachinery';
 import { readTextFile } from '@wherry/basics';
 import { yamlToData } from '@wherry/client/yaml-data';
 import { LineCounter, parseDocument } from 'yaml';
@@ -7,6 +7,7 @@ import { exactIntegerTags } from '@wherry/client/yaml-options';
 import { CliError, defineCommand, fileErrorReason, isStatusReason, string, throwCollected } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { apiVersionOf, resourcePath } from '../../resources/api-resource.ts';
+import { patchLocally } from '../../resources/local-patch.ts';
 import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
@@ -58,10 +59,8 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     const dryRun = parseDryRun(flags['dry-run']);
     const resultPrinter = await ResultPrinter.create(invocation);
     if (flags.local) {
-      if (dryRun === 'server')
-        throw new CliError('cannot specify --local and --dry-run=server - did you mean --dry-run=client?');
       for (const { info, object } of await readLocalObjects(flags, io)) {
-        const after = (await patchLocally(flags.type.toLowerCase(), info, object, body)) as Unstructured;
+        const after = await patchLocally(flags.type.toLowerCase(), info.resource, object, body);
         resultPrinter.print(info.resource, after, deepEqual(object, after) ? 'patched (no change)' : 'patched');
       }
       return;
@@ -70,14 +69,17 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
     for (const info of await listTargetsFromFlags(invocation, args, 'patch')) {
       try {
         const before = await getObject(session, info, flags.subresource || undefined);
-        const after = await session.request<Unstructured>({
-          method: 'PATCH',
-          path: resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined),
-          query: writeQuery(dryRun === 'client' ? 'server' : dryRun, flags['field-manager']),
-          contentType,
-          body,
-        });
-        const same = before.metadata.resourceVersion === after.metadata.resourceVersion && dryRun === 'none';
+        const after =
+          dryRun === 'client'
+            ? await patchLocally(flags.type.toLowerCase(), info.resource, before, body)
+            : await session.request<Unstructured>({
+                method: 'PATCH',
+                path: resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined),
+                query: writeQuery(dryRun, flags['field-manager']),
+                contentType,
+                body,
+              });
+        const same = deepEqual(before, after);
         resultPrinter.print(info.resource, after, same ? 'patched (no change)' : 'patched');
       } catch (error) {
         errors.push(isStatusReason(error, 'UnsupportedMediaType') ? unsupported(error, contentType, info) : error);
@@ -94,21 +96,6 @@ wherry patch pod web --type=json -p '[{"op":"replace","path":"/metadata/labels/a
 function unsupported(error: unknown, contentType: string, { resource }: ResourceInfo): CliError {
   const kind = `${apiVersionOf(resource)}, Kind=${resource.kind}`;
   return new CliError(`${contentType} is not supported by ${kind}: ${(error as Error).message}`);
-}
-
-async function patchLocally(
-  type: string,
-  { resource }: ResourceInfo,
-  object: Unstructured,
-  body: unknown,
-): Promise<unknown> {
-  if (type === 'json') return jsonPatch(object, body);
-  if (type === 'merge') return mergePatch(object, body);
-  const { findResourceByKind } = await import('@wherry/api');
-  const known = findResourceByKind(resource.group, resource.version, resource.kind);
-  if (known !== undefined) return strategicMergePatch(known.schema, object, body);
-  const kind = `${apiVersionOf(resource)}, Kind=${resource.kind}`;
-  throw new CliError(`strategic merge patch is not supported for ${kind} locally, try --type merge`);
 }
 
 function parsePatch(text: string): unknown {

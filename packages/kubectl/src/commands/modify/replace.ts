@@ -36,6 +36,7 @@ const replaceFlags = {
   'save-config': bool('If true, the configuration of current object will be saved in its annotation.'),
   subresource: string('If specified, replace the subresource of the requested object.'),
   timeout: duration('The length of time to wait until the old resource is deleted. Requires --force.', 0),
+  wait: bool('Has no effect, because --force always waits for the deletion.', false, { hidden: true }),
 };
 type ReplaceInvocation = Invocation<typeof replaceFlags>;
 

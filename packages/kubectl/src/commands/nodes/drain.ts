@@ -64,7 +64,7 @@ async function setUnschedulable(
     await session.request({
       method: 'PATCH',
       path: resourcePath(info.resource, undefined, info.name),
-      query: { fieldManager: 'kubectl-cordon', dryRun: dryRun === 'server' ? 'All' : undefined },
+      query: { fieldManager: 'kubectl', dryRun: dryRun === 'server' ? 'All' : undefined },
       contentType: 'application/strategic-merge-patch+json',
       body: { spec: { unschedulable: unschedulable ? true : null } },
     });

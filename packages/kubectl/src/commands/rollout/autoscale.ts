@@ -1,5 +1,7 @@
 import { parseQuantity } from '@wherry/apimachinery';
 import { CliError, defineCommand, int, string, throwCollected } from '@wherry/command-line';
+import { ResultPrinter } from '../../printing/result-printer.ts';
+import { parseDryRun } from '../../resources/write-options.ts';
 import { builtInResource, createFromFlags, createFlags } from '../create/create-from-flags.ts';
 import { apiVersionOf } from '../../resources/api-resource.ts';
 import { getObject } from '../../resources/read-objects.ts';
@@ -44,6 +46,7 @@ wherry autoscale deployment web --min=2 --max=10 --cpu=80%`,
     if (flags['cpu-percent'] >= 0 && flags.cpu) throw new CliError('--cpu-percent and --cpu are mutually exclusive');
     const cpu = flags.cpu || (flags['cpu-percent'] >= 0 ? `${flags['cpu-percent']}%` : '');
     const metrics = [...metricOf('cpu', cpu), ...metricOf('memory', flags.memory)];
+    const printer = await ResultPrinter.create(invocation, parseDryRun(flags['dry-run']));
     const errors: unknown[] = [];
     const selection = { ...invocation, flags: { filename: flags.filename, recursive: flags.recursive } };
     const infos = await listTargetsFromFlags(selection, invocation.args, 'autoscale');
@@ -72,7 +75,7 @@ wherry autoscale deployment web --min=2 --max=10 --cpu=80%`,
             },
             status: { currentMetrics: null, desiredReplicas: 0 },
           },
-          { operation: 'autoscaled', failureSubject: '' },
+          { operation: 'autoscaled', failureSubject: '', printer },
         );
       } catch (error) {
         errors.push(error);

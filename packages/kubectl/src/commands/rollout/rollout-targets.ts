@@ -64,7 +64,7 @@ export async function forEachRolloutTarget(
 }
 
 export async function patchWorkload(
-  { session }: Pick<Invocation, 'session'>,
+  { session, flags }: Pick<Invocation, 'session' | 'flags'>,
   info: ResourceInfo,
   contentType: string,
   body: unknown,
@@ -73,7 +73,7 @@ export async function patchWorkload(
   return await session.request<Unstructured>({
     method: 'PATCH',
     path: resourcePath(info.resource, info.namespace, info.name),
-    query: writeQuery(dryRun, 'kubectl-rollout'),
+    query: writeQuery(dryRun, (flags['field-manager'] as string | undefined) ?? 'kubectl'),
     contentType,
     body,
   });

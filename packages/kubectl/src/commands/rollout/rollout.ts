@@ -1,5 +1,5 @@
 import type { DaemonSet, Deployment, StatefulSet } from '@wherry/api';
-import { bool, CliError, type CommandSpec, defineCommand, duration, int } from '@wherry/command-line';
+import { bool, CliError, type CommandSpec, defineCommand, duration, int, string } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { qualifiedName, resourcePath } from '../../resources/api-resource.ts';
 import { getObject } from '../../resources/read-objects.ts';
@@ -21,6 +21,12 @@ import {
   rolloutTargets,
   rolloutKinds,
 } from './rollout-targets.ts';
+
+const changeFlags = {
+  ...outputFlags,
+  ...rolloutTargetFlags,
+  'field-manager': string('Name of the manager used to track field ownership.', 'kubectl-rollout'),
+};
 
 const status = defineCommand({
   name: 'status',
@@ -70,7 +76,7 @@ const restart = defineCommand({
   name: 'restart',
   summary: 'Restart a resource',
   usage: '(TYPE NAME | TYPE/NAME) [flags]',
-  flags: { ...outputFlags, ...rolloutTargetFlags },
+  flags: changeFlags,
   run: async (invocation) => {
     const resultPrinter = await ResultPrinter.create(invocation);
     await forEachRolloutTarget(
@@ -99,7 +105,7 @@ function pauseCommand(name: 'pause' | 'resume', paused: boolean): CommandSpec {
     name,
     summary: paused ? 'Mark the provided resource as paused' : 'Resume a paused resource',
     usage: '(TYPE NAME | TYPE/NAME) [flags]',
-    flags: { ...outputFlags, ...rolloutTargetFlags },
+    flags: changeFlags,
     run: async (invocation) => {
       const resultPrinter = await ResultPrinter.create(invocation);
       await forEachRolloutTarget(

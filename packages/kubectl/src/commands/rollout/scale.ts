@@ -1,7 +1,8 @@
-import { CliError, defineCommand, int, string, throwCollected } from '@wherry/command-line';
+import { poll } from '@wherry/basics';
+import { CliError, defineCommand, duration, int, type Session, string, throwCollected } from '@wherry/command-line';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
-import { getObject } from '../../resources/read-objects.ts';
+import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
@@ -24,6 +25,7 @@ wherry scale --current-replicas=2 --replicas=3 deployment/web`,
     ),
     replicas: int('The new desired number of replicas. Required.', -1),
     'resource-version': string('Precondition for resource version.'),
+    timeout: duration("The length of time to wait for the new number of replicas. Zero means don't wait.", 0),
   },
   run: async (invocation) => {
     const { flags, session, args } = invocation;
@@ -56,11 +58,12 @@ wherry scale --current-replicas=2 --replicas=3 deployment/web`,
           await session.request({
             method: 'PATCH',
             path,
-            query: writeQuery(dryRun, 'kubectl-scale'),
+            query: writeQuery(dryRun, 'kubectl'),
             contentType: 'application/merge-patch+json',
             body: { ...(resourceVersion ? { metadata: { resourceVersion } } : {}), spec: { replicas: flags.replicas } },
           });
         }
+        if (flags.timeout > 0 && dryRun === 'none') await waitForReplicas(session, info, flags.replicas, flags.timeout);
         resultPrinter.print(info.resource, await getObject(session, info), 'scaled');
       } catch (error) {
         errors.push(error);
@@ -69,3 +72,15 @@ wherry scale --current-replicas=2 --replicas=3 deployment/web`,
     throwCollected(errors);
   },
 });
+
+async function waitForReplicas(
+  session: Session,
+  info: ResourceInfo,
+  replicas: number,
+  timeoutMs: number,
+): Promise<void> {
+  const isScaled = async () =>
+    (fieldAt(await getObject(session, info, 'scale'), 'status', 'replicas') ?? 0) === replicas;
+  if (!(await poll(isScaled, { timeoutMs, intervalMs: 500, signal: session.signal })))
+    throw new CliError(`timed out waiting for ${JSON.stringify(info.name)} to be synced`);
+}

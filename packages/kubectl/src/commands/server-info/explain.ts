@@ -19,6 +19,8 @@ wherry explain deployment.spec --recursive`,
     output: string('Format in which to render the schema. Only plaintext.', 'plaintext', { short: 'o' }),
     recursive: bool(
       'When true, print the name of all the fields recursively. Otherwise, print the available fields with their description.',
+      false,
+      { short: 'R' },
     ),
   },
   run: async ({ flags, args, session, out }) => {

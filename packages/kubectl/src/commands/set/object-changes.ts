@@ -3,7 +3,7 @@ import { builtInResource } from '../create/create-from-flags.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { readManifests } from '../../resources/manifests.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
-import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
+import { getObjects, type ResourceInfo } from '../../resources/read-objects.ts';
 import { listTargetsFromFlags, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun, writeQuery } from '../../resources/write-options.ts';
@@ -49,17 +49,20 @@ export async function readObjectsToSet(
 ): Promise<{ info: ResourceInfo; object: Unstructured }[]> {
   const { flags, session, io } = invocation;
   if (flags.local) return await readLocalObjects(flags, io);
-  const infos = await listTargetsFromFlags(invocation, args, 'set');
-  const objects: { info: ResourceInfo; object: Unstructured }[] = [];
-  for (const info of infos) objects.push({ info, object: await getObject(session, info) });
-  return objects;
+  return await getObjects(session, await listTargetsFromFlags(invocation, args, 'set'));
 }
 
 /** Reads the objects for a command with --local, without the server. */
 export async function readLocalObjects(
-  { filename: files, recursive: isRecursive }: Pick<SetInvocation['flags'], 'filename' | 'recursive'>,
+  {
+    filename: files,
+    recursive: isRecursive,
+    'dry-run': dryRun,
+  }: Pick<SetInvocation['flags'], 'filename' | 'recursive' | 'dry-run'>,
   io: Invocation['io'],
 ): Promise<{ info: ResourceInfo; object: Unstructured }[]> {
+  if (dryRun === 'server')
+    throw new CliError('cannot specify --local and --dry-run=server - did you mean --dry-run=client?');
   if (files.length === 0) {
     throw new CliError(
       `one or more files must be specified as -f when --local is set\nExample resource specifications include:\n   '-f rsrc.yaml'\n   '--filename=rsrc.json'`,

@@ -1,19 +1,15 @@
-/**
- * Objects of all kinds that the comparisons show. Their timestamps are old, so that the displayed ages do not change.
- */
-export const seed = `
 apiVersion: v1
 kind: Node
-metadata: {name: n1, labels: {kubernetes.io/hostname: n1, node-role.kubernetes.io/control-plane: ""}}
+metadata: {name: other, labels: {kubernetes.io/hostname: other, node-role.kubernetes.io/control-plane: ""}}
 spec: {podCIDR: 10.244.0.0/24, podCIDRs: [10.244.0.0/24], taints: [{key: a, value: b, effect: NoSchedule}]}
 ---
 apiVersion: v1
 kind: Pod
-metadata: {name: big, labels: {app: big, tier: x}, annotations: {note: "multi\\nline", k: v}}
+metadata: {name: big, labels: {app: big, tier: x}, annotations: {note: "multi\nline", k: v}}
 spec:
-  nodeName: n1
+  nodeName: other
   initContainers:
-  - {name: init, image: busybox, command: [sh, -c, "echo a\\necho b"]}
+  - {name: init, image: busybox, command: [sh, -c, "echo a\necho b"]}
   containers:
   - name: web
     image: nginx:1.2
@@ -24,7 +20,7 @@ spec:
     startupProbe: {exec: {command: [cat, /x]}}
     env:
     - {name: A, value: b}
-    - {name: M, value: "x\\ny"}
+    - {name: M, value: "x\ny"}
     - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
     - {name: IP, valueFrom: {fieldRef: {fieldPath: status.podIP}}}
     - {name: CPU, valueFrom: {resourceFieldRef: {resource: limits.cpu}}}
@@ -81,7 +77,7 @@ metadata: {name: web-abc, labels: {kubernetes.io/service-name: web}}
 addressType: IPv4
 ports: [{name: http, port: 8080}]
 endpoints:
-- {addresses: [10.244.0.5], conditions: {ready: true}, nodeName: n1, targetRef: {kind: Pod, name: web-x}}
+- {addresses: [10.244.0.5], conditions: {ready: true}, nodeName: other, targetRef: {kind: Pod, name: web-x}}
 - {addresses: [10.244.0.6], conditions: {ready: true}}
 - {addresses: [10.244.0.7], conditions: {ready: true}}
 - {addresses: [10.244.0.8], conditions: {ready: true}}
@@ -95,7 +91,7 @@ subsets: [{addresses: [{ip: 10.244.0.5}], notReadyAddresses: [{ip: 10.244.0.6}],
 apiVersion: v1
 kind: ConfigMap
 metadata: {name: c}
-data: {a: "1", b: "x\\ny\\n"}
+data: {a: "1", b: "x\ny\n"}
 binaryData: {bin: AAEC}
 ---
 apiVersion: v1
@@ -105,8 +101,8 @@ data: {k: YWJj}
 ---
 apiVersion: coordination.k8s.io/v1
 kind: Lease
-metadata: {name: n1, namespace: kube-node-lease}
-spec: {holderIdentity: n1, leaseDurationSeconds: 40, renewTime: "2026-01-21T09:00:00.000000Z"}
+metadata: {name: other, namespace: kube-node-lease}
+spec: {holderIdentity: other, leaseDurationSeconds: 40, renewTime: "2026-01-21T09:00:00.000000Z"}
 ---
 apiVersion: v1
 kind: Event
@@ -114,74 +110,8 @@ metadata: {name: e1, namespace: default}
 involvedObject: {apiVersion: v1, kind: Pod, name: small, namespace: default}
 type: Normal
 reason: Scheduled
-message: "Successfully assigned default/small to n1"
+message: "Successfully assigned default/small to other"
 source: {component: default-scheduler}
 firstTimestamp: "2020-01-21T09:00:00Z"
 lastTimestamp: "2020-02-21T09:10:00Z"
 count: 4
-`;
-
-const podStatus = {
-  phase: 'Running',
-  hostIP: '172.17.0.2',
-  podIP: '10.244.0.5',
-  podIPs: [{ ip: '10.244.0.5' }],
-  startTime: '2026-01-21T09:00:00Z',
-  qosClass: 'Burstable',
-  conditions: [
-    { type: 'Initialized', status: 'True' },
-    { type: 'Ready', status: 'False' },
-  ],
-  containerStatuses: [
-    {
-      name: 'web',
-      ready: true,
-      restartCount: 2,
-      image: 'nginx:1.2',
-      imageID: 'docker://3',
-      containerID: 'docker://4',
-      state: { running: { startedAt: '2026-01-21T09:00:02Z' } },
-      lastState: {
-        terminated: {
-          exitCode: 137,
-          reason: 'Error',
-          startedAt: '2026-01-21T09:00:00Z',
-          finishedAt: '2026-01-21T09:00:01Z',
-        },
-      },
-    },
-    {
-      name: 'side',
-      ready: false,
-      restartCount: 0,
-      image: 'busybox',
-      imageID: '',
-      state: { waiting: { reason: 'ImagePullBackOff' } },
-    },
-  ],
-};
-
-const nodeStatus = {
-  capacity: { cpu: '4', memory: '8Gi', 'ephemeral-storage': '10Gi', pods: '110' },
-  allocatable: { cpu: '3900m', memory: '8Gi', 'ephemeral-storage': '10Gi', pods: '110' },
-  addresses: [
-    { type: 'InternalIP', address: '172.17.0.2' },
-    { type: 'Hostname', address: 'n1' },
-  ],
-  conditions: [
-    {
-      type: 'Ready',
-      status: 'True',
-      reason: 'KubeletReady',
-      message: 'ok',
-      lastHeartbeatTime: '2026-01-21T09:00:00Z',
-      lastTransitionTime: '2026-01-21T08:00:00Z',
-    },
-  ],
-};
-
-/** Statuses to patch, as a kubelet would report them, by `type/name`. */
-export const seedStatuses: readonly (readonly [string, object])[] = [
-  ['pod/big', podStatus],
-  ['node/n1', nodeStatus],
-];

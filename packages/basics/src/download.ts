@@ -1,38 +1,42 @@
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import http, { type IncomingMessage } from 'node:http';
-import https from 'node:https';
+import type { IncomingMessage } from 'node:http';
+import { readStream } from './read-stream.ts';
+import { trustAnchors } from './trust-anchors.ts';
 
-const maxRedirects = 5;
+const maxRedirects = 10;
 
 export interface DownloadOptions {
   /** The SHA-256 checksum that the content must have, in hexadecimal. */
-  readonly sha256: string;
+  readonly sha256?: string;
+  /** The authorities to trust (PEM), instead of the public ones. */
+  readonly ca?: string | undefined;
   readonly maxBytes: number;
   /** Limit for the whole download, including redirects. */
   readonly timeoutMs: number;
   /** The environment with HTTPS_PROXY, HTTP_PROXY and NO_PROXY. */
   readonly env: Readonly<Record<string, string | undefined>>;
-  readonly signal: AbortSignal;
+  readonly signal?: AbortSignal;
 }
 
 /**
- * Downloads a file whose checksum is known.
+ * Downloads a file. Without a checksum, a redirect cannot lead from HTTPS to HTTP.
  * @throws {Error} with a reason for users, without the URL
  */
 export async function download(url: string, options: DownloadOptions): Promise<Buffer> {
   const { sha256, timeoutMs } = options;
   const timeout = AbortSignal.timeout(timeoutMs);
-  const signal = AbortSignal.any([options.signal, timeout]);
+  const signal = options.signal ? AbortSignal.any([options.signal, timeout]) : timeout;
   let content: Buffer;
   try {
     content = await readFollowingRedirects(new URL(url), { ...options, signal });
   } catch (cause) {
-    options.signal.throwIfAborted();
+    options.signal?.throwIfAborted();
     throw new Error(timeout.aborted ? `it took longer than ${timeoutMs / 1000} seconds` : reasonOf(cause), { cause });
   }
   const actual = createHash('sha256').update(content).digest('hex');
-  if (actual !== sha256) throw new Error(`its SHA-256 checksum is ${actual} instead of ${sha256}`);
+  if (sha256 !== undefined && actual !== sha256)
+    throw new Error(`its SHA-256 checksum is ${actual} instead of ${sha256}`);
   return content;
 }
 
@@ -40,16 +44,19 @@ async function readFollowingRedirects(first: URL, options: DownloadOptions): Pro
   const { env, signal, timeoutMs, maxBytes } = options;
   let url = first;
   for (let redirects = 0; redirects <= maxRedirects; redirects++) {
-    const protocol = url.protocol === 'http:' ? http : https;
+    if (first.protocol === 'https:' && url.protocol !== 'https:' && options.sha256 === undefined)
+      throw new Error(`the server redirected to ${url.origin}, which does not use https`);
+    // Static imports would load both protocols into every program that uses this package.
+    const protocol = process.getBuiltinModule(url.protocol === 'http:' ? 'node:http' : 'node:https');
     // The signal does not reach a tunnel that a proxy has not confirmed yet. The timeout of the agent closes it.
-    const agent = new protocol.Agent({ proxyEnv: env, timeout: timeoutMs });
+    const agent = new protocol.Agent({ ...trustAnchors(options.ca), proxyEnv: env, timeout: timeoutMs });
     try {
       const request = protocol.get(url, { agent, signal });
       // Errors are reported by `once` before the response begins, and by the response's stream afterwards.
       request.on('error', () => undefined);
       const [response] = (await once(request, 'response', { signal })) as [IncomingMessage];
       const { statusCode = 0, statusMessage, headers } = response;
-      if (statusCode === 200) return await readBody(response, maxBytes);
+      if (statusCode === 200) return await readStream(response, maxBytes, `it is larger than ${maxBytes} bytes`);
       if (statusCode < 300 || statusCode >= 400 || headers.location === undefined)
         throw new Error(`the server responded with ${statusCode} ${statusMessage}`);
       url = new URL(headers.location, url);
@@ -58,17 +65,6 @@ async function readFollowingRedirects(first: URL, options: DownloadOptions): Pro
     }
   }
   throw new Error(`the server redirected more than ${maxRedirects} times`);
-}
-
-async function readBody(response: AsyncIterable<Buffer>, maxBytes: number): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response) {
-    bytes += chunk.length;
-    if (bytes > maxBytes) throw new Error(`it is larger than ${maxBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
 }
 
 function reasonOf(error: unknown): string {

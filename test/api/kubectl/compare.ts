@@ -1,0 +1,91 @@
+import { once } from 'node:events';
+import { cpSync, mkdirSync, mkdtempSync, readFile, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
+import { text as readText } from 'node:stream/consumers';
+import type { CommandEntry } from '@wherry/command-line';
+import { runProgram } from '@wherry/command-line/program';
+import { kubectlCommands } from '@wherry/kubectl';
+import { expect } from 'vitest';
+import { toJson } from '../../../packages/kubectl/src/json.ts';
+import { kubectl } from '../../harness/programs.ts';
+import { type Result, run } from '../../harness/run.ts';
+import type { Line, Section } from './lines.ts';
+import { hideRandomParts, Twin } from './twin.ts';
+
+const sharedFiles = join(import.meta.dirname, 'files');
+const timeoutMs = 120_000;
+
+/** Runs each line with both programs, and expects the same output, exit code and changes of objects. */
+export async function compare({ files, lines }: Section, commands = kubectlCommands): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const folder = stack.adopt(mkdtempSync(join(tmpdir(), 'as-')), (path) => rmSync(path, { recursive: true }));
+  const [theirs, ours] = [stack.use(await Twin.start()), stack.use(await Twin.start())];
+  const [theirHome, ourHome] = [createHome(join(folder, 'a'), files), createHome(join(folder, 'b'), files)];
+  const url = await serveFiles(stack);
+  symlinkSync(kubectl, join(folder, 'kubectl'));
+  for (const line of lines) {
+    const args = line.args.map((arg) => arg.replace('$FILES', url));
+    const optionsFor = (cwd: string, { kubeconfig }: Twin) => {
+      const env = { PATH: `${folder}:/usr/bin:/bin`, HOME: cwd, KUBECONFIG: `${cwd}/.own:${kubeconfig}`, ...line.env };
+      return { cwd, env, input: line.input, timeoutMs };
+    };
+    const expected = await run(join(folder, 'kubectl'), args, optionsFor(theirHome, theirs));
+    const changes = await theirs.changes();
+    // A line that only reads gets the same cluster, so that even the order of events is the same.
+    const twin = changes === '' ? theirs : ours;
+    const actual = await runWherry(commands, args, optionsFor(ourHome, twin));
+    const report = describe(line, actual, ourHome, await twin.changes());
+    expect.soft(report, line.text).toBe(describe(line, expected, theirHome, changes));
+  }
+}
+
+function createHome(home: string, files: Section['files']): string {
+  cpSync(sharedFiles, home, { recursive: true });
+  for (const [name, text] of Object.entries({ '.own': '', ...files })) {
+    mkdirSync(dirname(join(home, name)), { recursive: true });
+    writeFileSync(join(home, name), text, { mode: 0o755 });
+  }
+  return home;
+}
+
+async function serveFiles(stack: AsyncDisposableStack): Promise<string> {
+  const server = createServer(({ url = '' }, response) =>
+    readFile(join(sharedFiles, url), (error, data) => response.writeHead(error ? 404 : 200).end(data)),
+  );
+  await once(stack.use(server).listen(0, '127.0.0.1'), 'listening');
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+async function runWherry(
+  commands: readonly CommandEntry[],
+  args: readonly string[],
+  { cwd, env, input }: { cwd: string; env: Line['env']; input: string },
+): Promise<Result> {
+  const [stdout, stderr] = [new PassThrough(), new PassThrough()];
+  const texts = Promise.all([readText(stdout), readText(stderr)]);
+  const [stdin, signal] = [Readable.from([Buffer.from(input)]), AbortSignal.timeout(timeoutMs)];
+  const before = process.cwd();
+  process.chdir(cwd);
+  const code = await runProgram(args, commands, { stdin, stdout, stderr, env, cwd, signal, now: () => new Date() });
+  process.chdir(before);
+  signal.throwIfAborted();
+  for (const stream of [stdout, stderr]) stream.end();
+  const [out, err] = await texts;
+  return { code, stdout: out, stderr: err };
+}
+
+function describe({ hasOwnWording }: Line, { code, stdout, stderr }: Result, home: string, changes: string): string {
+  // kubectl logs some of its warnings, and the order of its errors depends on the command.
+  const errors = stderr
+    .replaceAll(/^W\d{4} .*?\] /gm, 'Warning: ')
+    .replaceAll('wherry', 'kubectl')
+    .split('\n')
+    .sort();
+  const output = stdout.replaceAll(/^\{\n {4}".*?^\}\n/gms, (json) => toJson(JSON.parse(json))).replaceAll(/ +$/gm, '');
+  const report = `exit code ${code}\n${output}\n== errors\n${hasOwnWording ? '' : errors.join('\n')}\n== objects\n${changes}`;
+  return hideRandomParts(report.replaceAll(home, 'HOME').replaceAll('wherry', 'kubectl'));
+}

@@ -1,5 +1,4 @@
 import type { CommandEntry, CommandSpec } from '@wherry/command-line';
-import { withSharedFlagRules } from './commands/shared-flags.ts';
 
 const beginner = 'Basic Commands (Beginner)';
 const intermediate = 'Basic Commands (Intermediate)';
@@ -16,7 +15,11 @@ function entry(group: string, name: string, summary: string, load: () => Promise
     group,
     summary,
     async load() {
-      const [{ withKustomize }, command] = await Promise.all([import('./commands/kustomize.ts'), load()]);
+      const [{ withKustomize }, { withSharedFlagRules }, command] = await Promise.all([
+        import('./commands/kustomize.ts'),
+        import('./commands/shared-flags.ts'),
+        load(),
+      ]);
       return withSharedFlagRules(withKustomize(command));
     },
   };

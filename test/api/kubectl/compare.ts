@@ -10,7 +10,6 @@ import type { CommandEntry } from '@wherry/command-line';
 import { runProgram } from '@wherry/command-line/program';
 import { kubectlCommands } from '@wherry/kubectl';
 import { expect } from 'vitest';
-import { toJson } from '../../../packages/kubectl/src/json.ts';
 import { kubectl } from '../../harness/programs.ts';
 import { type Result, run } from '../../harness/run.ts';
 import type { Line, Section } from './lines.ts';
@@ -78,14 +77,29 @@ async function runWherry(
   return { code, stdout: out, stderr: err };
 }
 
-function describe({ hasOwnWording }: Line, { code, stdout, stderr }: Result, home: string, changes: string): string {
+function describe(
+  { hasOwnWording, hasOwnLayout }: Line,
+  { code, stdout, stderr }: Result,
+  home: string,
+  changes: string,
+): string {
   // kubectl logs some of its warnings, and the order of its errors depends on the command.
   const errors = stderr
     .replaceAll(/^W\d{4} .*?\] /gm, 'Warning: ')
     .replaceAll('wherry', 'kubectl')
+    .replaceAll(/^error: /gm, '')
     .split('\n')
     .sort();
-  const output = stdout.replaceAll(/^\{\n {4}".*?^\}\n/gms, (json) => toJson(JSON.parse(json))).replaceAll(/ +$/gm, '');
+  const output = hasOwnLayout ? withoutLayout(stdout) : stdout.replaceAll(/ +$/gm, '');
   const report = `exit code ${code}\n${output}\n== errors\n${hasOwnWording ? '' : errors.join('\n')}\n== objects\n${changes}`;
   return hideRandomParts(report.replaceAll(home, 'HOME').replaceAll('wherry', 'kubectl'));
+}
+
+/** kubectl prints some objects from Go's types, which have their own order of fields, and empty fields. */
+function withoutLayout(text: string): string {
+  const lines = text.split('\n').map((line) => line.trim().replaceAll(/^- |,$/g, ''));
+  return lines
+    .filter((line) => !/: (\{\}|null)$/.test(line))
+    .sort()
+    .join('\n');
 }

@@ -15,6 +15,8 @@ export interface Line {
   readonly input: string;
   /** Whether the texts on standard error may differ. */
   readonly hasOwnWording: boolean;
+  /** Whether the order of the output's lines, and its empty fields, may differ. */
+  readonly hasOwnLayout: boolean;
 }
 
 export function readSections(name: string): Section[] {
@@ -35,8 +37,17 @@ function expand(text: string): string[] {
 }
 
 function parseLine(text: string, input: string): Line {
-  const words = [...text.replace(/^~/, '').matchAll(/(?:[^\s']+|'[^']*')+/g)].map(([word]) => word.replaceAll("'", ''));
+  const words = [...text.replace(/^[~%]/, '').matchAll(/(?:[^\s']+|'[^']*')+/g)].map(([word]) =>
+    word.replaceAll("'", ''),
+  );
   const first = words.findIndex((word) => !/^[A-Z_]+=/.test(word));
   const env = Object.fromEntries(words.slice(0, first).map((word) => word.split(/=(.*)/, 2))) as Line['env'];
-  return { text, args: words.slice(first), env, input, hasOwnWording: text.startsWith('~') };
+  return {
+    text,
+    args: words.slice(first),
+    env,
+    input,
+    hasOwnWording: text.startsWith('~'),
+    hasOwnLayout: text.startsWith('%'),
+  };
 }

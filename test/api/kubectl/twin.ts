@@ -85,7 +85,7 @@ export class Twin implements AsyncDisposable {
 /** Leaves out what controllers and nodes write. */
 function writtenParts({ metadata, ...rest }: KubeObject): object {
   const managedFields = metadata.managedFields
-    ?.filter(({ manager = '' }) => !/^kube-|^kubelet|controller|standalone/.test(manager))
+    ?.filter(({ manager = '' }) => !/^kube-|^kubelet|controller|^nodes$/.test(manager))
     .map(
       ({ manager, operation, subresource, fieldsV1 }) =>
         `${manager} ${operation} ${subresource} ${JSON.stringify(fieldsV1)}`,

@@ -154,7 +154,7 @@ export function listItemsOf(object: Unstructured): Unstructured[] {
 export function qualifiedObjectName(object: Unstructured): string {
   const slash = object.apiVersion.indexOf('/');
   const group = slash < 0 ? '' : object.apiVersion.slice(0, slash);
-  return `${singularName({ kind: object.kind, group })}/${object.metadata.name || '<unknown>'}`;
+  return `${singularName({ kind: object.kind, group })}/${object.metadata?.name || '<unknown>'}`;
 }
 
 export function withoutManagedFields(object: Unstructured): Unstructured {

@@ -54,6 +54,9 @@ export class ResultPrinter {
   /** Prints a result such as `deployment.apps/web scaled`. */
   print(resource: ApiResource, object: Unstructured, operation: string): void {
     if (this.#printer) this.#out(this.#printer.print(object));
-    else this.#out(`${singularName(resource)}/${object.metadata.name ?? ''} ${operation}${this.#suffix}\n`);
+    else
+      this.#out(
+        `${object.kind === 'Scale' ? 'scale.autoscaling' : singularName(resource)}/${object.metadata.name ?? ''} ${operation}${this.#suffix}\n`,
+      );
   }
 }

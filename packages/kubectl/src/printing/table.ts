@@ -59,7 +59,7 @@ export function formatTableRow(columns: readonly TableColumn[], row: WatchTableR
     return [i === nameIndex && options.kindPrefix ? options.kindPrefix + text : text];
   });
   return [
-    ...(row.event === undefined ? [] : [row.event]),
+    ...(row.event === undefined ? [] : [row.event.padEnd('MODIFIED'.length)]),
     ...(options.withNamespace ? [metadata?.namespace ?? ''] : []),
     ...cells,
     ...(options.labelColumns ?? []).map((key) => metadata?.labels?.[key] ?? ''),

@@ -37,7 +37,8 @@ export async function readManifests(
       errors.push(error);
     }
   }
-  if (manifests.length === 0 && !errors?.length) throw new CliError(`no objects passed to ${verb}`);
+  if (manifests.length === 0 && !errors?.length && verb !== 'get' && verb !== 'delete')
+    throw new CliError(`no objects passed to ${verb}`);
   return manifests;
 }
 

@@ -12,11 +12,11 @@ export async function sendRaw(
   if (file === undefined || filenames.length !== 1) {
     throw new CliError('--raw can only use a single local file or stdin');
   }
-  if (flags['edit'] || flags['dry-run'] !== 'none') throw new CliError('--raw cannot be used with --edit or --dry-run');
+  if (flags['edit']) throw new CliError('--raw and --edit are mutually exclusive');
   checkRawPath(raw);
   const text = await readInput(file, io);
   const [path = '', query = ''] = raw.split('?');
-  const parameters: Record<string, string[]> = {};
+  const parameters: Record<string, string[]> = flags['dry-run'] === 'none' ? {} : { dryRun: ['All'] };
   for (const [key, value] of new URLSearchParams(query)) (parameters[key] ??= []).push(value);
   const client = await session.client();
   const { body } = await client.raw({

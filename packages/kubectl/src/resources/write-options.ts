@@ -36,7 +36,7 @@ export function writeQuery(
   };
 }
 
-function readValidate(text: string): string {
+export function readValidate(text: string): string {
   switch (text.toLowerCase()) {
     case 'strict':
     case 'true':
@@ -47,7 +47,9 @@ function readValidate(text: string): string {
     case 'false':
       return 'Ignore';
     default:
-      throw new CliError(`invalid - validate option ${JSON.stringify(text)}`);
+      throw new CliError(
+        `invalid - validate option ${JSON.stringify(text)}; must be one of: strict (or true), warn, ignore (or false)`,
+      );
   }
 }
 

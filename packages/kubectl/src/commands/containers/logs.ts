@@ -91,7 +91,7 @@ async function runLogs(invocation: LogsInvocation): Promise<void> {
     try {
       await printLog(invocation, source);
     } catch (error) {
-      if (flags['ignore-errors']) invocation.err(`error: ${(error as Error).message}\n`);
+      if (flags['ignore-errors']) invocation.out(`error: ${(error as Error).message}\n`);
       else if (!invocation.io.signal.aborted) errors.push(error);
     }
   };

@@ -106,7 +106,9 @@ const dockerRegistry = defineCommand({
     const { flags, io } = invocation;
     const name = requireName(invocation);
     const [username, password, email] = [flags['docker-username'], flags['docker-password'], flags['docker-email']];
-    const files = flags['from-file'];
+    const files = flags['from-file'].map((file, _, all) =>
+      all.length > 1 || file.includes('=') ? file : `.dockerconfigjson=${file}`,
+    );
     if (files.length === 0 && (!username || !password || !flags['docker-server'])) {
       throw new CliError(
         'either --from-file or the combination of --docker-username, --docker-password and --docker-server is required',

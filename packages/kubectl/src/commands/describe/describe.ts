@@ -47,14 +47,15 @@ wherry describe pods -l app=web`,
     const { found, errors, byPrefix } = await findSubjects(invocation);
     const showEvents = flags['show-events'] ?? (found.length + errors.length === 1 && !byPrefix);
     if (found.length === 0 && errors.length === 0) {
-      const location = flags['all-namespaces'] ? '' : ` in ${await session.namespace()} namespace`;
-      invocation.err(`No resources found${location}.\n`);
+      const location = flags['all-namespaces'] ? '' : ` in ${await session.namespace()} namespace.`;
+      invocation.err(`No resources found${location}\n`);
     }
     let printed = 0;
     for (const { info, object } of found) {
       const subject = { session, resource: info.resource, object, now: invocation.io.now() };
       try {
-        invocation.out((printed++ === 0 ? '' : '\n\n') + (await describeObject(subject, showEvents)));
+        const text = await describeObject(subject, showEvents);
+        invocation.out(byPrefix ? `${text}\n` : (printed++ === 0 ? '' : '\n\n') + text);
       } catch (error) {
         errors.push(error);
       }

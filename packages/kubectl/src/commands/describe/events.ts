@@ -14,7 +14,11 @@ export function writeEvents(writer: DescriptionWriter, events: readonly Event[],
     lastEventTime(a) < lastEventTime(b) ? -1 : lastEventTime(a) > lastEventTime(b) ? 1 : 0,
   )) {
     const from = event.source?.component || event.reportingComponent || '';
-    const message = (event.message ?? '').trim().replaceAll('\n', '\n\t\t\t\t');
+    const { fieldPath } = event.involvedObject;
+    const message = `${fieldPath ? `${fieldPath}: ` : ''}${(event.message ?? '').trim()}`.replaceAll(
+      '\n',
+      '\n\t\t\t\t',
+    );
     writer.line(1, `${event.type ?? ''}\t${event.reason ?? ''}\t${formatEventAge(event, now)}\t${from}\t${message}`);
   }
 }

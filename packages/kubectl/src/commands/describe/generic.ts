@@ -27,7 +27,7 @@ function writeFields(writer: DescriptionWriter, level: number, object: object, p
     if (Array.isArray(value)) {
       writer.line(level, `${label}:`);
       for (const item of value as unknown[]) {
-        if (typeof item === 'object' && item !== null) writeFields(writer, level + 1, item, at);
+        if (typeof item === 'object' && item !== null && !Array.isArray(item)) writeFields(writer, level + 1, item, at);
         else writer.line(level + 1, formatGoValue(item));
       }
     } else if (typeof value === 'object' && value !== null) {
@@ -39,12 +39,12 @@ function writeFields(writer: DescriptionWriter, level: number, object: object, p
   }
 }
 
-const acronyms = new Set(['API', 'URL', 'UID', 'OSB', 'GUID']);
+const acronyms = new Set(['API', 'URL', 'UID', 'GUID']);
 
 /** Returns a readable name for a field in camel case, such as `Last Transition Time`. */
 export function readableFieldName(name: string): string {
   if (/[^\p{L}-]/u.test(name)) return name;
-  const words = name.match(/\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|-+/gu) ?? [name];
+  const words = name.match(/\p{Lu}{3,}\p{Ll}+|\p{Lu}+(?!\p{Ll})|\p{Lu}?\p{Ll}+|-+/gu) ?? [name];
   return words
     .map((word) =>
       acronyms.has(word.toUpperCase()) ? word.toUpperCase() : word.charAt(0).toUpperCase() + word.slice(1),

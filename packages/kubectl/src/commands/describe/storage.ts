@@ -90,8 +90,11 @@ export function describePersistentVolume(writer: DescriptionWriter, object: Unst
   } else if (csi) {
     writer.line(2, 'Type:\tCSI (a Container Storage Interface (CSI) volume source)');
     writer.line(2, `Driver:\t${csi.driver}`);
+    writer.line(2, `FSType:\t${csi.fsType ?? ''}`);
     writer.line(2, `VolumeHandle:\t${csi.volumeHandle}`);
     writer.line(2, `ReadOnly:\t${csi.readOnly ?? false}`);
+    const attributes = Object.entries(csi.volumeAttributes ?? {}).map((pair) => `    ${pair.join('=')}`);
+    writer.line(2, `VolumeAttributes:\t${attributes.sort().join('\n    \t') || '<none>'}`);
   } else {
     writer.line(2, '<unknown>');
   }

@@ -61,9 +61,9 @@ async function runDelete(invocation: Invocation<typeof deleteFlags>): Promise<vo
   const { flags, session, args } = invocation;
   const dryRun = parseDryRun(flags['dry-run']);
   if (flags.raw) {
-    if (flags.interactive || dryRun !== 'none')
-      throw new CliError('--raw cannot be used with --interactive or --dry-run');
-    invocation.out(String(JSON.stringify(await session.request({ method: 'DELETE', path: flags.raw }))));
+    if (flags.interactive) throw new CliError('--interactive can not be used with --raw');
+    const path = dryRun === 'none' ? flags.raw : `${flags.raw}${flags.raw.includes('?') ? '&' : '?'}dryRun=All`;
+    invocation.out(String(JSON.stringify(await session.request({ method: 'DELETE', path }))));
     return;
   }
   const body = deleteOptions(invocation);

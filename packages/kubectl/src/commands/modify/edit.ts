@@ -14,6 +14,7 @@ import {
   string,
 } from '@wherry/command-line';
 import { toJson } from '../../json.ts';
+import { toKyaml } from '../../printing/kyaml.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
@@ -45,14 +46,18 @@ export const edit = defineCommand({
   description: 'Edit a resource in the editor specified by the environment variable KUBE_EDITOR or EDITOR, or in vi.',
   flags: editFlags,
   run: async (invocation) => {
-    const resultPrinter = await ResultPrinter.create({ ...invocation, flags: { ...invocation.flags, output: '' } });
     const { flags, args, session } = invocation;
-    if (!['', 'yaml', 'json'].includes(flags.output))
-      throw new CliError(`invalid output format ${flags.output}, only yaml|json supported`);
+    // These formats are for the editor, and the others for the result.
+    const output = /^(json|k?yaml)$/.test(flags.output) ? '' : flags.output;
+    const resultPrinter = await ResultPrinter.create({ ...invocation, flags: { ...flags, output } });
     const infos = await listTargetsFromFlags({ ...invocation, flags: { ...flags, all: true } }, args, 'edit');
     if (infos.length === 0) throw new CliError('edit cancelled, no objects found');
     for (const { info, object } of await getObjects(session, infos, flags.subresource || undefined)) {
-      const after = await editObject(invocation, info, withoutManagedFields(object));
+      const after = await editObject(
+        invocation,
+        info,
+        flags['show-managed-fields'] ? object : withoutManagedFields(object),
+      );
       if (after) resultPrinter.print(info.resource, after, 'edited');
     }
   },
@@ -73,7 +78,7 @@ async function editObject(
   const asJson = flags.output === 'json';
   const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
   const file = join(directory, `${info.resource.plural}-${info.name}.${asJson ? 'json' : 'yaml'}`);
-  let body = asJson ? toJson(original) : toYaml(original);
+  let body = asJson ? toJson(original) : (flags.output === 'kyaml' ? toKyaml : toYaml)(original);
   let problem = '';
   let keep = false;
   try {

@@ -67,7 +67,7 @@ wherry ${name} pods web status-`,
             metadata: { [field]: difference(old, next), ...(resourceVersion ? { resourceVersion } : {}) },
           };
           const answer =
-            same && name === 'label' ? before : local || dryRun === 'client' ? after : await send(info, patch);
+            same && name === 'label' ? before : local || list || dryRun === 'client' ? after : await send(info, patch);
           // With --list, `annotate` prints the annotations after the change, whereas `label` prints the labels before
           // it.
           if (list && name === 'annotate') for (const [key, value] of sorted(next)) invocation.out(`${key}=${value}\n`);

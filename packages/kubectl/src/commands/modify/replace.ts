@@ -12,7 +12,7 @@ import {
 import { hasLastApplied, withLastApplied } from '../../resources/last-applied.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { resourcePath, singularName } from '../../resources/api-resource.ts';
-import type { ResourceInfo } from '../../resources/read-objects.ts';
+import { getObject, type ResourceInfo } from '../../resources/read-objects.ts';
 import { resolveTargets, selectionFlags } from '../../resources/select.ts';
 import type { Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseCascade, parseDryRun, validateFlag, writeQuery } from '../../resources/write-options.ts';
@@ -81,7 +81,7 @@ wherry replace --force -f job.yaml`,
                 method: 'PUT',
                 path: resourcePath(info.resource, info.namespace, info.name, flags.subresource || undefined),
                 query: writeQuery(dryRun, flags['field-manager'], flags.validate),
-                body,
+                body: await withCurrentVersion(invocation, info, body),
               });
         resultPrinter.print(info.resource, after, 'replaced');
       } catch (error) {
@@ -91,6 +91,19 @@ wherry replace --force -f job.yaml`,
     throwCollected(errors);
   },
 });
+
+/** Custom resources and some other kinds cannot be replaced without a resource version. */
+async function withCurrentVersion(
+  { session }: ReplaceInvocation,
+  info: ResourceInfo,
+  body: Unstructured,
+): Promise<Unstructured> {
+  if (body.metadata.resourceVersion) return body;
+  // If the object cannot be read, the update may still be allowed, or reports the reason.
+  const [current] = await Promise.allSettled([getObject(session, info)]);
+  const resourceVersion = current.status === 'fulfilled' ? current.value.metadata.resourceVersion : undefined;
+  return resourceVersion ? { ...body, metadata: { ...body.metadata, resourceVersion } } : body;
+}
 
 async function replaceByForce(
   invocation: ReplaceInvocation,

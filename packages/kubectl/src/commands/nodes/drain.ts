@@ -17,7 +17,7 @@ import {
 import { waitForDeletion } from '../modify/delete.ts';
 import { serverResources } from '../../resources/discovery.ts';
 import { type ApiResource, findApiResource, resourcePath } from '../../resources/api-resource.ts';
-import { getObject, type ResourceInfo, listObjects } from '../../resources/read-objects.ts';
+import { getObject, getObjects, listObjects, type ResourceInfo } from '../../resources/read-objects.ts';
 import { requireResource, listTargets } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
 import { type DryRun, dryRunFlag, parseDryRun } from '../../resources/write-options.ts';
@@ -43,6 +43,7 @@ async function findNodes({ session, io, args, flags, path }: NodeInvocation): Pr
   for (const info of infos) {
     if (info.resource.plural !== 'nodes') throw new CliError(`cannot cordon a ${info.resource.kind}`);
   }
+  await getObjects(session, infos);
   return infos;
 }
 

@@ -1,7 +1,7 @@
 import type { ControllerRevision, Deployment, ReplicaSet } from '@wherry/api';
+import { deepEqual } from '@wherry/apimachinery';
 import { CliError, defineCommand, int, type Invocation } from '@wherry/command-line';
 import { hasLastApplied } from '../../resources/last-applied.ts';
-import { sortKeys } from '../../json.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
 import { singularName } from '../../resources/api-resource.ts';
@@ -10,6 +10,7 @@ import { getObject, type ResourceInfo, listObjects } from '../../resources/read-
 import { requireResource } from '../../resources/select.ts';
 import { fieldAt, type Unstructured } from '../../resources/unstructured.ts';
 import { dryRunFlag, parseDryRun } from '../../resources/write-options.ts';
+import { describePodTemplate } from '../describe/pod-template.ts';
 import {
   type ControllerRevisionInfo,
   controllerRevisionsOf,
@@ -47,9 +48,17 @@ export const history = defineCommand({
   run: async (invocation) => {
     const { revision } = invocation.flags;
     if (revision < 0) throw new CliError(`revision must be a positive integer: ${revision}`);
+    const printer = invocation.flags.output ? await ResultPrinter.create(invocation) : undefined;
     await forEachRolloutTarget(
       await rolloutTargets(invocation, 'history', rolloutKinds, noVisitorMessage('history')),
       async (info) => {
+        if (printer !== undefined) {
+          const all = await readRevisionObjects(invocation, info);
+          if (revision > 0 && !all.has(revision)) throw new CliError('unable to find the specified revision');
+          for (const [number, object] of all)
+            if (revision === 0 || number === revision) printer.print(info.resource, object, '');
+          return;
+        }
         const name = `${singularName(info.resource)}/${info.name}`;
         if (info.resource.kind !== 'Deployment') return await printStoredHistory(invocation, info, name, revision);
         const { revisions } = await readRevisions(invocation, info);
@@ -57,14 +66,8 @@ export const history = defineCommand({
           invocation.out(`${name} \n${formatRolloutHistory(revisions)}`);
           return;
         }
-        if (revisions.length === 0 && !invocation.flags.output) return printNoHistory(invocation, name, revision);
+        if (revisions.length === 0) return printNoHistory(invocation, name, revision);
         const { replicaSet, changeCause } = requireDeploymentRevision(revisions, revision);
-        if (invocation.flags.output) {
-          const resultPrinter = await ResultPrinter.create(invocation);
-          resultPrinter.print(info.resource, replicaSet as unknown as Unstructured, '');
-          return;
-        }
-        const { describePodTemplate } = await import('../describe/pod-template.ts');
         invocation.out(
           `${name} with revision #${revision}\n${describePodTemplate(withChangeCause(replicaSet, changeCause))}\n`,
         );
@@ -72,6 +75,22 @@ export const history = defineCommand({
     );
   },
 });
+
+/** Returns the ReplicaSets of a Deployment, or another workload with each of its earlier templates. */
+async function readRevisionObjects(
+  invocation: RolloutInvocation,
+  info: ResourceInfo,
+): Promise<Map<number, Unstructured>> {
+  if (info.resource.kind === 'Deployment') {
+    const { revisions } = await readRevisions(invocation, info);
+    return new Map(revisions.map(({ revision, replicaSet }) => [revision, replicaSet as unknown as Unstructured]));
+  }
+  const { object, revisions } = await readStoredRevisions(invocation, info);
+  const spec = object['spec'] as object;
+  return new Map(
+    revisions.map((one) => [one.revision, { ...object, spec: { ...spec, template: podTemplateOfRevision(one) } }]),
+  );
+}
 
 async function printStoredHistory(
   invocation: RolloutInvocation & Pick<Invocation, 'out'>,
@@ -84,7 +103,6 @@ async function printStoredHistory(
   if (revisions.length === 0) return printNoHistory(invocation, name, revision);
   const found = revisions.find((r) => r.revision === revision);
   if (!found) throw new CliError('unable to find the specified revision');
-  const { describePodTemplate } = await import('../describe/pod-template.ts');
   invocation.out(`${name} with revision #${revision}\n${describePodTemplate(podTemplateOfRevision(found))}\n`);
 }
 
@@ -121,67 +139,46 @@ export const undo = defineCommand({
     await forEachRolloutTarget(
       await rolloutTargets(invocation, 'undo', rolloutKinds, noVisitorMessage('rollbacker')),
       async (info) => {
-        if (info.resource.kind !== 'Deployment') return await undoToStoredRevision(info);
-        const { deployment, revisions } = await readRevisions(invocation, info);
-        if (deployment.spec.paused) {
-          throw new CliError(
-            `you cannot rollback a paused deployment; resume it first with 'wherry rollout resume deployment/${info.name}' and try again`,
-          );
-        }
-        const { revision, replicaSet } = deploymentRevisionForUndo(deployment, revisions, flags['to-revision']);
-        const template = podTemplateOfReplicaSet(replicaSet);
-        const object = deployment as unknown as Unstructured;
-        if (JSON.stringify(sortKeys(template)) === JSON.stringify(sortKeys(deployment.spec.template))) {
-          resultPrinter.print(
-            info.resource,
-            object,
-            `skipped rollback (current template already matches revision ${revision})`,
-          );
-          return;
-        }
-        if (hasLastApplied(object)) {
+        const object = await getObject(invocation.session, info);
+        if (hasLastApplied(object))
           invocation.err(
             `Warning: resource ${info.resource.plural}/${info.name} was previously managed with 'wherry apply'. Rolling back will not update the kubectl.kubernetes.io/last-applied-configuration annotation, which may cause unexpected behavior on future 'wherry apply' operations. Consider using 'wherry apply' with your previous configuration file instead.\n`,
           );
-        }
-        const annotations = annotationsAfterUndo(deployment, replicaSet);
-        const patch = [
-          { op: 'replace', path: '/spec/template', value: template },
-          {
-            op: deployment.metadata.annotations ? 'replace' : 'add',
-            path: '/metadata/annotations',
-            value: annotations,
-          },
-        ];
-        const after =
-          dryRun === 'client'
-            ? object
-            : await patchWorkload(invocation, info, 'application/json-patch+json', patch, dryRun);
-        resultPrinter.print(info.resource, after, 'rolled back');
+        const plan = info.resource.kind === 'Deployment' ? planDeploymentUndo : planStoredUndo;
+        const { revision, template, preview, patchType, patch } = await plan(invocation, info, flags['to-revision']);
+        const print = (result: Unstructured, operation: string) =>
+          resultPrinter.print(info.resource, result, operation);
+        if (dryRun === 'client') print(object, preview);
+        else if (deepEqual(template, fieldAt(object, 'spec', 'template')))
+          print(object, `skipped rollback (current template already matches revision ${revision})`);
+        else print(await patchWorkload(invocation, info, patchType, patch, dryRun), 'rolled back');
       },
     );
-
-    async function undoToStoredRevision(info: ResourceInfo): Promise<void> {
-      const { object, revisions } = await readStoredRevisions(invocation, info);
-      const found = controllerRevisionForUndo(revisions, flags['to-revision']);
-      const now = JSON.stringify(sortKeys(fieldAt(object, 'spec', 'template')));
-      if (JSON.stringify(sortKeys(podTemplateOfRevision(found))) === now) {
-        const { revision } = found;
-        resultPrinter.print(
-          info.resource,
-          object,
-          `skipped rollback (current template already matches revision ${revision})`,
-        );
-        return;
-      }
-      const after =
-        dryRun === 'client'
-          ? object
-          : await patchWorkload(invocation, info, strategicPatchType, found.object.data, dryRun);
-      resultPrinter.print(info.resource, after, 'rolled back');
-    }
   },
 });
+
+async function planDeploymentUndo(invocation: RolloutInvocation, info: ResourceInfo, toRevision: number) {
+  const { deployment, revisions } = await readRevisions(invocation, info);
+  if (deployment.spec.paused)
+    throw new CliError(
+      `you cannot rollback a paused deployment; resume it first with 'wherry rollout resume deployment/${info.name}' and try again`,
+    );
+  const { revision, replicaSet } = deploymentRevisionForUndo(deployment, revisions, toRevision);
+  const template = podTemplateOfReplicaSet(replicaSet);
+  const patch = [
+    { op: 'replace', path: '/spec/template', value: template },
+    { op: 'add', path: '/metadata/annotations', value: annotationsAfterUndo(deployment, replicaSet) },
+  ];
+  const preview = describePodTemplate(replicaSet.spec.template);
+  return { revision, template, preview, patchType: 'application/json-patch+json', patch };
+}
+
+async function planStoredUndo(invocation: RolloutInvocation, info: ResourceInfo, toRevision: number) {
+  const found = controllerRevisionForUndo((await readStoredRevisions(invocation, info)).revisions, toRevision);
+  const template = podTemplateOfRevision(found);
+  const preview = `will roll back to ${describePodTemplate(template)}`;
+  return { revision: found.revision, template, preview, patchType: strategicPatchType, patch: found.object.data };
+}
 
 async function readStoredRevisions(
   { session }: RolloutInvocation,

@@ -8,7 +8,7 @@ import { parseDryRun, writeQuery } from '../../resources/write-options.ts';
 const { filename, recursive, selector } = selectionFlags;
 export const rolloutTargetFlags = { filename, recursive, selector };
 
-export type RolloutInvocation = Pick<Invocation, 'session' | 'io' | 'args'> & {
+export type RolloutInvocation = Pick<Invocation, 'session' | 'io' | 'args' | 'err'> & {
   readonly flags: { filename: readonly string[]; recursive: boolean; selector: string };
 };
 
@@ -28,11 +28,12 @@ export async function rolloutTargets(
   // A type without names selects all objects of the type.
   const flags = { ...invocation.flags, all: namesTypeAlone(invocation) };
   const infos = await listTargetsFromFlags({ ...invocation, flags }, invocation.args, `rollout ${verb}`);
-  for (const info of infos) {
-    if (info.resource.group !== 'apps' || !kinds.includes(info.resource.kind)) throw new CliError(unsupported(info));
-  }
-  if (infos.length === 0) throw new CliError('no resources found');
-  return infos;
+  const isSupported = ({ resource }: ResourceInfo): boolean =>
+    resource.group === 'apps' && kinds.includes(resource.kind);
+  for (const info of infos)
+    if (!isSupported(info)) invocation.session.deferredErrors.push(new CliError(unsupported(info)));
+  if (infos.length === 0) invocation.err(`No resources found in ${await invocation.session.namespace()} namespace.\n`);
+  return infos.filter(isSupported);
 }
 
 export function noVisitorMessage(operation: string): (info: ResourceInfo) => string {

@@ -45,7 +45,8 @@ const status = defineCommand({
         invocation,
         'status',
         rolloutKinds,
-        ({ resource }) => `no status viewer has been implemented for ${resource.kind}`,
+        ({ resource }) =>
+          `no status viewer has been implemented for ${resource.kind}${resource.group && '.'}${resource.group}`,
       ),
       async (info) => {
         const isComplete = (object: Unstructured | undefined): boolean => {

@@ -64,7 +64,10 @@ wherry scale --current-replicas=2 --replicas=3 deployment/web`,
           });
         }
         if (flags.timeout > 0 && dryRun === 'none') await waitForReplicas(session, info, flags.replicas, flags.timeout);
-        resultPrinter.print(info.resource, await getObject(session, info), 'scaled');
+        const object = await getObject(session, info);
+        if (fieldAt(object, 'spec', 'replicas') !== undefined)
+          Object.assign(object['spec'] as object, { replicas: flags.replicas });
+        resultPrinter.print(info.resource, object, 'scaled');
       } catch (error) {
         errors.push(error);
       }

@@ -1,5 +1,7 @@
 import { bool, CliError, defineCommand, alignColumns, list, string, tableLayout } from '@wherry/command-line';
+import { createPrinter } from '../../printing/printer.ts';
 import { serverResources } from '../../resources/discovery.ts';
+import type { Unstructured } from '../../resources/unstructured.ts';
 import { type ApiResource, apiVersionOf, qualifiedName } from '../../resources/api-resource.ts';
 
 export const apiResources = defineCommand({
@@ -15,7 +17,7 @@ export const apiResources = defineCommand({
       true,
     ),
     'no-headers': bool("When using the default or custom-column output format, don't print headers."),
-    output: string('Output format. One of: (wide, name).', '', { short: 'o' }),
+    output: string('Output format. One of: (json, yaml, kyaml, name, wide).', '', { short: 'o' }),
     'sort-by': string(
       'If non-empty, sort list of resources using specified field. The field can be either name or kind.',
     ),
@@ -27,7 +29,8 @@ export const apiResources = defineCommand({
       throw new CliError(
         `unexpected arguments: [${args.join(' ')}]\nSee 'wherry api-resources -h' for help and examples`,
       );
-    if (!['', 'wide', 'name'].includes(flags.output)) throw new CliError(`--output ${flags.output} is not available`);
+    if (!['', 'wide', 'name', 'json', 'yaml', 'kyaml'].includes(flags.output))
+      throw new CliError(`--output ${flags.output} is not available`);
     if (!['', 'name', 'kind'].includes(flags['sort-by'])) throw new CliError('--sort-by accepts only name or kind');
     const chosen = (await serverResources(session)).filter(
       (r) =>
@@ -48,6 +51,7 @@ export const apiResources = defineCommand({
       return;
     }
     const wide = flags.output === 'wide';
+    if (flags.output && !wide) return invocation.out((await createPrinter(flags)).print(toResourceList(sorted)));
     const lines = sorted.map((r) =>
       [
         r.plural,
@@ -64,6 +68,23 @@ export const apiResources = defineCommand({
     if (lines.length > 0) invocation.out(`${alignColumns(lines.join('\n'), tableLayout)}\n`);
   },
 });
+
+function toResourceList(all: readonly ApiResource[]): Unstructured {
+  const resources = all.map(
+    ({ plural, singular, namespaced, group, version, kind, verbs, shortNames, categories }) => ({
+      name: plural,
+      singularName: singular,
+      namespaced,
+      version,
+      kind,
+      verbs,
+      ...(group && { group }),
+      ...(shortNames.length > 0 && { shortNames }),
+      ...(categories.length > 0 && { categories }),
+    }),
+  );
+  return { apiVersion: 'v1', kind: 'APIResourceList', groupVersion: '', resources } as unknown as Unstructured;
+}
 
 export const apiVersions = defineCommand({
   name: 'api-versions',

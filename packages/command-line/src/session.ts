@@ -81,6 +81,12 @@ export class Session implements AsyncDisposable {
     this.#client ??= (async () => {
       const [{ RestClient }, { config }] = await Promise.all([import('@wherry/client'), this.settings()]);
       return new RestClient(config, {
+        warn: (header) => {
+          for (const text of readWarnings(header)) {
+            if (!this.#warnings.has(text)) this.#io.stderr.write(`Warning: ${text}\n`);
+            this.#warnings.add(text);
+          }
+        },
         observe: (method, code, seconds, host, { path }) => {
           if ((this.flags.v ?? 0) >= 6)
             this.#io.stderr.write(`${method} ${host}${path} ${code} in ${Math.round(seconds * 1000)} ms\n`);
@@ -90,7 +96,7 @@ export class Session implements AsyncDisposable {
     return await this.#client;
   }
 
-  /** Sends a request with the time limit of --request-timeout. Warnings of the server are printed to standard error. */
+  /** Sends a request with the time limit of --request-timeout. */
   async request<T>(request: RestRequest): Promise<T> {
     const client = await this.client();
     const { headers, body } = await client.raw({
@@ -98,10 +104,6 @@ export class Session implements AsyncDisposable {
       timeoutMs: this.timeoutMs ?? Number.POSITIVE_INFINITY,
       ...request,
     });
-    for (const text of readWarnings(headers['warning'])) {
-      if (!this.#warnings.has(text)) this.#io.stderr.write(`Warning: ${text}\n`);
-      this.#warnings.add(text);
-    }
     const text = body.toString('utf8');
     return (headers['content-type']?.includes('json') ? parseExactJson(text) : text) as T;
   }

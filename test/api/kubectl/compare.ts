@@ -6,7 +6,6 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { text as readText } from 'node:stream/consumers';
-import type { CommandEntry } from '@wherry/command-line';
 import { runProgram } from '@wherry/command-line/program';
 import { kubectlCommands } from '@wherry/kubectl';
 import { expect } from 'vitest';
@@ -19,7 +18,7 @@ const sharedFiles = join(import.meta.dirname, 'files');
 const timeoutMs = 120_000;
 
 /** Runs each line with both programs, and expects the same output, exit code and changes of objects. */
-export async function compare({ files, lines }: Section, commands = kubectlCommands): Promise<void> {
+export async function compare({ files, lines }: Section): Promise<void> {
   await using stack = new AsyncDisposableStack();
   const folder = stack.adopt(mkdtempSync(join(tmpdir(), 'as-')), (path) => rmSync(path, { recursive: true }));
   const [theirs, ours] = [stack.use(await Twin.start()), stack.use(await Twin.start())];
@@ -36,7 +35,7 @@ export async function compare({ files, lines }: Section, commands = kubectlComma
     const changes = await theirs.changes();
     // A line that only reads gets the same cluster, so that even the order of events is the same.
     const twin = changes === '' ? theirs : ours;
-    const actual = await runWherry(commands, args, optionsFor(ourHome, twin));
+    const actual = await runWherry(args, optionsFor(ourHome, twin));
     const report = describe(line, actual, ourHome, await twin.changes());
     expect.soft(report, line.text).toBe(describe(line, expected, theirHome, changes));
   }
@@ -60,7 +59,6 @@ async function serveFiles(stack: AsyncDisposableStack): Promise<string> {
 }
 
 async function runWherry(
-  commands: readonly CommandEntry[],
   args: readonly string[],
   { cwd, env, input }: { cwd: string; env: Line['env']; input: string },
 ): Promise<Result> {
@@ -69,7 +67,15 @@ async function runWherry(
   const [stdin, signal] = [Readable.from([Buffer.from(input)]), AbortSignal.timeout(timeoutMs)];
   const before = process.cwd();
   process.chdir(cwd);
-  const code = await runProgram(args, commands, { stdin, stdout, stderr, env, cwd, signal, now: () => new Date() });
+  const code = await runProgram(args, kubectlCommands, {
+    stdin,
+    stdout,
+    stderr,
+    env,
+    cwd,
+    signal,
+    now: () => new Date(),
+  });
   process.chdir(before);
   signal.throwIfAborted();
   for (const stream of [stdout, stderr]) stream.end();

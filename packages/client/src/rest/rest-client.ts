@@ -35,6 +35,8 @@ export interface RestClientOptions {
   readonly observe?:
     | ((method: string, code: number, seconds: number, host: string, request: RestRequest) => void)
     | undefined;
+  /** Called with the header `Warning` of each response that has one, also of errors and streams. */
+  readonly warn?: ((header: string | string[]) => void) | undefined;
   /**
    * Called for each new connection, before any other request uses it. If it rejects, the server counts as unreachable.
    * @param get reads a path through the new connection
@@ -64,6 +66,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
   readonly #credentials: Credentials;
   readonly #pool: ServerPool;
   readonly #observe: NonNullable<RestClientOptions['observe']>;
+  readonly #warn: RestClientOptions['warn'];
   readonly #verifyServer: RestClientOptions['verifyServer'];
 
   /** Creates a client, which connects with its first request. @throws {Error} for an invalid URL or certificate */
@@ -74,6 +77,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
     this.#observe = options.observe ?? (() => undefined);
     this.#tls = tlsIdentity(config);
     this.#credentials = new Credentials(config);
+    this.#warn = options.warn;
     this.#verifyServer = options.verifyServer;
     this.#pool = new ServerPool(servers, this.#tls, async (server, ...settings) =>
       this.#verify(await connect(server, ...settings), server),
@@ -264,6 +268,7 @@ export class RestClient implements RequestSender, AsyncDisposable {
         const path = pathOnServer(server, request.path, request.query);
         const response = await sendInSpan(transport, server, { method: request.method, path, headers, body, signal });
         observe(response.status);
+        if (response.headers['warning']) this.#warn?.(response.headers['warning']);
         return await read(response);
       } catch (error) {
         if (signal.aborted) throw error;

@@ -133,8 +133,7 @@ async function patchObject(
       contentType,
       body: patch,
     });
-    const same = object.metadata.resourceVersion === current.metadata.resourceVersion && dryRun === 'none';
-    return { object, operation: same ? 'unchanged' : 'configured' };
+    return { object, operation: 'configured' };
   } catch (error) {
     if (isStatusReason(error, 'Conflict')) throw error;
     throw addPatchToError(error, info, patch);

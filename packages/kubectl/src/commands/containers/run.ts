@@ -66,6 +66,8 @@ wherry run -it --rm try --image=busybox --restart=Never -- sh`,
         buildService(name, given),
         options,
       );
+      // kubectl prints the separator twice.
+      if (given.output === 'yaml') out('---\n');
     }
     const created = await createFromFlags(invocation, builtInResource('', 'Pod', 'pods'), name, pod, options);
     if (!attached || given['dry-run'] !== 'none') return;

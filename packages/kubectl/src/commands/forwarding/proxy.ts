@@ -23,6 +23,7 @@ wherry proxy -u /run/user/1000/k8s.sock`,
     'api-prefix': string('Prefix to serve the proxied API under.', '/'),
     'append-server-path': bool(
       'If true, enables automatic path appending of the kube context server path to each request.',
+      true,
     ),
     'disable-filter': bool(
       'If true, disable request filtering in the proxy. This is dangerous, and can leave you vulnerable to XSRF attacks, when used with an accessible port.',
@@ -51,6 +52,9 @@ wherry proxy -u /run/user/1000/k8s.sock`,
       if (!flags['unix-socket'])
         err('Request filter disabled, your proxy is vulnerable to XSRF attacks, please be cautious\n');
     }
+    const { servers } = (await session.settings()).config;
+    if (!flags['append-server-path'] && servers.some((server) => /[^/]\/[^/]/.test(server)))
+      throw new CliError('--append-server-path=false is not supported; use --server with a URL that has no path');
     const { serveProxy } = await import('./proxy-server.ts');
     const filterFlags: ProxyFilterFlags | undefined = flags['disable-filter'] ? undefined : flags;
     await serveProxy(await session.client(), {

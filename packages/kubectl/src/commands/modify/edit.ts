@@ -47,9 +47,7 @@ export const edit = defineCommand({
   flags: editFlags,
   run: async (invocation) => {
     const { flags, args, session } = invocation;
-    // These formats are for the editor, and the others for the result.
-    const output = /^(json|k?yaml)$/.test(flags.output) ? '' : flags.output;
-    const resultPrinter = await ResultPrinter.create({ ...invocation, flags: { ...flags, output } });
+    const resultPrinter = await ResultPrinter.create(invocation);
     const infos = await listTargetsFromFlags({ ...invocation, flags: { ...flags, all: true } }, args, 'edit');
     if (infos.length === 0) throw new CliError('edit cancelled, no objects found');
     for (const { info, object } of await getObjects(session, infos, flags.subresource || undefined)) {

@@ -17,7 +17,13 @@ import {
 import { waitForDeletion } from '../modify/delete.ts';
 import { serverResources } from '../../resources/discovery.ts';
 import { type ApiResource, findApiResource, resourcePath } from '../../resources/api-resource.ts';
-import { getObject, getObjects, listObjects, type ResourceInfo } from '../../resources/read-objects.ts';
+import {
+  getObject,
+  getObjectIfExists,
+  getObjects,
+  listObjects,
+  type ResourceInfo,
+} from '../../resources/read-objects.ts';
 import { requireResource, listTargets } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
 import { type DryRun, dryRunFlag, parseDryRun } from '../../resources/write-options.ts';
@@ -99,6 +105,7 @@ export const uncordon = cordonCommand('uncordon', 'Mark node as schedulable');
 
 const drainFlags = {
   ...nodeFlags,
+  'chunk-size': int('Return large lists in chunks rather than all at once. Pass 0 to disable.', 500),
   'delete-emptydir-data': bool(
     'Continue even if there are pods using emptyDir (local data that will be deleted when the node is drained).',
   ),
@@ -157,13 +164,18 @@ async function drainNode(invocation: Invocation<typeof drainFlags>, node: Resour
   const found = (await listObjects(session, pods, {
     namespace: undefined,
     selector: flags['pod-selector'],
+    chunkSize: flags['chunk-size'],
     fieldSelector: `spec.nodeName=${node.name}`,
   })) as unknown as Pod[];
-  const plan = planDrain(found, {
-    force: flags.force,
-    ignoreDaemonSets: flags['ignore-daemonsets'],
-    deleteEmptyDirData: flags['delete-emptydir-data'],
-  });
+  const patienceMs = flags['skip-wait-for-delete-timeout'] * 1000;
+  const plan = planDrain(
+    found.filter((pod) => msUntilSkipped(pod, patienceMs) > 0),
+    {
+      force: flags.force,
+      ignoreDaemonSets: flags['ignore-daemonsets'],
+      deleteEmptyDirData: flags['delete-emptydir-data'],
+    },
+  );
   if (plan.refusals.length > 0) {
     throw new CliError(plan.refusals.length === 1 ? (plan.refusals[0] ?? '') : `[${plan.refusals.join(', ')}]`);
   }
@@ -196,7 +208,8 @@ async function evict(
   const deleteOptions = { apiVersion: 'v1', kind: 'DeleteOptions', ...grace };
   const query = dryRun === 'server' ? { dryRun: 'All' } : {};
   for (;;) {
-    invocation.out(`evicting pod ${namespace}/${name}\n`);
+    if (!byDeletion)
+      invocation.out(`evicting pod ${namespace}/${name}${dryRun === 'server' ? ' (server dry run)' : ''}\n`);
     try {
       if (byDeletion) {
         await session.request({
@@ -227,6 +240,22 @@ async function evict(
   }
   if (dryRun !== 'none') return;
   const info = { resource: pods, namespace, name, source: '' };
-  await waitForDeletion(invocation, info, uid, Math.max(deadline - Date.now(), 1));
-  invocation.out(`pod/${name} evicted\n`);
+  const patienceMs = flags['skip-wait-for-delete-timeout'] * 1000;
+  const ending = patienceMs > 0 ? await getObjectIfExists(session, info) : undefined;
+  const skipMs = ending ? msUntilSkipped(ending as unknown as Pod, patienceMs) : Number.POSITIVE_INFINITY;
+  const leftMs = deadline - Date.now();
+  try {
+    await waitForDeletion(invocation, info, uid, Math.max(Math.min(leftMs, skipMs), 1));
+  } catch (error) {
+    // A CliError means that the time is over.
+    if (skipMs < leftMs && error instanceof CliError) return;
+    throw error;
+  }
+  invocation.out(`pod/${name} ${byDeletion ? 'deleted' : 'evicted'}\n`);
+}
+
+/** A pod on a lost node never ends. Returns how long the drain still waits for a pod. */
+function msUntilSkipped({ metadata: { deletionTimestamp } }: Pod, patienceMs: number): number {
+  if (patienceMs <= 0 || !deletionTimestamp) return Number.POSITIVE_INFINITY;
+  return Date.parse(deletionTimestamp) + patienceMs - Date.now();
 }

@@ -80,7 +80,7 @@ export const history = defineCommand({
 async function readRevisionObjects(
   invocation: RolloutInvocation,
   info: ResourceInfo,
-): Promise<Map<number, Unstructured>> {
+): Promise<Map<number | bigint, Unstructured>> {
   if (info.resource.kind === 'Deployment') {
     const { revisions } = await readRevisions(invocation, info);
     return new Map(revisions.map(({ revision, replicaSet }) => [revision, replicaSet as unknown as Unstructured]));

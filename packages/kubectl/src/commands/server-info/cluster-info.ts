@@ -3,12 +3,14 @@ import { serverResources } from '../../resources/discovery.ts';
 import { listObjects } from '../../resources/read-objects.ts';
 import { requireResource } from '../../resources/select.ts';
 import { fieldAt } from '../../resources/unstructured.ts';
+import { dump } from './dump.ts';
 
 export const clusterInfo = defineCommand({
   name: 'cluster-info',
   summary: 'Display cluster information',
   usage: '',
   flags: {},
+  subcommands: [dump],
   run: async ({ session, io, out }) => {
     const { config } = await session.settings();
     const [server = ''] = config.servers;
@@ -26,6 +28,6 @@ export const clusterInfo = defineCommand({
       const url = `${server}/api/v1/namespaces/${namespace}/services/${name}${port}/proxy`;
       out(`${color(32, labels['kubernetes.io/name'] ?? name)} is running at ${color(33, url)}\n`);
     }
-    out("\nTo look further into the cluster, use 'wherry get pods -A' and 'wherry events -A'.\n");
+    out("\nTo further debug and diagnose cluster problems, use 'wherry cluster-info dump'.\n");
   },
 });

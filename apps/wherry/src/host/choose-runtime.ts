@@ -64,7 +64,7 @@ export async function protocolAt(endpoint: string, timeoutMs = 60_000): Promise<
     return await findRuntimeProtocol(endpoint, timeoutMs);
   } catch (error) {
     if (['ENOENT', 'ECONNREFUSED', 'EACCES'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
-    throw new Error(`the container runtime on ${endpoint} does not answer: ${(error as Error).message}`, {
+    throw new Error(`no container runtime answers on ${endpoint}: ${(error as Error).message}`, {
       cause: error,
     });
   }

@@ -70,7 +70,7 @@ function imageBuilder(cri: Cri): (image: ImageRecipe) => Promise<void> {
 }
 
 /** CRI removes the containers of a sandbox together with it, and calls the CNI plugins. */
-async function removeContainers(cri: Cri, paths: ClusterPaths): Promise<number> {
+export async function removeContainers(cri: Cri, paths: ClusterPaths): Promise<number> {
   const filter = { labelSelector: clusterLabels(paths) };
   const { containers } = await cri.runtime.call('ListContainers', { filter });
   const { items: sandboxes } = await cri.runtime.call('ListPodSandbox', { filter });

@@ -55,7 +55,7 @@ test('the pod resources API reports the devices of the node and of each containe
   ]);
   expect((await api.call('List', {})).podResources).toContainEqual(podResources);
   const { devices } = await api.call('GetAllocatableResources', {});
-  expect(devices.map(({ deviceIds }) => deviceIds).sort()).toEqual([['blue'], ['green'], ['red']]);
+  expect(devices.map(({ deviceIds }) => deviceIds.join()).sort()).toEqual(['blue', 'green', 'red']);
   await expect(api.call('Get', { podName: 'a', podNamespace: 'b' })).rejects.toThrow('pod a in namespace b not found');
 });
 

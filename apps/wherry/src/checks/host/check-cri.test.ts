@@ -39,7 +39,10 @@ test('containerd needs ctr, and a setting on a host that cannot lower OOM scores
 });
 
 test('CRI-O needs podman, and the plugins in a folder that it reads', () => {
-  const crio = { answers: true, cri: { name: 'cri-o', crio: { cniPluginFolders: ['/opt/cni/bin'] } } } as CriFacts;
+  const crio = {
+    answers: true,
+    cri: { name: 'cri-o', crio: { cniPluginFolders: ['/opt/cni/bin'] } },
+  } as unknown as CriFacts;
   expect(checkCri(crio.cri, { programs: {} } as HostFacts, true).problem).toContain('podman is not on PATH');
   expect(checkCniPlugins(crio, 'vxlan', inDebiansFolder)).toMatchObject([
     { ok: false, fatal: true, remedy: expect.stringContaining('add "/usr/lib/cni" to plugin_dirs') },

@@ -112,7 +112,7 @@ export const editLastApplied = defineCommand({
   run: async (invocation) => {
     const { flags, session, args } = invocation;
     const resultPrinter = await ResultPrinter.create({ ...invocation, flags: { ...flags, output: '' } });
-    const { editObjectText } = await import('../modify/edit.ts');
+    const { editObjectText } = await import('../../resources/edit-text.ts');
     for (const info of await listTargetsFromFlags(invocation, args, 'apply edit-last-applied')) {
       const lastApplied = lastAppliedOf(await getObject(session, info));
       if (!lastApplied) throw new CliError(`no last-applied-configuration annotation found on resource: ${info.name}`);

@@ -90,7 +90,7 @@ async function editFirst(
   invocation: Pick<Invocation, 'io' | 'err'>,
   info: ResourceInfo,
 ): Promise<Unstructured | undefined> {
-  const { editObjectText } = await import('../modify/edit.ts');
+  const { editObjectText } = await import('../../resources/edit-text.ts');
   const edited = await editObjectText(invocation, info, toYaml(info.object));
   if (edited === undefined) invocation.err('Edit cancelled, no changes made.\n');
   return edited;

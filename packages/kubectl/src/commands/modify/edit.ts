@@ -18,6 +18,7 @@ import { toKyaml } from '../../printing/kyaml.ts';
 import { ResultPrinter, outputFlags } from '../../printing/result-printer.ts';
 import { withoutManagedFields } from '../../printing/printer.ts';
 import { toYaml } from '../../printing/yaml.ts';
+import { header, withoutComments } from '../../resources/edit-text.ts';
 import { withLastApplied } from '../../resources/last-applied.ts';
 import { parseManifests } from '../../resources/manifests.ts';
 import { resourcePath } from '../../resources/api-resource.ts';
@@ -60,12 +61,6 @@ export const edit = defineCommand({
     }
   },
 });
-
-const header = `# Please edit the object below. Lines beginning with a '#' will be ignored,
-# and an empty file will abort the edit. If an error occurs while saving this file will be
-# reopened with the relevant failures.
-#
-`;
 
 async function editObject(
   invocation: Invocation<typeof editFlags>,
@@ -135,24 +130,6 @@ async function editObject(
   }
 }
 
-/** Opens a text in the user's editor. Returns undefined if the text was not changed. */
-export async function editObjectText(
-  invocation: Pick<Invocation, 'io'>,
-  info: ResourceInfo,
-  text: string,
-): Promise<Unstructured | undefined> {
-  const directory = await mkdtemp(join(tmpdir(), 'wherry-edit-'));
-  try {
-    const file = join(directory, `${info.resource.plural}-${info.name}.yaml`);
-    await writeFile(file, header + text, { mode: 0o600 });
-    await openEditor(invocation.io, file);
-    const edited = withoutComments(await readTextFile(file));
-    return edited.trim() === '' || edited === text ? undefined : parseManifests(edited, file)[0]?.object;
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
-}
-
 async function patchEditedObject(
   { session, flags, out, err }: Invocation<typeof editFlags>,
   info: ResourceInfo,
@@ -182,11 +159,4 @@ async function patchEditedObject(
     contentType: known ? 'application/strategic-merge-patch+json' : 'application/merge-patch+json',
     body: patch,
   });
-}
-
-/** Removes the comment lines of `edit` at the start of the file. Later lines with `#` can be part of a value. */
-function withoutComments(text: string): string {
-  const lines = text.split('\n');
-  const first = lines.findIndex((line) => !line.startsWith('#'));
-  return first < 0 ? '' : lines.slice(first).join('\n');
 }

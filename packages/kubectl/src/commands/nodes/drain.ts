@@ -248,8 +248,8 @@ async function evict(
     await waitForDeletion(invocation, info, uid, Math.max(Math.min(leftMs, skipMs), 1));
   } catch (error) {
     // A CliError means that the time is over.
-    if (skipMs < leftMs && error instanceof CliError) return;
-    throw error;
+    if (skipMs >= leftMs || !(error instanceof CliError)) throw error;
+    return invocation.out(`pod "${name}" has DeletionTimestamp older than ${patienceMs / 1000} seconds, skipping\n`);
   }
   invocation.out(`pod/${name} ${byDeletion ? 'deleted' : 'evicted'}\n`);
 }

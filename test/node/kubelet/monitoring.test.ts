@@ -86,7 +86,7 @@ test('monitoring tools read containers, probes, the configuration and the summar
   expect(ofNode.memory.pageFaults).toBeGreaterThan(0);
   const measured = pods.find(({ podRef }) => podRef.name === 'measured');
   expect(measured).toMatchObject({
-    containers: [{ name: 'app', rootfs: { usedBytes: 0 } }],
+    containers: [{ name: 'app', rootfs: { usedBytes: expect.toBeOneOf([0, 4096]) } }],
     volume: [{ name: 'cache' }],
   });
   // The command of the probe may be running too.

@@ -169,6 +169,11 @@ async function addLayer(image: string, name: string, sizeBytes: number): Promise
   await node.docker('rm', id);
 }
 
+/** This store of images, the default of Docker 29, needs all layers of an archive, and has no temporary files. */
+async function hasContainerdStore(): Promise<boolean> {
+  return (await node.docker('info', '-f', '{{.DriverStatus}}')).includes('snapshotter');
+}
+
 test('image load transfers the images of an archive to a node, without layers that the node has', async () => {
   await addLayer(node.image, 'shop/web:1', 3_000_000);
   expect(await run(['image', 'load', 'shop/web:1'])).toEqual({
@@ -186,13 +191,15 @@ test('image load transfers the images of an archive to a node, without layers th
 
   const loaded = await run(['image', 'load', '-f', archive]);
   expect(loaded).toMatchObject({ code: 0, err: '' });
-  expect(loaded.out).toMatch(/^node: shop\/web:1 loaded, sent 3\.\d MB in 1 of 2 layers\n$/);
+  const sent = (await hasContainerdStore()) ? '[\\d.]+ MB in 2' : '3\\.\\d MB in 1';
+  expect(loaded.out).toMatch(new RegExp(`^node: shop/web:1 loaded, sent ${sent} of 2 layers\n$`));
   expect(await node.docker('inspect', '-f', '{{.Id}}', 'shop/web:1')).toBe(id);
   await node.pod('web', ({ status }) => status?.phase === 'Running');
   expect((await run(['image', 'list'])).out).toMatch(/^shop\/web:1 +[0-9a-f]{12} +\d+\.\d MB +node$/m);
 });
 
-test('image load keeps nothing after an interrupted transfer', async () => {
+test('image load keeps nothing after an interrupted transfer', async ({ skip }) => {
+  skip(await hasContainerdStore());
   const client = new RestClient(node.client.config);
   const socket = await client.webSocket('/api/v1/nodes/node/proxy/images/load', {}, ['v5.channel.k8s.io']);
   const images = await node.docker('images', '-aq');

@@ -200,17 +200,16 @@ test.runIf(isDocker)(
     await node.create('tools', {
       containers: [
         { name: 'app', image, command, volumeMounts },
-        { name: 'missing', image, volumeMounts: missing },
+        { name: 'missing', image, command, volumeMounts: missing },
       ],
       volumes: [{ name: 'tools', image: { reference: 'tools:1', pullPolicy: 'Never' } }],
     });
     const log = await logOf('tools', 'end\n');
     expect(log).toContain('/programs/cat\n');
     expect(log).toContain('Read-only file system');
-    const { status } = await node.pod('tools', (pod) => reasonOf(pod, 'missing') === 'CreateContainerError');
-    expect(status?.containerStatuses?.find(({ name }) => name === 'missing')?.state?.waiting?.message).toContain(
-      'subPath "missing" does not exist',
-    );
+    // From version 28 on, Docker mounts the image itself, and finds the error only at the start.
+    const error = /subPath .{2}missing.{2} does not exist|missing: no such file/;
+    await node.pod('tools', ({ status }) => error.test(JSON.stringify(status)));
   },
 );
 

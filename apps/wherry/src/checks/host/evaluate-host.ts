@@ -80,7 +80,7 @@ function checkCapabilities({ capabilities, root: isRoot }: HostFacts): Finding {
   }
   return finding('capabilities', !isMissing(capability.SYS_RESOURCE), {
     found: 'all required capabilities',
-    problem: 'missing CAP_SYS_RESOURCE: privileged pods do not start, and OOM scores cannot be lowered',
+    problem: 'missing CAP_SYS_RESOURCE: privileged pods start only with containerd, and OOM scores cannot be lowered',
     remedy: 'if you need privileged pods, grant CAP_SYS_RESOURCE to this host or container',
   });
 }

@@ -181,7 +181,8 @@ test('image load transfers the images of an archive to a node, without layers th
     out: 'node: shop/web:1 is already present\n',
     err: '',
   });
-  const id = await node.docker('inspect', '-f', '{{.Id}}', 'shop/web:1');
+  const describe = () => node.docker('inspect', '-f', '{{.Created}} {{.RootFS.Layers}}', 'shop/web:1');
+  const before = await describe();
   const archive = join(dir, 'web.tar');
   await node.docker('save', '-o', archive, 'shop/web:1');
   await node.docker('rmi', 'shop/web:1');
@@ -193,7 +194,7 @@ test('image load transfers the images of an archive to a node, without layers th
   expect(loaded).toMatchObject({ code: 0, err: '' });
   const sent = (await hasContainerdStore()) ? '[\\d.]+ MB in 2' : '3\\.\\d MB in 1';
   expect(loaded.out).toMatch(new RegExp(`^node: shop/web:1 loaded, sent ${sent} of 2 layers\n$`));
-  expect(await node.docker('inspect', '-f', '{{.Id}}', 'shop/web:1')).toBe(id);
+  expect(await describe()).toBe(before);
   await node.pod('web', ({ status }) => status?.phase === 'Running');
   expect((await run(['image', 'list'])).out).toMatch(/^shop\/web:1 +[0-9a-f]{12} +\d+\.\d MB +node$/m);
 });

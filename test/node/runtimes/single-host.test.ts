@@ -37,7 +37,7 @@ describe.each(['containerd-2.1', 'docker'])('wherry up with %s', (name) => {
 
   test('the demo answers, and the choice of the runtime stays', async () => {
     expect((await run(wherry, ['up', '--container-runtime=rkt'], options)).stderr).toContain(
-      '"rkt" must be docker, containerd, or a socket',
+      '"rkt" must be docker, containerd, cri-o, or a socket',
     );
     await ok(wherry, ['up', `--container-runtime=${runtime}`], options);
     expect(existsSync('/var/run/docker.sock')).toBe(runtime === 'docker');

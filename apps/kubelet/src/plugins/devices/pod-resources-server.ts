@@ -28,7 +28,7 @@ export function servePodResources(
     GetAllocatableResources: () => ({ devices: toMessages(devices.healthyIds()) }),
   });
   signal.addEventListener('abort', () => server[Symbol.dispose](), { once: true });
-  return (socket) => server.accept(socket);
+  return (socket) => server.accept(socket.resume());
 }
 
 /** As in upstream, each device has its own entry. */

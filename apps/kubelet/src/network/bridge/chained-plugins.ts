@@ -56,7 +56,7 @@ export class ChainedPlugins {
     const path = `/proc/${pid}/ns/net`;
     const attachment: PodAttachment = {
       ...key,
-      network: { ...builtInNetwork, disableCheck: true, disableGC: true, plugins },
+      network: { ...builtInNetwork, disableGC: true, plugins },
       pluginFolders,
       containerId: id,
       netns: { path, inode: (await stat(path)).ino },

@@ -8,7 +8,8 @@ import type { Logger } from '../../logger.ts';
 import type { ExistingSandbox } from '../existing-sandboxes.ts';
 import { podNetworkNames } from './pod-network-names.ts';
 
-export const builtInNetwork = { cniVersion: '0.4.0', name: 'wherry' } as const;
+/** CRI-O would check each new pod, and the plugin bridge would fail, because udev changes the address of the host's veth. */
+export const builtInNetwork = { cniVersion: '0.4.0', name: 'wherry', disableCheck: true } as const;
 
 /**
  * Makes a CRI runtime connect sandboxes to the kubelet's bridge, with CNI's reference plugins bridge and host-local. The

@@ -22,7 +22,7 @@ test('an "Invalid" error is printed with one line per field', () => {
 test('several errors are printed on separate lines, and the exit code is 1', () => {
   const error = new MultipleErrors([notFound(pods, 'a'), new CliError('b')]);
   expect(explainError(error, '')).toEqual({
-    text: 'Error from server (NotFound): pods "a" not found\nerror: b\n',
+    text: 'Error from server (NotFound): pods "a" not found\nb\n',
     exitCode: 1,
   });
 });

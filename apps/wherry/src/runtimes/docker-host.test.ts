@@ -63,8 +63,8 @@ test('a container whose removal has already begun is waited for, and other error
   const begun = failure(409, 'removal of container c1 is already in progress');
   const paths = clusterPaths('/srv/one');
   expect(await removeContainers(engineWith(begun, begun, failure(404, 'no such container')), paths)).toBe('1 removed');
-  const broken = failure(409, 'conflict: container is paused');
-  await expect(removeContainers(engineWith(broken), paths)).rejects.toThrow('paused');
+  const broken = failure(500, 'device or resource busy');
+  await expect(removeContainers(engineWith(broken), paths)).rejects.toThrow('busy');
 });
 
 test('containers of killed image builds are removed, but not those of a running one', async () => {

@@ -130,7 +130,7 @@ test('numbers, quantities and numbers in names are sorted by value', () => {
 
 test('the error for an unknown format lists the known formats', async () => {
   await expect(createPrinter({ output: 'foo', alsoAllowed: ['wide'] })).rejects.toThrow(
-    'unable to match a printer suitable for the output format "foo", allowed formats are: go-template,go-template-file,json,jsonpath,jsonpath-as-json,jsonpath-file,name,template,templatefile,wide,yaml',
+    'unable to match a printer suitable for the output format "foo", allowed formats are: go-template,go-template-file,json,jsonpath,jsonpath-as-json,jsonpath-file,kyaml,name,template,templatefile,wide,yaml',
   );
 });
 

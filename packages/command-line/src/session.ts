@@ -1,4 +1,5 @@
 import { readFile } from 'node:fs/promises';
+import type { Readable } from 'node:stream';
 import { parseExactJson } from '@wherry/apimachinery';
 import { parseDuration } from '@wherry/basics';
 import type { ClientConfig, LoadedKubeconfig, RestClient, RestRequest } from '@wherry/client';
@@ -108,8 +109,17 @@ export class Session implements AsyncDisposable {
     return (headers['content-type']?.includes('json') ? parseExactJson(text) : text) as T;
   }
 
-  /** Returns a signal for a stream. As in kubectl, --request-timeout also ends a watch or a log that is followed. */
-  streamSignal(): AbortSignal {
+  /** Returns the body of a response as it arrives. It fails if it lasts longer than --request-timeout. */
+  async stream(request: RestRequest): Promise<Readable> {
+    const { signal, timeoutMs } = this;
+    const { body } = await (await this.client()).stream({ signal, timeoutMs, ...request });
+    const end = (): void => void body.destroy(new CliError('the response did not end within --request-timeout'));
+    if (timeoutMs !== undefined) setTimeout(end, Math.min(timeoutMs, 2 ** 31 - 1)).unref();
+    return body;
+  }
+
+  /** Returns a signal for a watch. As in kubectl, --request-timeout ends it without an error. */
+  watchSignal(): AbortSignal {
     const { timeoutMs, signal } = this;
     if (timeoutMs === undefined) return signal;
     const limit = new AbortController();

@@ -126,7 +126,13 @@ test('edit sends the changes of the editor, and nothing without changes', async 
   await out('create cm edited --from-literal=a=before');
   expect(await out('edit cm edited', { env: { EDITOR: 'sed -i s/before/after/' } })).toBe('configmap/edited edited\n');
   expect(await out('get cm edited -o jsonpath={.data.a}')).toBe('after');
-  expect(await out('edit cm edited', { env: { EDITOR: 'true' } })).toBe('Edit cancelled, no changes made.\n');
+  const unchanged = await cluster.wherry('edit cm edited', { env: { EDITOR: 'true' } });
+  expect(unchanged).toMatchObject({ code: 0, out: '', err: 'Edit cancelled, no changes made.\n' });
+});
+
+test('--request-timeout ends a response that goes on', async () => {
+  const run = await cluster.wherry('get --raw /api/v1/podtemplates?watch=true --request-timeout=1s');
+  expect(run).toMatchObject({ code: 1, err: expect.stringMatching(/within (--request-timeout|1000 ms)/) });
 });
 
 test('a deployment is scaled, paused, restarted and resumed', async () => {

@@ -14,7 +14,7 @@ test('a runtime that accepts connections without answering is preferred to a mis
   await once(server, 'listening');
   const [missing, broken] = [`unix://${directory}/missing.sock`, `unix://${directory}/broken.sock`];
 
-  await expect(protocolAt(broken)).rejects.toThrow('does not answer');
+  await expect(protocolAt(broken)).rejects.toThrow('no container runtime answers');
   expect(await listeningRuntime([missing, broken])).toBe(broken);
   expect(await listeningRuntime([missing])).toBeUndefined();
 });

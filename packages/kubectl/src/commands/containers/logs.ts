@@ -135,8 +135,7 @@ function sourcesOfPod(invocation: LogsInvocation, pod: Pod, every: boolean, cont
 async function printLog(invocation: LogsInvocation, { pod, container }: LogSource): Promise<void> {
   const { flags, session, io } = invocation;
   const tail = invocation.changed('tail') || !flags.selector ? flags.tail : 10;
-  const client = await session.client();
-  const answer = await client.stream({
+  const body = await session.stream({
     method: 'GET',
     path: podPath(pod, 'log'),
     query: {
@@ -151,15 +150,14 @@ async function printLog(invocation: LogsInvocation, { pod, container }: LogSourc
       limitBytes: flags['limit-bytes'] > 0 ? String(flags['limit-bytes']) : undefined,
     },
     accept: '*/*',
-    signal: session.streamSignal(),
     timeoutMs: session.timeoutMs ?? Number.POSITIVE_INFINITY,
   });
   if (flags.prefix || flags['all-pods']) {
     const prefix = `[pod/${pod.metadata.name}/${container}] `;
-    for await (const line of readLines(answer.body)) invocation.out(`${prefix}${line}\n`);
+    for await (const line of readLines(body)) invocation.out(`${prefix}${line}\n`);
     return;
   }
-  for await (const chunk of answer.body) {
+  for await (const chunk of body) {
     if (!io.stdout.write(chunk as Buffer)) await new Promise((resolve) => void io.stdout.once('drain', resolve));
   }
 }

@@ -54,7 +54,7 @@ export const events = defineCommand({
         session,
         path,
         { fieldSelector },
-        session.streamSignal(),
+        session.watchSignal(),
       ))
         if (type !== 'DELETED' && isWanted(object)) out(printer?.print(object) ?? toTable([object]));
       return;

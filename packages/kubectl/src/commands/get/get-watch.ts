@@ -39,7 +39,7 @@ export async function watchObjects(invocation: GetInvocation): Promise<void> {
   if (name !== undefined) await fetchTable(session, resourcePath(resource, scope, name), {});
   const first = await session.request<ServerTable | Unstructured>({ method: 'GET', path, query, ...show.accept });
   if (!flags['watch-only']) show.first(first);
-  const signal = session.streamSignal();
+  const signal = session.watchSignal();
   const answer = await client.stream({
     method: 'GET',
     path,

@@ -58,21 +58,18 @@ async function runGet(invocation: GetInvocation): Promise<void> {
 
 async function getRaw({ flags, session, out }: GetInvocation): Promise<void> {
   checkRawPath(flags.raw);
-  const client = await session.client();
   const [path = '', query = ''] = flags.raw.split('?');
   const parameters: Record<string, string[]> = {};
   for (const [key, value] of new URLSearchParams(query)) (parameters[key] ??= []).push(value);
-  const answer = await client.stream({
+  const body = await session.stream({
     method: 'GET',
     path,
     query: parameters,
     accept: 'application/json, */*',
-    signal: session.streamSignal(),
-    timeoutMs: session.timeoutMs,
   });
   // A chunk can end in the middle of a character.
   const decoder = new TextDecoder();
-  for await (const chunk of answer.body) out(decoder.decode(chunk as Buffer, { stream: true }));
+  for await (const chunk of body) out(decoder.decode(chunk as Buffer, { stream: true }));
   out(decoder.decode());
 }
 

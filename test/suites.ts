@@ -59,7 +59,7 @@ export const suites: readonly Suite[] = [
   row('integration', 'core', 9, '{{apps/*/src,packages/*/src,test}/**/*.integration,docs/**/*}.test.ts', ['**'], { withoutRoot, workers: 3 }),
 
   row('wire', 'all', 10, 'test/api/wire/!(*etcd*).test.ts', ['apps/apiserver', 'packages/{api,apimachinery}'], { withoutRoot, programs: [...kubectls, python('kubernetes', 'kubernetes')] }),
-  row('kubectl', 'all', 5, 'test/api/kubectl/{lines,tree}.test.ts', ['packages/{kubectl,command-line}'], { withoutRoot, programs: ['kubectl-1.36'] }),
+  row('kubectl', 'all', 9, 'test/api/kubectl/{lines,tree}.test.ts', ['packages/{kubectl,command-line}'], { withoutRoot, programs: ['kubectl-1.36'] }),
   row('etcd', 'all', 2, 'test/api/wire/*etcd*.test.ts', ['packages/store', wherry('{store,commands/etcd}')], { withoutRoot, programs: [...kubectls, ...etcd] }),
   row('schemas', 'all', 1, 'test/api/schemas/*.test.ts', ['apps/apiserver/src/encoding', 'packages/{api,apimachinery}'], { withoutRoot, programs: ['k8s-api', 'k8s-apimachinery', 'k8s-apiextensions-apiserver', 'kube-apiserver'] }),
   row('cost', 'all', 2, 'test/api/cost/*.test.ts', ['apps/apiserver', 'packages/{api,apimachinery,cel}'], { withoutRoot }),

@@ -35,7 +35,10 @@ export async function compare({ files, lines }: Section): Promise<void> {
     const changes = await theirs.changes();
     // A line that only reads gets the same cluster, so that even the order of events is the same.
     const twin = changes === '' ? theirs : ours;
-    const actual = await runWherry(args, optionsFor(ourHome, twin));
+    // The time of a restart is part of the template, and so of the names of ReplicaSets.
+    const restarts = args.includes('restart') ? changes.match(/(?<=restartedAt: )\S+/g) : null;
+    const now = () => new Date(restarts?.sort().at(-1) ?? Date.now());
+    const actual = await runWherry(args, optionsFor(ourHome, twin), now);
     const report = describe(line, actual, ourHome, await twin.changes());
     expect.soft(report, line.text).toBe(describe(line, expected, theirHome, changes));
   }
@@ -61,6 +64,7 @@ async function serveFiles(stack: AsyncDisposableStack): Promise<string> {
 async function runWherry(
   args: readonly string[],
   { cwd, env, input }: { cwd: string; env: Line['env']; input: string },
+  now: () => Date,
 ): Promise<Result> {
   const [stdout, stderr] = [new PassThrough(), new PassThrough()];
   const texts = Promise.all([readText(stdout), readText(stderr)]);
@@ -74,7 +78,7 @@ async function runWherry(
     env,
     cwd,
     signal,
-    now: () => new Date(),
+    now,
   });
   process.chdir(before);
   signal.throwIfAborted();

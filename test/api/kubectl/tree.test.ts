@@ -33,7 +33,8 @@ test('the manual lists exactly the commands and flags of kubectl that wherry lac
 test('the source reads each flag, unless the manual says that it has nothing to change', () => {
   const files = globSync(`${checkoutRoot}packages/{kubectl,command-line}/src/**/!(*.test).ts`);
   const source = files.map((file) => readFileSync(file, 'utf8')).join('');
-  const isRead = (name: string) => new RegExp(`\\['${name}'\\]|\\.${name}\\b|'${name}': \\w+[, ]`).test(source);
+  const isRead = (name: string) =>
+    new RegExp(`\\['${name}'\\]|\\.${name}\\b|'${name}': \\w+[, ]|\\{ ${name}[, ]`).test(source);
   const unread = [...ours].flatMap(([path, flags]) =>
     [...flags].filter((flag) => flag.startsWith('--') && !isRead(flag.slice(2))).map((flag) => [path, flag]),
   );

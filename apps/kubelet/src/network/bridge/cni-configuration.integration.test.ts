@@ -2,7 +2,6 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { builtInConfigurationFile } from '@wherry/cni';
-import { pino } from 'pino';
 import { expect, onTestFinished, test } from 'vitest';
 import { writeCniConfiguration } from './cni-configuration.ts';
 
@@ -11,7 +10,7 @@ test('the runtime is told not to check pods, and a chained plugin stays when the
   onTestFinished(() => rm(dir, { recursive: true }));
   const path = join(dir, builtInConfigurationFile);
   const write = async (mtu: number) => {
-    await writeCniConfiguration(dir, { podCidrs: ['10.244.0.0/24'], mtu, dir }, pino({ enabled: false }));
+    await writeCniConfiguration(dir, { podCidrs: ['10.244.0.0/24'], mtu, dir }, {} as never);
     return JSON.parse(await readFile(path, 'utf8')) as { plugins: object[] };
   };
   const first = await write(1450);

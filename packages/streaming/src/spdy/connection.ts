@@ -224,6 +224,8 @@ export class SpdyStream extends Duplex {
   /** @internal Called when the peer has sent all its data. */
   receiveEnd(): void {
     this.#allReceived = true;
+    // Node.js does not call _read after the end, so a full buffer would pause the connection for ever.
+    this.once('end', () => this.#callbacks.drained(this));
     if (!this.destroyed) this.push(null);
   }
 

@@ -1,0 +1,22 @@
+import { once } from 'node:events';
+import { Duplex } from 'node:stream';
+import { expect, test } from 'vitest';
+import { SpdyConnection, type SpdyStream } from './connection.ts';
+import { SpdySession } from './session.ts';
+
+test('other streams go on after one has ended with a full buffer', async () => {
+  const transport = new Duplex({ read() {}, write: (_chunk, _encoding, done) => done() });
+  const streams: SpdyStream[] = [];
+  const connection = new SpdyConnection('server', transport, (stream) => streams.push(stream));
+  const peer = new SpdySession('client');
+  const [output, status] = [peer.open({}), peer.open({})];
+  const data = Buffer.alloc(300_000);
+  transport.push(Buffer.concat([output.bytes, status.bytes, peer.data(output.id, data.length, true)!, data]));
+  await once(transport, 'data');
+  await once(streams[0]!.resume(), 'end');
+
+  expect(transport.isPaused()).toBe(false);
+  transport.push(Buffer.concat([peer.data(status.id, 2, true)!, Buffer.from('ok')]));
+  expect(String(await once(streams[1]!, 'data'))).toBe('ok');
+  connection.destroy();
+});

@@ -75,7 +75,8 @@ export class Session implements AsyncDisposable {
       throw new CliError(
         `Invalid timeout value. Timeout must be a single integer in seconds, or an integer followed by a corresponding time unit (e.g. 1s | 2m | 3h)`,
       );
-    return ms > 0 ? ms : undefined;
+    // A timer with a longer delay would fire at once.
+    return ms > 0 ? Math.min(ms, 2 ** 31 - 1) : undefined;
   }
 
   async client(): Promise<RestClient> {
@@ -114,7 +115,7 @@ export class Session implements AsyncDisposable {
     const { signal, timeoutMs } = this;
     const { body } = await (await this.client()).stream({ signal, timeoutMs, ...request });
     const end = (): void => void body.destroy(new CliError('the response did not end within --request-timeout'));
-    if (timeoutMs !== undefined) setTimeout(end, Math.min(timeoutMs, 2 ** 31 - 1)).unref();
+    if (timeoutMs !== undefined) setTimeout(end, timeoutMs).unref();
     return body;
   }
 
@@ -123,7 +124,7 @@ export class Session implements AsyncDisposable {
     const { timeoutMs, signal } = this;
     if (timeoutMs === undefined) return signal;
     const limit = new AbortController();
-    setTimeout(() => limit.abort(), Math.min(timeoutMs, 2 ** 31 - 1)).unref();
+    setTimeout(() => limit.abort(), timeoutMs).unref();
     return AbortSignal.any([signal, limit.signal]);
   }
 

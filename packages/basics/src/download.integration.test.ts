@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { download, type DownloadOptions } from '@wherry/basics';
 import { expect, onTestFinished, test } from 'vitest';
+import { download, type DownloadOptions } from './download.ts';
 
 const content = 'kind: Example\n';
 const sha256 = createHash('sha256').update(content).digest('hex');

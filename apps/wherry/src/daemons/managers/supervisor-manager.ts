@@ -116,9 +116,12 @@ export function supervisorManager(
 async function waitForSupervisor(paths: ClusterPaths, command: string[], service: ServiceFile): Promise<void> {
   const ends: string[] = [];
   let nextStartAt = 0;
+  let startedPid: number | undefined;
   wakeSupervisor(paths);
   await waitUntil(`the supervisor manages ${service.name}`, () => {
     const state = runningSupervisor(paths);
+    // A supervisor that is still loading must win or lose the lock now. Later, the cluster may have been removed.
+    if (startedPid !== undefined && startedPid !== state?.pid) return false;
     const memory = state?.services[service.name];
     if (memory?.generation === service.generation && memory.stoppingSince === undefined) {
       if (memory.pid !== undefined || memory.retryAt !== undefined || memory.isTerminated === true) return true;
@@ -130,7 +133,8 @@ async function waitForSupervisor(paths: ClusterPaths, command: string[], service
     if (state === undefined && Date.now() >= nextStartAt) {
       nextStartAt = Number.POSITIVE_INFINITY;
       // A supervisor exits if another one holds the lock, or if it finds no daemons. Another attempt follows.
-      startDetached(paths, 'supervisor', command, (reason) => {
+      startedPid = startDetached(paths, 'supervisor', command, (reason) => {
+        startedPid = undefined;
         ends.push(reason);
         nextStartAt = Date.now() + supervisorPauseMs;
       });

@@ -104,6 +104,22 @@ describe('the supervisor', { timeout: 60_000 }, () => {
     expect(events().filter((event) => event.endsWith('kubelet'))).toEqual(['start kubelet']);
   });
 
+  test('leaves no spare supervisor behind, which would take over after the cluster was removed', async () => {
+    await services.ensure(component('kubelet'));
+    const first = runningSupervisor(paths)!.pid;
+    process.kill(first, 'SIGSTOP');
+    rmSync(join(paths.run, 'supervisor.json'));
+    // The spare one starts to load only when the first has applied the change.
+    const applied = `until grep -qs scheduler ${paths.run}/supervisor.json; do sleep 0.01; done`;
+    const script = `echo $$ > ${home}/spare; kill -CONT ${first}; ${applied}; exec "$@"`;
+    await supervisorManager(paths, {
+      of: ({ name }) => [process.execPath, join(home, 'daemon.mjs'), home, name],
+      supervisor: ['sh', '-c', script, 'sh', ...supervisorCommandLine(paths, '--exit-when-empty')],
+    }).ensure(component('scheduler'));
+    expect(commandLineOf(Number(readFileSync(join(home, 'spare'), 'utf8')))).toBeUndefined();
+    expect(runningSupervisor(paths)?.pid).toBe(first);
+  });
+
   test('starts, changes, restarts, stops and removes a daemon, and exits when none is left', async () => {
     expect(await services.ensure(component('kubelet'))).toBe('started');
     const first = await running('kubelet');

@@ -94,9 +94,9 @@ export const kubeletFlags = {
     '',
   ),
   podNetworkBackend: stringFlag(
-    'How to reach pods on other nodes: "host-gw" (routes; all nodes must be in one network segment), "vxlan" (tunnels on UDP port 8472), "none" (routes are managed by another program) or "cni" (the CNI plugins of an add-on replace the whole built-in network)',
+    'How to reach pods on other nodes: "host-gw" (routes; all nodes must be in one network segment), "vxlan" (tunnels on UDP port 8472), "wireguard" (encrypted tunnels on UDP port 51871), "none" (routes are managed by another program) or "cni" (the CNI plugins of an add-on replace the whole built-in network)',
     'none',
-    { choices: ['none', 'host-gw', 'vxlan', 'cni'] },
+    { choices: ['none', 'host-gw', 'vxlan', 'wireguard', 'cni'] },
   ),
   podNetworkRules: stringFlag(
     'Where the built-in pod network keeps its rules for masquerading and host ports: "iptables" or "nftables"',
@@ -109,7 +109,7 @@ export const kubeletFlags = {
   ),
   cniBinDir: listFlag('Directories with the CNI plugins; a CRI runtime has its own setting', [...usualPluginFolders]),
   networkMtu: integerFlag(
-    "MTU of the pods' network interfaces, at least 576 (1280 with IPv6); 0 uses the MTU of the node's interface, less 50 bytes with vxlan (70 with IPv6)",
+    "MTU of the pods' network interfaces, at least 576 (1280 with IPv6); 0 uses the MTU of the node's interface, less 50 bytes with vxlan (70 with IPv6) or 80 with wireguard",
     0,
     { max: 65_535 },
   ),

@@ -121,6 +121,10 @@ export class Host {
     await this.ok(['ip', '-batch', '-'], { input: `${lines.join('\n')}\n` });
   }
 
+  async moveBehindNat(): Promise<void> {
+    this.address = (await this.#fabric.moveBehindNat(this.#number))[0]!;
+  }
+
   get adminKubeconfig(): string {
     return join(this.home, 'admin.kubeconfig');
   }

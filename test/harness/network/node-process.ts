@@ -48,6 +48,7 @@ const between = await followNodes({
   ...options,
   client,
   ownNode,
+  dir,
   ranges,
   mtu: 0,
   log,

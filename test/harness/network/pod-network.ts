@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { type Node, nodes } from '@wherry/api';
+import { wireguard } from '@wherry/api/wireguard';
 import { joinHostPort } from '@wherry/basics';
 import type { ClientConfig, ResourceClient } from '@wherry/client';
 import type { NetworkCondition } from '../../../apps/kubelet/src/network/bridge/between-nodes/network-condition.ts';
@@ -22,14 +23,14 @@ export type TestPod = Machine & { readonly address: string; readonly addresses: 
 export class PodNetwork implements AsyncDisposable {
   api!: TestApiserver;
   readonly parts: AsyncDisposableStack = new AsyncDisposableStack();
-  readonly #fabric: Fabric;
+  readonly fabric: Fabric;
 
   constructor(families: readonly Family[] = [4], run = 79) {
-    this.#fabric = this.parts.adopt(new Fabric(run, families), (fabric) => fabric.destroy());
+    this.fabric = this.parts.adopt(new Fabric(run, families), (fabric) => fabric.destroy());
   }
 
   async start(): Promise<void> {
-    await this.#fabric.create();
+    await this.fabric.create();
     this.api = this.parts.adopt(await startTestApiserver({ bindAddress: '::' }), (api) => api.close());
   }
 
@@ -39,18 +40,21 @@ export class PodNetwork implements AsyncDisposable {
 
   /** Returns the configuration for a client on one of the nodes. */
   async config(user = 'admin', groups = ['system:masters']): Promise<ClientConfig> {
-    const servers = [`https://${joinHostPort(this.#fabric.address(254), this.api.server.port)}`];
+    const servers = [`https://${joinHostPort(this.fabric.address(254), this.api.server.port)}`];
     return { ...(await this.api.configFor(user, groups)), servers, tlsServerName: 'localhost' };
   }
 
   /** Adds a machine and its Node object. One node can be `far`: on the network with the next number, behind a router. */
-  async add(number: number, segment: 'near' | 'far' = 'near'): Promise<TestNode> {
-    const { families, run } = this.#fabric;
-    await this.#fabric.add(number);
-    const host = await this.openMachine(`node${number}`, this.#fabric.enter(number));
-    const lan = segment === 'near' ? this.#fabric : new Fabric(run + 1);
+  async add(number: number, segment: 'near' | 'far' | 'nat' = 'near'): Promise<TestNode> {
+    const { families, run } = this.fabric;
+    await this.fabric.add(number);
+    const host = await this.openMachine(`node${number}`, this.fabric.enter(number));
+    const lan = segment === 'near' ? this.fabric : new Fabric(run + 1);
     if (segment === 'far') await this.#moveBehindRouter(host, number, lan);
-    const addresses = families.map((family) => lan.address(number, family));
+    const addresses =
+      segment === 'nat'
+        ? await this.fabric.moveBehindNat(number)
+        : families.map((family) => lan.address(number, family));
     const podCidrs = families.map((family) => (family === 4 ? `10.244.${number}.0/24` : `fd00:244:${number}::/64`));
     const node = this.parts.adopt(new TestNode(this, host, addresses, podCidrs), (added) => added.kill());
     await node.register();
@@ -70,7 +74,7 @@ export class PodNetwork implements AsyncDisposable {
 
   /** The switch is the router. */
   async #moveBehindRouter(host: Machine, number: number, far: Fabric): Promise<void> {
-    const near = this.#fabric;
+    const near = this.fabric;
     await near.disconnect(number);
     for (const family of near.families) {
       const [address, gateway] = [far.address(number, family), far.gateway(family)];
@@ -92,7 +96,7 @@ export class TestNode {
   readonly podCidrs: readonly string[];
   addresses: readonly string[];
   readonly #network: PodNetwork;
-  readonly #dir = newPath('network', 'd');
+  readonly dir: string = newPath('network', 'd');
   #socket = '';
   #daemon: Daemon | undefined;
 
@@ -120,15 +124,28 @@ export class TestNode {
     });
   }
 
+  async joinWireguard(moreLabels: Record<string, string> = {}): Promise<void> {
+    const labels = { [wireguard.memberLabel]: 'true', ...moreLabels };
+    await this.#network.nodes.patch(this.host.name, { metadata: { labels } }, { type: 'merge' });
+    // This ends wireguard-go, which would keep the namespace.
+    this.#network.parts.defer(async () => {
+      await this.kill();
+      if (this.host.ip('link show').includes(wireguard.device)) this.host.ip(`link delete ${wireguard.device}`);
+    });
+  }
+
   /** Starts or restarts the network code. Resolves when the bridge and the device exist. */
   async start(more: Partial<NodeProcessOptions> = {}): Promise<void> {
     await this.kill();
     const { host, addresses, podCidrs } = this;
     this.#socket = newPath('network', 'sock');
-    const own = { nodeName: host.name, addresses, podCidrs, dir: this.#dir, socket: this.#socket };
+    const own = { nodeName: host.name, addresses, podCidrs, dir: this.dir, socket: this.#socket };
     const options = { ...own, config: await this.#network.config(), backend: 'vxlan', rules: 'iptables', ...more };
     const program = join(import.meta.dirname, 'node-process.ts');
-    const daemon = host.startDaemon('network', [process.execPath, program, JSON.stringify(options)]);
+    // The socket of wireguard-go has the same path on all machines.
+    const ownRun = `mkdir -p ${this.dir}/run /run/wireguard && mount --bind ${this.dir}/run /run/wireguard && exec "$@"`;
+    const prefix = options.backend === 'wireguard' ? ['unshare', '--mount', 'sh', '-c', ownRun, 'sh'] : [];
+    const daemon = host.startDaemon('network', [...prefix, process.execPath, program, JSON.stringify(options)]);
     this.#daemon = daemon;
     await eventually('the network code starts', () => !daemon.isRunning || this.log.includes('accepting orders'));
     if (!daemon.isRunning) throw new Error(this.log);

@@ -1,4 +1,5 @@
 import type { Node, Pod } from '@wherry/api';
+import { wireguardAddressOf } from '@wherry/api/wireguard';
 import { badRequest, notFound, serviceUnavailable, statusError, type StatusError } from '@wherry/apimachinery';
 import { findCachedObject, type Registry } from '../registry/registry.ts';
 import { checkNotSimulated, resolveProxyableAddress } from '../registry/services/proxyable-addresses.ts';
@@ -84,10 +85,13 @@ export async function findKubelet(
     return { scheme: 'https', address: '127.0.0.1', host: '127.0.0.1', port: options.simulatedLogsPort, kubelet: true };
   if (options.withoutKubelets === true)
     throw serviceUnavailable(`the node ${nodeName} is simulated and has no kubelet`);
-  const host = addressOf(node);
-  checkNotSimulated(registry, host);
+  const inTunnel = wireguardAddressOf(node);
+  const target = inTunnel ?? addressOf(node);
+  checkNotSimulated(registry, target);
+  // The certificate of a kubelet has the name of its node, but not its address in the tunnel.
+  const host = inTunnel === undefined ? target : nodeName;
   const port = node.status?.daemonEndpoints?.kubeletEndpoint?.Port || kubeletPort;
-  return { scheme: 'https', address: await resolveProxyableAddress(host, options), host, port, kubelet: true };
+  return { scheme: 'https', address: await resolveProxyableAddress(target, options), host, port, kubelet: true };
 }
 
 async function onNode(

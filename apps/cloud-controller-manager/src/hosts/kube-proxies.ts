@@ -1,5 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { loadBalancer, type Node } from '@wherry/api';
+import { wireguardAddressOf } from '@wherry/api/wireguard';
 import { familyOf, joinHostPort } from '@wherry/basics';
 import { internalIPOf } from '../node-state.ts';
 import type { PortsOfNode } from './load-balancer-state.ts';
@@ -85,7 +86,7 @@ export class KubeProxies {
 function reachableAddress(node: Node): string | undefined {
   const [ipv4, ipv6] = [internalIPOf(node, 4), internalIPOf(node, 6)];
   const families = (node.spec?.podCIDRs ?? []).map(familyOf);
-  return families.includes(6) && !families.includes(4) ? ipv6 : (ipv4 ?? ipv6);
+  return wireguardAddressOf(node) ?? (families.includes(6) && !families.includes(4) ? ipv6 : (ipv4 ?? ipv6));
 }
 
 function parseAnswer(status: number, body: string): PortsOfNode {

@@ -14,7 +14,11 @@ import type { Logger } from '../logger.ts';
 import { podNetworkNames } from '../network/bridge/pod-network-names.ts';
 import { checkIpv6IsOn } from '../network/bridge/sysctl.ts';
 
-const ownDevices: readonly string[] = [podNetworkNames.bridge, ...Object.values(podNetworkNames.vxlanDevices)];
+const ownDevices: readonly string[] = [
+  podNetworkNames.bridge,
+  podNetworkNames.wireguardDevice,
+  ...Object.values(podNetworkNames.vxlanDevices),
+];
 const unusableRanges = ['169.254.0.0/16', '224.0.0.0/4', 'fe80::/10', 'ff00::/8'].map(mustParseCidr);
 /** The flags temporary, DAD failed and deprecated in /proc/net/if_inet6. Such an address will not last. */
 const unstableFlags = 0x01 | 0x08 | 0x20;

@@ -82,6 +82,7 @@ export class BridgeOpener implements NetworkOpener {
     const others = await followNodes({
       client,
       ownNode,
+      dir: this.#dir,
       nodeName: local.name,
       addresses: local.addresses,
       backend,

@@ -69,11 +69,15 @@ function metadataClient(client: RestClient): Pick<RestClient, 'resource'> {
   return { resource: (resource) => new ResourceClient(sender, resource) };
 }
 
-function withoutUnusedFields({ metadata, status }: Node): Node {
+function withoutUnusedFields({ metadata, spec, status }: Node): Node {
   const { name, uid, resourceVersion, labels, annotations } = metadata;
   const { addresses, daemonEndpoints } = status ?? {};
   const used = { addresses, daemonEndpoints };
-  return { metadata: { name, uid, resourceVersion, labels, annotations }, spec: {}, status: used };
+  return {
+    metadata: { name, uid, resourceVersion, labels, annotations },
+    spec: { podCIDR: spec.podCIDR },
+    status: used,
+  };
 }
 
 function withLabelsOnly({ metadata }: KubeObject): KubeObject {

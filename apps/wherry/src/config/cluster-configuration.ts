@@ -37,10 +37,10 @@ interface DaemonConfiguration {
 }
 
 /** With `none`, an add-on such as Flannel provides the pod network. */
-export type PodNetworkBackend = 'vxlan' | 'host-gw' | 'none';
+export type PodNetworkBackend = 'vxlan' | 'host-gw' | 'wireguard' | 'none';
 
 export const configurationVersion = 'wherry.io/v1';
-export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw', 'none'];
+export const podNetworkBackends: readonly PodNetworkBackend[] = ['vxlan', 'host-gw', 'wireguard', 'none'];
 export const apiPort = 6443;
 
 export function defaultClusterConfiguration(): ClusterConfiguration {

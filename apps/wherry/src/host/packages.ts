@@ -21,6 +21,8 @@ const packageNames = {
   nsenter: { 'apt-get': 'util-linux', dnf: 'util-linux', pacman: 'util-linux' },
   mount: { 'apt-get': 'mount', dnf: 'util-linux', pacman: 'util-linux' },
   conntrack: { 'apt-get': 'conntrack', dnf: 'conntrack-tools', pacman: 'conntrack-tools' },
+  wg: { 'apt-get': 'wireguard-tools', dnf: 'wireguard-tools', pacman: 'wireguard-tools' },
+  'wireguard-go': { 'apt-get': 'wireguard-go', dnf: 'wireguard-go', pacman: 'wireguard-go' },
 } as const;
 
 export type HostProgram = keyof typeof packageNames;

@@ -16,6 +16,7 @@ import { namesReferencedByPod } from '../../access/authorization/node/pod-refere
 import { groupResource } from '../../registry/object-meta.ts';
 import { findCachedObject, type Registry } from '../../registry/registry.ts';
 import type { AdmissionPlugin, AdmissionRequest, ServerRegistry } from '../plugin.ts';
+import { bootstrapTokenRefusal, wireguardClaimRefusal } from './wireguard-restriction.ts';
 
 const mirror = 'kubernetes.io/config.mirror';
 const leases = 'kube-node-lease';
@@ -32,11 +33,13 @@ interface NodeRequest extends AdmissionRequest {
 export const nodeRestriction: AdmissionPlugin = {
   name: 'NodeRestriction',
   async mutate(request, registry) {
-    const node = kubeletNodeName(request.user);
-    if (node === undefined) return;
     const refuse = (why: string): never => {
       throw forbidden(groupResource(request.served), request.name ?? '', why);
     };
+    const refusal = bootstrapTokenRefusal(request, registry);
+    if (refusal !== undefined) refuse(refusal);
+    const node = kubeletNodeName(request.user);
+    if (node === undefined) return;
     if (node === '') refuse(`could not determine node from user ${JSON.stringify(request.user.name)}`);
     const { group, plural } = request.served.resource;
     return rules[`${group}/${plural}`]?.({ ...request, node, registry, refuse });
@@ -142,12 +145,14 @@ function admitPodStatus({ operation, node, refuse, ...request }: NodeRequest): v
     refuse(`node ${quote(node)} cannot update node allocatable resource claim statuses`);
 }
 
-function admitNode({ operation, node, refuse, ...request }: NodeRequest): void {
+async function admitNode({ operation, node, refuse, ...request }: NodeRequest): Promise<void> {
   const object = request.object as Node | undefined;
   const old = request.old as Node | undefined;
   const name = object?.metadata.name ?? request.name;
   if (name !== node) refuse(`node ${quote(node)} is not allowed to modify node ${quote(name)}`);
   if (object === undefined) return;
+  const claim = await wireguardClaimRefusal(object, old, request.registry);
+  if (claim !== undefined) refuse(claim);
   const labels = forbiddenLabels(object.metadata.labels, old?.metadata.labels).join(', ');
   const source = object.spec?.configSource;
   if (operation === 'CREATE') {

@@ -1,3 +1,5 @@
+import { wireguard } from '@wherry/api/wireguard';
+
 /**
  * Names of everything that the pod network creates outside the node's directories. If a flag has changed, the kubelet
  * removes what it no longer needs. `wherry reset` and `wherry down` (apps/wherry/src/life-cycle/remove/clean-host.ts) remove all
@@ -8,10 +10,11 @@ export const podNetworkNames = {
   bridge: 'wherry0',
   /** The tunnel of each family. */
   vxlanDevices: { 4: 'wherry.1', 6: 'wherry-v6.1' },
+  wireguardDevice: wireguard.device,
   /** Protocol number of the kubelet's routes (`ip route show proto 201`, `ip -6 route show proto 201`). */
   routeProtocol: '201',
   /** Chains in iptables and ip6tables. With nftables, WHERRY-FORWARD can be in both the nft and the legacy backend. */
-  iptablesChains: ['WHERRY-FORWARD', 'WHERRY-POSTROUTING', 'WHERRY-HOSTPORTS', 'WHERRY-LOCALHOST'],
+  iptablesChains: ['WHERRY-FORWARD', 'WHERRY-POSTROUTING', 'WHERRY-HOSTPORTS', 'WHERRY-LOCALHOST', 'WHERRY-LEAVING'],
   nftablesTables: { 4: 'ip wherry', 6: 'ip6 wherry' },
   annotations: [
     'flannel.alpha.coreos.com/backend-type',
@@ -21,6 +24,8 @@ export const podNetworkNames = {
     'flannel.alpha.coreos.com/public-ipv6',
     'flannel.alpha.coreos.com/kube-subnet-manager',
     'wherry.io/pod-network',
+    wireguard.keyAnnotation,
+    wireguard.relaysAnnotation,
   ],
 } as const;
 
@@ -30,3 +35,5 @@ export const vxlanNetworkId = 1;
 export const vxlanPort = 8472;
 /** Bytes that VXLAN adds to each packet, by family: the outer Ethernet, IP, UDP and VXLAN headers. */
 export const vxlanOverhead = { 4: 50, 6: 70 } as const;
+/** Bytes that WireGuard adds to each packet over IPv6. It also applies to IPv4, where a path often has less room. */
+export const wireguardOverhead = 80;

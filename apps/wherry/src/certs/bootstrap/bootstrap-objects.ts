@@ -71,7 +71,7 @@ export async function allowCertificateRotation(client: RestClient): Promise<void
 }
 
 const rotation = 'kubeadm:node-autoapprove-certificate-rotation';
-const bootstrapTokenGroup = groupSubject(defaultBootstrapTokenGroup);
+export const bootstrapTokenGroup: Subject = groupSubject(defaultBootstrapTokenGroup);
 const nodesGroup = groupSubject('system:nodes');
 const approverRole = 'system:certificates.k8s.io:certificatesigningrequests';
 
@@ -111,7 +111,7 @@ const namespacedRoles: readonly { namespace: string; name: string; rules: Policy
   },
 ];
 
-function createApplier(client: RestClient) {
+export function createApplier(client: RestClient) {
   return async <T extends KubeObject>(
     resource: Resource<T>,
     namespace: string | undefined,
@@ -137,12 +137,12 @@ async function ensureNamespace(client: RestClient, name: string): Promise<void> 
   }
 }
 
-function policyRule(verb: string, resourceGroup: string, resource: string, name?: string): PolicyRule {
+export function policyRule(verb: string, resourceGroup: string, resource: string, name?: string): PolicyRule {
   const rule = { apiGroups: [resourceGroup], resources: [resource], verbs: [verb] };
   return name === undefined ? rule : { ...rule, resourceNames: [name] };
 }
 
-function roleBinding(
+export function roleBinding(
   kind: 'Role' | 'ClusterRole',
   name: string,
   ...subjects: Subject[]

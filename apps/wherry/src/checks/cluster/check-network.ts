@@ -2,6 +2,7 @@ import { Resolver } from 'node:dns/promises';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import type { Endpoints, EndpointSlice, NetworkPolicy, Node } from '@wherry/api';
+import { isWireguardMember, wireguard } from '@wherry/api/wireguard';
 import { addressAt, cidrContains, familyOf, formatIp, joinHostPort, parseCidr, parseIp } from '@wherry/basics';
 import { loadKubeconfig, RestClient } from '@wherry/client';
 import { isStatusReason } from '@wherry/command-line';
@@ -21,6 +22,7 @@ const maxNodes = 200;
 const maxPodsPerRange = 2;
 /** The kernel of a pod refuses connections to this port, so its program does not notice the check. */
 const discardPort = 9;
+const tunnelPorts: Readonly<Record<string, string>> = { vxlan: '8472/udp', wireguard: `${wireguard.port}/udp` };
 
 export function internalIpOf({ status }: Node): string | undefined {
   return status?.addresses?.find(({ type }) => type === 'InternalIP')?.address;
@@ -32,10 +34,11 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
   if (others.length === 0) return [];
   const own = nodes.find(({ metadata }) => metadata.name === host.nodeName);
   const families = familiesOf(host.cluster.networking);
-  const between = host.cluster.podNetwork.backend === 'vxlan' ? '8472/udp' : 'packets with the addresses of pods';
+  const { backend } = host.cluster.podNetwork;
+  const between = tunnelPorts[backend] ?? 'packets with the addresses of pods';
   const checks = [
-    // Only apiservers connect to kubelets.
-    host.role === 'worker'
+    // Only apiservers connect to kubelets. With WireGuard, they use the pod network.
+    host.role === 'worker' || backend === 'wireguard'
       ? undefined
       : tryNodes('kubelet ports', others, (node) => tryPort(internalIpOf(node), node), {
           effect: 'logs, exec and metrics of their pods fail',
@@ -44,7 +47,7 @@ export async function checkOtherNodes(host: Host, nodes: readonly Node[]): Promi
     ...families.map((family) => {
       const source = own === undefined ? undefined : gatewayOf(own, family);
       // The network of an add-on need not have an address of the node in its range.
-      if (source === undefined || !hasAddress(source) || host.cluster.podNetwork.backend === 'none') return undefined;
+      if (source === undefined || !hasAddress(source) || backend === 'none') return undefined;
       const check = family === families[0] ? 'pod traffic' : `pod traffic, IPv${family}`;
       return tryNodes(check, others, (node) => tryPort(gatewayOf(node, family), node, source), {
         effect: 'pods of this host cannot reach their pods',
@@ -117,7 +120,9 @@ export async function checkClusterDns({ cluster }: Host, client: RestClient): Pr
 }
 
 function otherNodes(host: Host, nodes: readonly Node[]): Node[] {
-  const ready = nodes.filter((node) => node.metadata.name !== host.nodeName && isNodeReady(node));
+  const ready = nodes
+    .filter((node) => node.metadata.name !== host.nodeName && isNodeReady(node))
+    .filter((node) => host.cluster.podNetwork.backend !== 'wireguard' || isWireguardMember(node));
   // Simulated nodes and those of upstream's kubelet have no such annotation, and not Wherry's pod network.
   return ready.filter(({ metadata }) => metadata.annotations?.[versionAnnotation] !== undefined).slice(0, maxNodes);
 }

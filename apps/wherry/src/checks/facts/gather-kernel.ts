@@ -29,7 +29,7 @@ export function isModuleAvailable(name: string): boolean | undefined {
 }
 
 /** Tests a type of interface by creating one in a temporary network namespace. */
-async function canCreateLink(type: readonly string[]): Promise<boolean | undefined> {
+export async function canCreateLink(type: readonly string[]): Promise<boolean | undefined> {
   if (process.getuid?.() !== 0 || !isOnPath('unshare') || !isOnPath('ip')) return undefined;
   const link = ['ip', 'link', 'add', 'wherry-probe', 'type', ...type];
   try {

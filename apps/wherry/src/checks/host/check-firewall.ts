@@ -30,7 +30,8 @@ export async function checkFirewall(
     // In a tunnel, packets of hosts have addresses in the range of pods.
     const isRouted = !isAlone && host.cluster.podNetwork.backend === 'host-gw';
     const found = (await gatherFirewalld(address, ranges, isRouted)) ?? (await gatherUfw(ranges));
-    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone }, host.role));
+    const hasWireguard = host.cluster.podNetwork.backend === 'wireguard';
+    if (found !== undefined) findings.push(evaluateFirewall({ ...found, isAlone, hasWireguard }, host.role));
   }
   return findings;
 }

@@ -8,6 +8,7 @@ import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
 import { checkResolver } from './check-resolver.ts';
+import { checkWireguard } from './check-wireguard.ts';
 import { evaluateHost } from './evaluate-host.ts';
 import { checkLateLink, checkNetworkSupport } from './network-support.ts';
 
@@ -35,6 +36,7 @@ export async function checkMachineForCluster(
   const { cluster } = host;
   return [
     ...(await checkNetworkSupport(cluster)),
+    ...(cluster.podNetwork.backend === 'wireguard' ? await checkWireguard() : []),
     ...checkCniPlugins(engine, cluster.podNetwork.backend),
     // A VPN comes and goes, and released versions set up hosts with such routes.
     ...checkRanges(cluster, await gatherRoutes(familiesOf(cluster.networking))).map(asWarning),

@@ -1,3 +1,4 @@
+import { wireguard } from '@wherry/api/wireguard';
 import { cidrContains, cidrsOverlap, familyOf, parseCidr, parseIp, shellWord } from '@wherry/basics';
 import type { Family } from '../../config/cluster-ranges.ts';
 import type { Finding } from '../../host/finding.ts';
@@ -10,9 +11,9 @@ export const acceptsAll = /^\s*target: ACCEPT$/m;
  */
 const tunnelPort = '8472/udp';
 /** Ports of all hosts: the kubelet and the VXLAN tunnels. */
-const workerPorts = ['10250/tcp', tunnelPort];
-/** Ports of control planes: the apiserver, the store for clients and for other members, and the ports of all hosts. */
-const controlPlanePorts = ['6443/tcp', '2379/tcp', '2380/tcp', ...workerPorts];
+const nodePorts = ['10250/tcp', tunnelPort];
+/** Further ports of control planes: the apiserver, and the store for clients and for other members. */
+const controlPlanePorts = ['6443/tcp', '2379/tcp', '2380/tcp'];
 
 /** Active firewall of this host, for one IP family. Both firewalld and ufw drop incoming traffic by default. */
 export interface Firewall {
@@ -27,6 +28,8 @@ export interface Firewall {
   readonly hostRange: string;
   /** Whether the cluster has no other hosts, so that no port must be open. */
   readonly isAlone?: boolean;
+  /** With WireGuard, the kubelet is reached through the tunnel, whose port can be open to everybody. */
+  readonly hasWireguard?: boolean;
   /** Only with host-gw: the state of firewalld's policy that forwards packets from hosts to pods. */
   readonly podPolicy?: 'absent' | 'incomplete' | 'complete' | undefined;
   /** ufw's rules that deny traffic, each with the entries of `allowed` that come before it. */
@@ -40,7 +43,8 @@ export type Ranges = Pick<Firewall, 'podRange' | 'hostRange'>;
  */
 export function evaluateFirewall(firewall: Firewall, role: 'control-plane' | 'worker'): Finding {
   const { program, allowed, podRange, hostRange, isAlone, podPolicy = 'complete', denials = [] } = firewall;
-  const ports = isAlone === true ? [] : role === 'worker' ? workerPorts : controlPlanePorts;
+  const ofNode = firewall.hasWireguard === true ? [`${wireguard.port}/udp`] : nodePorts;
+  const ports = isAlone === true ? [] : role === 'worker' ? ofNode : [...controlPlanePorts, ...ofNode];
   const covers = (entries: readonly string[], need: string): boolean =>
     entries.some((entry) =>
       need === podRange ? containsRange(entry, podRange) : containsRange(entry, hostRange) || containsPort(entry, need),

@@ -37,7 +37,7 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
     'apiserver-cert-extra-sans': list("Additional DNS names and IP addresses for the apiserver's serving certificate"),
     ...networkFlags,
     'pod-network-backend': string(
-      'How to connect pods on different nodes: vxlan (tunnels), host-gw (routes; all nodes must be in one network segment) or none (you install a network add-on) (default vxlan)',
+      'How to connect pods on different nodes: vxlan (tunnels), wireguard (encrypted tunnels; workers can be behind NAT), host-gw (routes; all nodes must be in one network segment) or none (you install a network add-on) (default vxlan)',
     ),
     'node-name': string("Name of the node (default: the host's name)"),
     ...runtimeFlags,

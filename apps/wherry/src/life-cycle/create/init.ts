@@ -23,6 +23,7 @@ import { Progress } from '../../host/progress.ts';
 import { applyRegistries } from '../../runtimes/apply-registries.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
 import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { allowJoiningWireguard } from '../steps/join-wireguard.ts';
 import {
   hostAdminClient,
   readCaCertificate,
@@ -111,6 +112,7 @@ export async function startFirstControlPlane(paths: ClusterPaths, host: Host, st
   await progress.step('bootstrap token and permissions', async () => {
     const clusterInfoServers = apiserverUrls(host.cluster, apiservers);
     await ensureBootstrapObjects(admin, { clusterInfoServers, caPem, configuration });
+    if (host.cluster.podNetwork.backend === 'wireguard') await allowJoiningWireguard(admin);
     const rights = { usages: bootstrapTokenUsages, groups: [defaultBootstrapTokenGroup] };
     await createBootstrapToken(admin, { token, ttlMs, description, ...rights, replace: true });
     if (certificateKey !== undefined) await uploadCertificates(admin, paths.pki, certificateKey);

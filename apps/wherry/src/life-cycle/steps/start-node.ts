@@ -8,6 +8,7 @@ import { chooseServiceManager } from '../../daemons/managers/choose-manager.ts';
 import { alreadyRunning } from '../../daemons/managers/daemon-manager.ts';
 import { waitForDaemon } from '../../daemons/managers/health.ts';
 import { certificateUser, writeKubeconfig } from '../../host/kubeconfigs/kubeconfigs.ts';
+import { joinWireguard } from './join-wireguard.ts';
 import { type DaemonContext, startDaemon, type SetupContext, startDaemons } from './start-daemons.ts';
 
 export interface NodeCredentials {
@@ -37,6 +38,7 @@ export async function startNode(
   await chooseServiceManager(paths).scheduleMaintenance();
   // The Node may still have the condition Ready from an earlier installation, so only a newer heartbeat counts.
   await waitForNode(context, bootstrap, result === alreadyRunning ? 0 : startMs);
+  if (host.cluster.podNetwork.backend === 'wireguard') await joinWireguard(context, bootstrap);
   // The bootstrap token is deleted from this host, because the kubelet has its certificate now.
   rmSync(bootstrapKubeconfigPath(paths), { force: true });
 }

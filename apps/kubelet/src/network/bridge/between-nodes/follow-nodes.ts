@@ -2,7 +2,7 @@ import { deepEqual, isForbidden } from '@wherry/apimachinery';
 import { nodes, type Node } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
 import { NodeNetwork, type NodeNetworkOptions } from './node-network.ts';
-import { toPeer, trimNodeForNetwork } from './peer.ts';
+import { isReadyControlPlane, toPeer, trimNodeForNetwork } from './peer.ts';
 
 export interface FollowNodesOptions extends Omit<NodeNetworkOptions, 'nodes' | 'annotate'> {
   readonly client: RestClient;
@@ -51,6 +51,11 @@ export async function followNodes(
 
 /** Reports whether two versions of a Node have the same network settings. Heartbeats change only other fields. */
 function isSamePeer(a: Node, b: Node): boolean {
-  const peers = (node: Node): unknown => [toPeer(node, 4), toPeer(node, 6)];
+  const peers = (node: Node): unknown => [
+    toPeer(node, 4),
+    toPeer(node, 6),
+    node.metadata.labels,
+    isReadyControlPlane(node),
+  ];
   return deepEqual(peers(a), peers(b)) && deepEqual(a.metadata.annotations, b.metadata.annotations);
 }

@@ -1,7 +1,7 @@
 import { familyOf, formatIp, parseIp } from '@wherry/basics';
 import { vxlanNetworkId } from '../pod-network-names.ts';
 
-export type RouteBackend = 'host-gw' | 'vxlan';
+export type RouteBackend = 'host-gw' | 'vxlan' | 'wireguard';
 
 const prefix = 'flannel.alpha.coreos.com';
 const backendType = `${prefix}/backend-type`;

@@ -18,6 +18,8 @@ export const wherryConditionReasons: readonly string[] = [
   'PodRangeChanged',
   'PodNetworkFailed',
   'NodesNotReadable',
+  'NodeNotMember',
+  'NoTunnel',
 ];
 
 /**
@@ -27,7 +29,7 @@ export const wherryConditionReasons: readonly string[] = [
  */
 export function computeNetworkCondition(
   backend: RouteBackend,
-  plan: NetworkPlan,
+  plan: Pick<NetworkPlan, 'routes' | 'problems'>,
   missing: readonly Pick<PodRoute, 'dst'>[],
 ): NetworkCondition {
   const changed = plan.problems.find(({ kind }) => kind === 'own-range');

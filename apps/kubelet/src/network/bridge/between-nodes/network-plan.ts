@@ -87,7 +87,7 @@ export function vtepMacOf(podCidr: string): string {
 }
 
 /**
- * Returns the IP address of a node's VXLAN device. As in flannel, it is the network address of the node's pod CIDR
+ * Returns the IP address of a node's tunnel device. As in flannel, it is the network address of the node's pod CIDR
  * range, which no pod gets. In IPv6 that is an anycast address of the bridge, so the device shares the gateway's address.
  */
 export function tunnelAddressOf(podCidr: string): string {
@@ -106,9 +106,7 @@ export function planPodRoutes(self: OwnNode, peers: readonly Peer[], routes: rea
   const macs = new Map([[vtepMacOf(self.podCidr), self.name]]);
   const connections: PeerConnection[] = [];
   const problems: NetworkProblem[] = ownRange(self, peers);
-  const oldestFirst = peers
-    .filter(({ name }) => name !== self.name)
-    .toSorted((a, b) => compare(a.created, b.created) || compare(a.name, b.name));
+  const oldestFirst = peers.filter(({ name }) => name !== self.name).toSorted(compareAge);
   for (const peer of oldestFirst) {
     const found = rangeFault(self, peer, taken) ?? connectionTo(self, peer, routes, macs);
     if ('kind' in found) {
@@ -129,7 +127,7 @@ export function planPodRoutes(self: OwnNode, peers: readonly Peer[], routes: rea
   };
 }
 
-function ownRange({ name, podCidr }: OwnNode, peers: readonly Peer[]): NetworkProblem[] {
+export function ownRange({ name, podCidr }: OwnNode, peers: readonly Peer[]): NetworkProblem[] {
   const known = peers.find((peer) => peer.name === name)?.podCidr;
   const cidr = parsePodRange(known ?? '');
   if (known === undefined || (cidr && formatCidr(cidr)) === podCidr) return [];
@@ -137,12 +135,12 @@ function ownRange({ name, podCidr }: OwnNode, peers: readonly Peer[]): NetworkPr
   return [{ node: name, kind: 'own-range', message }];
 }
 
-type Fault = Omit<NetworkProblem, 'node'>;
+export type Fault = Omit<NetworkProblem, 'node'>;
 
 /**
  * Checks the pod CIDR range of another node. A route to a wrong range would redirect traffic of other nodes or hosts.
  */
-function rangeFault(
+export function rangeFault(
   self: OwnNode,
   { podCidr, name }: Peer,
   taken: readonly { readonly name: string; readonly cidr: Cidr }[],
@@ -167,12 +165,14 @@ function connectionTo(
   routes: readonly ObservedRoute[],
   macs: ReadonlyMap<string, string>,
 ): PeerConnection | Fault {
-  const { name, announced } = peer;
-  if (announced !== undefined && announced.backend !== self.backend) {
-    const message = `node ${name} has the pod network backend ${announced.backend}, and this node ${self.backend}: start all kubelets with the same --pod-network-backend`;
-    return { kind: 'backend', message };
-  }
-  return self.backend === 'vxlan' ? tunnelTo(self, peer, macs) : gatewayTo(self, peer, routes);
+  if (self.backend === 'vxlan') return backendFault(self, peer) ?? tunnelTo(self, peer, macs);
+  return backendFault(self, peer) ?? gatewayTo(self, peer, routes);
+}
+
+export function backendFault(self: OwnNode, { name, announced }: Peer): Fault | undefined {
+  if (announced === undefined || announced.backend === self.backend) return undefined;
+  const message = `node ${name} has the pod network backend ${announced.backend}, and this node ${self.backend}: start all kubelets with the same --pod-network-backend`;
+  return { kind: 'backend', message };
 }
 
 function gatewayTo(
@@ -228,7 +228,7 @@ function linkLocalNextHop(mac: string): string {
 }
 
 /** Checks the address that another node announces. It must not be an address of this node or of a pod. */
-function addressFault(self: OwnNode, name: string, address: string): Fault | undefined {
+export function addressFault(self: OwnNode, name: string, address: string): Fault | undefined {
   if (notForHosts.some((range) => cidrContains(range, mustParseIp(address)))) {
     return { kind: 'announcement', message: `node ${name} has the address ${address}, which cannot belong to a host` };
   }
@@ -239,6 +239,10 @@ function addressFault(self: OwnNode, name: string, address: string): Fault | und
   if (!cidrContains(mustParsePodRange(self.clusterCidr), mustParseIp(address))) return undefined;
   const message = `node ${name} has the address ${address}, which is in the cluster CIDR ${self.clusterCidr} of pods: start its kubelet with another --node-ip`;
   return { kind: 'announcement', message };
+}
+
+export function compareAge(a: Peer, b: Peer): number {
+  return compare(a.created, b.created) || compare(a.name, b.name);
 }
 
 function compare(a: string, b: string): number {

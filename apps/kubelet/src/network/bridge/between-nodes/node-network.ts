@@ -3,7 +3,7 @@ import type { Node } from '@wherry/api';
 import { familyOf, pause } from '@wherry/basics';
 import type { Logger } from '../../../logger.ts';
 import { runIpBatch } from '../ip-commands.ts';
-import { podNetworkNames, vxlanOverhead } from '../pod-network-names.ts';
+import { podNetworkNames, vxlanOverhead, wireguardOverhead } from '../pod-network-names.ts';
 import { minMtu, type NodeNetworkBackend } from '../network-settings.ts';
 import type { PodRange } from '../pod-range.ts';
 import { ipv6Sysctls, setSysctl } from '../sysctl.ts';
@@ -16,6 +16,7 @@ import { planPodRoutes, tunnelAddressOf, vtepMacOf, type NetworkPlan, type Netwo
 import { NetworkStateWatcher, readNetworkState } from './network-state-watcher.ts';
 import { toPeer } from './peer.ts';
 import { vxlanDeviceCommands } from './vxlan-device.ts';
+import type { WireguardTunnel } from './wireguard-tunnel.ts';
 
 export interface NodeNetworkOptions {
   readonly nodeName: string;
@@ -26,6 +27,8 @@ export interface NodeNetworkOptions {
   readonly ranges: readonly PodRange[];
   /** MTU of the pods' interfaces and of the tunnel. 0 uses the largest MTU that the node's network device allows. */
   readonly mtu: number;
+  /** Directory for the private key of WireGuard. */
+  readonly dir: string;
   readonly log: Logger;
   /** Returns all nodes, or undefined until they are listed. */
   nodes(): readonly Node[] | undefined;
@@ -61,6 +64,7 @@ const emptyPlan: NetworkPlan = { routes: [], neighbours: [], forwarding: [], pro
 export class NodeNetwork {
   readonly #options: NodeNetworkOptions;
   readonly #families: readonly FamilyNetwork[];
+  #wireguard: WireguardTunnel | undefined;
   #mtu = defaultMtu;
   #condition: NetworkCondition | undefined;
   #reportedProblems: ReadonlySet<string> = new Set();
@@ -85,6 +89,10 @@ export class NodeNetwork {
   /** Runs the first sync. If it fails, run() tries again. */
   static async open(options: NodeNetworkOptions): Promise<NodeNetwork> {
     const network = new NodeNetwork(options);
+    if (options.backend === 'wireguard') {
+      const { WireguardTunnel: Tunnel } = await import('./wireguard-tunnel.ts');
+      network.#wireguard = new Tunnel(options);
+    }
     await network.sync();
     return network;
   }
@@ -117,6 +125,10 @@ export class NodeNetwork {
   }
 
   async run(signal: AbortSignal): Promise<void> {
+    await Promise.all([this.#keepSynced(signal), this.#wireguard?.watch(() => this.wake(), signal)]);
+  }
+
+  async #keepSynced(signal: AbortSignal): Promise<void> {
     let done = false;
     while (!signal.aborted) {
       const isDue = this.#woken || !done;
@@ -166,19 +178,28 @@ export class NodeNetwork {
     this.#updateMtu(underlays);
     if (backend === 'vxlan')
       for (const [index, own] of this.#families.entries()) await this.#ensureDevice(own, underlays[index], links);
+    await this.#wireguard?.ensureDevice(this.#mtu, links);
     const listed = nodes();
     if (backend === 'none') for (const { family } of this.#families) await this.#write(family, emptyPlan);
     else if (listed !== undefined) await this.#connect(listed, links);
-    // The VXLAN devices of an earlier configuration are deleted last, after their routes were replaced.
-    const needed = backend === 'vxlan' ? this.#families.map(({ family }) => podNetworkNames.vxlanDevices[family]) : [];
+    // The tunnels of an earlier configuration are deleted last, after their routes were replaced.
+    const needed: string[] =
+      backend === 'vxlan' ? this.#families.map(({ family }) => podNetworkNames.vxlanDevices[family]) : [];
+    if (backend === 'wireguard') needed.push(podNetworkNames.wireguardDevice);
     for (const { ifname } of links.filter(isTunnel))
-      if (!needed.some((name) => name === ifname)) await runIpBatch([`link del ${ifname}`]);
+      if (!needed.includes(ifname)) await runIpBatch([`link del ${ifname}`]);
   }
 
   async #connect(nodes: readonly Node[], links: readonly ObservedLink[]): Promise<void> {
     const { nodeName: name, backend } = this.#options;
     if (backend === 'none') return;
     const addresses = links.flatMap((link) => link.addr_info ?? []).map(({ local }) => local);
+    if (this.#wireguard !== undefined) {
+      const families = this.#families.map((range) => ({ ...range, name, backend, addresses }));
+      const plan = await this.#wireguard.connect(families, nodes);
+      this.#reportProblems(plan.problems);
+      return this.#setCondition(plan.condition);
+    }
     const problems: NetworkProblem[] = [];
     const conditions: NetworkCondition[] = [];
     for (const { family, podCidr, clusterCidr } of this.#families) {
@@ -242,6 +263,7 @@ export class NodeNetwork {
     const limits = this.#families.map(({ family }, index) => {
       const link = underlays[index]?.link;
       const carried = link === undefined || link.flags.includes('LOOPBACK') ? defaultMtu : link.mtu;
+      if (backend === 'wireguard') return carried - wireguardOverhead;
       return carried - (backend === 'vxlan' ? vxlanOverhead[family] : 0);
     });
     const maxMtu = Math.min(...limits);
@@ -258,11 +280,13 @@ export class NodeNetwork {
     const { nodes, nodeName, backend, annotate } = this.#options;
     const own = nodes()?.find(({ metadata }) => metadata.name === nodeName);
     if (own === undefined) return;
+    // The nodes can be listed between the two steps of a sync. The key in the annotations must stay then.
+    if (this.#wireguard !== undefined && this.#wireguard.annotations === undefined) return;
     const present = own.metadata.annotations ?? {};
     const entries = this.#families.flatMap(({ address, podCidr }) =>
       backend === 'none' ? [] : Object.entries(createNetworkAnnotations(backend, address, vtepMacOf(podCidr), present)),
     );
-    const wanted = backend === 'none' ? undefined : Object.fromEntries(entries);
+    const wanted = backend === 'none' ? undefined : { ...Object.fromEntries(entries), ...this.#wireguard?.annotations };
     const change = annotationChange(wanted, present, podNetworkNames.annotations);
     if (change !== undefined) await annotate(change);
   }
@@ -299,6 +323,7 @@ export class NodeNetwork {
 }
 
 function isTunnel({ ifname, linkinfo }: ObservedLink): boolean {
+  if (ifname === podNetworkNames.wireguardDevice) return true;
   return Object.values<string>(podNetworkNames.vxlanDevices).includes(ifname) && linkinfo?.info_kind === 'vxlan';
 }
 

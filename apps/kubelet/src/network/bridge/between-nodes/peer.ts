@@ -1,6 +1,9 @@
 import type { Node } from '@wherry/api';
+import { wireguard } from '@wherry/api/wireguard';
 import { familyOf } from '@wherry/basics';
 import { addressOfFamily, parseNetworkAnnotations, type NetworkAnnotations } from './network-annotations.ts';
+
+const controlPlaneLabel = 'node-role.kubernetes.io/control-plane';
 
 /** The properties of a Node object that the pod network needs for one family. */
 export interface Peer {
@@ -29,15 +32,32 @@ export function toPeer(node: Node, family: 4 | 6): Peer {
   };
 }
 
+/** A kubelet cannot give its own Node the label of control planes. */
+export function isReadyControlPlane({ metadata, status }: Node): boolean {
+  const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+  return metadata.labels?.[controlPlaneLabel] !== undefined && ready?.status === 'True';
+}
+
 /** Removes the fields of a Node object that the pod network does not read, to save memory in large clusters. */
 export function trimNodeForNetwork(node: Node): Node {
   const { name, uid, creationTimestamp, resourceVersion, annotations = {} } = node.metadata;
   const kept = Object.entries(annotations).filter(
     ([key]) => key.startsWith('flannel.alpha.coreos.com/') || key.startsWith('wherry.io/'),
   );
+  const labels = Object.entries(node.metadata.labels ?? {}).filter(
+    ([key]) => key === controlPlaneLabel || key === wireguard.memberLabel,
+  );
+  const conditions = node.status?.conditions?.filter(({ type }) => type === 'Ready');
   return {
-    metadata: { name, uid, creationTimestamp, resourceVersion, annotations: Object.fromEntries(kept) },
+    metadata: {
+      name,
+      uid,
+      creationTimestamp,
+      resourceVersion,
+      labels: Object.fromEntries(labels),
+      annotations: Object.fromEntries(kept),
+    },
     spec: { podCIDR: node.spec.podCIDR, podCIDRs: node.spec.podCIDRs },
-    status: { addresses: node.status?.addresses },
+    status: { addresses: node.status?.addresses, conditions },
   };
 }

@@ -26,9 +26,9 @@ import { podNetworkNames } from '../pod-network-names.ts';
 import type { PodRule, PodRules } from './pod-rules.ts';
 
 /** Returns the chains of the pod network, and the jumps to them. */
-export function iptablesRules({ localhost, forward, hostPorts, postrouting }: PodRules): RuleSet {
+export function iptablesRules({ localhost, leaving, forward, hostPorts, postrouting }: PodRules): RuleSet {
   return {
-    mangle: localhost.length === 0 ? undefined : localhostTable(localhost),
+    mangle: localhost.length === 0 ? undefined : mangleTable(localhost, leaving),
     filter: forwardTable(forward),
     nat: {
       chains: [
@@ -65,11 +65,17 @@ export function changeChains(iptables: Iptables, observed: ObservedRules, wanted
   return iptables.restore(diff(wanted, observed, { names: podNetworkNames.iptablesChains, prefixes: [] }).input);
 }
 
-function localhostTable(localhost: readonly PodRule[]): DesiredTable {
+function mangleTable(localhost: readonly PodRule[], leaving: readonly PodRule[]): DesiredTable {
   const toChain = rule(comment('wherry: localhost of the node'), jump('WHERRY-LOCALHOST'));
-  return {
+  const table: DesiredTable = {
     chains: [{ name: 'WHERRY-LOCALHOST', rules: localhost.map(toRule) }],
     jumps: [{ chain: 'PREROUTING', rule: toChain, place: 'first' }],
+  };
+  if (leaving.length === 0) return table;
+  const toLeaving = rule(comment('wherry: no plain text to pods'), jump('WHERRY-LEAVING'));
+  return {
+    chains: [...table.chains, { name: 'WHERRY-LEAVING', rules: leaving.map(toRule) }],
+    jumps: [...table.jumps, { chain: 'POSTROUTING', rule: toLeaving, place: 'first' }],
   };
 }
 

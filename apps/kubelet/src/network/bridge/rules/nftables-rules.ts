@@ -2,23 +2,25 @@ import { podNetworkNames } from '../pod-network-names.ts';
 import type { PodRule, PodRules } from './pod-rules.ts';
 
 /** The priorities mangle, dstnat + 10 and srcnat + 10. kube-proxy has dstnat and srcnat, so Services come first. */
-const priorities = { localhost: -150, hostPorts: -90, postrouting: 110 } as const;
+const priorities = { guards: -150, hostPorts: -90, postrouting: 110 } as const;
 
 /**
  * Returns the commands that replace the table of one family. It has no chain for forwarded packets, because accepting a
  * packet in one table does not keep another from dropping it.
  */
-export function nftablesCommands({ family, localhost, hostPorts, postrouting }: PodRules): string[] {
+export function nftablesCommands({ family, localhost, leaving, hostPorts, postrouting }: PodRules): string[] {
   const table = podNetworkNames.nftablesTables[family];
   const render = (rules: readonly PodRule[]): string[] => rules.map((rule) => renderRule(family, rule));
-  const guard = [`type filter hook prerouting priority ${priorities.localhost}`, ...render(localhost)];
+  const guard = (name: string, hook: string, rules: readonly PodRule[]): string[] =>
+    rules.length === 0 ? [] : chain(name, [`type filter hook ${hook} priority ${priorities.guards}`, ...render(rules)]);
   const toHostPorts = (hook: string): string[] =>
     chain(hook, [`type nat hook ${hook} priority ${priorities.hostPorts}`, 'fib daddr type local jump host-ports']);
   return [
     `add table ${table}`,
     `delete table ${table}`,
     `table ${table} {`,
-    ...(localhost.length === 0 ? [] : chain('localhost', guard)),
+    ...guard('localhost', 'prerouting', localhost),
+    ...guard('leaving', 'postrouting', leaving),
     ...chain('host-ports', render(hostPorts)),
     ...toHostPorts('prerouting'),
     ...toHostPorts('output'),

@@ -26,6 +26,8 @@ export interface PodRules {
   readonly family: 4 | 6;
   /** For arriving packets, before their destination is translated. */
   readonly localhost: readonly PodRule[];
+  /** For all leaving packets, before their source is translated. */
+  readonly leaving: readonly PodRule[];
   /** For forwarded packets that a firewall of the host, such as Docker's, would drop. */
   readonly forward: readonly PodRule[];
   /** For connections to an address of the node that belong to no Service. */
@@ -41,7 +43,9 @@ export interface RuleWriter {
   adaptHost(rules: readonly PodRules[]): Promise<void>;
 }
 
-const { bridge, vxlanDevices } = podNetworkNames;
+const { bridge, vxlanDevices, wireguardDevice } = podNetworkNames;
+/** With WireGuard, packets with the address of a pod may only use these devices. */
+const privateDevices = [bridge, wireguardDevice, 'lo'];
 const multicast = { 4: '224.0.0.0/4', 6: 'ff00::/8' } as const;
 
 /**
@@ -55,10 +59,23 @@ export function podNetworkRules(
 ): PodRules {
   const family = familyOf(podCidr);
   const ports = allPorts.filter(({ address }) => familyOf(address) === family);
+  const isEncrypted = backend === 'wireguard';
   return {
     family,
-    // The sysctl route_localnet, which host ports on 127.0.0.1 need, would let pods connect to 127.0.0.1 of the node.
-    localhost: onlyIf(family === 4, { input: bridge, to: '127.0.0.0/8', action: 'drop' }),
+    localhost: [
+      // The sysctl route_localnet, which host ports on 127.0.0.1 need, would let pods connect to 127.0.0.1 of the node.
+      ...onlyIf(family === 4, { input: bridge, to: '127.0.0.0/8', action: 'drop' }),
+      ...onlyIf(
+        isEncrypted,
+        ...privateDevices.map((input): PodRule => ({ input, action: 'return' })),
+        { from: clusterCidr, action: 'drop' },
+        { to: clusterCidr, action: 'drop' },
+      ),
+    ],
+    leaving: onlyIf(isEncrypted, ...privateDevices.map((output): PodRule => ({ output, action: 'return' })), {
+      to: clusterCidr,
+      action: 'drop',
+    }),
     forward: [
       { input: bridge, action: 'accept' },
       { output: bridge, action: 'accept' },
@@ -80,6 +97,7 @@ export function podNetworkRules(
       { from: podCidr, notTo: multicast[family], action: 'masquerade' },
       // Replies must return through the tunnel. Otherwise, a strict filter for reverse paths drops them.
       ...onlyIf(backend === 'vxlan', { notFrom: clusterCidr, output: vxlanDevices[family], action: 'masquerade' }),
+      ...onlyIf(isEncrypted, { notFrom: clusterCidr, output: wireguardDevice, action: 'masquerade' }),
     ],
   };
 }

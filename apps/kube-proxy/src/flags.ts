@@ -1,4 +1,4 @@
-import { familyOf, parseCidr, parseIp } from '@wherry/basics';
+import { familyOf, formatIp, parseCidr, parseIp } from '@wherry/basics';
 import {
   booleanFlag,
   durationFlag,
@@ -9,6 +9,7 @@ import {
   type FlagTable,
   type FlagValues,
 } from '@wherry/daemon';
+import type { ApiEndpoint } from './core/api-endpoint.ts';
 import type { IpFamily } from './core/family.ts';
 
 /** The flags of kube-proxy. Names and defaults are the same as in upstream. */
@@ -30,6 +31,12 @@ export const proxyFlags = {
   proxyMode: stringFlag(
     'The proxy mode to use: iptables, nftables, ipvs, or none if an add-on implements Services and NetworkPolicies',
     'iptables',
+  ),
+  apiEndpoint: stringFlag(
+    'The IP address and port of the API that the control planes announce; its other ports are closed, and no Service can use it',
+  ),
+  localApiserver: stringFlag(
+    'URL of the apiserver on this host; while it is ready, this node may announce --api-endpoint',
   ),
   ipvsScheduler: stringFlag(
     'How the ipvs mode chooses an endpoint: rr (in turn), lc (fewest connections) or sh (by the address of the client)',
@@ -98,6 +105,17 @@ export function checkProxyFlags(flags: ProxyFlags): void {
     );
   if (parseIp(flags.bindAddress) === undefined)
     throw new Error(`invalid IP address: ${JSON.stringify(flags.bindAddress)} in --bind-address`);
+  if (apiEndpointOf(flags) === undefined && flags.localApiserver !== undefined)
+    throw new Error('--local-apiserver needs --api-endpoint');
+}
+
+/** @throws {Error} if the flag has no IP address */
+export function apiEndpointOf({ apiEndpoint = '' }: ProxyFlags): ApiEndpoint | undefined {
+  const given = parseListenAddress('--api-endpoint', apiEndpoint, 6443);
+  if (given === undefined) return undefined;
+  const ip = parseIp(given.host);
+  if (ip === undefined) throw new Error(`invalid IP address: ${JSON.stringify(given.host)} in --api-endpoint`);
+  return { address: formatIp(ip), port: given.port };
 }
 
 /** Returns the families of --cluster-cidr, the primary one first. Without that flag, --bind-address decides. */

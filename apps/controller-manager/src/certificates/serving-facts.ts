@@ -62,7 +62,13 @@ async function extraNames(configuration: ConfigMap | undefined): Promise<string[
   if (text === undefined) return [];
   const { manifestDocuments } = await import('@wherry/client/manifests');
   const [cluster] = manifestDocuments(text, (reason) => new Error(`ConfigMap kube-system/wherry-config: ${reason}`));
-  return (cluster as { apiServer?: { certSANs?: string[] } } | undefined)?.apiServer?.certSANs ?? [];
+  const { apiServer, controlPlaneEndpoint = '' } = (cluster ?? {}) as {
+    apiServer?: { certSANs?: string[] };
+    controlPlaneEndpoint?: string;
+  };
+  // An announced endpoint is not in cluster-info. An IPv6 address without a port can lack the brackets of a URL.
+  const url = URL.parse(`https://${controlPlaneEndpoint}`);
+  return [...(apiServer?.certSANs ?? []), url === null ? controlPlaneEndpoint : hostOfUrl(url)];
 }
 
 function announcedHosts(info: ConfigMap | undefined): string[] {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isAlreadyExists, isConflict, isNotFound } from '@wherry/apimachinery';
-import { type Lease, leases, loadBalancer } from '@wherry/api';
+import { type Lease, leases } from '@wherry/api';
 import { familyOf, runProgram } from '@wherry/basics';
 import { formatMicroTime, Informer, type RestClient } from '@wherry/client';
 import type { Logger } from '@wherry/daemon';
@@ -18,8 +18,6 @@ import {
   type LeaseStep,
 } from './lease-steps.ts';
 
-const namespace = loadBalancer.leaseNamespace;
-
 const requestTimeoutMs = 1_500;
 const programTimeoutMs = 3_000;
 /** Maximum random delay before a node takes a free address, so that the nodes share the addresses. */
@@ -34,14 +32,16 @@ const afterFailureMs = 5_000;
 
 export interface AnnouncerOptions {
   readonly client: RestClient;
+  /** Namespace of the Leases. The announcer deletes those of other addresses. */
+  readonly namespace: string;
   readonly node: string;
-  /** Returns the load balancer addresses from the pool, and for each whether this node can receive its traffic. */
+  /** Returns the addresses to announce, and for each whether this node can receive its traffic. */
   readonly addresses: () => ReadonlyMap<string, boolean>;
   readonly log: Logger;
 }
 
 /**
- * Announces load balancer addresses from the pool on the local network. The node that holds the Lease of an address
+ * Announces addresses of load balancers or of the API on the local network. The node that holds the Lease of an address
  * adds the address to its network interface, so that its kernel answers ARP requests or neighbour solicitations.
  * The address has a lifetime, after which the kernel removes it, for example because this process ended or cannot reach the
  * apiserver.
@@ -61,7 +61,7 @@ export class Announcer {
   constructor(options: AnnouncerOptions) {
     this.#options = options;
     this.#informer = new Informer(options.client, leases, {
-      namespace,
+      namespace: options.namespace,
       onError: (error, delayMs) =>
         options.log.warn({ err: error, resource: 'leases', delayMs }, 'list or watch failed'),
     });
@@ -82,7 +82,7 @@ export class Announcer {
     });
   }
 
-  /** Call this after each change of Services. Until a Service has an address from the pool, no Lease is watched. */
+  /** Call this after each change of the addresses. Until there is one, no Lease is watched. */
   notify(): void {
     if (this.#options.addresses().size > 0) this.#needed.resolve();
     this.#wake();
@@ -166,7 +166,7 @@ export class Announcer {
   }
 
   async #hold(address: string, signal: AbortSignal): Promise<HeldAddress[]> {
-    const { client, node, log } = this.#options;
+    const { client, namespace, node, log } = this.#options;
     const isOwn = this.#seen.get(address)?.holder === node;
     // The Lease is read before the delay. If another node changes it during the delay, the apiserver rejects the
     // update.
@@ -182,7 +182,7 @@ export class Announcer {
       leaseTransitions: (current?.spec.leaseTransitions ?? 0) + (isOwn || current === undefined ? 0 : 1),
     };
     const resource = client.resource(leases);
-    const options = requestOptions(signal);
+    const options = requestOptions(this.#options, signal);
     this.#see(
       current === undefined
         ? await resource.create({ metadata: { name: leaseNameOf(address), namespace }, spec }, options)
@@ -215,11 +215,14 @@ export class Announcer {
     if (current === undefined) return void this.#seen.delete(address);
     if (action === 'release') {
       const spec = { ...current.spec, holderIdentity: '', renewTime: formatMicroTime(Date.now()) };
-      return this.#see(await resource.update({ ...current, spec }, requestOptions(signal)));
+      return this.#see(await resource.update({ ...current, spec }, requestOptions(this.#options, signal)));
     }
     const { uid, resourceVersion } = current.metadata;
     await resource
-      .delete(leaseNameOf(address), { ...requestOptions(signal), preconditions: { uid, resourceVersion } })
+      .delete(leaseNameOf(address), {
+        ...requestOptions(this.#options, signal),
+        preconditions: { uid, resourceVersion },
+      })
       .catch((error: unknown) => {
         if (!isNotFound(error)) throw error;
       });
@@ -238,7 +241,7 @@ export class Announcer {
    * write the latest version, returns the Lease from the watch.
    */
   #current(address: string): Lease | undefined {
-    return this.#written.get(address) ?? this.#informer.store.get(`${namespace}/${leaseNameOf(address)}`);
+    return this.#written.get(address) ?? this.#informer.store.get(`${this.#options.namespace}/${leaseNameOf(address)}`);
   }
 
   #see(lease: Lease): void {
@@ -292,7 +295,10 @@ async function advertiseNewAddresses(held: readonly HeldAddress[]): Promise<void
   for (const device of devices) await writeFile(`/proc/sys/net/ipv6/conf/${device}/ndisc_notify`, '1');
 }
 
-function requestOptions(signal: AbortSignal): { namespace: string; signal: AbortSignal } {
+function requestOptions(
+  { namespace }: AnnouncerOptions,
+  signal: AbortSignal,
+): { namespace: string; signal: AbortSignal } {
   return { namespace, signal: AbortSignal.any([signal, AbortSignal.timeout(requestTimeoutMs)]) };
 }
 

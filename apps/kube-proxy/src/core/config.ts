@@ -1,3 +1,4 @@
+import type { ApiEndpoint } from './api-endpoint.ts';
 import type { IpFamily } from './family.ts';
 
 /** The settings that the model depends on. */
@@ -23,6 +24,7 @@ export interface ProxyConfig {
   readonly nodePortAddresses?: readonly string[] | undefined;
   /** Addresses of this node. Services of type LoadBalancer can use their ports if no process of the host does. */
   readonly ownAddresses?: readonly string[] | undefined;
+  readonly apiEndpoint?: ApiEndpoint | undefined;
   /** Only for IPv6: the interface that this node's pods share, on which they have link-local addresses too. */
   readonly podBridge?: string | undefined;
 }

@@ -15,7 +15,7 @@ export interface ProxyModel {
   readonly services: readonly ServiceModel[];
   /** CIDR ranges of cluster IPs. Traffic to unused addresses and ports in these ranges is rejected. */
   readonly serviceCidrs: readonly string[];
-  /** Load balancer addresses from the pool. Traffic to their unused ports is rejected. */
+  /** Load balancer addresses from the pool, and the announced one of the API. Traffic to their unused ports is rejected. */
   readonly poolAddresses: readonly string[];
   /** Undefined until the policies are known. The kernel then keeps the policies that it has. */
   readonly policies: PolicyModel | undefined;
@@ -35,6 +35,7 @@ export type ModelBuilder = (views: readonly ServiceView[], context?: ModelContex
 
 /** Returns a function that computes the model. It computes only the parts whose objects have changed. */
 export function createModelBuilder(config: ProxyConfig): ModelBuilder {
+  const ofApi = config.apiEndpoint === undefined ? [] : [config.apiEndpoint.address];
   const own = config.ownAddresses ?? [];
   /** The keys are the namespace/name of each Service, in sorted order. */
   let cache = new Map<string, CachedService>();
@@ -53,7 +54,7 @@ export function createModelBuilder(config: ProxyConfig): ModelBuilder {
       services,
       serviceCidrs: cidrsIn(config.family, context.serviceCidrs ?? []).toSorted(),
       // A pool that contains an address of this node by mistake must not disconnect the node.
-      poolAddresses: [...new Set(gather(objects, (service) => poolAddressesOf(service, config.family)))]
+      poolAddresses: [...new Set(gather(objects, (service) => poolAddressesOf(service, config.family))), ...ofApi]
         .filter((ip) => !own.includes(ip))
         .toSorted(),
       policies,

@@ -49,7 +49,7 @@ export function proxyRules(model: ProxyModel, balancer = randomBalancer): RuleSe
       chains: [
         { name: names.servicesChain, rules: [...gather((p) => p.refused), ...serviceCidrs.map(refuseRest)] },
         { name: names.externalServicesChain, rules: gather((p) => p.refusedExternally) },
-        { name: names.sourceRangesChain, rules: [...gather((p) => p.keptOut), ...pool.filter] },
+        { name: names.sourceRangesChain, rules: [...gather((p) => p.keptOut), ...openApiPort(config), ...pool.filter] },
         ...shared.filter,
       ],
       jumps: config.family === 4 ? [...filterJumps, ...firewallJumps] : filterJumps,
@@ -115,6 +115,16 @@ function closePoolAddresses(addresses: readonly string[], family: IpFamily): { n
       r.rule(...parts, r.not(r.protocol(family === 4 ? 'icmp' : 'ipv6-icmp')), r.reject()),
     ),
   };
+}
+
+function openApiPort({ apiEndpoint }: ProxyConfig): Rule[] {
+  if (apiEndpoint === undefined) return [];
+  const matches = [
+    r.destination(hostCidr(apiEndpoint.address)),
+    r.protocol('tcp'),
+    r.destinationPort('tcp', apiEndpoint.port),
+  ];
+  return [r.rule(r.comment('port of the API'), ...matches, r.returnFromChain())];
 }
 
 interface SharedChains {

@@ -101,6 +101,7 @@ function sharedPortChains({ family }: ProxyConfig): Item[] {
 /** These chains see a connection to a Service only if it was not translated. */
 function filterChains(config: ProxyConfig, serviceCidrs: readonly string[]): Item[] {
   const { ip, icmp, loopback } = familySyntax[config.family];
+  const api = config.apiEndpoint;
   // The sysctl route_localnet lets neighbours reach 127.0.0.0/8 (CVE-2020-8558). This mode does not set it, but it stays
   // set after the iptables mode.
   const protectLoopback = `ip daddr ${loopback} ip saddr != ${loopback} ct state ! established,related ct status ! dnat drop`;
@@ -126,6 +127,7 @@ function filterChains(config: ProxyConfig, serviceCidrs: readonly string[]): Ite
     ]),
     chain('unserved-addresses', [
       `${destination(config.family)} vmap @${sets.unserved}`,
+      ...(api === undefined ? [] : [`${ip} daddr ${api.address} tcp dport ${api.port} return`]),
       `${ip} daddr @${sets.poolAddresses} fib daddr type local meta l4proto != ${icmp} goto ${rejectChain}`,
     ]),
     // Traffic to unused cluster IPs would otherwise leave through the default route.

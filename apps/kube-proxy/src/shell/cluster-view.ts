@@ -9,6 +9,7 @@ import {
   type ServiceCIDR,
 } from '@wherry/api';
 import { Informer, type RestClient } from '@wherry/client';
+import { withoutAddress } from '../core/api-endpoint.ts';
 import { podCidrOf } from '../core/node.ts';
 import { cidrsIn, type IpFamily } from '../core/family.ts';
 import { clusterIPOf } from '../core/service-ports.ts';
@@ -25,6 +26,8 @@ export interface ClusterViewOptions {
   readonly nodeName: string;
   /** Whether to watch NetworkPolicies. */
   readonly networkPolicies: boolean;
+  /** The announced address of the API, which no Service may use. */
+  readonly apiAddress?: string | undefined;
   readonly onServiceChange: () => void;
   /** Called with the new slice, or undefined if it was deleted. */
   readonly onSliceChange: (slice: EndpointSlice | undefined) => void;
@@ -51,7 +54,9 @@ export class ClusterView {
   constructor(client: RestClient, options: ClusterViewOptions) {
     const onError = (what: string) => (error: unknown, delayMs: number) => options.onError(what, error, delayMs);
     this.#nodeName = options.nodeName;
-    this.#services = new Informer(client, services, { labelSelector, onError: onError('services') });
+    const { apiAddress } = options;
+    const transform = (service: Service) => (apiAddress === undefined ? service : withoutAddress(service, apiAddress));
+    this.#services = new Informer(client, services, { labelSelector, transform, onError: onError('services') });
     this.#slices = new Informer(client, endpointSlices, {
       labelSelector,
       onError: onError('endpointslices'),

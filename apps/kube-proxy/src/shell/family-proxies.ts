@@ -39,6 +39,10 @@ export class FamilyProxies implements AsyncDisposable {
     };
   }
 
+  hasRules(family: IpFamily): boolean {
+    return this.#proxies.get(family)?.loop.sinceSuccessMs !== undefined;
+  }
+
   async run(signal: AbortSignal): Promise<void> {
     const running = new Map<FamilyProxy, Promise<void>>();
     signal.addEventListener('abort', () => this.#wake(), { once: true });

@@ -6,7 +6,7 @@ import type { ProxyConfig } from '../core/config.ts';
 import { podCidrOf, primaryAddress } from '../core/node.ts';
 import { nodePortAddresses } from '../core/nodeport-addresses.ts';
 import { addressesIn, addressIn, cidrsIn, type IpFamily } from '../core/family.ts';
-import { hasLocalhostNodePorts, type ProxyFlags } from '../flags.ts';
+import { apiEndpointOf, hasLocalhostNodePorts, type ProxyFlags } from '../flags.ts';
 
 /** Returns the name of this node: --hostname-override or the hostname, in lower case as in the kubelet. */
 export function nodeNameOf(flags: ProxyFlags): string {
@@ -23,6 +23,7 @@ export function createProxyConfig(family: IpFamily, flags: ProxyFlags, node: Nod
   const addresses = nodePortAddresses(family, flags.nodeportAddresses, own, primary);
   // Only link-local addresses have a scope. They come and go with the interfaces of pods.
   const reachable = interfaces.filter(({ internal, scopeid }) => !internal && !scopeid);
+  const apiEndpoint = apiEndpointOf(flags);
   return {
     family,
     nodeName: nodeNameOf(flags),
@@ -36,6 +37,7 @@ export function createProxyConfig(family: IpFamily, flags: ProxyFlags, node: Nod
       family,
       reachable.map(({ address }) => address),
     ),
+    apiEndpoint: addressIn(family, apiEndpoint?.address) === undefined ? undefined : apiEndpoint,
     podBridge: family === 6 ? findPodBridge(node) : undefined,
   };
 }

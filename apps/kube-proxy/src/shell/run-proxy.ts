@@ -1,3 +1,5 @@
+import { loadBalancer } from '@wherry/api';
+import { familyOf } from '@wherry/basics';
 import { followServers, RestClient } from '@wherry/client';
 import { loadHostKubeconfig } from '@wherry/client/host-kubeconfig';
 import type { DaemonContext, Logger } from '@wherry/daemon';
@@ -6,6 +8,7 @@ import { poolAddresses } from '../announcer/pool-addresses.ts';
 import { Announcer } from '../announcer/announcer.ts';
 import { isNodeEligible } from '../core/node.ts';
 import {
+  apiEndpointOf,
   checkProxyFlags,
   configuredFamilies,
   hasLocalhostNodePorts,
@@ -29,11 +32,13 @@ import {
   type Sysctl,
 } from './sysctls.ts';
 
+type ProxyContext = DaemonContext<typeof proxyFlags>;
+
 /**
  * Runs kube-proxy until the signal is aborted. The rules stay when it ends, so that connections continue during a
  * restart.
  */
-export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promise<void> {
+export async function runProxy(context: ProxyContext): Promise<void> {
   const { flags, log, signal } = context;
   checkProxyFlags(flags);
   const mode = findMode(flags.proxyMode);
@@ -49,6 +54,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
   const metrics = new ProxyMetrics(context.metrics);
   const cluster = new ClusterView(client, {
     nodeName: nodeNameOf(flags),
+    apiAddress: apiEndpointOf(flags)?.address,
     networkPolicies: flags.networkPolicies && mode.name !== 'none',
     onOtherChange: () => proxies.notify(),
     onServiceChange: () => {
@@ -62,12 +68,7 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     onError: (what, error, delayMs) => log.warn({ err: error, resource: what, delayMs }, 'list or watch failed'),
   });
   await using servers = new AsyncDisposableStack();
-  const announcer = new Announcer({
-    client,
-    node: nodeNameOf(flags),
-    addresses: () => poolAddresses(cluster.serviceViews(), nodeNameOf(flags), cluster.node),
-    log,
-  });
+  const announcer = createPoolAnnouncer(context, client, cluster);
   const sysctls = new Set<Sysctl>();
   let conntrackPrepared: Promise<unknown> | undefined;
   const proxies: FamilyProxies = new FamilyProxies(families, {
@@ -107,7 +108,31 @@ export async function runProxy(context: DaemonContext<typeof proxyFlags>): Promi
     log.info({ mode: mode.name, services: cluster.serviceViews().length }, 'caches are synced');
     await proxies.run(signal);
   };
-  await Promise.all([cluster.run(signal), syncRules(), announcer.run(signal)]);
+  await Promise.all([
+    cluster.run(signal),
+    syncRules(),
+    announcer.run(signal),
+    runApiAnnouncer(context, client, proxies),
+  ]);
+}
+
+function createPoolAnnouncer({ flags, log }: ProxyContext, client: RestClient, cluster: ClusterView): Announcer {
+  const node = nodeNameOf(flags);
+  const addresses = () => poolAddresses(cluster.serviceViews(), node, cluster.node);
+  return new Announcer({ client, namespace: loadBalancer.leaseNamespace, node, addresses, log });
+}
+
+async function runApiAnnouncer(
+  { flags, log, signal }: ProxyContext,
+  client: RestClient,
+  proxies: FamilyProxies,
+): Promise<void> {
+  const address = apiEndpointOf(flags)?.address;
+  if (address === undefined || flags.localApiserver === undefined) return;
+  const { announceApi } = await import('../announcer/announce-api.ts');
+  const config = { ...client.config, servers: [flags.localApiserver] };
+  const hasRules = (): boolean => proxies.hasRules(familyOf(address));
+  await announceApi({ config, address, hasRules, node: nodeNameOf(flags), log }, signal);
 }
 
 /** A sysctl that cannot be set leaves the set, so that it is reported only once. */

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { clusterLeaves, etcdLeaves, issue, type KeyPair, writeKeyPair } from '@wherry/pki';
-import { apiserverUrls } from '../config/cluster-configuration.ts';
+import { userUrls, apiserverUrls } from '../config/cluster-configuration.ts';
 import { controlPlanesOf, type Host, isSingleHost } from '../config/host.ts';
 import {
   certificateUser,
@@ -42,10 +42,9 @@ export async function issueNodeCertificate(paths: ClusterPaths, host: Host, now:
 
 /** Writes a kubeconfig with the servers of another one. A control plane that has lost all of them uses its own apiserver. */
 export async function issueKubeconfig(paths: ClusterPaths, host: Host, name: IdentityName, now: Date): Promise<void> {
-  const balancer = host.cluster.controlPlaneEndpoint === undefined ? [] : apiserverUrls(host.cluster, []);
-  const own = [...controlPlanesOf(host).map(({ url }) => url), ...balancer];
+  const own = [...controlPlanesOf(host).map(({ url }) => url), ...apiserverUrls(host.cluster, [])];
   const nearest = intactKubeconfigs(paths, host)[0]?.servers ?? own;
-  const servers = name === 'admin' && balancer.length > 0 ? balancer : nearest;
+  const servers = name === 'admin' ? userUrls(host.cluster, nearest) : nearest;
   const ca = readFileSync(join(paths.pki, 'ca.crt'), 'utf8');
   writeKubeconfig(paths, name, ca, servers, await userOf(paths, host, name, now));
 }

@@ -72,7 +72,7 @@ function setBackupField(settings: Settings, name: string, value: string | undefi
   return name === 'directory' && hostBackup ? { ...changed, hostBackup: { ...hostBackup, directory: value } } : changed;
 }
 
-const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint'] as const;
+const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint', 'announceEndpoint'] as const;
 
 /** Returns the fields that differ and cannot be changed after the creation of a cluster. */
 export function changedFixedFields(before: ClusterConfiguration, after: ClusterConfiguration): string[] {

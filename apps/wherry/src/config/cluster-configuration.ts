@@ -9,9 +9,9 @@ import {
   parseIp,
 } from '@wherry/basics';
 import { type BackupConfiguration, backupProblems } from './backup-settings.ts';
-import { type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
+import { familiesOf, type ClusterRanges, parseRanges, rangeProblems } from './cluster-ranges.ts';
 import { type ExtraArg, type ExtraArgs, extraArgsProblems } from './extra-args.ts';
-import { proxyModeProblems } from './proxy-mode.ts';
+import { proxyModeOf, proxyModeProblems } from './proxy-mode.ts';
 
 /** Configuration that applies to all hosts of a cluster. It is stored in the ConfigMap kube-system/wherry-config. */
 export interface ClusterConfiguration {
@@ -19,6 +19,8 @@ export interface ClusterConfiguration {
   kind: 'ClusterConfiguration';
   /** Address of the load balancer in front of the apiservers, as `host:port`, if there is one. */
   controlPlaneEndpoint?: string | undefined;
+  /** Whether the control planes announce that address themselves, so that no load balancer is needed. */
+  announceEndpoint?: boolean | undefined;
   networking: ClusterRanges & { dnsDomain: string };
   podNetwork: { backend: PodNetworkBackend };
   /** `certSANs`: additional names and addresses for the certificates of apiservers. */
@@ -68,6 +70,7 @@ export function clusterExtraArgs(cluster: ClusterConfiguration): ExtraArgs {
 export function configurationProblems(cluster: ClusterConfiguration): string[] {
   return [
     ...networkProblems(cluster),
+    ...announcementProblems(cluster),
     ...proxyModeProblems(cluster),
     ...extraArgsProblems(clusterExtraArgs(cluster)),
     ...backupProblems(cluster.backup ?? {}),
@@ -87,6 +90,18 @@ function networkProblems(cluster: ClusterConfiguration): string[] {
   if (controlPlaneEndpoint !== undefined && parseEndpoint(controlPlaneEndpoint) === undefined)
     problems.push(`--control-plane-endpoint: ${JSON.stringify(controlPlaneEndpoint)} is not HOST or HOST:PORT`);
   return problems;
+}
+
+function announcementProblems(cluster: ClusterConfiguration): string[] {
+  if (cluster.announceEndpoint !== true) return [];
+  const { host = '', port } = parseEndpoint(cluster.controlPlaneEndpoint ?? '') ?? {};
+  const family = parseIp(host)?.family;
+  const needs = (what: string): string[] => [`--announce-endpoint needs ${what}`];
+  if (family === undefined) return needs('--control-plane-endpoint with an IP address');
+  if (port !== apiPort) return needs(`the port ${apiPort} in --control-plane-endpoint`);
+  if (!familiesOf(cluster.networking).includes(family)) return needs('an address of an IP family of the cluster');
+  if (isClusterAddress(cluster, host)) return needs('an address outside the ranges of pods and Services');
+  return proxyModeOf(cluster) === 'none' ? needs('a proxy mode other than none, to close the other ports') : [];
 }
 
 export interface HostNetwork {
@@ -139,10 +154,23 @@ export function parseEndpoint(text: string): { host: string; port: number } | un
   return { host, port };
 }
 
+/** Returns the address of the API that the control planes announce. */
+export function announcedAddress({
+  announceEndpoint,
+  controlPlaneEndpoint = '',
+}: ClusterConfiguration): string | undefined {
+  return announceEndpoint === true ? parseEndpoint(controlPlaneEndpoint)?.host : undefined;
+}
+
+/** Returns the endpoint of the owner's load balancer. Daemons depend on it, and never on an announced address. */
+export function balancerEndpoint({ announceEndpoint, controlPlaneEndpoint }: ClusterConfiguration): string | undefined {
+  return announceEndpoint === true ? undefined : controlPlaneEndpoint;
+}
+
 /** Removes an endpoint that is the host's own apiserver, and so is no load balancer. */
 export function withoutOwnEndpoint(cluster: ClusterConfiguration, nodeIp: string): ClusterConfiguration {
-  const { controlPlaneEndpoint = '', ...others } = cluster;
-  const endpoint = parseEndpoint(controlPlaneEndpoint);
+  const { controlPlaneEndpoint: _, ...others } = cluster;
+  const endpoint = parseEndpoint(balancerEndpoint(cluster) ?? '');
   return endpoint?.host === nodeIp && endpoint.port === apiPort ? others : cluster;
 }
 
@@ -166,8 +194,19 @@ export function isClusterAddress({ networking }: ClusterConfiguration, address: 
  * Returns the server URLs for kubeconfigs: the load balancer in front of the apiservers, or all apiservers.
  * @param apiservers addresses of the apiservers, as `host:port`
  */
-export function apiserverUrls({ controlPlaneEndpoint }: ClusterConfiguration, apiservers: readonly string[]): string[] {
-  const endpoint = controlPlaneEndpoint === undefined ? undefined : parseEndpoint(controlPlaneEndpoint);
+export function apiserverUrls(cluster: ClusterConfiguration, apiservers: readonly string[]): string[] {
+  const endpoint = parseEndpoint(balancerEndpoint(cluster) ?? '');
   const names = endpoint === undefined ? [...new Set(apiservers)] : [joinHostPort(endpoint.host, endpoint.port)];
   return names.map((name) => `https://${name}`);
+}
+
+/**
+ * Returns the server URLs for the kubeconfigs of people. kubectl uses only the first one. Wherry's commands go on to the
+ * others while no host has the announced address.
+ * @param direct URLs of the apiservers
+ */
+export function userUrls(cluster: ClusterConfiguration, direct: readonly string[]): readonly string[] {
+  const announced = announcedAddress(cluster);
+  if (announced !== undefined) return [...new Set([`https://${joinHostPort(announced, apiPort)}`, ...direct])];
+  return cluster.controlPlaneEndpoint === undefined ? direct : apiserverUrls(cluster, []);
 }

@@ -43,6 +43,7 @@ const schemas = {
   ClusterConfiguration: object('ClusterConfiguration', {
     ...typeMeta,
     controlPlaneEndpoint: text,
+    announceEndpoint: pointer(boolean),
     networking: optional(object('Networking', { podSubnet: text, serviceSubnet: text, dnsDomain: text })),
     podNetwork: optional(object('PodNetwork', { backend: text })),
     apiServer: optional(object('APIServer', { certSANs: optional(list(string)), extraArgs: flags })),

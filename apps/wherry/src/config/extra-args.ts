@@ -56,6 +56,8 @@ const managed: Readonly<Record<DaemonName, Readonly<Record<string, string>>>> = 
     'healthz-bind-address': port,
     'hostname-override': node,
     'cluster-cidr': 'use networking.podSubnet',
+    'api-endpoint': 'use announceEndpoint',
+    'local-apiserver': 'use announceEndpoint',
     cleanup: 'it ends the daemon',
   },
 };

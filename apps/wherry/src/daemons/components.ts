@@ -167,6 +167,7 @@ export function kubeletComponent(paths: ClusterPaths, settings: KubeletSettings,
 export function kubeProxyComponent(
   paths: ClusterPaths,
   settings: Pick<ClusterSettings, 'nodeName' | 'podCidr'>,
+  more: readonly string[] = [],
 ): Component {
   return {
     name: 'kube-proxy',
@@ -174,6 +175,7 @@ export function kubeProxyComponent(
       `--kubeconfig=${kubeconfigPath(paths, 'kube-proxy')}`,
       `--hostname-override=${settings.nodeName}`,
       `--cluster-cidr=${settings.podCidr}`,
+      ...more,
     ],
     health: { url: 'http://127.0.0.1:10256', path: '/healthz' },
   };

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
-import { dnsServiceIp } from '../config/cluster-configuration.ts';
+import { joinHostPort } from '@wherry/basics';
+import { announcedAddress, apiPort, dnsServiceIp } from '../config/cluster-configuration.ts';
 import { canonicalRanges, familiesOf } from '../config/cluster-ranges.ts';
 import { type DaemonName, withExtraArgs } from '../config/extra-args.ts';
 import { controlPlaneLabel, type Host, controlPlanesOf, isSingleHost, type Component } from '../config/host.ts';
@@ -46,7 +47,7 @@ export function hostDaemons(paths: ClusterPaths, host: Host): Component[] {
     ...replicas.map((_, index) => controllerManagerComponent(paths, settings, index)),
     ...replicas.map((_, index) => schedulerComponent(paths, index)),
     kubeletComponent(paths, settings, [...kubeletFlags(paths, host), ...ruleFlags]),
-    kubeProxyComponent(paths, settings),
+    kubeProxyComponent(paths, settings, announcementFlags(host)),
   ].map((component) => {
     const daemon = (component.app ?? component.name) as DaemonName;
     const args = familiesOf(networking).includes(6) ? [...component.args, ipv6ListenFlags[daemon]] : component.args;
@@ -82,6 +83,15 @@ function storeMembers(host: Host): StoreMember[] {
     state: index === 0 ? 'new' : 'existing',
     ...host.store,
   }));
+}
+
+function announcementFlags(host: Host): string[] {
+  const address = announcedAddress(host.cluster);
+  if (address === undefined) return [];
+  return [
+    `--api-endpoint=${joinHostPort(address, apiPort)}`,
+    ...controlPlanesOf(host).map(({ url }) => `--local-apiserver=${url}`),
+  ];
 }
 
 function kubeletFlags(paths: ClusterPaths, host: Host): string[] {

@@ -19,6 +19,8 @@ export const loadBalancer = {
    * address.
    */
   leaseNamespace: 'load-balancer-leases',
+  /** Namespace of the Lease for the announced address of the API. It does not belong to an add-on. */
+  apiLeaseNamespace: 'api-endpoint-lease',
   /**
    * Path on kube-proxy's health port. The request lists ports, and the response contains those that processes on the
    * host use.

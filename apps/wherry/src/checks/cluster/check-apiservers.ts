@@ -2,7 +2,9 @@ import type { ConfigMap, Endpoints } from '@wherry/api';
 import { joinHostPort } from '@wherry/basics';
 import { type ClientConfig, RestClient } from '@wherry/client';
 import { clusterInfoName, clusterInfoNamespace, parseClusterInfo } from '../../certs/bootstrap/cluster-info.ts';
+import { type ClusterConfiguration, userUrls } from '../../config/cluster-configuration.ts';
 import { type ClockDifference, compareClock } from '../../host/clock.ts';
+import { finding, type Finding } from '../../host/finding.ts';
 
 const timeoutMs = 4_000;
 
@@ -30,6 +32,15 @@ export async function checkApiservers(config: ClientConfig): Promise<ApiserverHe
   // A kubeconfig keeps the address of a control plane that has left or moved.
   const isCurrent = ({ server, ready }: ApiserverHealth): boolean => ready || !isComplete || announced.includes(server);
   return [...own.filter(isCurrent), ...registered];
+}
+
+/** Checks that a ready apiserver of this cluster answers on the announced address. */
+export async function checkApiAddress(cluster: ClusterConfiguration, config: ClientConfig): Promise<Finding[]> {
+  if (cluster.announceEndpoint !== true) return [];
+  const [server = ''] = userUrls(cluster, []);
+  const { ready, problem } = await checkApiserver({ ...config, servers: [server] }, server);
+  const remedy = 'start kube-proxy on a control plane with a ready apiserver, and let no other machine use the address';
+  return [finding('API address', ready, { found: server, fatal: true, problem: `${server}: ${problem}`, remedy })];
 }
 
 /** Returns the servers in cluster-info, if it can be read. */

@@ -14,6 +14,7 @@ import { checkFiles } from '../files/repair-files.ts';
 import { checkRanges, gatherRoutes } from '../host/check-ranges.ts';
 import { findLostImages } from '../lost-parts.ts';
 import { isNodeReady } from '../node-state.ts';
+import { checkApiAddress } from './check-apiservers.ts';
 import { checkClusterDns, checkOtherNodes, checkOtherPods, internalIpOf } from './check-network.ts';
 
 const check = 'identity';
@@ -53,6 +54,7 @@ async function checkAmongNodes(paths: ClusterPaths, host: Host): Promise<Finding
     checkOtherNodes(host, items),
     orUnchecked('traffic to pods', () => checkOtherPods(paths, host, items)),
     checkClusterDns(host, client),
+    host.role === 'worker' ? [] : checkApiAddress(host.cluster, config),
   ]);
   return [...checkIdentity(host, items), ...groups.flat()];
 }

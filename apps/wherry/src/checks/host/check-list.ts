@@ -4,6 +4,7 @@ import { asWarning, type Finding } from '../../host/finding.ts';
 import type { NodeAddresses } from '../../host/network/node-addresses.ts';
 import type { RuntimeFacts } from '../../runtimes/engine-facts.ts';
 import { gatherHost, type HostQuery } from '../facts/gather-host.ts';
+import { checkApiSegment } from './check-api-address.ts';
 import { checkCniPlugins } from './check-cri.ts';
 import { checkFirewall } from './check-firewall.ts';
 import { checkRanges, gatherRoutes } from './check-ranges.ts';
@@ -37,6 +38,7 @@ export async function checkMachineForCluster(
   return [
     ...(await checkNetworkSupport(cluster)),
     ...(cluster.podNetwork.backend === 'wireguard' ? await checkWireguard() : []),
+    ...(host.role === 'control-plane' ? await checkApiSegment(cluster) : []),
     ...checkCniPlugins(engine, cluster.podNetwork.backend),
     // A VPN comes and goes, and released versions set up hosts with such routes.
     ...checkRanges(cluster, await gatherRoutes(familiesOf(cluster.networking))).map(asWarning),

@@ -18,6 +18,7 @@ import { isOnPath } from '../../host/packages.ts';
 export interface Route {
   dst: string;
   dev?: string;
+  gateway?: string;
   protocol?: string;
   /** Absent for the main table. */
   table?: string;

@@ -24,11 +24,17 @@ wherry init
 # Create a cluster whose control planes will be behind a load balancer
 wherry init --control-plane-endpoint=k8s.example.com:6443 --upload-certs
 
+# Create a cluster whose control planes share a free address of their network
+wherry init --control-plane-endpoint=192.168.1.50 --announce-endpoint --upload-certs
+
 # Create a cluster with IPv4 and IPv6, and with nftables
 wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.96.0.0/16,fd00:10:96::/112 --proxy-mode=nftables`,
   flags: {
     'control-plane-endpoint': string(
       'Stable address of the control plane, as HOST or HOST:PORT, such as that of a load balancer in front of the apiservers',
+    ),
+    'announce-endpoint': bool(
+      'Let one ready control plane at a time have the IP address of --control-plane-endpoint, which must be a free one in their network segment',
     ),
     'apiserver-advertise-address': string(
       'IP address at which other hosts reach this one; with dual stack, one of each family may be given (default: the address of the interface with the default route)',
@@ -69,6 +75,7 @@ wherry init --pod-network-cidr=10.244.0.0/16,fd00:10:244::/56 --service-cidr=10.
     const options = initOptions(
       {
         controlPlaneEndpoint: given('control-plane-endpoint'),
+        announceEndpoint: changed('announce-endpoint') ? flags['announce-endpoint'] : undefined,
         nodeIp,
         certSans: flags['apiserver-cert-extra-sans'],
         ...network,

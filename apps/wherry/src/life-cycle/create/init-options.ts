@@ -36,6 +36,7 @@ export interface InitOptions {
 /** Flags that were set on the command line. The others are undefined. */
 export interface InitFlags extends NetworkFlags {
   controlPlaneEndpoint?: string | undefined;
+  announceEndpoint?: boolean | undefined;
   nodeIp?: string | undefined;
   certSans?: readonly string[] | undefined;
   backend?: string | undefined;
@@ -120,6 +121,7 @@ function clusterFromFlags(flags: InitFlags, given: ClusterConfiguration): Cluste
   return removeEmptyFields({
     ...withNetworkFlags(given, flags),
     controlPlaneEndpoint: flags.controlPlaneEndpoint ?? given.controlPlaneEndpoint,
+    announceEndpoint: (flags.announceEndpoint ?? given.announceEndpoint) || undefined,
     podNetwork: { backend: (flags.backend as PodNetworkBackend | undefined) ?? podNetwork.backend },
     apiServer: { ...given.apiServer, certSANs: [...(given.apiServer?.certSANs ?? []), ...(flags.certSans ?? [])] },
     backup: {

@@ -32,6 +32,7 @@ import type { ClusterPaths } from '../../host/paths.ts';
 import { Progress } from '../../host/progress.ts';
 import { requireHost } from '../../host/single-host.ts';
 import { enableLiveRestore } from '../../runtimes/docker-configuration.ts';
+import { joinWireguard } from '../steps/join-wireguard.ts';
 import { readCaCertificate } from '../steps/start-control-plane.ts';
 import { startDaemons } from '../steps/start-daemons.ts';
 import { waitForNode } from '../steps/start-node.ts';
@@ -80,6 +81,10 @@ export async function rejoin(options: JoinOptions): Promise<string> {
   await context.daemons.scheduleMaintenance();
   await using client = openHostClient(paths);
   await waitForNode(context, client, startMs);
+  if (token !== '' && host.cluster.podNetwork.backend === 'wireguard') {
+    await using bootstrap = new RestClient({ servers, ca: caPem, token });
+    await joinWireguard(context, bootstrap).catch((error: unknown) => Promise.reject(explainRejectedToken(error)));
+  }
   return `\nThis host is back in the cluster as worker ${nodeName}.\n`;
 }
 

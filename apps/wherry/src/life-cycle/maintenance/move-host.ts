@@ -84,6 +84,7 @@ async function applyMove(paths: ClusterPaths, host: Host): Promise<string> {
   writeHost(paths, { ...host, movedFrom: undefined });
   const done = `This host has moved from ${old.nodeIp} to ${host.nodeIp}.\n`;
   if (!isControlPlane) return done;
+  if (host.cluster.announceEndpoint === true) return `${done}${isAlone ? workerInstructions(host) : ''}`;
   if (host.cluster.controlPlaneEndpoint !== undefined)
     return `${done}Make ${host.cluster.controlPlaneEndpoint} lead to the new address.\n`;
   return `${done}Copy ${paths.adminKubeconfig} again to the places that use it.\n${isAlone ? workerInstructions(host) : ''}`;

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { writeFileAtomicallySync } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { failOnProblems, newAddressProblems } from '../../checks/host-checks.ts';
-import { rangeConflicts } from '../../config/cluster-configuration.ts';
+import { balancerEndpoint, rangeConflicts } from '../../config/cluster-configuration.ts';
 import { familiesOf } from '../../config/cluster-ranges.ts';
 import type { Host } from '../../config/host.ts';
 import { defaultRuntime, writeUpRuntime } from '../../host/choose-runtime.ts';
@@ -26,7 +26,7 @@ import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-
 import { firstControlPlane } from '../create/init.ts';
 import { checkUpHost } from '../create/up.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
-import { checkClusterNetwork, checkHost } from '../steps/check-host.ts';
+import { requireFreeApiAddress, checkClusterNetwork, checkHost } from '../steps/check-host.ts';
 import { hasStoreData } from '../steps/start-control-plane.ts';
 import { replaceStore, startReplacedStore } from './replace-store.ts';
 
@@ -80,10 +80,11 @@ export async function restore(options: RestoreOptions): Promise<string> {
   failOnProblems(rangeConflicts(host.cluster, hostNetworks(), 'use another network on this host'));
   for (const warning of await checkHost('init', { ...options, ...host, paths })) progress.warn(warning);
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
+  await requireFreeApiAddress(paths, host, options.ignorePreflightErrors);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
   writeHost(paths, host);
   await unpackAndStart(host);
-  const { controlPlaneEndpoint: endpoint } = host.cluster;
+  const endpoint = balancerEndpoint(host.cluster);
   const workers = endpoint === undefined ? workerInstructions(host) : `Make ${endpoint} lead to ${host.nodeIp}.\n`;
   return `${done}This host is its only control plane, ${host.nodeName}. On other control planes, run "wherry recover --from=${host.nodeIp}".\n${workers}`;
 }

@@ -1,7 +1,8 @@
 import { blockingProblems, failOnProblems, hostConflict, warningTexts } from '../../checks/host-checks.ts';
+import { checkApiAddressIsFree } from '../../checks/host/check-api-address.ts';
 import { checkMachine, checkMachineForCluster } from '../../checks/host/check-list.ts';
 import { checkNetworkSupport } from '../../checks/host/network-support.ts';
-import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { announcedAddress, type ClusterConfiguration } from '../../config/cluster-configuration.ts';
 import { type Host, requiredPorts } from '../../config/host.ts';
 import { ipvsSchedulerOf, proxyModeOf } from '../../config/proxy-mode.ts';
 import { asWarning } from '../../host/finding.ts';
@@ -71,4 +72,16 @@ export async function checkClusterNetwork(host: Host, ignored: readonly string[]
 export async function checkProxyChange(before: ClusterConfiguration, after: ClusterConfiguration): Promise<void> {
   if (proxyModeOf(before) === proxyModeOf(after) && ipvsSchedulerOf(before) === ipvsSchedulerOf(after)) return;
   failOnProblems(blockingProblems(await checkNetworkSupport(after)));
+}
+
+/** @throws {CliError} if a machine has the address that the first control plane of a cluster would announce */
+export async function requireFreeApiAddress(
+  paths: ClusterPaths,
+  { cluster }: Host,
+  ignored: readonly string[],
+): Promise<void> {
+  // After an interrupted run, the cluster itself may have the address.
+  const earlier = readHost(paths)?.cluster;
+  if (earlier !== undefined && announcedAddress(earlier) === announcedAddress(cluster)) return;
+  failOnProblems(blockingProblems(await checkApiAddressIsFree(cluster), ignored));
 }

@@ -7,6 +7,7 @@ import { allowFirstStart, containsStore } from '@wherry/store/first-start';
 import { ensureBootstrapObjects } from '../../certs/bootstrap/bootstrap-objects.ts';
 import { ensureControlPlaneCertificates } from '../../certs/certificates.ts';
 import {
+  userUrls,
   type ClusterConfiguration,
   parseEndpoint,
   apiserverUrls,
@@ -36,8 +37,7 @@ export async function prepareControlPlane(
     const { nodeName } = host;
     // Daemons use the apiserver on their own host first. Administrators use the load balancer, if there is one.
     const nearest = apiserverUrlsForHost(host, apiservers);
-    const balanced = host.cluster.controlPlaneEndpoint !== undefined;
-    const servers = balanced ? apiserverUrls(host.cluster, apiservers) : nearest;
+    const servers = userUrls(host.cluster, nearest);
     await writeKubeconfigs(paths, { ca, nodeName, servers, now }, ['admin']);
     // On other hosts, the daemons of the node request their certificates with a bootstrap token.
     const node = isSingleHost(host) ? (['kubelet', 'kube-proxy'] as const) : [];

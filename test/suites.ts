@@ -109,6 +109,7 @@ export const suites: readonly Suite[] = [
   row('damaged-hosts', 'all', 11, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
   row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: ['wg:wireguard-tools', 'wireguard-go', 'tcpdump'] }),
+  row('api-address', 'all', 7, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),
   row('named', 'all', 8, 'test/hosts/named/{side-by-side,manual,supervisor}.test.ts', [virtualHosts, 'docs/named-clusters.md']),
   row('named-faults', 'all', 6, 'test/hosts/named/{bad-days,recovery,repairs}.test.ts', [virtualHosts, wherry('checks')], { programs: ['faketime'] }),
   row('compose', 'all', 4, 'test/hosts/compose/*.test.ts', ['apps/compose', wherry('daemons/supervisor'), 'deploy/docker', 'docker-compose.yml', '.dockerignore'], { programs: compose }),

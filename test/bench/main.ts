@@ -14,6 +14,7 @@ import { readiness } from './apiserver/readiness.ts';
 import { serverSideApply } from './apiserver/server-side-apply.ts';
 import { trace } from './apiserver/trace.ts';
 import { tracing } from './apiserver/tracing.ts';
+import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
 import { dashboard } from './cluster/dashboard.ts';
 import { namedClusters } from './cluster/named-clusters.ts';
@@ -75,6 +76,7 @@ const parts: Record<string, Part> = {
   compose,
   'named-clusters': namedClusters,
   failover,
+  'api-address': apiAddress,
 };
 /** These parts start containers or write rules, so they run in a sandbox. */
 const inSandbox = [
@@ -89,6 +91,7 @@ const inSandbox = [
   'named-clusters',
   'compose',
   'failover',
+  'api-address',
 ];
 
 const { values, positionals } = parseArgs({

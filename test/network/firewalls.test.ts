@@ -63,3 +63,15 @@ test('the remedy for ufw takes precedence over rules that deny', { timeout }, as
   expect(await check()).toMatchObject({ ok: true });
   expect(arrives(nodeIp, 10_250)).toBe(true);
 });
+
+test('with WireGuard, the remedy opens its port to all addresses, and not that of the kubelet', {
+  timeout,
+}, async () => {
+  onTestFinished(() => void sh('ufw --force reset'));
+  sh('ufw logging off; ufw --force enable');
+  const host = { nodeIp, role: 'worker', cluster: { ...cluster, podNetwork: { backend: 'wireguard' } } } as const;
+  sh((await checkFirewall(host))[0]!.remedy!);
+  expect(await checkFirewall(host)).toMatchObject([{ ok: true }]);
+  expect(sh('ufw status')).toMatch(/^51871\/udp +ALLOW +Anywhere/m);
+  expect(arrives(nodeIp, 10_250)).toBe(false);
+});

@@ -82,7 +82,7 @@ test('logs, exec and metrics work behind NAT', async () => {
 
 test('doctor finds no problem', async () => {
   for (const host of [plane, second])
-    expect(await eventually(() => host.wherryOk(['doctor']))).toMatch(/pod traffic +2 of 2/);
+    expect(await eventually(() => host.wherryOk(['doctor']))).toMatch(/pod traffic +ok +2 of 2/);
 });
 
 test('the network returns after kill -9 of wireguard-go, and after power cuts', async () => {
@@ -111,6 +111,14 @@ test('a deleted node stays outside when its kubelet registers again, until the o
   const own = await third.tryKubectl([`--kubeconfig=${third.home}/kubelet.kubeconfig`, ...remedy]);
   expect(own.stderr).toContain('is not allowed to modify labels');
   await plane.kubectl(remedy);
+  await allReach();
+});
+
+test('a join with a token makes a host a member again', async () => {
+  await plane.kubectl(['label', 'node', third.name, `${wireguard.memberLabel}-`]);
+  await eventually(() => expect(ask(third, plane)).rejects.toThrow());
+  const command = await plane.wherryOk(['token', 'create', '--print-join-command']);
+  await third.wherryOk([...command.trim().split(' ').slice(1), ...third.flags]);
   await allReach();
 });
 

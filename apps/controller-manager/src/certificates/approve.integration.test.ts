@@ -176,12 +176,19 @@ test('a certificate for an apiserver’s address is approved only for a node wit
 });
 
 test('a worker gets no certificate for an extra name or address of the apiserver', async () => {
-  const data = { ClusterConfiguration: 'apiServer: { certSANs: [Public, 192.0.2.31] }' };
+  const data = {
+    ClusterConfiguration: 'apiServer: { certSANs: [Public, 192.0.2.31] }\ncontrolPlaneEndpoint: 192.0.2.32:6443',
+  };
   await cluster.client
     .resource(configMaps)
     .create({ metadata: { name: 'wherry-config', namespace: 'kube-system' }, data });
   await register('public', '192.0.2.30');
   await register('s9', '192.0.2.31');
-  await notApproved([await ask(serving('public', [])), await ask(serving('s9', ['192.0.2.31']))]);
+  await register('announcer', '192.0.2.32');
+  await notApproved([
+    await ask(serving('public', [])),
+    await ask(serving('s9', ['192.0.2.31'])),
+    await ask(serving('announcer', ['192.0.2.32'])),
+  ]);
   await approved(await ask(serving('s9', [])));
 });

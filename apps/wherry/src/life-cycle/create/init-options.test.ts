@@ -71,6 +71,10 @@ test.each([
   [{ certificateKey: 'abcd' }, '--certificate-key: the key must have 64 hexadecimal digits'],
   [{ podCidr: '10.96.0.0/12' }, 'overlap'],
   [{ backend: 'ipip' }, '--pod-network-backend: "ipip" is not one of vxlan, host-gw'],
+  [{ announceEndpoint: true }, 'needs --control-plane-endpoint with an IP address'],
+  [{ announceEndpoint: true, controlPlaneEndpoint: '192.0.2.9:443' }, 'needs the port 6443'],
+  [{ announceEndpoint: true, controlPlaneEndpoint: '2001:db8::9' }, 'an IP family of the cluster'],
+  [{ announceEndpoint: true, controlPlaneEndpoint: '10.96.0.9' }, 'outside the ranges'],
   [{ controlPlaneEndpoint: 'https://a' }, '--control-plane-endpoint: "https://a"'],
 ])('init rejects %j', (flags, message) => {
   expect(initProblems(init(flags)).join('\n')).toContain(message);

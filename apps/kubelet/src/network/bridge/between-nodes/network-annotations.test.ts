@@ -29,7 +29,9 @@ test('annotations are written in flannel’s format', () => {
   });
   expect(parseNetworkAnnotations(announcement, 4)?.vtepMac).toBe('0a:58:0a:f4:01:00');
   const ipv6 = createNetworkAnnotations('vxlan', 'fd00::1', '0e:00:00:00:00:01', {});
-  expect(Object.keys({ ...announcement, ...ipv6 }).toSorted()).toEqual(podNetworkNames.annotations.toSorted());
+  expect(Object.keys({ ...announcement, ...ipv6 }).toSorted()).toEqual(
+    podNetworkNames.annotations.filter((key) => !key.includes('wireguard')).toSorted(),
+  );
   expect(createNetworkAnnotations('host-gw', '10.0.0.1', '', {})['flannel.alpha.coreos.com/backend-data']).toBe('null');
 });
 

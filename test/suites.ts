@@ -29,6 +29,7 @@ const etcd = ['etcd-3.4', 'etcdctl-3.4'];
 const containerd = ['containerd-1.7', 'containerd-2.1', 'cni-plugins'];
 const compose = ['docker-compose', 'tini'];
 const disks = ['mkfs.ext4:e2fsprogs', 'mkfs.xfs:xfsprogs'];
+const ssh = ['ssh:openssh-client', 'sshd', 'sudo'];
 const python = (folder: string, name: string): string => `/usr/lib/python3/dist-packages/${folder}:python3-${name}`;
 
 const daemons = 'apps/{apiserver,controller-manager,scheduler,kubelet,kube-proxy,cluster-dns}';
@@ -36,6 +37,7 @@ const store = 'packages/{raft,store}';
 const bundle = ['packages/bundle', 'scripts/{bundle,tarball}'];
 const wherry = (folders: string): string => `apps/wherry/src/${folders}`;
 const virtualHosts = wherry('life-cycle/{named-clusters,virtual-hosts}');
+const overSsh = [wherry('life-cycle/remote-hosts'), 'deploy/install.sh', 'scripts/tarball'];
 const upgrade = [wherry('{life-cycle/upgrade,config,daemons}'), 'apps/{wherry,kubelet,apiserver}'];
 
 const withoutRoot = true;
@@ -107,6 +109,8 @@ export const suites: readonly Suite[] = [
   row('small-hosts', 'all', 5, 'test/hosts/small/*.test.ts', ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'], { programs: disks }),
   row('recovery', 'all', 8, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),
   row('damaged-hosts', 'all', 11, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
+  row('ssh', 'all', 4, 'test/hosts/ssh/create.test.ts', overSsh, { programs: ssh }),
+  row('ssh-upgrade', 'all', 6, 'test/hosts/ssh/upgrade.test.ts', [...overSsh, wherry('life-cycle/upgrade')], { programs: [...ssh, `released-${releasedCommits.at(-1)}`] }),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),
   row('wireguard', 'all', 7, 'test/hosts/wireguard/*.test.ts', ['apps/kubelet/src/network', '{apps,packages}/**/*wireguard*'], { programs: ['wg:wireguard-tools', 'wireguard-go', 'tcpdump'] }),
   row('api-address', 'all', 7, 'test/hosts/api-address/*.test.ts', ['apps/kube-proxy/src/announcer', 'apps/**/*{api-address,api-endpoint,announce-endpoint}*']),

@@ -40,6 +40,11 @@ export const clusterCommands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/set-up/join-command.ts')).joinCommand,
   },
   {
+    name: 'hosts',
+    summary: 'Install, join and upgrade all hosts of a cluster over SSH, from one file',
+    load: async () => (await import('./commands/set-up/hosts-command.ts')).hostsCommand,
+  },
+  {
     name: 'reset',
     summary: 'Remove this host from its cluster, and undo all changes that init or join made to it',
     load: async () => (await import('./commands/set-up/reset-command.ts')).resetCommand,

@@ -9,6 +9,7 @@ import {
   object,
   optional,
   pointer,
+  type ObjectSchema,
   type Schema,
   type Static,
   string,
@@ -68,6 +69,24 @@ const schemas = {
   }),
 };
 
+const listedHost = object('Host', {
+  ssh: text,
+  role: text,
+  nodeIP: text,
+  nodeRegistration,
+  ignorePreflightErrors: optional(list(string)),
+});
+const hostList = object('HostList', {
+  ...typeMeta,
+  tarballs: optional(list(string)),
+  kubeconfig: text,
+  hosts: optional(list(listedHost)),
+});
+
+type Kinds = Readonly<Record<string, ObjectSchema & Typed<JsonMap>>>;
+type HostList = Static<typeof hostList>;
+export type HostListEntry = Static<typeof listedHost>;
+
 /** Configuration of the host on which `init` runs. It is not stored in the cluster. */
 export type InitConfiguration = Static<typeof schemas.InitConfiguration>;
 export type JoinConfiguration = Static<typeof schemas.JoinConfiguration>;
@@ -83,23 +102,26 @@ export interface ConfigurationFile {
  * @throws {Error} for invalid YAML, unknown kinds, unknown fields and values of the wrong type
  */
 export function parseConfiguration(content: string, path: string): ConfigurationFile {
-  const found = new Map<string, Record<string, unknown>>();
-  for (const document of parseAllDocuments(content)) {
-    const [error] = document.errors ?? [];
-    if (error !== undefined) throw new Error(`${path}: ${error.message.split('\n')[0]?.replace(/:$/, '')}`);
-    const value: unknown = document.toJS({ maxAliasCount: 100 });
-    if (value === null || value === undefined) continue;
-    const { kind, fields } = parseDocument(value, path);
-    if (found.has(kind)) throw new Error(`${path}: the file contains more than one ${kind}`);
-    found.set(kind, fields);
-  }
-  if (found.size === 0) throw new Error(`${path}: the file contains no configuration`);
+  const found = parseDocuments(content, path, schemas);
   const cluster = found.get('ClusterConfiguration');
   return {
     cluster: cluster && withDefaults(cluster as Partial<ClusterConfiguration>),
     init: found.get('InitConfiguration') as InitConfiguration | undefined,
     join: found.get('JoinConfiguration') as JoinConfiguration | undefined,
   };
+}
+
+/** Parses the file of `wherry hosts apply`. It throws like `parseConfiguration`. */
+export function parseHostsConfiguration(
+  content: string,
+  path: string,
+): { list: HostList | undefined; cluster: ClusterConfiguration | undefined } {
+  const found = parseDocuments(content, path, {
+    HostList: hostList,
+    ClusterConfiguration: schemas.ClusterConfiguration,
+  });
+  const cluster = found.get('ClusterConfiguration');
+  return { list: found.get('HostList'), cluster: cluster && withDefaults(cluster) };
 }
 
 /** Parses the configuration in the ConfigMap of the cluster. Throws an error if it is not valid. */
@@ -121,14 +143,29 @@ function withDefaults(given: Partial<ClusterConfiguration>): ClusterConfiguratio
   };
 }
 
-function parseDocument(value: unknown, path: string): { kind: string; fields: JsonMap } {
+function parseDocuments(content: string, path: string, kinds: Kinds): Map<string, JsonMap> {
+  const found = new Map<string, JsonMap>();
+  for (const document of parseAllDocuments(content)) {
+    const [error] = document.errors ?? [];
+    if (error !== undefined) throw new Error(`${path}: ${error.message.split('\n')[0]?.replace(/:$/, '')}`);
+    const value: unknown = document.toJS({ maxAliasCount: 100 });
+    if (value === null || value === undefined) continue;
+    const { kind, fields } = parseDocument(value, path, kinds);
+    if (found.has(kind)) throw new Error(`${path}: the file contains more than one ${kind}`);
+    found.set(kind, fields);
+  }
+  if (found.size === 0) throw new Error(`${path}: the file contains no configuration`);
+  return found;
+}
+
+function parseDocument(value: unknown, path: string, kinds: Kinds): { kind: string; fields: JsonMap } {
   if (!isMap(value)) throw new Error(`${path}: a configuration must be a mapping`);
   const { apiVersion = '', kind = '' } = value;
   if (apiVersion !== configurationVersion)
     throw new Error(`${path}: apiVersion must be ${configurationVersion}, not ${JSON.stringify(apiVersion)}`);
-  const [name, schema] = Object.entries(schemas).find(([known]) => known === kind) ?? [];
+  const [name, schema] = Object.entries(kinds).find(([known]) => known === kind) ?? [];
   if (name === undefined || schema === undefined)
-    throw new Error(`${path}: kind ${JSON.stringify(kind)} is not one of ${Object.keys(schemas).join(', ')}`);
+    throw new Error(`${path}: kind ${JSON.stringify(kind)} is not one of ${Object.keys(kinds).join(', ')}`);
   const { object: decoded, errors, strict } = decode<JsonMap>(schema, value);
   const problems = [...errors, ...strict].map(explain);
   const fields = listFlags(decoded, '', problems);
@@ -153,6 +190,8 @@ function explain(problem: string): string {
 function listFlags(fields: JsonMap, prefix: string, problems: string[]): JsonMap {
   const entries = Object.entries(fields).map(([key, item]): [string, unknown] => {
     if (/^(kubeletE|e)xtraArgs$/.test(key)) return [key, readFlags(item, `${prefix}${key}`, problems)];
+    if (key === 'hosts' && Array.isArray(item))
+      return [key, item.map((host, index) => listFlags(isMap(host) ? host : {}, `hosts[${index}].`, problems))];
     return [key, isMap(item) ? listFlags(item, `${prefix}${key}.`, problems) : item];
   });
   return Object.fromEntries(entries);

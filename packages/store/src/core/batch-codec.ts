@@ -11,7 +11,7 @@ import type { Batch, Command } from './command.ts';
  *
  * A change that an older program would misread needs a new version.
  */
-const codecVersion = 1;
+export const codecVersion = 1;
 
 /** The maximum nesting of transactions in a valid batch. check-request.ts has a lower limit for requests. */
 const maxTxnDepth = 32;

@@ -1,0 +1,85 @@
+import type { Node } from '@wherry/api';
+import { CliError } from '@wherry/command-line';
+import { caCertHashes } from '../../certs/bootstrap/ca-cert-hash.ts';
+import type { Host } from '../../config/host.ts';
+import { runOnHost, type SshTarget } from './ssh.ts';
+import { firstFormats } from './tarball.ts';
+
+export interface HostState {
+  hostname: string;
+  bootId: string;
+  arch: string;
+  record: Omit<Host, 'runtimeEndpoint'> | undefined;
+  /** The hashes of the authorities that the host trusts. There are two while one replaces the other. */
+  authorities: string[];
+  /** The version of the command `wherry`; empty if there is none. */
+  installed: string;
+  /** The installed versions that daemons use. */
+  running: string[];
+  /** Whether an upgrade has begun and not ended. */
+  isUpgrading: boolean;
+  /** The last version that worked, and its formats. The version is empty unless the daemons come from a package. */
+  previous: string;
+  formats: string;
+}
+
+/** During an upgrade, this file on the host contains the version from before. */
+export const upgradeMark = '$lib/upgrade-from';
+
+/** The state comes from files that all released versions have, so the host needs no Wherry. */
+const commands = [
+  'line() { base64 -w0; echo; }',
+  'first() { for file; do if test -s "$file"; then cat "$file"; break; fi; done; }',
+  'running=$(grep -ohs "$lib/[0-9][^/]*" /var/lib/wherry/services/*.json | sed "s,.*/,," | sort -uV)',
+  `mark=$(first ${upgradeMark})`,
+  'previous=${mark:-$(echo "$running" | head -n 1)}',
+  'uname -n | line',
+  'line < /proc/sys/kernel/random/boot_id',
+  'uname -m | sed "s/x86_64/amd64/; s/aarch64/arm64/" | line',
+  'first /etc/wherry/host.json /var/lib/wherry/copies/host.json | line',
+  'first /etc/wherry/pki/ca.crt | line',
+  '{ test -x $prefix/bin/wherry && readlink $lib/current; } | line',
+  'for value in "$running" "$mark" "$previous"; do echo "$value" | line; done',
+  'first "$lib/$previous/formats" | line',
+];
+
+export async function readHostState(target: SshTarget): Promise<HostState> {
+  const lines = (await runOnHost(target, commands)).split('\n');
+  const [
+    hostname = '',
+    bootId = '',
+    arch = '',
+    record,
+    ca = '',
+    installed = '',
+    running,
+    mark,
+    previous = '',
+    formats,
+  ] = lines.map((line) => Buffer.from(line, 'base64').toString().trim());
+  try {
+    return {
+      hostname,
+      bootId,
+      arch,
+      record: record ? (JSON.parse(record) as HostState['record']) : undefined,
+      authorities: caCertHashes(ca),
+      installed,
+      running: running ? running.split('\n') : [],
+      isUpgrading: mark !== '',
+      previous,
+      formats: formats || firstFormats,
+    };
+  } catch (error) {
+    throw new CliError(`${target.ssh}: host.json or ca.crt in /etc/wherry is damaged: ${(error as Error).message}`);
+  }
+}
+
+export async function readNodes(controlPlane: SshTarget): Promise<Node[]> {
+  const output = await runOnHost(controlPlane, [
+    'file=/etc/wherry/super-admin.kubeconfig',
+    'test -e $file || file=/etc/wherry/admin.kubeconfig',
+    'wherry get nodes --output=json --request-timeout=20s --kubeconfig=$file',
+  ]);
+  return (JSON.parse(output) as { items: Node[] }).items;
+}

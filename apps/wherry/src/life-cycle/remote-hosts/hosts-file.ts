@@ -1,0 +1,57 @@
+import { homedir } from 'node:os';
+import { dirname, resolve } from 'node:path';
+import { failOnProblems } from '../../checks/host-checks.ts';
+import type { ClusterConfiguration } from '../../config/cluster-configuration.ts';
+import { type HostListEntry, parseHostsConfiguration } from '../../config/configuration-file.ts';
+import type { Host } from '../../config/host.ts';
+import { defaultDockerEndpoint } from '../../host/paths.ts';
+import { initOptions, initProblems } from '../create/init-options.ts';
+
+export interface ListedHost extends HostListEntry {
+  /** The destination for ssh. */
+  ssh: string;
+  role: Host['role'];
+}
+
+/** The file of `wherry hosts apply`, with absolute paths. */
+export interface HostsFile {
+  hosts: ListedHost[];
+  tarballs: string[];
+  kubeconfig: string;
+  cluster: ClusterConfiguration | undefined;
+}
+
+/** ssh passes the destination to the shell of a ProxyCommand, so it must have no special characters. */
+const destinationPattern = /^(ssh:\/\/)?(\w[\w.-]*@)*(\w[\w.:-]*|\[[\da-fA-F:]+\](:\d+)?)$/;
+/** These values replace those that only the host knows. */
+const placeholders = { nodeName: 'host', runtimeEndpoint: defaultDockerEndpoint };
+
+/** @throws {Error} with all problems that can be found without the hosts */
+export function parseHostsFile(text: string, path: string): HostsFile {
+  const { list, cluster } = parseHostsConfiguration(text, path);
+  if (list === undefined) throw new Error(`${path}: the file contains no HostList`);
+  const { hosts = [], tarballs = [], kubeconfig } = list;
+  const problems = [
+    ...hosts.flatMap((host, index) => entryProblems(host).map((problem) => `hosts[${index}]: ${problem}`)),
+    ...initProblems(initOptions({}, { cluster }, placeholders)),
+  ];
+  if (tarballs.length === 0) problems.push('tarballs: name a tarball of Wherry for each architecture of the hosts');
+  if (!hosts.some(({ role }) => role === 'control-plane')) problems.push('hosts: no host has the role control-plane');
+  failOnProblems(problems.map((problem) => `${path}: ${problem}`));
+  const absolute = (name: string): string => resolve(dirname(path), name.replace(/^~(?=\/)/, homedir));
+  return {
+    hosts: hosts as ListedHost[],
+    tarballs: tarballs.map(absolute),
+    kubeconfig: absolute(kubeconfig || 'admin.kubeconfig'),
+    cluster,
+  };
+}
+
+function entryProblems({ ssh = '', role = '', nodeIP, nodeRegistration }: HostListEntry): string[] {
+  const problems = initProblems(initOptions({ nodeIp: nodeIP }, { init: { nodeRegistration } }, placeholders));
+  if (!destinationPattern.test(ssh) || /^[^:]+:\d+$/.test(ssh))
+    problems.push(`ssh: ${JSON.stringify(ssh)} is not HOST, USER@HOST or ssh://USER@HOST:PORT`);
+  if (role !== 'control-plane' && role !== 'worker')
+    problems.push(`role: ${JSON.stringify(role)} is not control-plane or worker`);
+  return problems;
+}

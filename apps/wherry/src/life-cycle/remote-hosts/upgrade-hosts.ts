@@ -1,0 +1,65 @@
+import { retry } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
+import { isNodeReady } from '../../checks/node-state.ts';
+import type { Progress } from '../../host/progress.ts';
+import { readHostState, readNodes, upgradeMark } from './host-state.ts';
+import type { Plan, PlannedHost } from './plan.ts';
+import { changeHost, runOnHost } from './ssh.ts';
+import { installTarball } from './tarball.ts';
+
+const readyPatience = { timeoutMs: 180_000, intervalMs: 1_000 };
+
+/** Takes a backup, and upgrades one host after another. The first failure ends the upgrade. */
+export async function upgradeHosts({ hosts, first }: Plan, progress: Progress): Promise<void> {
+  const outdated = hosts.filter(({ action }) => action === 'upgrade');
+  for (const host of outdated) {
+    let warnings: string[] = [];
+    try {
+      await progress.step(`install on ${host.ssh}`, async () => {
+        await runOnHost(host, [`echo "$1" > ${upgradeMark}`, `sync ${upgradeMark} $lib`], { args: [host.previous] });
+        await installTarball(host);
+      });
+      // Early versions have no `wherry backup`, so the new one makes the backup before any daemon changes.
+      if (host === outdated[0]) await progress.step(`backup on ${first.ssh}`, () => backUp(first));
+      await progress.step(`upgrade ${host.ssh}`, async () => {
+        warnings = await changeHost(host, ['upgrade']);
+        await retry(() => requireReadyNode(first, host), readyPatience);
+      });
+    } catch (error) {
+      const outcome = await takeBack(host, progress).catch(
+        ({ message }: Error) => `could not be taken back: ${message}`,
+      );
+      throw new CliError(`${(error as Error).message}\nThe upgrade has stopped at ${host.ssh}, which ${outcome}`);
+    }
+    await runOnHost(host, [`rm -f ${upgradeMark}`]);
+    for (const warning of warnings) progress.warn(warning);
+  }
+}
+
+async function backUp(controlPlane: PlannedHost): Promise<string> {
+  const path = `/var/lib/wherry/backups/before-upgrade-${new Date().toISOString().replaceAll(/[-:]|\.\d+/g, '')}.backup`;
+  const commands = ['mkdir -p -m 700 "${1%/*}"', 'wherry backup "$1"', 'wherry etcd snapshot status "$1"'];
+  await runOnHost(controlPlane, commands, { args: [path] });
+  return path;
+}
+
+async function requireReadyNode(controlPlane: PlannedHost, { nodeName }: PlannedHost): Promise<void> {
+  const node = (await readNodes(controlPlane)).find(({ metadata }) => metadata.name === nodeName);
+  if (node === undefined || !isNodeReady(node)) throw new CliError(`the node ${nodeName} is not ready`);
+}
+
+/** Returns the end of a sentence about the host. */
+async function takeBack(host: PlannedHost, progress: Progress): Promise<string> {
+  const { previous, formats, tarball } = host;
+  const { running, installed } = await readHostState(host);
+  const hasChanged = running.some((version) => version !== previous);
+  if (hasChanged && formats !== tarball.formats)
+    return `keeps the new version, because ${previous} cannot read its data. Remove the cause, and run the command again`;
+  await progress.step(`take ${host.ssh} back`, async () => {
+    if (installed !== previous)
+      await runOnHost(host, ['sh "$lib/$1/install.sh" --prefix $prefix'], { args: [previous] });
+    if (hasChanged) await changeHost(host, ['upgrade']);
+    await runOnHost(host, [`rm -f ${upgradeMark}`]);
+  });
+  return `runs ${previous} as before`;
+}

@@ -1,0 +1,112 @@
+import { appendFileSync, existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { checkoutRoot, programPath, wherry } from '../programs.ts';
+import { ok, type Result, run } from '../run.ts';
+import { eventually } from '../wait.ts';
+import type { Host } from './host.ts';
+import type { Hosts } from './hosts.ts';
+
+const timeoutMs = 900_000;
+const sshd = programPath('sshd/usr');
+
+/** The owner of hosts without Wherry. Each host has Docker, OpenSSH, and the user `owner` who may use sudo. */
+export class Owner {
+  readonly #hosts: Hosts;
+
+  constructor(hosts: Hosts) {
+    this.#hosts = hosts;
+  }
+
+  /** Returns the path of a file of the owner. */
+  file(name: string): string {
+    return join(this.#hosts.folder, name);
+  }
+
+  get applyArgs(): string[] {
+    return ['hosts', 'apply', '-f', this.file('hosts.yaml'), `--ssh-config=${this.file('ssh_config')}`];
+  }
+
+  async setUp(): Promise<void> {
+    const publicKey = await createKey(this.file('key'));
+    const lines = [
+      'User owner',
+      `IdentityFile ${this.file('key')}`,
+      'IdentityAgent none',
+      `UserKnownHostsFile ${this.file('known_hosts')}`,
+    ];
+    for (const host of this.#hosts.all) {
+      lines.push(`Host ${host.name}`, `HostName ${host.address}`);
+      appendFileSync(this.file('known_hosts'), `${host.address} ${await startSshd(host, publicKey)}`);
+    }
+    writeFileSync(this.file('ssh_config'), `${lines.join('\n')}\n`);
+    for (const { name } of this.#hosts.all) await eventually(() => this.ssh(name, 'sudo -n true'));
+  }
+
+  /** Writes hosts.yaml. By default it lists all hosts, of which the first three are control planes. */
+  describe(
+    tarball: string,
+    { hosts = this.#hosts.all, cluster = {} }: { hosts?: readonly Host[]; cluster?: object } = {},
+  ): void {
+    const entries = hosts.map(({ name }, index) => ({ ssh: name, role: index < 3 ? 'control-plane' : 'worker' }));
+    const documents = [
+      { kind: 'HostList', tarballs: [tarball], hosts: entries },
+      { kind: 'ClusterConfiguration', ...cluster },
+    ].map((fields) => JSON.stringify({ apiVersion: 'wherry.io/v1', ...fields }));
+    writeFileSync(this.file('hosts.yaml'), documents.join('\n---\n'));
+  }
+
+  async apply(...flags: string[]): Promise<Result> {
+    const result = await run(wherry, [...this.applyArgs, ...flags], { timeoutMs });
+    appendFileSync(this.file('apply.log'), result.stdout + result.stderr);
+    return result;
+  }
+
+  /** Like `apply`, but the command must succeed. Returns all its output. */
+  async applyOk(...flags: string[]): Promise<string> {
+    const { code, stdout, stderr } = await this.apply(...flags);
+    if (code !== 0) throw new Error(stdout + stderr);
+    return stdout + stderr;
+  }
+
+  ssh(name: string, command: string): Promise<string> {
+    return ok('ssh', ['-F', this.file('ssh_config'), name, command], { timeoutMs });
+  }
+}
+
+/** Builds the tarball of a checkout, and returns its path. */
+export async function buildTarball(root: string = checkoutRoot): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'tarball-'));
+  await ok(join(root, 'scripts/tarball'), [folder], { timeoutMs, cwd: root });
+  return globSync(`${folder}/*.tar.gz`)[0]!;
+}
+
+async function createKey(path: string): Promise<string> {
+  await ok('ssh-keygen', ['-q', '-t', 'ed25519', '-N', '', '-f', path]);
+  return readFileSync(`${path}.pub`, 'utf8');
+}
+
+/** Returns the public key of the host. */
+async function startSshd(host: Host, authorizedKey: string): Promise<string> {
+  const onHost = (path: string): string => host.virtual.pathOf(path);
+  for (const folder of ['/var/lib/local', '/run/sshd', '/etc/ssh']) mkdirSync(onHost(folder), { recursive: true });
+  // Virtual hosts share /usr with the machine.
+  await host.ok(['mount', '--bind', '/var/lib/local', '/usr/local']);
+  await host.ok(['ln', '-s', host.engine.socket, '/run/docker.sock']);
+  appendFileSync(onHost('/etc/passwd'), 'owner:*:4242:4242::/:/bin/sh\nsshd:*:4243:4243::/run/sshd:/bin/false\n');
+  const sudoers = 'Defaults logfile=/var/log/sudo.log, loglinelen=0, !pam_session\nowner ALL=(ALL) NOPASSWD: ALL\n';
+  writeFileSync(onHost('/etc/sudoers'), sudoers);
+  writeFileSync(onHost('/etc/ssh/authorized_keys'), authorizedKey);
+  // Since OpenSSH 9.8, the server consists of several programs.
+  const parts = Object.entries({
+    SshdSessionPath: `${sshd}/lib/openssh/sshd-session`,
+    SshdAuthPath: `${sshd}/lib/openssh/sshd-auth`,
+  });
+  const lines = parts.filter(([, path]) => existsSync(path)).map((words) => words.join(' '));
+  lines.push('HostKey /etc/ssh/key', 'AuthorizedKeysFile /etc/ssh/authorized_keys', 'PasswordAuthentication no');
+  writeFileSync(onHost('/etc/ssh/sshd_config'), `${lines.join('\n')}\n`);
+  const hostKey = await createKey(onHost('/etc/ssh/key'));
+  const env = { LD_LIBRARY_PATH: globSync(`${sshd}/lib/*-linux-gnu`).join(':') };
+  await host.ok([`${sshd}/sbin/sshd`, '-E', '/var/log/sshd.log'], { env });
+  return hostKey;
+}

@@ -1,0 +1,101 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { loadPeerImage } from '../../harness/hosts/cluster.ts';
+import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
+import { HttpLoad } from '../../harness/hosts/load.ts';
+import { Agent, controlPort, peerPod } from '../../harness/hosts/peers.ts';
+import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
+import { kubectl as kubectlPath } from '../../harness/programs.ts';
+import { releasedVersion } from '../../harness/released.ts';
+import { ok } from '../../harness/run.ts';
+import { eventually } from '../../harness/wait.ts';
+
+const released = releasedVersion();
+let hosts: Hosts;
+let owner: Owner;
+let oldTarball: string;
+let newTarball: string;
+let outside: Agent;
+let clients: HttpLoad[] = [];
+
+const kubectl = (args: string[], input = '') =>
+  ok(kubectlPath, [...args, `--kubeconfig=${owner.file('admin.kubeconfig')}`], { input });
+
+beforeAll(async () => {
+  [hosts, oldTarball, newTarball] = await Promise.all([startHosts(4), buildTarball(released.root), buildTarball()]);
+  owner = new Owner(hosts);
+  await owner.setUp();
+  owner.describe(oldTarball);
+  await owner.applyOk();
+  await loadPeerImage(hosts.all.slice(3));
+  await kubectl(['create', '-f', '-'], JSON.stringify({ apiVersion: 'v1', kind: 'Pod', ...peerPod({ name: 'web' }) }));
+  await kubectl(['create', 'service', 'nodeport', 'web', `--tcp=80:${controlPort}`, '--node-port=30080']);
+  outside = await Agent.on(hosts.outside);
+  const urls = hosts.all.map(({ address }) => `http://${address}:30080/ready`);
+  for (const url of urls) await eventually(async () => expect(await outside.http(url, 2_000)).toMatch(/^200 /));
+  clients = urls.map((url) => new HttpLoad(outside, url).start());
+});
+afterAll(async () => {
+  await Promise.all(clients.map((client) => client.stop()));
+  await outside?.[Symbol.asyncDispose]();
+  await hosts?.[Symbol.asyncDispose]();
+});
+
+/** Returns the number of nodes that report the released version. */
+async function countOldNodes(): Promise<number> {
+  const path = String.raw`{range .items[*]}{.metadata.annotations.wherry\.io/version}{"\n"}{end}`;
+  return (await kubectl(['get', 'nodes', `--output=jsonpath=${path}`]))
+    .split('\n')
+    .filter((one) => released.name.test(one)).length;
+}
+
+/** Returns a tarball of this version whose kube-proxy, the last daemon of a host, does not start. */
+async function brokenTarball(build: string, formats?: string): Promise<string> {
+  const folder = owner.file(build);
+  mkdirSync(folder);
+  await ok('tar', ['-xf', newTarball, '-C', folder, '--strip-components=1']);
+  writeFileSync(join(folder, 'lib/kube-proxy.mjs'), "process.exit(process.argv.includes('--check-flags') ? 0 : 1);");
+  writeFileSync(join(folder, 'build'), build);
+  if (formats !== undefined) writeFileSync(join(folder, 'formats'), formats);
+  await ok('tar', ['-I', 'gzip -1', '-cf', `${folder}.tar.gz`, '-C', hosts.folder, build]);
+  return `${folder}.tar.gz`;
+}
+
+test('an upgrade stops at the first host that fails, and takes it back', async () => {
+  owner.describe(await brokenTarball('broken'));
+  const { code, stderr } = await owner.apply();
+  console.log(stderr);
+  expect(stderr).toMatch(/error: host1: kube-proxy[^]*stopped at host1, which runs \S+ as before/);
+  expect(stderr).not.toContain('host2');
+  expect(code).toBe(1);
+  expect(await countOldNodes()).toBe(4);
+  await eventually(() => owner.ssh('host1', 'sudo wherry status'));
+  owner.describe(oldTarball);
+  expect((await owner.applyOk('--dry-run')).match(/ none /g)).toHaveLength(4);
+});
+
+test('a host is not taken back to a version that has other formats', async () => {
+  owner.describe(await brokenTarball('later', 'store=99'));
+  expect((await owner.apply()).stderr).toContain('stopped at host1, which keeps the new version');
+  await eventually(async () => expect(await countOldNodes()).toBe(3));
+});
+
+test('the same command takes a backup and upgrades all hosts, control planes first', async () => {
+  owner.describe(newTarball);
+  const output = await owner.applyOk();
+  console.log(output);
+  expect(output.match(/(?<=ok +)(backup|upgrade host\d)/g)).toEqual([
+    'backup',
+    ...hosts.all.map(({ name }) => `upgrade ${name}`),
+  ]);
+  await owner.ssh('host1', `sudo wherry etcd snapshot status ${/\S+\.backup/.exec(output)![0]}`);
+  expect(await countOldNodes()).toBe(0);
+  for (const { name } of hosts.all) await eventually(() => owner.ssh(name, 'sudo wherry status'));
+  expect((await owner.applyOk('--dry-run')).match(/ none /g)).toHaveLength(4);
+});
+
+test('the Service has answered every request on every host', () => {
+  expect(clients.flatMap(({ failures }) => failures)).toEqual([]);
+  for (const { answeredMs } of clients) expect(answeredMs.length).toBeGreaterThan(10);
+});

@@ -109,6 +109,7 @@ export const suites: readonly Suite[] = [
   row('small-hosts', 'all', 5, 'test/hosts/small/*.test.ts', ['apps/kubelet/src/{eviction,garbage-collection,cgroups}'], { programs: disks }),
   row('recovery', 'all', 8, 'test/hosts/recovery/lost-majority.test.ts', [wherry('{store,life-cycle/restore}'), 'apps/wherry']),
   row('damaged-hosts', 'all', 11, 'test/hosts/recovery/!(lost-majority).test.ts', [wherry('{store,host,checks/files}'), 'apps/wherry']),
+  row('volume-backups', 'all', 4, 'test/hosts/backups/*.test.ts', [wherry('{store/backups,life-cycle/backups,life-cycle/restore}')], { programs: ['postgres', 'restic', '/usr/bin/time:time'] }),
   row('ssh', 'all', 4, 'test/hosts/ssh/create.test.ts', overSsh, { programs: ssh }),
   row('ssh-upgrade', 'all', 6, 'test/hosts/ssh/upgrade.test.ts', [...overSsh, wherry('life-cycle/upgrade')], { programs: [...ssh, `released-${releasedCommits.at(-1)}`] }),
   row('ipv6', 'all', 5, 'test/hosts/ipv6/*.test.ts', [wherry('config'), 'apps/kubelet/src/network', 'apps/cluster-dns']),

@@ -129,6 +129,11 @@ groups:
         expr: sum by (node, eviction_signal) (increase(kubelet_evictions[15m])) > 0
         annotations:
           summary: The node {{ $labels.node }} evicts pods because of {{ $labels.eviction_signal }}.
+      - alert: BackupFailed
+        expr: wherry_backup_failed == 1
+        for: 20m
+        annotations:
+          summary: The scheduled backup of {{ $labels.node }} fails. Run "wherry status" there.
       - alert: VolumeAlmostFull
         expr: kubelet_volume_stats_available_bytes < 0.05 * kubelet_volume_stats_capacity_bytes
         for: 5m

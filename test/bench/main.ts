@@ -17,6 +17,7 @@ import { tracing } from './apiserver/tracing.ts';
 import { apiAddress } from './cluster/api-address.ts';
 import { compose } from './cluster/compose.ts';
 import { dashboard } from './cluster/dashboard.ts';
+import { hostsApply } from './cluster/hosts-apply.ts';
 import { namedClusters } from './cluster/named-clusters.ts';
 import { packageStart } from './cluster/package-start.ts';
 import { playAndWhy } from './cluster/play.ts';
@@ -75,6 +76,7 @@ const parts: Record<string, Part> = {
   dns,
   compose,
   'named-clusters': namedClusters,
+  'hosts-apply': hostsApply,
   failover,
   'api-address': apiAddress,
 };
@@ -90,6 +92,7 @@ const inSandbox = [
   'memory',
   'named-clusters',
   'compose',
+  'hosts-apply',
   'failover',
   'api-address',
 ];

@@ -1,11 +1,13 @@
 export { generateName } from './generate-name.ts';
 export * from './abort.ts';
 export * from './atomic-write.ts';
+export * from './backup-record.ts';
 export * from './cgroup-record.ts';
 export * from './concurrency-limit.ts';
 export * from './docker-image-store.ts';
 export * from './download.ts';
 export * from './duration.ts';
+export * from './free-space.ts';
 export * from './ip.ts';
 export { readAddressState, virtualInterfaces, waitForLink } from './late-link.ts';
 export { LruCache } from './lru-cache.ts';

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readdir, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { flushFolder } from '@wherry/basics';
+import { flushFolder, leavingFreeSpace } from '@wherry/basics';
 import { backupErrorFileName, backupFileName, findBackupsOfMember } from './backup-files.ts';
 import { readOldestValue } from './disk/snapshot.ts';
 
@@ -11,10 +11,12 @@ export interface BackupRotation {
   readonly member: string;
   /** The number of backups to keep. */
   readonly retention: number;
+  /** Additional space to leave on the disk. */
+  readonly reservedBytes?: number;
   /** Rejects if a file is damaged. */
   verify(path: string): Promise<unknown>;
-  /** Yields the snapshot in a file. Throws for a file in another format. */
-  readSnapshot(path: string): AsyncIterable<Uint8Array>;
+  /** Returns a text that all backups of one cluster share. Rejects for a file that is damaged or in another format. */
+  identify(path: string): Promise<string | undefined>;
 }
 
 /**
@@ -28,7 +30,11 @@ export async function addBackup(rotation: BackupRotation, content: AsyncIterable
   const part = join(directory, `wherry-${member}.part`);
   await rm(part, { force: true });
   try {
-    await writeFile(part, content, { flag: 'wx', mode: 0o600, flush: true });
+    await writeFile(part, leavingFreeSpace(directory, content, rotation.reservedBytes), {
+      flag: 'wx',
+      mode: 0o600,
+      flush: true,
+    });
     await rotation.verify(part);
     await rename(part, path);
     await flushFolder(directory);
@@ -52,13 +58,15 @@ export async function recordBackupError(
 
 async function removeOldBackups(rotation: BackupRotation, newest: string): Promise<void> {
   const { directory, member, retention } = rotation;
-  const cluster = await identifyCluster(rotation.readSnapshot(newest));
+  // A file that cannot be identified is kept.
+  const identify = (path: string) => rotation.identify(path).catch(() => undefined);
+  const cluster = await identify(newest);
   if (cluster === undefined) return;
   // The new backup always stays, although others have later times after a correction of the clock.
   let count = 1;
   for (const { name } of findBackupsOfMember(member, await readdir(directory))) {
     const path = join(directory, name);
-    if (path === newest || (await identifyCluster(rotation.readSnapshot(path))) !== cluster) continue;
+    if (path === newest || (await identify(path)) !== cluster) continue;
     if (++count > retention) await rm(path, { force: true });
   }
 }
@@ -67,15 +75,10 @@ async function removeOldBackups(rotation: BackupRotation, newest: string): Promi
  * Identifies a cluster by the uid of its namespace kube-system, which a restore keeps. The id of the store would not
  * do, because it follows from the addresses of the members. Returns undefined if the cluster is unknown.
  */
-async function identifyCluster(snapshot: AsyncIterable<Uint8Array>): Promise<string | undefined> {
-  try {
-    const value = await readOldestValue(snapshot, '/registry/namespaces/kube-system');
-    if (value === undefined) return undefined;
-    // An encrypted value stays the same until it is written again.
-    if (value.toString('latin1', 0, 1) !== '{') return createHash('sha256').update(value).digest('hex');
-    return (JSON.parse(value.toString()) as { metadata: { uid?: string } }).metadata.uid;
-  } catch {
-    // The file is damaged, or has another format.
-    return undefined;
-  }
+export async function identifyCluster(snapshot: AsyncIterable<Uint8Array>): Promise<string | undefined> {
+  const value = await readOldestValue(snapshot, '/registry/namespaces/kube-system');
+  if (value === undefined) return undefined;
+  // An encrypted value stays the same until it is written again.
+  if (value.toString('latin1', 0, 1) !== '{') return createHash('sha256').update(value).digest('hex');
+  return (JSON.parse(value.toString()) as { metadata: { uid?: string } }).metadata.uid;
 }

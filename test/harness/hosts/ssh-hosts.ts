@@ -8,6 +8,10 @@ import type { Host } from './host.ts';
 import type { Hosts } from './hosts.ts';
 
 const timeoutMs = 900_000;
+const sudoers = `Defaults secure_path="/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+Defaults logfile=/var/log/sudo.log, loglinelen=0, !pam_session
+owner ALL=(ALL) NOPASSWD: ALL
+`;
 const sshd = programPath('sshd/usr');
 
 /** The owner of hosts without Wherry. Each host has Docker, OpenSSH, and the user `owner` who may use sudo. */
@@ -94,7 +98,6 @@ async function startSshd(host: Host, authorizedKey: string): Promise<string> {
   await host.ok(['mount', '--bind', '/var/lib/local', '/usr/local']);
   await host.ok(['ln', '-s', host.engine.socket, '/run/docker.sock']);
   appendFileSync(onHost('/etc/passwd'), 'owner:*:4242:4242::/:/bin/sh\nsshd:*:4243:4243::/run/sshd:/bin/false\n');
-  const sudoers = 'Defaults logfile=/var/log/sudo.log, loglinelen=0, !pam_session\nowner ALL=(ALL) NOPASSWD: ALL\n';
   writeFileSync(onHost('/etc/sudoers'), sudoers);
   writeFileSync(onHost('/etc/ssh/authorized_keys'), authorizedKey);
   // Since OpenSSH 9.8, the server consists of several programs.

@@ -3,7 +3,7 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Logger } from '@wherry/daemon';
 import type { Store } from '@wherry/store';
-import { snapshotStatus, addBackup, recordBackupError } from '@wherry/store/backup';
+import { snapshotStatus, addBackup, identifyCluster, recordBackupError } from '@wherry/store/backup';
 import { findBackupsOfMember, delayUntilNextBackup } from '@wherry/store/backup-files';
 
 export interface BackupOptions {
@@ -32,7 +32,8 @@ const maxSleepMs = 3_600_000;
 export async function runScheduledBackups(options: BackupOptions): Promise<void> {
   const { directory, name, intervalMs, retention, log, signal } = options;
   const verify = (path: string) => snapshotStatus(createReadStream(path));
-  const rotation = { directory, member: name, retention, verify, readSnapshot: createReadStream };
+  const identify = (path: string) => identifyCluster(createReadStream(path));
+  const rotation = { directory, member: name, retention, verify, identify };
   while (!signal.aborted) {
     let delayMs = Math.min(retryMs, intervalMs);
     try {

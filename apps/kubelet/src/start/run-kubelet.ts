@@ -11,6 +11,7 @@ import { writeIptablesHint } from '../network/bridge/rules/rule-writer.ts';
 import { configurationWarnings, type ConfigurationFile } from './configuration-file.ts';
 import { createPodManager, type NodePods } from './create-pod-manager.ts';
 import { nodeReference } from '../events.ts';
+import { registerBackupMetrics } from '../metrics/backup-metrics.ts';
 import { KubeletMetrics } from '../metrics/kubelet-metrics.ts';
 import { registerRunningPodMetrics } from '../metrics/node-metrics.ts';
 import { registerVolumeMetrics } from '../metrics/volume-metrics.ts';
@@ -77,6 +78,7 @@ export async function runKubelet(context: KubeletContext): Promise<void> {
   const { manager, parts } = nodePods;
   const { containerCache } = parts;
   registerRunningPodMetrics(context.metrics, containerCache, nodeName);
+  registerBackupMetrics(context.metrics, options.rootDir);
   registerVolumeMetrics(context.metrics, parts, () => manager.pods);
   const renewCertificates = await serveKubeletApi(context, parts, manager, credentials, certDir);
   await using _shutdown = stopPodsAtShutdown(context, { parts, manager, observer, changed });

@@ -17,11 +17,8 @@ export interface EvictionForecast {
 
 /** Compares the free disk space with the thresholds of the kubelet that an upgrade will start. */
 export function forecastEvictions(kubelet: Pick<Component, 'args'>, disks: readonly DiskFacts[]): EvictionForecast {
-  const thresholds = thresholdsOf(kubelet);
   const found = disks.flatMap((disk) => {
-    const signals = ['nodefs.available', ...(disk.hasImages ? ['imagefs.available'] : [])];
-    const amounts = signals.map((signal) => bytesOf(thresholds[signal], disk.totalBytes));
-    const minBytes = Math.max(...amounts);
+    const minBytes = evictionThresholdBytes(kubelet, disk);
     return minBytes === 0 ? [] : [{ ...disk, minBytes }];
   });
   const describe = ({ path, minBytes, freeBytes }: (typeof found)[number]): string =>
@@ -35,6 +32,16 @@ export function forecastEvictions(kubelet: Pick<Component, 'args'>, disks: reado
           `${describe(disk)}: free disk space first, or set other thresholds with "wherry settings set kubelet.eviction-hard=..."`,
       ),
   };
+}
+
+/** Returns the free space of a disk below which a kubelet evicts pods. */
+export function evictionThresholdBytes(
+  kubelet: Pick<Component, 'args'>,
+  disk: Pick<DiskFacts, 'totalBytes' | 'hasImages'>,
+): number {
+  const thresholds = thresholdsOf(kubelet);
+  const signals = ['nodefs.available', ...(disk.hasImages ? ['imagefs.available'] : [])];
+  return Math.max(...signals.map((signal) => bytesOf(thresholds[signal], disk.totalBytes)));
 }
 
 function thresholdsOf({ args }: Pick<Component, 'args'>): Readonly<Record<string, string>> {

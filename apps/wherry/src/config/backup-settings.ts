@@ -12,12 +12,16 @@ export interface BackupConfiguration {
 }
 
 /**
- * Makes the scheduled backups of one host complete files of `wherry backup`. They contain the keys of the cluster, so
- * this setting is stored only on the host, where no client of the API can change it.
+ * Makes the scheduled backups of one host files of `wherry backup`. They contain keys or the data of volumes, and the
+ * command runs as root. So these settings are stored only on the host, where no client of the API can change them.
  */
 export interface HostBackup {
-  keys: true;
+  /** Always set on a control plane, and never on a worker. */
+  keys?: true | undefined;
+  volumes?: true | undefined;
   directory?: string | undefined;
+  /** A program that runs after each backup, with the path of the file as its argument. */
+  command?: string | undefined;
 }
 
 const minIntervalMs = 60_000;
@@ -31,9 +35,22 @@ export function backupProblems({ interval, retention, directory }: BackupConfigu
     problems.push(`backup.interval: ${JSON.stringify(interval)} is not a duration of at least 1m, such as 12h`);
   if (retention !== undefined && !(Number.isInteger(retention) && retention >= 1 && retention <= maxRetention))
     problems.push(`backup.retention: ${retention} is not a number from 1 to ${maxRetention}`);
-  if (directory !== undefined && !/^\/[^\0\r\n]+$/.test(directory))
-    problems.push(`backup.directory: ${JSON.stringify(directory)} is not an absolute path`);
-  return problems;
+  return [...problems, ...pathProblems('directory', directory)];
+}
+
+export function hostBackupProblems(hostBackup: HostBackup, isWorker: boolean, interval: string | undefined): string[] {
+  const { keys, volumes, directory, command } = hostBackup;
+  if (isWorker && !volumes) return ['the backups of a worker contain only volumes, so they need backup.volumes=true'];
+  if (!isWorker && !keys) return ['on a control plane, backup.volumes and backup.command need backup.keys=true'];
+  if (interval === undefined && (volumes || command !== undefined))
+    return ['the cluster has no schedule; set backup.interval on a control plane'];
+  return [...pathProblems('command', command), ...(isWorker ? pathProblems('directory', directory) : [])];
+}
+
+function pathProblems(name: string, path: string | undefined): string[] {
+  return path === undefined || /^\/[^\0\r\n]+$/.test(path)
+    ? []
+    : [`backup.${name}: ${JSON.stringify(path)} is not an absolute path`];
 }
 
 /**

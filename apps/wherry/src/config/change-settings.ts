@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { UsageError } from '@wherry/command-line';
 import { stringify } from 'yaml';
+import type { HostBackup } from './backup-settings.ts';
 import { type ClusterConfiguration, configurationVersion } from './cluster-configuration.ts';
 import { parseConfiguration } from './configuration-file.ts';
 import type { ExtraArg } from './extra-args.ts';
@@ -12,8 +13,8 @@ import { type Settings, removeEmptyFields } from './settings.ts';
 export function setSettings(settings: Settings, assignments: readonly string[]): Settings {
   const replaced = new Set<string>();
   let result = settings;
-  // A directory is chosen for backups with keys only if these are enabled before.
-  const rank = (text: string): number => (text.startsWith('backup.keys=') ? 0 : 1);
+  // A directory is chosen for backups with keys or volumes only if these are enabled before.
+  const rank = (text: string): number => (/^backup\.(keys|volumes)=/.test(text) ? 0 : 1);
   for (const text of assignments.toSorted((a, b) => rank(a) - rank(b))) {
     const at = text.indexOf('=');
     if (at < 1) throw new UsageError(`${JSON.stringify(text)} is not NAME=VALUE`);
@@ -37,7 +38,7 @@ export function unsetSettings(settings: Settings, names: readonly string[]): Set
   for (const text of names) {
     const before = result;
     const { section, name } = parseName(text === 'backup' ? 'backup.interval' : text);
-    if (text === 'backup') result = withCluster(setBackupField(result, 'directory', undefined), { backup: undefined });
+    if (text === 'backup') result = withoutSchedule(result);
     else if (section === 'backup') result = setBackupField(result, name, undefined);
     else {
       const args = readArgs(result, section);
@@ -62,14 +63,32 @@ export function withGivenCluster({ cluster, hostBackup }: Settings, given: Clust
 
 function setBackupField(settings: Settings, name: string, value: string | undefined): Settings {
   const { cluster, hostBackup } = settings;
-  if (name === 'keys') {
+  if (name === 'keys' || name === 'volumes') {
     if (value !== undefined && value !== 'true' && value !== 'false')
-      throw new UsageError(`backup.keys: ${JSON.stringify(value)} is not true or false`);
-    return { ...settings, hostBackup: value === 'true' ? { ...hostBackup, keys: true } : undefined };
+      throw new UsageError(`backup.${name}: ${JSON.stringify(value)} is not true or false`);
+    return withHostBackup(settings, { [name]: value === 'true' || undefined });
   }
+  if (name === 'command' || (name === 'directory' && hasWorkerBackups(settings)))
+    return withHostBackup(settings, { [name]: value });
   const backup = { ...cluster.backup, [name]: name === 'retention' && value !== undefined ? Number(value) : value };
   const changed = withCluster(settings, { backup });
   return name === 'directory' && hostBackup ? { ...changed, hostBackup: { ...hostBackup, directory: value } } : changed;
+}
+
+function withoutSchedule(settings: Settings): Settings {
+  const changed = withHostBackup(settings, { volumes: undefined, directory: undefined, command: undefined });
+  return hasWorkerBackups(settings) ? changed : withCluster(changed, { backup: undefined });
+}
+
+/** A worker cannot change the settings of the cluster. */
+function hasWorkerBackups({ hostBackup }: Settings): boolean {
+  return hostBackup !== undefined && !hostBackup.keys;
+}
+
+function withHostBackup(settings: Settings, change: HostBackup): Settings {
+  const hostBackup = removeEmptyFields({ ...settings.hostBackup, ...change });
+  const isUsed = hostBackup.keys || hostBackup.volumes || hostBackup.command !== undefined;
+  return { ...settings, hostBackup: isUsed ? hostBackup : undefined };
 }
 
 const fixedFields = ['networking', 'podNetwork', 'controlPlaneEndpoint', 'announceEndpoint'] as const;
@@ -88,7 +107,7 @@ export function isSameSettings(a: unknown, b: unknown): boolean {
 /** Daemons whose flags can be set, with their names in `wherry settings set DAEMON.FLAG=VALUE`. `etcd` is the store. */
 const flagSections = ['apiserver', 'controller-manager', 'scheduler', 'kubelet', 'kube-proxy', 'etcd'] as const;
 type FlagSection = (typeof flagSections)[number];
-const backupFields = ['interval', 'retention', 'directory', 'keys'];
+const backupFields = ['interval', 'retention', 'directory', 'keys', 'volumes', 'command'];
 
 function parseName(text: string): { section: FlagSection | 'backup'; name: string } {
   const [, section = '', name = ''] = /^([^.]+)\.(?:--)?(.+)$/.exec(text) ?? [];
@@ -141,7 +160,9 @@ export function formatSettings({ cluster, kubeletExtraArgs = [], hostBackup }: S
     });
   const text = documents.map((document) => stringify(document, { lineWidth: 0 })).join('---\n');
   if (hostBackup === undefined) return text;
-  return `${text}# On this host: backup.keys=true, in ${hostBackup.directory ?? 'the default directory'}\n`;
+  const { directory = 'the default directory', ...fields } = hostBackup;
+  const assignments = Object.entries(fields).map(([name, value]) => `backup.${name}=${value}`);
+  return `${text}# On this host: ${assignments.join(' ')}, in ${directory}\n`;
 }
 
 /**

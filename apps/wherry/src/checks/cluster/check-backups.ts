@@ -1,12 +1,17 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDuration, shellWord } from '@wherry/basics';
+import { parseDuration, readBackupRecord, shellWord } from '@wherry/basics';
 import { backupErrorFileName } from '@wherry/store/backup-files';
 import type { DaemonState, DaemonManager } from '../../daemons/managers/daemon-manager.ts';
 import { type ClusterPaths, commandFor } from '../../host/paths.ts';
 import { readFileIfExists } from '../../host/processes/proc.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
-import { type BackupSchedule, findScheduledBackups, scheduleOf } from '../../store/backups/schedule.ts';
+import {
+  type BackupSchedule,
+  findScheduledBackups,
+  isBackupRunning,
+  scheduleOf,
+} from '../../store/backups/schedule.ts';
 
 /** Time for which a backup may be late, for example because the store is large. */
 const graceMs = 600_000;
@@ -38,7 +43,7 @@ export async function checkBackups(
   const complete = host && scheduleOf(paths, host);
   const schedules = daemons.flatMap((daemon) => scheduleInFlags(daemon) ?? []);
   if (complete !== undefined) schedules.unshift({ ...complete, hasKeys: true, startedAt: daemons[0]?.startedAt });
-  const results = await Promise.all(schedules.map((schedule) => checkSchedule(schedule, now)));
+  const results = await Promise.all(schedules.map((schedule) => checkSchedule(paths, schedule, now)));
   const remedy = complete ? '' : ` To add them, run: ${commandFor(paths, 'settings set backup.keys=true')}`;
   const noteFor = ({ directory }: BackupHealth): string =>
     `The backups in ${shellWord(directory)} have no keys, so they cannot replace a lost host.${remedy}`;
@@ -54,12 +59,19 @@ function scheduleInFlags({ command, startedAt }: DaemonState): Schedule | undefi
   return { member, directory, intervalMs, startedAt, hasKeys: false };
 }
 
-async function checkSchedule(schedule: Schedule, now: Date): Promise<BackupHealth> {
+function lastError(paths: ClusterPaths, { hasKeys, directory, member }: Schedule): string | undefined {
+  if (!hasKeys) return readFileIfExists(join(directory, backupErrorFileName(member)))?.trim();
+  const failure = readBackupRecord(paths.kubeletRoot)?.failure;
+  return failure && `${new Date(failure.atMs).toISOString()} ${failure.message}`;
+}
+
+async function checkSchedule(paths: ClusterPaths, schedule: Schedule, now: Date): Promise<BackupHealth> {
   const { member, directory, intervalMs, startedAt, hasKeys } = schedule;
   const backups = await findScheduledBackups(directory, member, hasKeys);
   const [latest] = backups;
-  const error = readFileIfExists(join(directory, backupErrorFileName(member)))?.trim();
+  const error = lastError(paths, schedule);
   const times = { latestMs: latest?.atMs, startedMs: startedAt?.getTime(), intervalMs, nowMs: now.getTime() };
+  const late = isBackupRunning(paths) ? undefined : lateBackupProblem(times);
   return {
     member,
     directory,
@@ -68,7 +80,7 @@ async function checkSchedule(schedule: Schedule, now: Date): Promise<BackupHealt
     ...(latest === undefined
       ? {}
       : { latest: new Date(latest.atMs), sizeBytes: statSync(join(directory, latest.name)).size }),
-    problem: error === undefined ? lateBackupProblem(times) : `the last backup failed: ${error}`,
+    problem: error === undefined ? late : `the last backup failed: ${error}`,
   };
 }
 

@@ -1,9 +1,17 @@
 import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { CliError, defineCommand } from '@wherry/command-line';
+import { Readable } from 'node:stream';
+import { leavingFreeSpace } from '@wherry/basics';
+import { bool, CliError, defineCommand, string, UsageError } from '@wherry/command-line';
+import { withPlainErrors } from '../../checks/host-checks.ts';
+import { describeVolume } from '../../host/files/local-volumes.ts';
 import { readHost } from '../../host/host.ts';
-import { clusterPaths } from '../../host/paths.ts';
-import { makeBackup } from '../../store/backups/make-backup.ts';
+import { type ClusterPaths, clusterPaths } from '../../host/paths.ts';
+import { requireHost } from '../../host/single-host.ts';
+import { bytesReservedForPods, chooseVolumes } from '../../life-cycle/backups/choose-volumes.ts';
+import { runScheduledBackup } from '../../life-cycle/backups/scheduled-backup.ts';
+import { makeBackup, makeVolumeBackup } from '../../store/backups/make-backup.ts';
+import { scheduleOf } from '../../store/backups/schedule.ts';
 import { writePrivateFile, readStore } from '../../store/read-store.ts';
 import { etcdConnectionFlags, requireArguments } from '../flags.ts';
 import { formatBytes } from '../output.ts';
@@ -11,31 +19,64 @@ import { formatBytes } from '../output.ts';
 export const backupCommand = defineCommand({
   name: 'backup',
   summary: 'Save the store, the keys and the settings of the cluster to one private file',
-  usage: 'FILE [flags]',
+  usage: '(FILE | --scheduled) [flags]',
   description: `Save the store, the keys and the settings of the cluster to one file that only its owner can read. Run the command on a
 control plane. It also works if the apiserver is stopped, or the store has no majority.
 
 The file contains the key of the cluster's certificate authority, all Secrets and the keys of encryption at rest. Whoever
-can read it controls the cluster. It does not contain the data of volumes. "wherry restore" reads the file.`,
+can read it controls the cluster. "wherry restore" reads the file.
+
+With --volumes, the file also contains the data of the local-path volumes of this host. On a worker, and with --claim, it
+contains only volumes. Files are read while pods write them, so a running database needs a dump.`,
   examples: `# Make a backup, and verify it
 wherry backup ~/wherry.backup
-wherry etcd snapshot status ~/wherry.backup`,
-  flags: etcdConnectionFlags,
+wherry etcd snapshot status ~/wherry.backup
+
+# Save the data of one claim, on the host of its volume
+wherry backup --volumes --claim=default/data-db-0 ~/db.backup`,
+  flags: {
+    volumes: bool('Include the data of the local-path volumes of this host'),
+    claim: string('Save only the volume of this claim, as NAMESPACE/NAME; implies --volumes'),
+    scheduled: bool('Make the scheduled backup of this host now, and run its backup.command'),
+    ...etcdConnectionFlags,
+  },
   run: async (invocation) => {
-    const [file] = requireArguments(invocation, ['backup file']);
-    const { flags, io } = invocation;
-    const path = resolve(io.cwd, file);
+    const { flags, args, io, out, changed } = invocation;
     const paths = clusterPaths(flags.home || undefined);
-    const host = readHost(paths);
-    if (host?.role === 'worker' || !existsSync(join(paths.pki, 'ca.crt')))
+    const claim = changed('claim') ? flags.claim : undefined;
+    const hasVolumes = flags.volumes || claim !== undefined;
+    if (flags.scheduled && (hasVolumes || args.length > 0))
+      throw new UsageError('with --scheduled, the settings of this host choose the file and its content');
+    if (flags.scheduled) return out(`Backup saved at ${await withPlainErrors(() => backUpAsScheduled(paths))}\n`);
+
+    const [file] = requireArguments(invocation, ['backup file']);
+    const path = resolve(io.cwd, file);
+    const folder = dirname(path);
+    const hasStore = claim === undefined && readHost(paths)?.role !== 'worker' && existsSync(join(paths.pki, 'ca.crt'));
+    if (!hasStore && !hasVolumes)
       throw new CliError(`${paths.config} has no control plane; run the command on one, with its --home if it has one`);
-    if (!existsSync(dirname(path))) throw new CliError(`the directory ${dirname(path)} does not exist`);
+    if (!existsSync(folder)) throw new CliError(`the directory ${folder} does not exist`);
+    const volumes = hasVolumes ? chooseVolumes(paths, folder, claim) : [];
+    if (!hasStore && volumes.length === 0) throw new CliError('this host has no local-path volumes');
+
     const warn = (message: string): void => void io.stderr.write(`Warning: ${message}\n`);
-    const source = { store: readStore(flags), near: path, now: io.now(), warn };
-    const bytes = await writePrivateFile(path, makeBackup(paths, source));
-    invocation.out(`Backup saved at ${file} (${formatBytes(bytes)})\n`);
-    invocation.out(
-      "It contains the key of the cluster's certificate authority and all Secrets, but no data of volumes.\n",
-    );
+    const source = { volumes, near: path, now: io.now(), warn };
+    const content = hasStore
+      ? makeBackup(paths, { ...source, store: readStore(flags) })
+      : makeVolumeBackup(paths, source);
+    const chunks = leavingFreeSpace(folder, content, volumes.length > 0 ? bytesReservedForPods(paths, folder) : 0);
+    const bytes = await withPlainErrors(() => writePrivateFile(path, Readable.from(chunks, { signal: io.signal })));
+    out(`Backup saved at ${file} (${formatBytes(bytes)})\n`);
+    const keys = "the key of the cluster's certificate authority and all Secrets";
+    if (volumes.length === 0) return out(`It contains ${keys}, but no data of volumes.\n`);
+    out(`It contains ${hasStore ? `${keys}, and` : 'only'} these volumes:\n`);
+    for (const volume of volumes) out(`  ${describeVolume(volume)}\n`);
   },
 });
+
+function backUpAsScheduled(paths: ClusterPaths): Promise<string> {
+  const host = requireHost(paths);
+  const schedule = scheduleOf(paths, host);
+  if (schedule === undefined) throw new CliError('this host has no scheduled backups with keys or volumes');
+  return runScheduledBackup(paths, host, schedule);
+}

@@ -22,9 +22,10 @@ Each host runs this command by itself, at its start and regularly afterwards. It
     requireRoot('wherry maintain');
     const paths = clusterPaths(flags.home || undefined);
     if (!(await hasPendingWork(paths, io.now()))) return;
-    using _lock = await lockHost(paths);
+    using lock = new DisposableStack();
+    lock.use(await lockHost(paths));
     // The command runs every two minutes, and rarely needs the code that does the work.
     const { maintainHost } = await import('../../life-cycle/maintenance/maintain.ts');
-    await maintainHost(paths, out, io.now());
+    await maintainHost(paths, out, io.now(), () => lock.dispose());
   },
 });

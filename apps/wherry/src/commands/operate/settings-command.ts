@@ -139,11 +139,13 @@ export const settingsCommand: CommandSpec = defineCommand({
   description: `Show the settings of the cluster and of this host, or change them.
 
 The names of settings are DAEMON.FLAG, such as apiserver.oidc-issuer-url, and backup.interval, backup.retention,
-backup.directory and backup.keys. DAEMON is one of ${daemonNames.join(', ')}, or etcd for the store.
+backup.directory, backup.keys, backup.volumes and backup.command.
+DAEMON is one of ${daemonNames.join(', ')}, or etcd for the store.
 
-Settings of the kubelet and backup.keys apply to this host, and all others to the whole cluster. A change restarts only the daemons of
-this host that it concerns, one at a time. If a daemon does not become healthy, the old settings are restored. Then run
-"wherry settings apply" on the other hosts. New hosts get the settings when they join.`,
+Settings of the kubelet, backup.keys, backup.volumes and backup.command apply to this host, and all others to the whole
+cluster. A change restarts only the daemons of this host that it concerns, one at a time. If a daemon does not become
+healthy, the old settings are restored. Then run "wherry settings apply" on the other hosts. New hosts get the settings
+when they join.`,
   flags,
   subcommands: [setCommand, unsetCommand, editCommand, applyCommand, flagsCommand],
   run: async ({ flags: { home }, args, out, err }) => {

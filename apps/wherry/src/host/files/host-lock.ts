@@ -27,7 +27,11 @@ export async function lockFile(path: string, subject: string): Promise<Disposabl
 }
 
 export function isHostLocked(paths: ClusterPaths): boolean {
-  return isRunning(readFileIfExists(join(paths.run, 'host.lock')));
+  return isFileLocked(join(paths.run, 'host.lock'));
+}
+
+export function isFileLocked(path: string): boolean {
+  return isRunning(readFileIfExists(path));
 }
 
 function isRunning(holder: string | undefined): boolean {

@@ -1,29 +1,21 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { CliError, throwCollected } from '@wherry/command-line';
-import { addBackup, recordBackupError } from '@wherry/store/backup';
 import { rebuildAppImages } from '../../add-ons/images/app-images.ts';
 import { buildDemoImage, demoImage } from '../../add-ons/images/demo.ts';
 import { ensureBaseImage } from '../../add-ons/images/node-image.ts';
 import { renewCertificate } from '../../certs/renew-certificates.ts';
-import { checkRestart, findReplacementProblems } from '../../checks/check-restart.ts';
+import { checkRestart } from '../../checks/check-restart.ts';
 import { repairFiles } from '../../checks/files/repair-files.ts';
 import { hasLostSecondaryAddress, mustMove, findLostImages, hasLostKubeletLink } from '../../checks/lost-parts.ts';
-import { type Host, controlPlanesOf } from '../../config/host.ts';
-import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { type Host } from '../../config/host.ts';
 import { chooseDaemonManager } from '../../daemons/managers/choose-manager.ts';
 import { waitUntilHealthy } from '../../daemons/managers/health.ts';
 import { createKubeletLink, hasKubeletLink } from '../../host/files/kubelet-link.ts';
 import { findApiProblem, withHostClient } from '../../host/kubeconfigs/api-problem.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
-import { Progress } from '../../host/progress.ts';
 import { findCompleteHost } from '../../host/single-host.ts';
 import { requireHostRuntime } from '../../runtimes/open-runtime.ts';
-import { readStoreSnapshot } from '../../store/backups/archive.ts';
-import { makeBackup } from '../../store/backups/make-backup.ts';
-import { verifyRestorable } from '../../store/backups/restore-plan.ts';
-import { type BackupSchedule, isBackupDue, scheduleOf } from '../../store/backups/schedule.ts';
-import { readStore } from '../../store/read-store.ts';
+import { findDueBackup, isSlow } from '../../store/backups/schedule.ts';
+import { runScheduledBackup } from '../backups/scheduled-backup.ts';
 import { followAddress, isAddressGone, followSecondaryAddress } from './follow-address.ts';
 import { certificatesToRenew, daemonsWithOldCertificates, runsProgram } from './pending-work.ts';
 
@@ -32,8 +24,9 @@ type Print = (text: string) => void;
 /**
  * Renews the certificates that are due, restarts the daemons that use them, restores lost images, and follows a new
  * address. Daemons that the owner has stopped stay stopped. The caller must hold the lock of the host.
+ * @param unlock releases that lock before a slow backup, so that other commands need not wait for it
  */
-export async function maintainHost(paths: ClusterPaths, print: Print, now: Date): Promise<void> {
+export async function maintainHost(paths: ClusterPaths, print: Print, now: Date, unlock?: () => void): Promise<void> {
   const host = findCompleteHost(paths);
   if (host === undefined) return;
   const damaged = await repairFiles(paths, host, print, now);
@@ -66,7 +59,7 @@ export async function maintainHost(paths: ClusterPaths, print: Print, now: Date)
     // The wait is short, because a daemon may need others that have not got their new certificates yet.
     await waitUntilHealthy(daemons, daemon, { idleTimeoutMs: 30_000, maxRestarts: Infinity }).catch(collect);
   }
-  await backUpIfDue(paths, host, print).catch(collect);
+  await backUpIfDue(paths, host, print, unlock).catch(collect);
   throwCollected(failures);
 }
 
@@ -116,33 +109,9 @@ async function restoreLostParts(paths: ClusterPaths, host: Host, print: (text: s
   for (const name of lost) print(`image ${name} restored\n`);
 }
 
-async function backUpIfDue(paths: ClusterPaths, host: Host, print: (text: string) => void): Promise<void> {
-  if (!(await isBackupDue(paths, host, new Date()))) return;
-  const path = await makeScheduledBackup(paths, host, scheduleOf(paths, host)!);
-  print(`backup saved at ${path}\n`);
-}
-
-/** Adds a complete backup to the folder of a schedule, and deletes the oldest ones. Returns its path. */
-async function makeScheduledBackup(paths: ClusterPaths, host: Host, schedule: BackupSchedule): Promise<string> {
-  const store = readStore({ pki: paths.pki, endpoints: [controlPlanesOf(host)[0]!.clientUrl] });
-  const warn = (message: string): void => new Progress().warn(message);
-  const content = makeBackup(paths, { store, near: join(schedule.directory, 'snapshot'), now: new Date(), warn });
-  const verify = (path: string) => verifyRestorable(path, paths);
-  try {
-    await mkdir(schedule.directory, { recursive: true, mode: 0o700 });
-    await requireWorkingKeys(paths, host);
-    return await addBackup({ ...schedule, verify, readSnapshot: readStoreSnapshot }, content);
-  } catch (error) {
-    await recordBackupError(schedule, error);
-    throw new Error(`the scheduled backup failed: ${(error as Error).message}`, { cause: error });
-  }
-}
-
-/** Backups whose keys of encryption cannot decrypt them must not replace those that can. Other flags do not matter. */
-async function requireWorkingKeys(paths: ClusterPaths, host: Host): Promise<void> {
-  const apiserver = hostDaemon(paths, host, 'apiserver');
-  const args = apiserver.args.filter((arg) => arg.startsWith('--encryption-provider-config='));
-  if (args.length === 0) return;
-  const [problem] = await findReplacementProblems(paths, chooseDaemonManager(paths, host), { ...apiserver, args });
-  if (problem !== undefined) throw new Error(problem);
+async function backUpIfDue(paths: ClusterPaths, host: Host, print: Print, unlock?: () => void): Promise<void> {
+  const due = await findDueBackup(paths, host, new Date());
+  if (due === undefined) return;
+  if (isSlow(due.schedule)) unlock?.();
+  print(`backup saved at ${await runScheduledBackup(paths, host, due.schedule, due.existing)}\n`);
 }

@@ -12,7 +12,8 @@ const maxPauseMs = 120_000;
 const intervalMs = 120_000;
 /** The runtime is asked for its images every ten seconds. */
 const roundsPerPartCheck = 2;
-const runTimeoutMs = 30 * 60_000;
+/** A backup of volumes and its copy to another machine can take hours. */
+const runTimeoutMs = 12 * 3_600_000;
 
 /**
  * Runs `wherry maintain` regularly, like systemd's timer on other hosts, and at once if a cheap check finds work. The

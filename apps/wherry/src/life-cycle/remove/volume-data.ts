@@ -1,10 +1,9 @@
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
+import { isClaimDirectory } from '../../host/files/local-volumes.ts';
 import { mountPoints, realPathOf, listEntries, removeIfEmpty, isLink } from '../../host/files/mounts.ts';
 
-/** Name of a directory that the kubelet creates for a claim of the StorageClass local-path. */
-const claimDirectory = /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 /** Number of folder levels that are searched for volumes. Deeper volumes are reported by a parent folder. */
 const maxDepth = 4;
 
@@ -53,7 +52,7 @@ export function cleanUpVolumes(state: string, deleteVolumes: boolean, root = '')
   const left = cleanUpFolder(folder, options, maxDepth);
   const found = new Set(left.volumes.map(({ path }) => path));
   for (const { path } of recorded) {
-    if (found.has(path) || !claimDirectory.test(basename(path)) || !existsSync(path)) continue;
+    if (found.has(path) || !isClaimDirectory(path) || !existsSync(path)) continue;
     left.volumes.push(...keepOrDelete(path, options));
   }
   const kept = new Set(left.volumes.map(({ path }) => path));
@@ -92,7 +91,7 @@ function cleanUpFolder(folder: string, options: CleanupOptions, depth: number): 
     const path = join(folder, name);
     if (path === options.recordsFolder) continue;
     // Volumes of older versions of the kubelet have no record.
-    const isUnrecorded = folder === options.localPath && claimDirectory.test(name);
+    const isUnrecorded = folder === options.localPath && isClaimDirectory(path);
     if (isUnrecorded || claimOf(path, options) !== undefined) {
       left.volumes.push(...keepOrDelete(path, options));
       continue;

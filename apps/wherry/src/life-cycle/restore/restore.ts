@@ -23,6 +23,7 @@ import { chooseUpRuntime } from '../../runtimes/ensure-runtime.ts';
 import { readStoreSnapshot } from '../../store/backups/archive.ts';
 import { isBackupFile } from '../../store/backups/backup-head.ts';
 import { type RestorePlan, verifyRestorable } from '../../store/backups/restore-plan.ts';
+import { restoreMissingVolumes } from '../backups/restore-volumes.ts';
 import { firstControlPlane } from '../create/init.ts';
 import { checkUpHost } from '../create/up.ts';
 import { workerInstructions } from '../maintenance/move-host.ts';
@@ -39,6 +40,8 @@ export interface RestoreOptions {
   runtimeEndpoint: string | undefined;
   ignorePreflightErrors: readonly string[];
   liveRestore: boolean;
+  /** Whether to restore the volumes in the file too. */
+  volumes: boolean;
 }
 
 /**
@@ -54,18 +57,20 @@ export async function restore(options: RestoreOptions): Promise<string> {
     throw new CliError(
       `${file} is not a file of "wherry backup". A snapshot has no keys, so it needs --in-place on a control plane of its cluster`,
     );
-  const { manifest, plan } = await verifyRestorable(file, paths);
+  const { manifest, revision, plan } = await verifyRestorable(file, paths);
   failOnProblems(occupiedHostProblems(paths, plan));
   const done = `\nThe cluster is restored as it was at ${manifest.createdAt}.\n`;
+  const volumes = options.volumes ? (manifest.volumes ?? []) : [];
   const progress = new Progress();
   const unpackAndStart = async (host: Host): Promise<void> => {
     await progress.step('keys', async () => writeFiles(plan));
-    const data = { revision: manifest.revision, snapshot: () => readStoreSnapshot(file) };
+    const data = { revision, snapshot: () => readStoreSnapshot(file) };
     await replaceStore(paths, host, { command: 'restore', data });
     await startReplacedStore(paths, host, options);
   };
   if (manifest.setup === 'up') {
     await checkUpHost(plan.settings.cluster, true);
+    await restoreMissingVolumes(paths, file, volumes);
     writeUpRuntime(paths, options.runtimeEndpoint ?? (await chooseUpRuntime()));
     await unpackAndStart(singleHost(1, plan.settings));
     return done;
@@ -82,6 +87,7 @@ export async function restore(options: RestoreOptions): Promise<string> {
   await checkClusterNetwork(host, options.ignorePreflightErrors, progress);
   await requireFreeApiAddress(paths, host, options.ignorePreflightErrors);
   if (options.liveRestore) await progress.step('live-restore', () => enableLiveRestore(runtimeEndpoint));
+  await restoreMissingVolumes(paths, file, volumes);
   writeHost(paths, host);
   await unpackAndStart(host);
   const endpoint = balancerEndpoint(host.cluster);
@@ -101,10 +107,11 @@ function occupiedHostProblems(paths: ClusterPaths, { files }: RestorePlan): stri
   );
 }
 
-function writeFiles({ files }: RestorePlan): void {
+function writeFiles({ files, settings }: RestorePlan): void {
   for (const [path, content] of files) {
     if (existsSync(path)) continue;
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
-    writeFileAtomicallySync(path, content, { mode: path.endsWith('.crt') ? 0o644 : 0o600 });
+    const privateMode = path === settings.hostBackup?.command ? 0o700 : 0o600;
+    writeFileAtomicallySync(path, content, { mode: path.endsWith('.crt') ? 0o644 : privateMode });
   }
 }

@@ -1,7 +1,11 @@
+import { access, constants, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { backupRecordName, checkOnlyRootCanWrite } from '@wherry/basics';
 import { CliError } from '@wherry/command-line';
 import { pathProblems } from '../../checks/check-flags.ts';
 import { checkReplacements } from '../../checks/check-restart.ts';
 import { failOnProblems } from '../../checks/host-checks.ts';
+import { hostBackupProblems } from '../../config/backup-settings.ts';
 import { changedFixedFields, isSameSettings } from '../../config/change-settings.ts';
 import { configurationProblems } from '../../config/cluster-configuration.ts';
 import { extraArgsProblems } from '../../config/extra-args.ts';
@@ -25,9 +29,9 @@ export function hasOutdatedDaemons(target: SettingsTarget, settings: Settings): 
  */
 export async function applySettings(target: SettingsTarget, current: Settings, wanted: Settings): Promise<string> {
   const isClusterChange = !isSameSettings(current.cluster, wanted.cluster);
-  if ((isClusterChange || wanted.hostBackup !== undefined) && target.host.role === 'worker')
+  if ((isClusterChange || wanted.hostBackup?.keys) && target.host.role === 'worker')
     throw new CliError(
-      'this host is a worker, so only settings of its kubelet can be changed here; use a control plane',
+      'this host is a worker, so only settings of its kubelet and the backups of its volumes can be changed here; use a control plane',
     );
   failOnProblems([
     ...changedFixedFields(current.cluster, wanted.cluster).map(
@@ -36,6 +40,7 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     ...configurationProblems(wanted.cluster),
     ...extraArgsProblems({ kubelet: wanted.kubeletExtraArgs ?? [] }),
   ]);
+  if (!isSameSettings(current.hostBackup, wanted.hostBackup)) await checkHostBackup(target, wanted);
   await checkProxyChange(target.host.cluster, wanted.cluster);
   const [before, after] = [target.daemons(target.host), target.daemons(wanted)];
   const changed = changedDaemons(before, after);
@@ -47,10 +52,23 @@ export async function applySettings(target: SettingsTarget, current: Settings, w
     progress.step(component.name, () => target.run(component)),
   );
   await target.save(wanted);
+  // The metrics must not report the failure of a schedule that has ended.
+  if (wanted.hostBackup === undefined || wanted.cluster.backup?.interval === undefined)
+    await rm(join(target.paths.kubeletRoot, backupRecordName), { force: true });
   const done = restarted.length === 0 ? 'No daemon had to be restarted.\n' : `Restarted ${restarted.join(', ')}.\n`;
   if (!isClusterChange) return done;
   const affected = changedDaemons(target.daemons(current), after).map(({ name }) => name);
   const others = await target.otherHosts(affected);
   if (others.length === 0) return done;
   return `${done}Run "wherry settings apply" on the other hosts, one at a time: ${others.join(', ')}\n`;
+}
+
+async function checkHostBackup({ host }: SettingsTarget, { hostBackup, cluster }: Settings): Promise<void> {
+  if (hostBackup === undefined) return;
+  failOnProblems(hostBackupProblems(hostBackup, host.role === 'worker', cluster.backup?.interval));
+  if (hostBackup.command === undefined) return;
+  await access(hostBackup.command, constants.X_OK).catch(({ message }: Error) => {
+    throw new CliError(`backup.command must be the path of a program, without arguments: ${message}`);
+  });
+  await checkOnlyRootCanWrite(hostBackup.command);
 }

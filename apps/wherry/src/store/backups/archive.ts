@@ -1,8 +1,10 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import { pipeline } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { pipeline as pipe } from 'node:stream/promises';
+import type { VolumeRecord } from '@wherry/api';
 import { CliError } from '@wherry/command-line';
 import { extract, pack } from 'tar-stream';
 import { manifestEntry, isBackupFile } from './backup-head.ts';
@@ -14,13 +16,18 @@ import { manifestEntry, isBackupFile } from './backup-head.ts';
  *   config/PATH         the configuration folder of the host: keys, certificates, kubeconfigs and settings
  *   files/PATH          files outside that folder that flags of the daemons name, by their absolute paths
  *   store.snapshot      the store, as "wherry etcd snapshot save" writes it
+ *   volumes/NAME/NUMBER the parts of a tar archive of each volume. They have one checksum, under the name volumes/NAME
  *   SHA256SUMS          the checksums of all other entries, as sha256sum prints them
+ *
+ * A file with volumes has version 2, and all others have version 1. A file of volumes alone has no config/, files/ and
+ * store.snapshot.
  *
  * Readers ignore unknown entries and fields. A change that an older program would misread needs a new version.
  */
-export const backupVersion = 1;
+const newestVersion = 2;
 export const snapshotEntry = 'store.snapshot';
 const checksumsEntry = 'SHA256SUMS';
+const partBytes = 8 * 1024 * 1024;
 const maxTextBytes = 4 * 1024 * 1024;
 
 export interface BackupManifest {
@@ -32,14 +39,22 @@ export interface BackupManifest {
   nodeName: string;
   /** The folders of the host, to which paths in the settings and kubeconfigs may refer. */
   folders: { config: string; state: string };
-  /** The revision of the store. */
-  revision: number;
+  /** The revision of the store, if the file contains it. */
+  revision?: number;
+  /** In a file without the store, a hash of the cluster's authority. It tells the files of different clusters apart. */
+  authority?: string | undefined;
+  volumes?: VolumeRecord[];
 }
 
 export interface BackupEntry {
   name: string;
-  size: number;
+  /** The size of a volume is not known in advance, so it is stored in parts. */
+  size?: number;
   content: Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
+}
+
+export function volumeEntry({ path }: VolumeRecord): string {
+  return `volumes/${basename(path)}`;
 }
 
 /** Returns the bytes of a backup. All entries get the mode 600, so that they stay private when tar extracts them. */
@@ -59,7 +74,8 @@ export function packBackup(manifest: BackupManifest, entries: readonly BackupEnt
           yield chunk;
         }
       };
-      await pipe(hashing, archive.entry({ ...header, name, size }));
+      const parts = size === undefined ? inParts(name, hashing()) : [{ name, size, content: hashing() }];
+      for await (const { content: bytes, ...part } of parts) await pipe(bytes, archive.entry({ ...header, ...part }));
       checksums += `${hash.digest('hex')}  ${name}\n`;
     }
     archive.entry({ ...header, name: checksumsEntry }, checksums);
@@ -96,10 +112,7 @@ export async function verifyBackup(path: string): Promise<BackupManifest> {
 
 /** Yields the snapshot of the store in a backup. */
 export async function* readStoreSnapshot(path: string): AsyncGenerator<Uint8Array> {
-  for await (const { name, content } of readEntries(path)) {
-    if (name === snapshotEntry) return yield* content;
-    await digest(content, false);
-  }
+  for await (const { name, content } of readEntries(path)) if (name === snapshotEntry) return yield* content;
   throw new CliError(`the backup ${path} has no ${snapshotEntry}`);
 }
 
@@ -108,17 +121,62 @@ export async function readBackupFiles(path: string): Promise<Map<string, Buffer>
   const files = new Map<string, Buffer>();
   for await (const { name, content } of readEntries(path)) {
     if (/^(config|files)\//.test(name)) files.set(name, await buffer(content));
-    else await digest(content, false);
+    else if (name.startsWith('volumes/')) break;
   }
   return files;
 }
 
-/** Yields the entries of a tar archive. The caller must read the content of each before it asks for the next. */
-async function* readEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Uint8Array> }> {
+/** Returns the authority in the manifest of a backup, without verifying the file. */
+export async function readAuthority(path: string): Promise<string | undefined> {
+  for await (const { name, content } of readEntries(path))
+    if (name === manifestEntry) return parseManifest(path, (await digest(content, true)).text).authority;
+  return undefined;
+}
+
+/** Yields the entries of a backup, with the parts of a volume as one. The caller reads all of a content, or none. */
+export async function* readEntries(path: string): AsyncGenerator<{ name: string; content: AsyncIterable<Uint8Array> }> {
   const archive = extract();
-  // An error of either stream destroys the archive, and the loop throws it.
+  // An error of either stream destroys the archive, and its iterator throws it.
   pipeline(createReadStream(path), archive, () => undefined);
-  for await (const entry of archive) yield { name: entry.header.name, content: entry as AsyncIterable<Uint8Array> };
+  const entries = archive[Symbol.asyncIterator]();
+  try {
+    let next = await entries.next();
+    const nextName = () => (next.done ? undefined : next.value.header.name.replace(/^(volumes\/[^/]+)\/\d+$/, '$1'));
+    const read = async function* (name: string): AsyncGenerator<Uint8Array> {
+      for (; nextName() === name; next = await entries.next()) yield* next.value as AsyncIterable<Uint8Array>;
+    };
+    for (let name = nextName(); name !== undefined; name = nextName()) {
+      yield { name, content: read(name) };
+      for await (const _unread of read(name));
+    }
+  } finally {
+    archive.destroy();
+  }
+}
+
+async function* inParts(name: string, chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Required<BackupEntry>> {
+  let count = 0;
+  const newPart = () => ({
+    name: `${name}/${String(count++).padStart(8, '0')}`,
+    size: 0,
+    mtime: new Date(0),
+    content: [] as Uint8Array[],
+  });
+  let part = newPart();
+  for await (let rest of chunks) {
+    while (rest.length > 0) {
+      if (part.size === partBytes) {
+        yield part;
+        part = newPart();
+      }
+      // Parts have a fixed size and time, so that the same data gives the same bytes.
+      const piece = rest.subarray(0, partBytes - part.size);
+      part.content.push(piece);
+      part.size += piece.length;
+      rest = rest.subarray(piece.length);
+    }
+  }
+  yield part;
 }
 
 async function digest(
@@ -140,9 +198,9 @@ async function digest(
 
 function parseManifest(path: string, text: string): BackupManifest {
   const manifest = JSON.parse(text) as BackupManifest;
-  if (manifest.version > backupVersion)
+  if (manifest.version > newestVersion)
     throw new CliError(
-      `the backup ${path} has version ${manifest.version}, but this program reads only versions up to ${backupVersion}; use a newer version of Wherry`,
+      `the backup ${path} has version ${manifest.version}, but this program reads only versions up to ${newestVersion}; use a newer version of Wherry`,
     );
   return manifest;
 }

@@ -76,7 +76,7 @@ test('restores nothing from a file that is damaged or incomplete', async () => {
 });
 
 test('refuses a file of a later version', async () => {
-  await writePrivateFile(join(folder, 'later'), packBackup({ ...(await verifyBackup(file)), version: 2 }, []));
+  await writePrivateFile(join(folder, 'later'), packBackup({ ...(await verifyBackup(file)), version: 3 }, []));
   expect((await wherry('etcd', 'snapshot', 'status', 'later')).err).toContain('use a newer version of Wherry');
 });
 
@@ -100,4 +100,11 @@ test('does not include an earlier backup from the configuration folder', async (
   const inside = join(paths.config, 'inside.backup');
   await backup(inside);
   expect((await backup(inside)).err).toBe(`Warning: the backup does not contain ${inside}: it is a backup\n`);
+});
+
+test('keeps the format 1 if the host has no volumes', async () => {
+  await wherry('backup', 'none', '--volumes', `--home=${paths.home}`, `--endpoints=${etcd.endpoint}`);
+  const manifest = await verifyBackup(join(folder, 'none'));
+  expect(manifest.version).toBe(1);
+  expect(Object.keys(manifest).join()).toBe('version,createdAt,wherryVersion,setup,nodeName,folders,revision');
 });

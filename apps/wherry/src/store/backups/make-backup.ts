@@ -1,52 +1,84 @@
+import { hash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { hostname } from 'node:os';
-import { join, relative, resolve } from 'node:path';
-import { temporaryPath } from '@wherry/basics';
+import { dirname, join, relative, resolve } from 'node:path';
+import type { VolumeRecord } from '@wherry/api';
+import { leavingFreeSpace, temporaryPath } from '@wherry/basics';
 import { buildInfo, describeBuild } from '@wherry/build-info';
 import { CliError } from '@wherry/command-line';
 import { snapshotStatus, startsLikeSnapshot } from '@wherry/store/backup';
 import { filesInFlags } from '../../config/extra-args.ts';
 import { extraArgsOf, type Settings } from '../../config/settings.ts';
+import { describeVolume } from '../../host/files/local-volumes.ts';
+import { mountPoints, realPathOf } from '../../host/files/mounts.ts';
 import { readHost } from '../../host/host.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
+import { readFileIfExists } from '../../host/processes/proc.ts';
 import { readUpSettings } from '../../host/single-host.ts';
-import { backupVersion, type BackupManifest, packBackup, snapshotEntry, type BackupEntry } from './archive.ts';
+import { type BackupManifest, packBackup, snapshotEntry, volumeEntry, type BackupEntry } from './archive.ts';
 import { startsLikeBackup } from './backup-head.ts';
+import { packVolume } from './volume-tar.ts';
 
 const maxFileBytes = 4 * 1024 * 1024;
 /** Links to folders are followed, so the depth needs a limit. */
 const maxDepth = 4;
 
-export interface BackupSource {
-  /** The snapshot of the store. */
-  store: AsyncIterable<Uint8Array>;
-  /** A path on the disk that holds the snapshot meanwhile. */
-  near: string;
+interface VolumeSource {
+  volumes?: VolumeRecord[];
   now: Date;
   warn(message: string): void;
 }
 
-/** Yields a backup with the store, the keys and the settings of this control plane. */
+export interface BackupSource extends VolumeSource {
+  /** The snapshot of the store. */
+  store: AsyncIterable<Uint8Array>;
+  /** A path on the disk that holds the snapshot meanwhile. */
+  near: string;
+}
+
+/** Yields a backup with the store, the keys and the settings of this control plane, and with the given volumes. */
 export async function* makeBackup(paths: ClusterPaths, source: BackupSource): AsyncGenerator<Uint8Array> {
   const host = readHost(paths);
   const { entries, skipped } = readHostFiles(paths, host ?? readUpSettings(paths));
   // A tar archive needs the size of an entry before its content.
   await using snapshot = await openUnnamedFile(source.near);
-  for await (const chunk of source.store) await snapshot.writeFile(chunk);
+  for await (const chunk of leavingFreeSpace(dirname(source.near), source.store)) await snapshot.writeFile(chunk);
   const read = () => snapshot.createReadStream({ start: 0, autoClose: false });
-  const manifest: BackupManifest = {
-    version: backupVersion,
-    createdAt: source.now.toISOString(),
+  const manifest = { ...(await manifestOf(paths, source)), revision: (await snapshotStatus(read())).revision };
+  const store = { name: snapshotEntry, size: (await snapshot.stat()).size, content: read() };
+  yield* packBackup(manifest, [...entries, store, ...volumeEntries(source)]);
+  for (const reason of skipped) source.warn(`the backup does not contain ${reason}`);
+}
+
+/** Yields a backup with volumes alone. */
+export async function* makeVolumeBackup(paths: ClusterPaths, source: VolumeSource): AsyncGenerator<Uint8Array> {
+  const certificate = readFileIfExists(join(paths.pki, 'ca.crt'));
+  const authority = certificate && hash('sha256', certificate);
+  yield* packBackup({ ...(await manifestOf(paths, source)), authority }, volumeEntries(source));
+}
+
+async function manifestOf(paths: ClusterPaths, { volumes = [], now }: VolumeSource): Promise<BackupManifest> {
+  const host = readHost(paths);
+  return {
+    ...(volumes.length === 0 ? { version: 1 } : { version: 2, volumes }),
+    createdAt: now.toISOString(),
     wherryVersion: describeBuild(await buildInfo()),
     setup: host === undefined ? 'up' : 'init',
     nodeName: host?.nodeName ?? hostname().toLowerCase(),
     folders: { config: paths.config, state: paths.state },
-    revision: (await snapshotStatus(read())).revision,
   };
-  const store = { name: snapshotEntry, size: (await snapshot.stat()).size, content: read() };
-  yield* packBackup(manifest, [...entries, store]);
-  for (const reason of skipped) source.warn(`the backup does not contain ${reason}`);
+}
+
+function volumeEntries(source: VolumeSource): BackupEntry[] {
+  return (source.volumes ?? []).map((volume) => {
+    const [name, folder] = [describeVolume(volume), `${realPathOf(volume.path)}/`];
+    if (mountPoints().some((mount) => mount.startsWith(folder)))
+      source.warn(`the backup does not contain other file systems that are mounted in ${name}`);
+    const onChanged = (): void =>
+      source.warn(`files in ${name} changed during the backup; a running database needs a dump`);
+    return { name: volumeEntry(volume), content: packVolume(volume.path, onChanged) };
+  });
 }
 
 /** Opens a new file on the disk of `path`. It has no name, so nothing remains if the command is interrupted. */

@@ -27,9 +27,10 @@ const requiredKeys = ['ca', 'etcd/ca', 'front-proxy-ca']
 export async function verifyRestorable(
   file: string,
   paths: ClusterPaths,
-): Promise<{ manifest: BackupManifest; plan: RestorePlan }> {
+): Promise<{ manifest: BackupManifest; revision: number; plan: RestorePlan }> {
   const manifest = await verifyBackup(file);
-  await snapshotStatus(readStoreSnapshot(file));
+  if (manifest.revision === undefined) fail('it contains only volumes, so use --volumes');
+  const { revision } = await snapshotStatus(readStoreSnapshot(file));
   const entries = await readBackupFiles(file);
   const plan = planRestore(manifest, entries, paths);
   for (const name of requiredKeys) {
@@ -40,7 +41,7 @@ export async function verifyRestorable(
       fail(`its config/pki/${name} is damaged`);
     }
   }
-  return { manifest, plan };
+  return { manifest, revision, plan };
 }
 
 /**

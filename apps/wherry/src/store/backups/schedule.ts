@@ -1,17 +1,20 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseDuration } from '@wherry/basics';
-import { backupErrorFileName, delayUntilNextBackup, findBackupsOfMember } from '@wherry/store/backup-files';
+import { parseDuration, readBackupRecord } from '@wherry/basics';
+import { findBackupsOfMember } from '@wherry/store/backup-files';
+import type { HostBackup } from '../../config/backup-settings.ts';
 import { controlPlanesOf, type Host } from '../../config/host.ts';
 import { healthProblem } from '../../daemons/managers/health.ts';
+import { isFileLocked, lockFile } from '../../host/files/host-lock.ts';
 import type { ClusterPaths } from '../../host/paths.ts';
 import { isBackupFile } from './backup-head.ts';
 
 const defaultRetention = 5;
 const retryMs = 60_000;
+const slowRetryMs = 900_000;
 
 /** The complete backups that `wherry maintain` makes. Those without keys are the work of the apiserver. */
-export interface BackupSchedule {
+export interface BackupSchedule extends HostBackup {
   member: string;
   directory: string;
   intervalMs: number;
@@ -23,23 +26,62 @@ export function scheduleOf(paths: ClusterPaths, { nodeName, cluster, hostBackup 
   const { interval = '', retention = defaultRetention } = cluster.backup ?? {};
   const intervalMs = parseDuration(interval);
   if (hostBackup === undefined || intervalMs === undefined) return undefined;
-  return { member: nodeName, directory: hostBackup.directory ?? join(paths.state, 'backups'), intervalMs, retention };
+  return {
+    ...hostBackup,
+    member: nodeName,
+    directory: hostBackup.directory ?? join(paths.state, 'backups'),
+    intervalMs,
+    retention,
+  };
 }
 
-/** Whether a complete backup is due, and the apiserver is ready for it. */
+/** Whether a backup may take hours. */
+export function isSlow({ volumes, command }: HostBackup): boolean {
+  return volumes === true || command !== undefined;
+}
+
+/** Keeps scheduled backups and restores of volumes from running at the same time. */
+export function lockBackups(paths: ClusterPaths): Promise<Disposable> {
+  return lockFile(lockPath(paths), 'the backups or volumes of this host');
+}
+
+export function isBackupRunning(paths: ClusterPaths): boolean {
+  return isFileLocked(lockPath(paths));
+}
+
 export async function isBackupDue(paths: ClusterPaths, host: Host, now: Date): Promise<boolean> {
-  const [schedule, [plane]] = [scheduleOf(paths, host), controlPlanesOf(host)];
-  if (schedule === undefined || plane === undefined) return false;
-  const { directory, member, intervalMs } = schedule;
+  return (await findDueBackup(paths, host, now)) !== undefined;
+}
+
+/**
+ * Returns the schedule if a backup is due and can be made. If only the command after the latest one has failed or was
+ * interrupted, `existing` is that backup: new ones would soon replace all older ones.
+ */
+export async function findDueBackup(
+  paths: ClusterPaths,
+  host: Host,
+  now: Date,
+): Promise<{ schedule: BackupSchedule; existing?: string } | undefined> {
+  const schedule = scheduleOf(paths, host);
+  if (schedule === undefined || isBackupRunning(paths)) return undefined;
+  const { directory, member, intervalMs, command } = schedule;
   const nowMs = now.getTime();
+  const { failure, succeededAtMs = 0 } = readBackupRecord(paths.kubeletRoot) ?? {};
+  const pauseMs = isSlow(schedule) ? Math.min(slowRetryMs, intervalMs) : retryMs;
+  if (Math.abs(nowMs - (failure?.atMs ?? 0)) < pauseMs) return undefined;
   // Backups that are older than the authority on this host may belong to an earlier cluster.
   const setUpMs = changedMs(join(paths.pki, 'ca.crt'));
-  const backups = (await findScheduledBackups(directory, member, true)).filter(
-    ({ atMs }) => atMs + 1_000 > setUpMs || setUpMs > nowMs,
+  const latest = (await findScheduledBackups(directory, member, true)).find(
+    ({ atMs }) => atMs <= nowMs && (atMs + 1_000 > setUpMs || setUpMs > nowMs),
   );
-  if (delayUntilNextBackup(backups, intervalMs, nowMs) > 0) return false;
-  if (Math.abs(nowMs - changedMs(join(directory, backupErrorFileName(member)))) < retryMs) return false;
-  return (await healthProblem({ url: plane.url, path: '/readyz' })) === undefined;
+  if (latest !== undefined && latest.atMs + intervalMs > nowMs) {
+    if (command !== undefined && succeededAtMs < latest.atMs)
+      return { schedule, existing: join(directory, latest.name) };
+    if (failure === undefined) return undefined;
+  }
+  const [plane] = controlPlanesOf(host);
+  const problem = plane && (await healthProblem({ url: plane.url, path: '/readyz' }));
+  return problem === undefined ? { schedule } : undefined;
 }
 
 /** Returns the scheduled backups of a member with or without keys, the newest first. */
@@ -53,6 +95,10 @@ export async function findScheduledBackups(
   for (const backup of findBackupsOfMember(member, isFolder ? readdirSync(directory) : []))
     if ((await isBackupFile(join(directory, backup.name))) === hasKeys) found.push(backup);
   return found;
+}
+
+function lockPath(paths: ClusterPaths): string {
+  return join(paths.run, 'backup.lock');
 }
 
 function changedMs(path: string): number {

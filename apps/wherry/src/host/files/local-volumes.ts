@@ -1,0 +1,63 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, utimesSync } from 'node:fs';
+import { basename, dirname, join, relative, resolve } from 'node:path';
+import { type VolumeRecord, volumeRecordsFolder } from '@wherry/api';
+import { isCovered, parseMountTable, readMountTable, writeFileAtomicallySync } from '@wherry/basics';
+import { unlessFailing } from '../expected-errors.ts';
+import type { ClusterPaths } from '../paths.ts';
+import { readJsonOrWarn } from './record-file.ts';
+
+/** Whether the kubelet could have created this directory for a claim of the StorageClass local-path. */
+export function isClaimDirectory(path: string): boolean {
+  return resolve(path) === path && /^pvc-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(basename(path));
+}
+
+/** Returns the local-path volumes of this host, the newest last. It needs no apiserver. */
+export function listLocalVolumes(paths: ClusterPaths): VolumeRecord[] {
+  const recorded = claimPathsIn(join(paths.kubeletRoot, volumeRecordsFolder))
+    .sort((a, b) => statSync(a).mtimeMs - statSync(b).mtimeMs)
+    .flatMap((file) => {
+      const record = readJsonOrWarn<VolumeRecord>(file, 'its volume is found only in the default folder');
+      return record !== undefined && volumeRecordPath(paths, record) === file ? [record] : [];
+    });
+  const names = new Set(recorded.map(({ path }) => basename(path)));
+  // Volumes of older versions of the kubelet have no record.
+  const unrecorded = claimPathsIn(join(paths.state, 'local-path')).filter((path) => !names.has(basename(path)));
+  return [...unrecorded.map((path) => ({ path, claim: '' })), ...recorded];
+}
+
+export function volumeRecordPath(paths: ClusterPaths, { path }: VolumeRecord): string {
+  return join(paths.kubeletRoot, volumeRecordsFolder, basename(path));
+}
+
+/** Records a restored volume, so that backups find it before a pod has used it. Those of the kubelet count as newer. */
+export function recordRestoredVolume(paths: ClusterPaths, volume: VolumeRecord, ordinal: number): void {
+  const file = volumeRecordPath(paths, volume);
+  if (existsSync(file)) return;
+  mkdirSync(paths.state, { recursive: true });
+  mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
+  writeFileAtomicallySync(file, `${JSON.stringify(volume)}\n`);
+  utimesSync(file, ordinal, ordinal);
+}
+
+/** Whether any container has mounted a directory or a part of it. The path must contain no links. */
+export function isMountedAnywhere(path: string): boolean {
+  const table = readMountTable();
+  const disk = table.find((mount) => path.startsWith(join(mount.path, '/')) && !isCovered(mount, table))!;
+  const onDisk = join(disk.root, relative(disk.path, path), '/');
+  const pids = readdirSync('/proc').filter((name) => /^\d+$/.test(name));
+  return pids.some((pid) => {
+    // The process may have ended.
+    const text = unlessFailing(['ENOENT', 'ESRCH', 'EINVAL'], () => readFileSync(`/proc/${pid}/mountinfo`, 'utf8'));
+    return parseMountTable(text ?? '').some(
+      ({ device, root }) => device === disk.device && `${root}/`.startsWith(onDisk),
+    );
+  });
+}
+
+export function describeVolume({ path, claim }: VolumeRecord): string {
+  return claim === '' ? path : `${path} (claim ${claim})`;
+}
+
+function claimPathsIn(folder: string): string[] {
+  return (existsSync(folder) ? readdirSync(folder) : []).map((name) => join(folder, name)).filter(isClaimDirectory);
+}

@@ -1,0 +1,45 @@
+import { statfsSync, statSync } from 'node:fs';
+import type { VolumeRecord } from '@wherry/api';
+import { shellWord } from '@wherry/basics';
+import { CliError } from '@wherry/command-line';
+import { evictionThresholdBytes } from '../../checks/eviction-check.ts';
+import { hostDaemon } from '../../daemons/host-daemons.ts';
+import { describeVolume, listLocalVolumes, volumeRecordPath } from '../../host/files/local-volumes.ts';
+import { realPathOf } from '../../host/files/mounts.ts';
+import type { ClusterPaths } from '../../host/paths.ts';
+import { findCompleteHost } from '../../host/single-host.ts';
+
+/** Returns the volumes for a backup in a folder: all of this host, or that of one claim. */
+export function chooseVolumes(paths: ClusterPaths, folder: string, claim?: string): VolumeRecord[] {
+  const volumes = ofClaim(listLocalVolumes(paths), claim, 'this host');
+  for (const volume of volumes) {
+    const path = realPathOf(volume.path);
+    // Backups without the volume would replace those that have its last copy.
+    if (path === undefined)
+      throw new CliError(
+        `${describeVolume(volume)} is missing. Mount its disk or restore it. If you no longer need it, run: rm ${shellWord(volumeRecordPath(paths, volume))}`,
+      );
+    if (`${realPathOf(folder)}/`.startsWith(`${path}/`))
+      throw new CliError(`${folder} is inside ${describeVolume(volume)}, so the backup would contain itself`);
+  }
+  return volumes;
+}
+
+/** Returns the newest volume of a claim, or all volumes if no claim is given. */
+export function ofClaim(volumes: VolumeRecord[], claim: string | undefined, owner: string): VolumeRecord[] {
+  if (claim === undefined) return volumes;
+  const volume = volumes.findLast((one) => one.claim === claim);
+  if (volume !== undefined) return [volume];
+  const claims = volumes.flatMap((one) => one.claim || []).join(', ');
+  throw new CliError(
+    `${owner} has no local-path volume of the claim ${JSON.stringify(claim)}; it has ${claims || 'none'}`,
+  );
+}
+
+/** Returns the space that a backup of volumes must leave on the disk of a folder, so that no pod is evicted. */
+export function bytesReservedForPods(paths: ClusterPaths, folder: string): number {
+  const host = findCompleteHost(paths);
+  if (host === undefined || statSync(folder).dev !== statSync(paths.state).dev) return 0;
+  const { bsize, blocks } = statfsSync(folder);
+  return evictionThresholdBytes(hostDaemon(paths, host, 'kubelet'), { totalBytes: bsize * blocks, hasImages: true });
+}

@@ -1,0 +1,54 @@
+import { readFileSync } from 'node:fs';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parseHostsFile } from './hosts-file.ts';
+
+const parse = (...hosts: unknown[]) =>
+  parseHostsFile(JSON.stringify({ apiVersion: 'wherry.io/v1', kind: 'HostList', tarballs: ['a'], hosts }), '/f');
+const role = 'control-plane';
+
+test('the example of the manual is valid, and its paths are relative to the file', () => {
+  const page = readFileSync(new URL('../../../../../docs/hosts-file.md', import.meta.url), 'utf8');
+  const file = parseHostsFile(/```yaml\n([^`]*)/.exec(page)![1]!, '/home/me/hosts.yaml');
+  expect(file).toMatchObject({ kubeconfig: '/home/me/admin.kubeconfig', cluster: { backup: { interval: '12h' } } });
+  expect(file.hosts[3]?.nodeRegistration?.kubeletExtraArgs).toEqual([{ name: 'node-labels', value: 'disk=ssd' }]);
+});
+
+test.for(['a', 'me@corp@a.example', 'me@2001:db8::1', 'ssh://me@a:22', 'ssh://[2001:db8::1]:22'])(
+  'accepts %s',
+  (ssh) => {
+    expect(parse({ ssh, role }).hosts).toEqual([{ ssh, role }]);
+  },
+);
+
+test.for<[string, unknown]>([
+  ['is not HOST, USER@HOST or ssh://', { ssh: 'a:22', role }],
+  ['"master" is not control-plane or worker', { ssh: 'a', role: 'master' }],
+  ['no host has the role control-plane', { ssh: 'a', role: 'worker' }],
+  ['unknown field "hosts[0].user"', { ssh: 'a', role, user: 'me' }],
+  ['not a valid node name', { ssh: 'a', role, nodeRegistration: { name: 'a b' } }],
+  ['expected a mapping', 'a'],
+])('reports: %s', ([message, host]) => {
+  expect(() => parse(host)).toThrow(message);
+});
+
+test('no destination can be an option or shell code', () => {
+  const word = fc.stringMatching(/^[a-z@.]{0,4}$/);
+  const code = fc
+    .tuple(word, fc.constantFrom('@-', ...' \n;$`|&<>()\'"\\'.split('')), word)
+    .map((parts) => parts.join(''));
+  const destinations = fc.oneof(
+    code,
+    word.map((text) => `-${text}`),
+  );
+  fc.assert(fc.property(destinations, (ssh) => void expect(() => parse({ ssh, role })).toThrow('is not HOST')));
+});
+
+test('any invalid entry gets a message that names the file', () => {
+  const value = fc.jsonValue({ maxDepth: 2 });
+  const entry = fc.oneof(
+    value,
+    fc.record({ ssh: value, nodeIP: value, nodeRegistration: value }, { requiredKeys: [] }),
+  );
+  fc.assert(fc.property(entry, (host) => void expect(() => parse(host)).toThrow('/f: ')));
+});

@@ -1,0 +1,24 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The file is in the kubelet's root directory. `wherry` writes it, and the kubelet serves it as metrics. */
+export const backupRecordName = 'scheduled-backup.json';
+
+/** The outcome of the scheduled backups of a host. A backup has succeeded when the owner's command has too. */
+export interface BackupRecord {
+  version: 1;
+  succeededAtMs?: number | undefined;
+  /** The failure of the last attempt. */
+  failure?: { atMs: number; message: string };
+}
+
+/** A damaged record counts as missing, because the next backup writes it again. */
+export function readBackupRecord(folder: string): BackupRecord | undefined {
+  try {
+    const record = JSON.parse(readFileSync(join(folder, backupRecordName), 'utf8')) as BackupRecord | null;
+    return record?.version === 1 ? record : undefined;
+  } catch (error) {
+    if (error instanceof SyntaxError || (error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw error;
+  }
+}

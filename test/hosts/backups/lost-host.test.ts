@@ -7,7 +7,8 @@ import { eventually } from '../../harness/wait.ts';
 import { loadPostgresImage, postgresManifest } from './postgres.ts';
 
 let hosts: Hosts;
-let [plane, worker, spare] = [] as unknown as [Host, Host, Host];
+let plane: Host;
+let worker: Host;
 const rows: Record<string, string> = {};
 
 /** Runs commands as an owner types them. Wherry has its default folders, which are on the disk of each host. */
@@ -33,8 +34,8 @@ const metrics = ({ name }: Host) =>
   on(plane, `kubectl get --raw /api/v1/nodes/${name}/proxy/metrics | grep ^wherry_backup`);
 
 beforeAll(async () => {
-  hosts = await startHosts(3);
-  [plane, worker, spare] = hosts.all as [Host, Host, Host];
+  hosts = await startHosts(4);
+  [plane, worker] = hosts.all as [Host, Host];
   await Promise.all(hosts.all.map(loadPostgresImage));
   await on(plane, `wherry init ${plane.flags.join(' ')}`);
   await on(worker, `${(await on(plane, 'wherry token create --print-join-command')).trim()} ${worker.flags.join(' ')}`);
@@ -99,10 +100,24 @@ test('a claim is restored only when its pod has stopped, and the owner asks for 
 test('a new host serves the rows of a destroyed one, from the copy that restic has made', async () => {
   await plane.powerOff();
   rmSync(plane.folder, { recursive: true });
-  plane = spare;
+  plane = hosts.all[2]!;
   await on(plane, 'restic dump --host=host1 latest wherry.backup > /var/lib/wherry.backup');
   await on(plane, `wherry restore /var/lib/wherry.backup --container-runtime=${plane.runtimeEndpoint}`);
   expect(rows['shop']).toMatch(/^50000\|/);
   expect(await readRows('shop')).toBe(rows['shop']);
   await eventually('the new host makes copies too', () => on(plane, 'restic ls --host=host3 latest | grep backup'));
+});
+
+test('a new worker takes the name and the volumes of a destroyed one', async () => {
+  const copy = `${hosts.folder}/worker.backup`;
+  await on(worker, `cp /var/lib/saved/* ${copy}`);
+  await worker.powerOff();
+  rmSync(worker.folder, { recursive: true });
+  worker = hosts.all[3]!;
+  await expect(on(worker, `wherry restore ${copy}`)).rejects.toThrow('only volumes, so use --volumes');
+  await on(worker, `wherry restore --volumes ${copy}`);
+  await eventually(() => on(plane, 'kubectl get node host2 | grep NotReady'));
+  const join = (await on(plane, 'wherry token create --print-join-command')).trim();
+  await on(worker, `${join} --node-name=host2 --container-runtime=${worker.runtimeEndpoint}`);
+  expect(await readRows('blog')).toBe(rows['blog']);
 });

@@ -6,9 +6,9 @@ import { type Hosts, startHosts } from '../../harness/hosts/hosts.ts';
 import { HttpLoad } from '../../harness/hosts/load.ts';
 import { Agent, controlPort, peerPod } from '../../harness/hosts/peers.ts';
 import { buildTarball, Owner } from '../../harness/hosts/ssh-hosts.ts';
-import { kubectl as kubectlPath } from '../../harness/programs.ts';
+import { kubectl as kubectlPath, wherry } from '../../harness/programs.ts';
 import { releasedVersion } from '../../harness/released.ts';
-import { ok } from '../../harness/run.ts';
+import { ok, start } from '../../harness/run.ts';
 import { eventually } from '../../harness/wait.ts';
 
 const released = releasedVersion();
@@ -81,14 +81,17 @@ test('a host is not taken back to a version that has other formats', async () =>
   await eventually(async () => expect(await countOldNodes()).toBe(3));
 });
 
-test('the same command takes a backup and upgrades all hosts, control planes first', async () => {
+test('the same command takes a backup and upgrades all hosts, control planes first, also if it is interrupted', async () => {
   owner.describe(newTarball);
-  const output = await owner.applyOk();
+  const killed = start('setsid', [wherry, ...owner.applyArgs]);
+  const hasReachedWorker = () => / upgrade$/m.test(hosts.all[3]!.read('/var/log/sudo.log'));
+  await eventually(() => killed.child.exitCode !== null || hasReachedWorker(), 900_000);
+  expect(killed.child.exitCode, killed.output()).toBeNull();
+  process.kill(-killed.child.pid!, 'SIGKILL');
+  const output = killed.output() + (await owner.applyOk());
   console.log(output);
-  expect(output.match(/(?<=ok +)(backup|upgrade host\d)/g)).toEqual([
-    'backup',
-    ...hosts.all.map(({ name }) => `upgrade ${name}`),
-  ]);
+  const steps = output.match(/(?<=ok +)(backup|upgrade host\d)/g)!.join(', ');
+  expect(steps).toBe('backup, upgrade host1, upgrade host2, upgrade host3, backup, upgrade host4');
   await owner.ssh('host1', `sudo wherry etcd snapshot status ${/\S+\.backup/.exec(output)![0]}`);
   expect(await countOldNodes()).toBe(0);
   for (const { name } of hosts.all) await eventually(() => owner.ssh(name, 'sudo wherry status'));

@@ -41,7 +41,11 @@ test('no destination can be an option or shell code', () => {
     code,
     word.map((text) => `-${text}`),
   );
-  fc.assert(fc.property(destinations, (ssh) => void expect(() => parse({ ssh, role })).toThrow('is not HOST')));
+  fc.assert(
+    fc.property(destinations, (ssh) => {
+      expect(() => parse({ ssh, role })).toThrow('is not HOST');
+    }),
+  );
 });
 
 test('any invalid entry gets a message that names the file', () => {
@@ -50,5 +54,9 @@ test('any invalid entry gets a message that names the file', () => {
     value,
     fc.record({ ssh: value, nodeIP: value, nodeRegistration: value }, { requiredKeys: [] }),
   );
-  fc.assert(fc.property(entry, (host) => void expect(() => parse(host)).toThrow('/f: ')));
+  fc.assert(
+    fc.property(entry, (host) => {
+      expect(() => parse(host)).toThrow('/f: ');
+    }),
+  );
 });
